@@ -1,10 +1,12 @@
 //! The web page of `verbund ui`, which runs on the user's own machine.
 //!
-//! It listens only on loopback and uses the user's context and key. A button does the same as the command, and changes are signed
-//! in this process. So no daemon has to trust a browser, and neither keys nor passphrases leave this process.
+//! It listens only on loopback and uses the user's context and key. A button does the same as the
+//! command, and changes are signed in this process. So no daemon has to trust a browser, and
+//! neither keys nor passphrases leave this process.
 //!
-//! `server` keeps out other web pages and other users of this machine, and holds the live state of the federation. `routes`
-//! lists all addresses. `pages` builds each page, with sections from `parts`, and handles its forms. `html` renders the result.
+//! `server` keeps out other web pages and other users of this machine, and holds the live state of
+//! the federation. `routes` lists all addresses. `pages` builds each page, with sections from
+//! `parts`, and handles its forms. `html` renders the result.
 
 mod html;
 mod pages;
@@ -68,7 +70,8 @@ pub struct Options {
 
 /// Serves the page until Ctrl-C. Fails if the client's key cannot be opened or the port is in use.
 ///
-/// Needs a runtime with one thread, because handlers are local tasks, and must not run in parallel with the watch on the state.
+/// Needs a runtime with one thread, because handlers are local tasks, and must not run in parallel
+/// with the watch on the state.
 pub async fn run(client: Client, options: Options) -> Result<Exit, Failure> {
     let Options { context, port, opens_browser, print } = options;
     // Asks for the key's passphrase here, once, so that no page has to.
@@ -76,9 +79,9 @@ pub async fn run(client: Client, options: Options) -> Result<Exit, Failure> {
     let client = client.with_other_sites().await;
 
     let port = port.unwrap_or(0);
-    let listener = TcpListener::bind(("127.0.0.1", port))
-        .await
-        .map_err(|error| Failure::new(t!("ui-no-port", port = port, reason = verbund_errors::chain(&error))))?;
+    let listener = TcpListener::bind(("127.0.0.1", port)).await.map_err(|error| {
+        Failure::new(t!("ui-no-port", port = port, reason = verbund_errors::chain(&error)))
+    })?;
     let gate = Gate::new(listener.local_addr()?.port());
 
     let ui = Arc::new_cyclic(|itself| WebUi {
@@ -118,7 +121,8 @@ pub async fn run(client: Client, options: Options) -> Result<Exit, Failure> {
     Ok(Exit::Ok)
 }
 
-/// Prints a new address whenever the user presses Enter, since each address admits only one browser.
+/// Prints a new address whenever the user presses Enter, since each address admits only one
+/// browser.
 async fn hand_out_tickets(ui: &WebUi, print: fn(&str) -> Result<(), Failure>) {
     let mut lines = BufReader::new(tokio::io::stdin()).lines();
     while let Ok(Some(_)) = lines.next_line().await {
@@ -130,7 +134,8 @@ async fn hand_out_tickets(ui: &WebUi, print: fn(&str) -> Result<(), Failure>) {
 
 /// Opens the browser if this machine has a display. The address is printed in any case.
 fn browse(address: &str) {
-    let has_screen = ["DISPLAY", "WAYLAND_DISPLAY"].iter().any(|name| std::env::var_os(name).is_some());
+    let has_screen =
+        ["DISPLAY", "WAYLAND_DISPLAY"].iter().any(|name| std::env::var_os(name).is_some());
     if has_screen {
         let silent = std::process::Stdio::null;
         let _started = std::process::Command::new("xdg-open")
@@ -146,7 +151,9 @@ impl WebUi {
     /// Runs work in the background, in the language of the last request.
     fn spawn<F: Future<Output = ()> + 'static>(&self, work: impl FnOnce(Arc<Self>) -> F + 'static) {
         if let Some(ui) = self.itself.upgrade() {
-            tokio::task::spawn_local(async move { in_language(|| *ui.lang.lock(), work(Arc::clone(&ui))).await });
+            tokio::task::spawn_local(async move {
+                in_language(|| *ui.lang.lock(), work(Arc::clone(&ui))).await
+            });
         }
     }
 }

@@ -3,13 +3,15 @@
 use crate::html::Page;
 use crate::pages::documents::{editor, resources, search};
 use crate::pages::members::{
-    admissions, coordinators, evidence, exceptions, exclusion, hand_over, people, proposals, signing, suspensions,
-    tasks,
+    admissions, coordinators, evidence, exceptions, exclusion, hand_over, people, proposals,
+    signing, suspensions, tasks,
 };
 use crate::pages::services::{catalogue, order_form, orders, statements};
 use crate::pages::sites::{clusters, site};
 use crate::pages::status::{overview, todo};
-use crate::pages::workloads::{changes, drain, drills, list, logs, moves, new_workload, secrets, workload};
+use crate::pages::workloads::{
+    changes, drain, drills, list, logs, moves, new_workload, secrets, workload,
+};
 use crate::pages::{self, administration, audit};
 use crate::server::handlers::{Forms, Pages};
 

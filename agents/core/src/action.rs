@@ -22,8 +22,8 @@ pub enum Why {
         /// The first field that differs.
         field: String,
     },
-    /// The object has the right digest, but this run of the agent has not applied it yet. Applying it shows whether another
-    /// manager changed it.
+    /// The object has the right digest, but this run of the agent has not applied it yet. Applying
+    /// it shows whether another manager changed it.
     Unsure,
     /// The object is no longer in the manifest.
     LeftManifest,
@@ -35,7 +35,8 @@ pub enum Why {
     Gone,
     /// The federation wants only a standby here.
     Standby,
-    /// The lease is not held or has another generation, or the desired state is older than the lease.
+    /// The lease is not held or has another generation, or the desired state is older than the
+    /// lease.
     NoLease,
     /// The pods had no lease when they started, and the kubelet delays their restart (back-off).
     HadNoLease,
@@ -49,8 +50,8 @@ pub enum Why {
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Act {
-    /// Applies the namespace and then the objects that each namespace contains: quota, default-deny policy, and ServiceAccount,
-    /// in this order.
+    /// Applies the namespace and then the objects that each namespace contains: quota, default-deny
+    /// policy, and ServiceAccount, in this order.
     EnsureNamespace { objects: Vec<Arc<Object>> },
     /// Applies one object of the manifest.
     Apply { object: Arc<Object> },
@@ -59,7 +60,8 @@ pub enum Act {
         /// In the order in which to remove them.
         objects: Vec<ObjectKey>,
     },
-    /// Prevents pods from starting: marks the namespace as fenced, then sets the quota to zero pods, unless replicas may run.
+    /// Prevents pods from starting: marks the namespace as fenced, then sets the quota to zero
+    /// pods, unless replicas may run.
     ForbidPods { objects: Vec<Arc<Object>> },
     /// Stops traffic, by applying Services that select no pods.
     CutTraffic { objects: Vec<Arc<Object>> },

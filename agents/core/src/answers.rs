@@ -32,7 +32,12 @@ impl ImageQuestion {
 /// Returns the names in a list of objects, such as `imagePullSecrets`.
 #[must_use]
 pub fn names(list: &Value) -> Vec<String> {
-    list.as_array().into_iter().flatten().filter_map(|one| one["name"].as_str()).map(str::to_owned).collect()
+    list.as_array()
+        .into_iter()
+        .flatten()
+        .filter_map(|one| one["name"].as_str())
+        .map(str::to_owned)
+        .collect()
 }
 
 /// Answers, or the reasons why there are none. Missing answers are still pending.
@@ -43,7 +48,8 @@ pub(crate) fn digest(template: &Value) -> String {
     HEXLOWER.encode(&Sha256::digest(template.to_string())[..8])
 }
 
-/// Answers by the digest of the pod template, and the image's name in the manifest. An annotation of the namespace stores them.
+/// Answers by the digest of the pod template, and the image's name in the manifest. An annotation
+/// of the namespace stores them.
 #[derive(Clone, Debug)]
 pub(crate) struct StoredAnswers<A>(BTreeMap<String, BTreeMap<String, A>>);
 
@@ -61,7 +67,11 @@ impl<A: Clone + Serialize + DeserializeOwned> StoredAnswers<A> {
 
     /// Returns the value for the annotation, which is empty if there is nothing to store.
     pub(crate) fn to_annotation(&self) -> String {
-        if self.0.is_empty() { String::new() } else { serde_json::to_string(&self.0).unwrap_or_default() }
+        if self.0.is_empty() {
+            String::new()
+        } else {
+            serde_json::to_string(&self.0).unwrap_or_default()
+        }
     }
 
     pub(crate) fn insert(&mut self, template: &str, image: &str, answer: A) {
@@ -81,7 +91,8 @@ impl<A: Clone + Serialize + DeserializeOwned> StoredAnswers<A> {
         self.0.values().find_map(|images| images.get(image))
     }
 
-    /// Returns what to store from now on. Until all new answers are known, the earlier ones are kept, too.
+    /// Returns what to store from now on. Until all new answers are known, the earlier ones are
+    /// kept, too.
     pub(crate) fn replaced_by(self, new: &Self, is_complete: bool) -> Self {
         let earlier = if is_complete { BTreeMap::new() } else { self.0 };
         Self(earlier.into_iter().chain(new.0.clone()).collect())

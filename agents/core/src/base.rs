@@ -1,5 +1,6 @@
-//! Objects that the agent creates for every workload: the namespace with Pod Security `restricted`, a quota, default resource
-//! requests, NetworkPolicies that deny by default, and the ServiceAccount through which the agent acts.
+//! Objects that the agent creates for every workload: the namespace with Pod Security `restricted`,
+//! a quota, default resource requests, NetworkPolicies that deny by default, and the ServiceAccount
+//! through which the agent acts.
 
 use serde_json::{Map, Value, json};
 use verbund_model::resource::{Amounts, FenceLevel};
@@ -68,8 +69,11 @@ pub fn namespace_of(facts: &Facts, copy: &DesiredCopy) -> Object {
     let mut body = namespace_body(facts);
     let given = manifest::of_namespace(copy).unwrap_or_default();
     for field in ["labels", "annotations"] {
-        let is_ours = |name: &str| name.starts_with(names::PREFIX) || name.starts_with(names::POD_SECURITY);
-        for (name, value) in given[field].as_object().into_iter().flatten().filter(|(name, _)| !is_ours(name)) {
+        let is_ours =
+            |name: &str| name.starts_with(names::PREFIX) || name.starts_with(names::POD_SECURITY);
+        for (name, value) in
+            given[field].as_object().into_iter().flatten().filter(|(name, _)| !is_ours(name))
+        {
             if let Some(own) = body["metadata"][field].as_object_mut() {
                 own.entry(name.clone()).or_insert_with(|| value.clone());
             }
@@ -78,8 +82,8 @@ pub fn namespace_of(facts: &Facts, copy: &DesiredCopy) -> Object {
     Object::seal(namespace_key(&facts.workload), Origin::Base, body)
 }
 
-/// Returns the quota: twice the resources of one copy, so that a rolling update fits. Without `amounts`, the namespace is fenced,
-/// and no pods are allowed.
+/// Returns the quota: twice the resources of one copy, so that a rolling update fits. Without
+/// `amounts`, the namespace is fenced, and no pods are allowed.
 #[must_use]
 pub fn quota(workload: &str, amounts: Option<&Amounts>) -> Object {
     let mut hard = Map::new();
@@ -89,14 +93,20 @@ pub fn quota(workload: &str, amounts: Option<&Amounts>) -> Object {
             let pods = if amounts.pods == 0 { 1000 } else { amounts.pods.saturating_mul(2) };
             hard.insert("pods".to_owned(), pods.to_string().into());
             if amounts.cpu_millis > 0 {
-                hard.insert("requests.cpu".to_owned(), format!("{}m", amounts.cpu_millis.saturating_mul(2)).into());
+                hard.insert(
+                    "requests.cpu".to_owned(),
+                    format!("{}m", amounts.cpu_millis.saturating_mul(2)).into(),
+                );
             }
             if amounts.memory_bytes > 0 {
                 let twice = amounts.memory_bytes.saturating_mul(2);
                 hard.insert("requests.memory".to_owned(), twice.to_string().into());
             }
             if amounts.storage_bytes > 0 {
-                hard.insert("requests.storage".to_owned(), amounts.storage_bytes.to_string().into());
+                hard.insert(
+                    "requests.storage".to_owned(),
+                    amounts.storage_bytes.to_string().into(),
+                );
             }
             for (name, amount) in &amounts.extended {
                 hard.insert(format!("requests.{name}"), amount.to_string().into());
@@ -125,7 +135,13 @@ pub fn rest(copy: &DesiredCopy, settings: &Settings) -> Vec<Object> {
     vec![
         sealed(workload, "v1", "LimitRange", names::LIMITS, limits),
         sealed(workload, "networking.k8s.io/v1", "NetworkPolicy", names::DEFAULT_DENY, deny),
-        sealed(workload, "networking.k8s.io/v1", "NetworkPolicy", names::BASE_EGRESS, egress(copy, settings)),
+        sealed(
+            workload,
+            "networking.k8s.io/v1",
+            "NetworkPolicy",
+            names::BASE_EGRESS,
+            egress(copy, settings),
+        ),
         sealed(workload, "v1", "ServiceAccount", names::SERVICE_ACCOUNT, account),
         sealed(workload, rbac, "RoleBinding", names::ROLE_BINDING, binding),
     ]
@@ -139,14 +155,17 @@ pub fn epoch_config(copy: &DesiredCopy, cluster: &str) -> Object {
     sealed(workload, "v1", "ConfigMap", names::EPOCH_CONFIG, data)
 }
 
-/// Ports of name servers. Many networks apply a policy only after they have replaced the address of a Service by that of a pod.
-/// There, OpenShift's name servers listen on port 5353, and Gardener's on 8053.
+/// Ports of name servers. Many networks apply a policy only after they have replaced the address of
+/// a Service by that of a pod. There, OpenShift's name servers listen on port 5353, and Gardener's
+/// on 8053.
 const NAME_SERVERS: [u16; 3] = [53, 5353, 8053];
 
 /// Allows name servers and, at fence level `guard`, the agent's guard desk.
 fn egress(copy: &DesiredCopy, settings: &Settings) -> Value {
-    let both = |port: u16| ["UDP", "TCP"].map(|protocol| json!({ "protocol": protocol, "port": port }));
-    let mut rules = vec![json!({ "ports": NAME_SERVERS.into_iter().flat_map(both).collect::<Vec<_>>() })];
+    let both =
+        |port: u16| ["UDP", "TCP"].map(|protocol| json!({ "protocol": protocol, "port": port }));
+    let mut rules =
+        vec![json!({ "ports": NAME_SERVERS.into_iter().flat_map(both).collect::<Vec<_>>() })];
     if copy.fence() == Some(FenceLevel::Guard) {
         let port = |port: u16| json!({ "protocol": "UDP", "port": port });
         let ports: Vec<Value> = settings.guard_ports().into_iter().map(port).collect();

@@ -1,7 +1,9 @@
-//! Finds the objects of a workload that claim volumes, and how their owner wants the data handled when the workload moves.
+//! Finds the objects of a workload that claim volumes, and how their owner wants the data handled
+//! when the workload moves.
 //!
-//! Volumes never move. A copy in another cluster starts with empty ones, or with those that an earlier copy left there. Verbund
-//! does not replicate data, so only the owner knows whether that is enough.
+//! Volumes never move. A copy in another cluster starts with empty ones, or with those that an
+//! earlier copy left there. Verbund does not replicate data, so only the owner knows whether that
+//! is enough.
 
 use serde_json::Value;
 use verbund_model::Document;
@@ -10,8 +12,8 @@ use verbund_model::resource::{ApiKind, Data, WorkloadSpec};
 use crate::names;
 use crate::object::{ObjectKey, declared};
 
-/// The effect on an object's data when its workload moves to another cluster. The object's annotation [`names::DATA`] declares
-/// it.
+/// The effect on an object's data when its workload moves to another cluster. The object's
+/// annotation [`names::DATA`] declares it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Way {
     /// The data may be lost, as in a cache.
@@ -22,7 +24,8 @@ pub enum Way {
 
 impl Way {
     /// All values of the annotation.
-    pub const ALL: [(&str, Self); 2] = [("disposable", Self::Disposable), ("replicated", Self::Replicated)];
+    pub const ALL: [(&str, Self); 2] =
+        [("disposable", Self::Disposable), ("replicated", Self::Replicated)];
 
     /// Reads the annotation of an object. Returns `None` if it is missing or unknown.
     #[must_use]
@@ -40,8 +43,8 @@ pub struct Claim {
     pub way: Option<Way>,
 }
 
-/// Returns the objects of a workload that claim volumes, in the order of the manifests. The database in `data` is left out,
-/// because it follows the workload.
+/// Returns the objects of a workload that claim volumes, in the order of the manifests. The
+/// database in `data` is left out, because it follows the workload.
 #[must_use]
 pub fn of(spec: &WorkloadSpec) -> Vec<Claim> {
     claims(&spec.manifests, spec.data.as_ref())
@@ -55,10 +58,14 @@ pub fn staying(spec: &WorkloadSpec) -> Vec<String> {
 
 fn claims(manifests: &[Document], data: Option<&Data>) -> Vec<Claim> {
     // Most workloads claim no volumes, and searching the text for a word is faster than parsing it.
-    let may = |document: &&Document| document.as_str().contains("olume") || document.as_str().contains("torage");
+    let may = |document: &&Document| {
+        document.as_str().contains("olume") || document.as_str().contains("torage")
+    };
     let bodies = manifests.iter().filter(may).map(Document::to_value);
     let mut found = Vec::new();
-    bodies.filter(|body| data.is_none_or(|data| !data.is_cluster(body))).for_each(|body| find(&body, &mut found));
+    bodies
+        .filter(|body| data.is_none_or(|data| !data.is_cluster(body)))
+        .for_each(|body| find(&body, &mut found));
     found
 }
 
@@ -88,15 +95,21 @@ pub(crate) fn is_custom(group: &str) -> bool {
     group.contains('.') && !group.ends_with(".k8s.io")
 }
 
-/// Returns true if a custom resource requests storage anywhere. Operators have no common schema for that, but use these field
-/// names.
+/// Returns true if a custom resource requests storage anywhere. Operators have no common schema for
+/// that, but use these field names.
 fn names_storage(value: &Value) -> bool {
-    const FIELDS: [&str; 5] =
-        ["storage", "storageClass", "storageClassName", "volumeClaimTemplate", "volumeClaimTemplates"];
+    const FIELDS: [&str; 5] = [
+        "storage",
+        "storageClass",
+        "storageClassName",
+        "volumeClaimTemplate",
+        "volumeClaimTemplates",
+    ];
     match value {
         Value::Object(fields) => fields.iter().any(|(name, value)| {
             // A volume below `ephemeral` is deleted with its pod.
-            name != "ephemeral" && (FIELDS.contains(&name.as_str()) && is_given(value) || names_storage(value))
+            name != "ephemeral"
+                && (FIELDS.contains(&name.as_str()) && is_given(value) || names_storage(value))
         }),
         Value::Array(items) => items.iter().any(names_storage),
         _ => false,
@@ -109,7 +122,9 @@ fn is_given(value: &Value) -> bool {
         Value::String(text) => !text.is_empty(),
         Value::Array(items) => !items.is_empty(),
         // Strimzi uses this type for storage without a volume.
-        Value::Object(fields) => !fields.is_empty() && fields.get("type").is_none_or(|kind| kind != "ephemeral"),
+        Value::Object(fields) => {
+            !fields.is_empty() && fields.get("type").is_none_or(|kind| kind != "ephemeral")
+        }
         Value::Bool(true) | Value::Number(_) => true,
     }
 }
@@ -121,7 +136,8 @@ mod tests {
     use super::*;
 
     fn found(bodies: &[Value]) -> Vec<(String, Option<Way>)> {
-        let documents: Vec<Document> = bodies.iter().map(|body| Document::from_value(body).unwrap()).collect();
+        let documents: Vec<Document> =
+            bodies.iter().map(|body| Document::from_value(body).unwrap()).collect();
         claims(&documents, None).into_iter().map(|claim| (claim.object, claim.way)).collect()
     }
 
@@ -135,16 +151,27 @@ mod tests {
         let claiming = [
             object("v1", "PersistentVolumeClaim", &json!({ "resources": {} })),
             object("apps/v1", "StatefulSet", &json!({ "volumeClaimTemplates": template })),
-            object("postgresql.cnpg.io/v1", "Cluster", &json!({ "instances": 3, "storage": { "size": "1Gi" } })),
+            object(
+                "postgresql.cnpg.io/v1",
+                "Cluster",
+                &json!({ "instances": 3, "storage": { "size": "1Gi" } }),
+            ),
             object(
                 "monitoring.coreos.com/v1",
                 "Prometheus",
                 &json!({ "a": [{ "volumeClaimTemplate": { "spec": {} } }] }),
             ),
-            object("minio.min.io/v2", "Tenant", &json!({ "pools": [{ "storageClassName": "fast" }] })),
+            object(
+                "minio.min.io/v2",
+                "Tenant",
+                &json!({ "pools": [{ "storageClassName": "fast" }] }),
+            ),
         ];
         let objects: Vec<String> = found(&claiming).into_iter().map(|(object, _)| object).collect();
-        assert_eq!(objects, ["PersistentVolumeClaim x", "StatefulSet x", "Cluster x", "Prometheus x", "Tenant x"]);
+        assert_eq!(
+            objects,
+            ["PersistentVolumeClaim x", "StatefulSet x", "Cluster x", "Prometheus x", "Tenant x"]
+        );
     }
 
     #[test]

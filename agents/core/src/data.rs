@@ -1,5 +1,5 @@
-//! Objects of a workload in a cluster that may hold data. They stay when the workload moves, until its owner requests their
-//! removal.
+//! Objects of a workload in a cluster that may hold data. They stay when the workload moves, until
+//! its owner requests their removal.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -18,13 +18,14 @@ use crate::{base, pods};
 pub struct WorkloadData {
     /// Last epoch that ran in this cluster. 0 if none ran yet; the volumes are then empty.
     pub epoch: u64,
-    /// Time since which no pod may start in the namespace (RFC 3339, by the cluster's clock). `null` if pods may start,
-    /// or if the cluster does not report the time.
+    /// Time since which no pod may start in the namespace (RFC 3339, by the cluster's clock).
+    /// `null` if pods may start, or if the cluster does not report the time.
     pub closed: Option<String>,
-    /// Reason why the removal of the namespace is not complete, as reported by the cluster. `null` if the namespace is
-    /// not being removed.
+    /// Reason why the removal of the namespace is not complete, as reported by the cluster. `null`
+    /// if the namespace is not being removed.
     pub removing: Option<String>,
-    /// Volume claims, and other objects that may contain data or that would delete data together with themselves.
+    /// Volume claims, and other objects that may contain data or that would delete data together
+    /// with themselves.
     pub objects: Vec<DataObject>,
 }
 
@@ -36,7 +37,8 @@ pub struct DataObject {
     pub kind: String,
     /// Name of the object.
     pub name: String,
-    /// Size of a claim's volume, or the requested size if there is no volume yet. `null` for other objects.
+    /// Size of a claim's volume, or the requested size if there is no volume yet. `null` for other
+    /// objects.
     pub size: Option<String>,
     /// Storage class of a claim. `null` for other objects.
     pub class: Option<String>,
@@ -47,8 +49,9 @@ pub struct DataObject {
 }
 
 impl WorkloadData {
-    /// Collects the objects that may hold data. `claims` are all volume claims in the namespace, because those of a StatefulSet
-    /// lack the owner's label. Returns `None` if the cluster has no object of the workload.
+    /// Collects the objects that may hold data. `claims` are all volume claims in the namespace,
+    /// because those of a StatefulSet lack the owner's label. Returns `None` if the cluster has no
+    /// object of the workload.
     #[must_use]
     pub fn of(workload: &WorkloadName, observed: &ObservedCopy, claims: &[Value]) -> Option<Self> {
         let facts = match &observed.namespace {
@@ -61,7 +64,9 @@ impl WorkloadData {
         let closed = facts.as_ref().filter(|facts| facts.fenced && !facts.standby).and(quota);
 
         let mut objects: Vec<DataObject> = claims.iter().map(claim).collect();
-        let is_other = |key: &ObjectKey| key.kind.kind != "PersistentVolumeClaim" && pods::may_hold_data(&key.kind);
+        let is_other = |key: &ObjectKey| {
+            key.kind.kind != "PersistentVolumeClaim" && pods::may_hold_data(&key.kind)
+        };
         let others = observed.objects.iter().filter(|(key, _)| is_other(key));
         objects.extend(others.map(|(key, object)| other(&key.kind.kind, &object.live)));
         objects.sort();
@@ -81,7 +86,9 @@ impl WorkloadData {
 /// Returns when the agent last changed an object, as recorded by the API server.
 fn applied_at(live: &Value) -> Option<String> {
     let fields = live["metadata"]["managedFields"].as_array()?;
-    let own = fields.iter().find(|one| one["manager"] == names::FIELD_MANAGER && one["subresource"].is_null());
+    let own = fields
+        .iter()
+        .find(|one| one["manager"] == names::FIELD_MANAGER && one["subresource"].is_null());
     text(&own?["time"])
 }
 
@@ -134,7 +141,8 @@ mod tests {
         let fields = json!([{ "manager": "kube-controller-manager", "subresource": "status", "time": "2026-11-22T17:00:00Z" },
             { "manager": names::FIELD_MANAGER, "time": "2026-11-22T16:04:31Z" }]);
         let own = |key: ObjectKey, live: Value| (key, object(live));
-        let named = |api: &str, kind: &str, name: &str| ObjectKey::new(api, kind, Some("kfz"), name);
+        let named =
+            |api: &str, kind: &str, name: &str| ObjectKey::new(api, kind, Some("kfz"), name);
         let objects = [
             own(base::quota_key("kfz"), json!({ "metadata": { "managedFields": fields } })),
             own(named("apps/v1", "Deployment", "web"), json!({ "metadata": { "name": "web" } })),
@@ -154,7 +162,10 @@ mod tests {
         let workload = "kfz".parse().unwrap();
 
         let data = WorkloadData::of(&workload, &observed(namespace(4, true)), &[claim]).unwrap();
-        assert_eq!((data.epoch, data.closed.as_deref(), &data.removing), (4, Some("2026-11-22T16:04:31Z"), &None));
+        assert_eq!(
+            (data.epoch, data.closed.as_deref(), &data.removing),
+            (4, Some("2026-11-22T16:04:31Z"), &None)
+        );
 
         let text = |text: &str| Some(text.to_owned());
         let database = DataObject {
@@ -182,7 +193,8 @@ mod tests {
         let at = |namespace| WorkloadData::of(&workload, &observed(namespace), &[]);
         assert_eq!(at(namespace(4, false)).unwrap().closed, None);
         assert!(at(NamespaceState::Absent).is_none() && at(NamespaceState::Foreign).is_none());
-        let removing = at(NamespaceState::Terminating { waits_for: "a finalizer".to_owned() }).unwrap();
+        let removing =
+            at(NamespaceState::Terminating { waits_for: "a finalizer".to_owned() }).unwrap();
         assert_eq!(removing.removing.as_deref(), Some("a finalizer"));
     }
 }

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use verbund_model::resource::{
-    Amounts, ApiKind, Data, DatabaseCheck, FenceLevel, Lag, Mode, Replication, Stuck, WalEnd, WorkloadSpec,
+    Amounts, ApiKind, Data, DatabaseCheck, FenceLevel, Lag, Mode, Replication, Stuck, WalEnd,
+    WorkloadSpec,
 };
 use verbund_model::{ClusterName, Document, OrgName, SecretName, WorkloadName};
 
@@ -21,8 +22,8 @@ pub enum DesiredRole {
     Stopping,
     /// Remove it, because the federation has no copy here.
     Gone {
-        /// True if the workload itself was deleted. Then everything is removed. Otherwise its namespace stays, with all objects
-        /// that may hold data.
+        /// True if the workload itself was deleted. Then everything is removed. Otherwise its
+        /// namespace stays, with all objects that may hold data.
         deleted: bool,
     },
 }
@@ -46,7 +47,8 @@ pub struct DesiredCopy {
     /// Its secrets, unencrypted. They are sent only to agents of sites that can open them.
     #[serde(default)]
     pub secrets: Arc<[DesiredSecret]>,
-    /// Further objects to apply. They were sealed, and are unencrypted here. Each value is a JSON list of Kubernetes documents.
+    /// Further objects to apply. They were sealed, and are unencrypted here. Each value is a JSON
+    /// list of Kubernetes documents.
     #[serde(default)]
     pub sealed_manifests: Arc<[DesiredSecret]>,
     /// The resources that it may use.
@@ -76,14 +78,16 @@ pub struct DesiredDatabase {
 pub struct Measuring {
     /// `None` until an agent has reported a measurement.
     pub check: Option<DatabaseCheck>,
-    /// True if the standby's cluster holds a lease. Otherwise its agent may be down, and its last report outdated.
+    /// True if the standby's cluster holds a lease. Otherwise its agent may be down, and its last
+    /// report outdated.
     pub standby_has_lease: bool,
 }
 
 impl Measuring {
     /// Returns true unless a living agent says that the standby keeps up.
     pub(crate) fn doubts_standby(&self) -> bool {
-        !self.standby_has_lease || self.check.as_ref().and_then(|check| check.lag) != Some(Lag::Small)
+        !self.standby_has_lease
+            || self.check.as_ref().and_then(|check| check.lag) != Some(Lag::Small)
     }
 
     /// Returns what the log knows about a standby's database that is stuck at `end`.
@@ -112,21 +116,28 @@ impl DesiredCopy {
         matches!(self.mode, Mode::Exclusive { .. })
     }
 
-    /// Returns the copy for an agent of a release without databases. Such an agent would reject the whole desired state. With
-    /// manifests that it cannot open, it changes no object of this workload, and reports the reason.
+    /// Returns the copy for an agent of a release without databases. Such an agent would reject the
+    /// whole desired state. With manifests that it cannot open, it changes no object of this
+    /// workload, and reports the reason.
     #[must_use]
     pub fn without_database(&self) -> Option<Self> {
         let name = self.database.as_ref()?.data.authority()?;
-        let content = SecretContent::Closed { reason: "this agent is too old for spec.data; update it".to_owned() };
+        let content = SecretContent::Closed {
+            reason: "this agent is too old for spec.data; update it".to_owned(),
+        };
         let sealed_manifests = Arc::new([DesiredSecret { name, stamp: String::new(), content }]);
         Some(Self { database: None, sealed_manifests, ..self.clone() })
     }
 
-    /// Returns the copy for an agent of a release that does not measure databases, if it needs another one.
+    /// Returns the copy for an agent of a release that does not measure databases, if it needs
+    /// another one.
     #[must_use]
     pub fn without_measuring(&self) -> Option<Self> {
         let database = self.database.as_ref().filter(|database| database.measuring.is_some())?;
-        Some(Self { database: Some(DesiredDatabase { measuring: None, ..database.clone() }), ..self.clone() })
+        Some(Self {
+            database: Some(DesiredDatabase { measuring: None, ..database.clone() }),
+            ..self.clone()
+        })
     }
 
     /// Returns the fence level of an exclusive copy.
@@ -144,7 +155,8 @@ impl DesiredCopy {
 pub struct DesiredSecret {
     /// Also the name of the Kubernetes Secret.
     pub name: SecretName,
-    /// Identifies the values, and changes whenever they change. Empty for a secret that was never sealed.
+    /// Identifies the values, and changes whenever they change. Empty for a secret that was never
+    /// sealed.
     pub stamp: String,
     pub content: SecretContent,
 }
@@ -203,6 +215,12 @@ impl Desired {
     /// Returns a desired state without copies and without a lease.
     #[must_use]
     pub const fn nothing(cluster: ClusterName) -> Self {
-        Self { index: 0, cluster, lease: None, cluster_kinds: BTreeSet::new(), workloads: BTreeMap::new() }
+        Self {
+            index: 0,
+            cluster,
+            lease: None,
+            cluster_kinds: BTreeSet::new(),
+            workloads: BTreeMap::new(),
+        }
     }
 }

@@ -38,8 +38,8 @@ pub struct LogQuery {
     pub container: Option<String>,
     /// Maximum number of lines of each container. The last ones are returned.
     pub tail: u32,
-    /// Selects lines written at this time or later, in milliseconds since 1970 by the cluster's clock. Without it,
-    /// lines of any age are selected.
+    /// Selects lines written at this time or later, in milliseconds since 1970 by the cluster's
+    /// clock. Without it, lines of any age are selected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub since: Option<u64>,
     /// Whether to return the log of each container's previous run instead of the current one.
@@ -55,8 +55,8 @@ pub struct LogLine {
     pub pod: String,
     /// Name of the container.
     pub container: String,
-    /// Time at which the line was written, in milliseconds since 1970 by the cluster's clock. Absent if the cluster
-    /// does not report it.
+    /// Time at which the line was written, in milliseconds since 1970 by the cluster's clock.
+    /// Absent if the cluster does not report it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time: Option<u64>,
     /// Text of the line.
@@ -81,44 +81,56 @@ pub struct ClusterEvent {
     pub count: u32,
 }
 
-/// Access to a cluster. Every operation can be repeated without harm. An operation that fails may have taken effect in part.
+/// Access to a cluster. Every operation can be repeated without harm. An operation that fails may
+/// have taken effect in part.
 pub trait Driver: Send + Sync + 'static {
     /// Its message names the operation that failed, and the cause.
     type Error: std::error::Error + Send + Sync + 'static;
 
-    /// Measures the state of the cluster. Fails if its API server does not answer. Other problems are part of the observation.
+    /// Measures the state of the cluster. Fails if its API server does not answer. Other problems
+    /// are part of the observation.
     fn measure(&self) -> impl Future<Output = Result<Measured, Self::Error>> + Send;
 
     /// Returns every workload that has a namespace or any object with the owner's label.
     fn present(&self) -> impl Future<Output = Result<BTreeSet<WorkloadName>, Self::Error>> + Send;
 
-    /// Returns the observed state of all workloads in `wanted`. For each workload, `wanted` contains the keys of the objects to
-    /// apply, so that the driver also finds existing objects without the owner's label.
+    /// Returns the observed state of all workloads in `wanted`. For each workload, `wanted`
+    /// contains the keys of the objects to apply, so that the driver also finds existing objects
+    /// without the owner's label.
     fn observe(
         &self,
         wanted: &BTreeMap<WorkloadName, BTreeSet<ObjectKey>>,
     ) -> impl Future<Output = Result<Observed, Self::Error>> + Send;
 
-    /// Waits until workloads may have changed since the last call, and returns their names. It may return too many of them, and
-    /// may never return. No change is lost if the future is dropped.
+    /// Waits until workloads may have changed since the last call, and returns their names. It may
+    /// return too many of them, and may never return. No change is lost if the future is dropped.
     fn changed(&self) -> impl Future<Output = BTreeSet<WorkloadName>> + Send;
 
-    /// Applies an object server-side, with the field manager [`crate::names::FIELD_MANAGER`] and by force, so that fields that
-    /// left the object are removed. [`Object::origin`] determines whose rights are used. Fails if the object no longer has the
-    /// version [`Object::expect`], or if an existing namespace of this name does not belong to the workload.
-    fn apply(&self, workload: &WorkloadName, object: &Object) -> impl Future<Output = Result<(), Self::Error>> + Send;
+    /// Applies an object server-side, with the field manager [`crate::names::FIELD_MANAGER`] and by
+    /// force, so that fields that left the object are removed. [`Object::origin`] determines whose
+    /// rights are used. Fails if the object no longer has the version [`Object::expect`], or if an
+    /// existing namespace of this name does not belong to the workload.
+    fn apply(
+        &self,
+        workload: &WorkloadName,
+        object: &Object,
+    ) -> impl Future<Output = Result<(), Self::Error>> + Send;
 
-    /// Returns the result that [`Driver::apply`] would have for an object of the manifests, and the warnings of the API server.
-    /// Does not store anything.
+    /// Returns the result that [`Driver::apply`] would have for an object of the manifests, and the
+    /// warnings of the API server. Does not store anything.
     fn dry_run(
         &self,
         workload: &WorkloadName,
         object: &Object,
     ) -> impl Future<Output = Result<(TryOutcome, Vec<String>), Self::Error>> + Send;
 
-    /// Deletes an object if it has the owner's label of this workload, and its dependents in the background. Succeeds if the
-    /// object does not exist.
-    fn delete(&self, workload: &WorkloadName, key: &ObjectKey) -> impl Future<Output = Result<(), Self::Error>> + Send;
+    /// Deletes an object if it has the owner's label of this workload, and its dependents in the
+    /// background. Succeeds if the object does not exist.
+    fn delete(
+        &self,
+        workload: &WorkloadName,
+        key: &ObjectKey,
+    ) -> impl Future<Output = Result<(), Self::Error>> + Send;
 
     /// Returns true if an apply failed because the object must be recreated to change it.
     fn is_fixed(&self, error: &Self::Error) -> bool {
@@ -126,7 +138,8 @@ pub trait Driver: Send + Sync + 'static {
         false
     }
 
-    /// Deletes an object so that it can be recreated under the same name. Objects that hold its data stay for the new one.
+    /// Deletes an object so that it can be recreated under the same name. Objects that hold its
+    /// data stay for the new one.
     fn make_way(
         &self,
         workload: &WorkloadName,
@@ -135,13 +148,22 @@ pub trait Driver: Send + Sync + 'static {
         self.delete(workload, key)
     }
 
-    /// Deletes all pods in a workload's namespace that are not terminating yet, with a grace period of `grace` milliseconds. The
-    /// grace period is rounded down to whole seconds, but it is at least one second. Without it, pods would be removed before the
-    /// kubelet confirms that they have stopped.
-    fn delete_pods(&self, workload: &WorkloadName, grace: u32) -> impl Future<Output = Result<(), Self::Error>> + Send;
+    /// Deletes all pods in a workload's namespace that are not terminating yet, with a grace period
+    /// of `grace` milliseconds. The grace period is rounded down to whole seconds, but it is at
+    /// least one second. Without it, pods would be removed before the kubelet confirms that they
+    /// have stopped.
+    fn delete_pods(
+        &self,
+        workload: &WorkloadName,
+        grace: u32,
+    ) -> impl Future<Output = Result<(), Self::Error>> + Send;
 
-    /// Returns the whole bodies of all volume claims in a workload's namespace, including those that the agent did not create.
-    fn volume_claims(&self, workload: &WorkloadName) -> impl Future<Output = Result<Vec<Value>, Self::Error>> + Send;
+    /// Returns the whole bodies of all volume claims in a workload's namespace, including those
+    /// that the agent did not create.
+    fn volume_claims(
+        &self,
+        workload: &WorkloadName,
+    ) -> impl Future<Output = Result<Vec<Value>, Self::Error>> + Send;
 
     /// Deletes these pods, in the same way as [`Driver::delete_pods`].
     fn restart_pods(
@@ -151,8 +173,8 @@ pub trait Driver: Send + Sync + 'static {
         grace: u32,
     ) -> impl Future<Output = Result<(), Self::Error>> + Send;
 
-    /// Returns the answers that are known already. The others are requested in the background, and [`Driver::changed`] names the
-    /// workload when one arrives.
+    /// Returns the answers that are known already. The others are requested in the background, and
+    /// [`Driver::changed`] names the workload when one arrives.
     fn images(&self, workload: &WorkloadName, questions: &BTreeSet<ImageQuestion>) -> ImageAnswers;
 
     /// Returns true if images are copied to a registry of the cluster's site.
@@ -160,15 +182,15 @@ pub trait Driver: Send + Sync + 'static {
         false
     }
 
-    /// Returns the references to images that are copied already. The others are copied in the background, as in
-    /// [`Driver::images`].
+    /// Returns the references to images that are copied already. The others are copied in the
+    /// background, as in [`Driver::images`].
     fn mirrored(&self, workload: &WorkloadName, images: &BTreeSet<ImageQuestion>) -> MirrorAnswers {
         let _ = (workload, images);
         MirrorAnswers::new()
     }
 
-    /// Reads the state of a workload's database. The reading is empty if the database does not run. `timeout` limits the
-    /// wait for its metrics.
+    /// Reads the state of a workload's database. The reading is empty if the database does not run.
+    /// `timeout` limits the wait for its metrics.
     fn database(
         &self,
         workload: &WorkloadName,
@@ -179,8 +201,9 @@ pub trait Driver: Send + Sync + 'static {
         std::future::ready(Ok(DatabaseReading::default()))
     }
 
-    /// Makes the operator of a database check it now. The `Cluster` must not change for that, because the operator's own writes
-    /// would then fail with a conflict. `mark` differs from that of the last call.
+    /// Makes the operator of a database check it now. The `Cluster` must not change for that,
+    /// because the operator's own writes would then fail with a conflict. `mark` differs from that
+    /// of the last call.
     fn nudge(
         &self,
         workload: &WorkloadName,
@@ -192,10 +215,16 @@ pub trait Driver: Send + Sync + 'static {
     }
 
     /// Returns the last log lines of a workload's containers.
-    fn logs(&self, query: &LogQuery) -> impl Future<Output = Result<Vec<LogLine>, Self::Error>> + Send;
+    fn logs(
+        &self,
+        query: &LogQuery,
+    ) -> impl Future<Output = Result<Vec<LogLine>, Self::Error>> + Send;
 
     /// Returns the cluster's events about a workload's objects, oldest first.
-    fn events(&self, workload: &WorkloadName) -> impl Future<Output = Result<Vec<ClusterEvent>, Self::Error>> + Send;
+    fn events(
+        &self,
+        workload: &WorkloadName,
+    ) -> impl Future<Output = Result<Vec<ClusterEvent>, Self::Error>> + Send;
 }
 
 /// Returns the observed state of a workload without any objects in the cluster.

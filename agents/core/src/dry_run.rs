@@ -1,4 +1,5 @@
-//! Tries a workload in a cluster before it is applied. The API server checks each object without storing it.
+//! Tries a workload in a cluster before it is applied. The API server checks each object without
+//! storing it.
 
 use std::sync::Arc;
 
@@ -17,7 +18,8 @@ use crate::reconcile::{OwnObjects, conflict};
 use crate::render::{Context, DesiredObject, render};
 use crate::settings::Settings;
 
-/// A workload that a cluster's API server is to check before it is applied. The caller signs both fields.
+/// A workload that a cluster's API server is to check before it is applied. The caller signs both
+/// fields.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ServerDryRun {
@@ -35,7 +37,8 @@ pub struct TriedObject {
     pub object: String,
     /// Change that applying the workload would make to the object.
     pub outcome: TryOutcome,
-    /// Warnings of the API server, for example about an API version that the next Kubernetes version removes.
+    /// Warnings of the API server, for example about an API version that the next Kubernetes
+    /// version removes.
     pub warnings: Vec<String>,
 }
 
@@ -62,8 +65,8 @@ pub enum TryOutcome {
 }
 
 impl ServerDryRun {
-    /// Returns the copy that would run there. An existing copy keeps its epoch and its secrets, so that unchanged objects are
-    /// reported as such.
+    /// Returns the copy that would run there. An existing copy keeps its epoch and its secrets, so
+    /// that unchanged objects are reported as such.
     #[must_use]
     pub fn copy(&self, there: Option<&DesiredCopy>) -> DesiredCopy {
         let Workload { name, organisation, spec, .. } = &self.workload;
@@ -90,7 +93,11 @@ impl ServerDryRun {
 pub type ToTry = (Arc<Object>, Option<TryOutcome>);
 
 /// Returns the objects of a copy to try.
-pub fn objects(copy: &DesiredCopy, observed: &ObservedCopy, context: &Context<'_>) -> Result<Vec<ToTry>, Unfit> {
+pub fn objects(
+    copy: &DesiredCopy,
+    observed: &ObservedCopy,
+    context: &Context<'_>,
+) -> Result<Vec<ToTry>, Unfit> {
     let closed = match &observed.namespace {
         NamespaceState::Ours(namespace) => Facts::read(&namespace.live).fenced,
         _ => true,
@@ -102,7 +109,9 @@ pub fn objects(copy: &DesiredCopy, observed: &ObservedCopy, context: &Context<'_
         }
 
         let untried = |reason: &str| Some(TryOutcome::Untried { reason: reason.to_owned() });
-        let is_there = |wanted: &ObjectKey| observed.objects.keys().any(|key| key.identity() == wanted.identity());
+        let is_there = |wanted: &ObjectKey| {
+            observed.objects.keys().any(|key| key.identity() == wanted.identity())
+        };
         if one.defined_by.as_ref().is_some_and(|definition| !is_there(definition)) {
             return untried(
                 "the workload itself defines its kind, so it can be tried only after the workload is applied",
@@ -119,8 +128,8 @@ pub fn objects(copy: &DesiredCopy, observed: &ObservedCopy, context: &Context<'_
     Ok(objects.map(|one| (one.object.clone(), known(&one))).collect())
 }
 
-/// Returns the base objects of a fenced namespace, in the order of application. Objects can be tried in this namespace, because
-/// nothing can run there.
+/// Returns the base objects of a fenced namespace, in the order of application. Objects can be
+/// tried in this namespace, because nothing can run there.
 #[must_use]
 pub fn closed_namespace(copy: &DesiredCopy, settings: &Settings) -> Vec<Object> {
     let facts = Facts { fenced: true, ..Facts::of(copy) };

@@ -1,5 +1,5 @@
-//! The information about a workload that its namespace records. It is enough to fence the workload when the desired
-//! state is unknown.
+//! The information about a workload that its namespace records. It is enough to fence the workload
+//! when the desired state is unknown.
 
 use serde_json::Value;
 use verbund_model::resource::{FenceLevel, Mode};
@@ -26,7 +26,8 @@ pub struct Facts {
     pub fenced: bool,
     /// True if replicas may start although the namespace is fenced.
     pub standby: bool,
-    /// True if a recovery has lost the workload. The log then does not keep its name for its organisation.
+    /// True if a recovery has lost the workload. The log then does not keep its name for its
+    /// organisation.
     pub orphan: bool,
     /// The start commands of images (see `images`). Empty if none are recorded.
     pub images: String,
@@ -61,13 +62,16 @@ impl Facts {
         }
     }
 
-    /// Reads the facts from a namespace. Values that cannot be parsed become the cautious default: 0, or `false` for
-    /// `fenced`.
+    /// Reads the facts from a namespace. Values that cannot be parsed become the cautious default:
+    /// 0, or `false` for `fenced`.
     #[must_use]
     pub fn read(namespace: &Value) -> Self {
         let metadata = &namespace["metadata"];
-        let text = |field: &str, name: &str| metadata[field][name].as_str().unwrap_or_default().to_owned();
-        let number = |name: &str| metadata["annotations"][name].as_str().and_then(|n| n.parse().ok()).unwrap_or(0);
+        let text =
+            |field: &str, name: &str| metadata[field][name].as_str().unwrap_or_default().to_owned();
+        let number = |name: &str| {
+            metadata["annotations"][name].as_str().and_then(|n| n.parse().ok()).unwrap_or(0)
+        };
         Self {
             workload: text("labels", names::WORKLOAD),
             organisation: text("annotations", names::ORGANISATION),

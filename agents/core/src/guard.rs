@@ -6,12 +6,13 @@ use crate::desired::DesiredCopy;
 use crate::names;
 use crate::settings::Settings;
 
-/// The annotation that names the container whose log `kubectl logs` shows by default. That must be the program's container, not
-/// the guard's.
+/// The annotation that names the container whose log `kubectl logs` shows by default. That must be
+/// the program's container, not the guard's.
 const DEFAULT_CONTAINER: &str = "kubectl.kubernetes.io/default-container";
 
-/// Adds the guard to a pod template: a volume, a container that copies the guard there before all others start, and the guard in
-/// front of each container's command. If the manifest has no command, `images` has already added that of the image.
+/// Adds the guard to a pod template: a volume, a container that copies the guard there before all
+/// others start, and the guard in front of each container's command. If the manifest has no
+/// command, `images` has already added that of the image.
 pub fn inject(template: &mut Value, copy: &DesiredCopy, settings: &Settings) {
     let Some(spec) = template.get_mut("spec").and_then(Value::as_object_mut) else { return };
     let volume = json!({ "name": names::GUARD, "emptyDir": { "sizeLimit": "64Mi" } });
@@ -36,17 +37,21 @@ pub fn inject(template: &mut Value, copy: &DesiredCopy, settings: &Settings) {
     }
 }
 
-/// Returns true if a sidecar can copy the guard instead of an init container. This is only possible if the pod has no other init
-/// containers, because those would have to start later, and if it never ends by itself.
+/// Returns true if a sidecar can copy the guard instead of an init container. This is only possible
+/// if the pod has no other init containers, because those would have to start later, and if it
+/// never ends by itself.
 fn allows_sidecar(spec: &Map<String, Value>) -> bool {
-    let has_early = spec.get("initContainers").and_then(Value::as_array).is_some_and(|list| !list.is_empty());
-    !has_early && spec.get("restartPolicy").is_none_or(|policy| policy.is_null() || policy == "Always")
+    let has_early =
+        spec.get("initContainers").and_then(Value::as_array).is_some_and(|list| !list.is_empty());
+    !has_early
+        && spec.get("restartPolicy").is_none_or(|policy| policy.is_null() || policy == "Always")
 }
 
-/// Turns the copying init container into a sidecar, so that pods start up to a second faster. That second matters during a
-/// failover: the kubelet notices the end of an init container only at its next check. Regular containers, however, start one
-/// after the other, each after the `postStart` hook of the previous one. If a runtime does not keep that order, a container fails
-/// because the guard is missing, and is restarted.
+/// Turns the copying init container into a sidecar, so that pods start up to a second faster. That
+/// second matters during a failover: the kubelet notices the end of an init container only at its
+/// next check. Regular containers, however, start one after the other, each after the `postStart`
+/// hook of the previous one. If a runtime does not keep that order, a container fails because the
+/// guard is missing, and is restarted.
 fn into_sidecar(mut copier: Value, settings: &Settings) -> Value {
     let copies = copier["command"].take();
     copier["lifecycle"] = json!({ "postStart": { "exec": { "command": copies } } });
@@ -56,7 +61,8 @@ fn into_sidecar(mut copier: Value, settings: &Settings) -> Value {
     copier
 }
 
-/// Returns the init container that copies the guard. It meets Pod Security `restricted`, even if the pod's own settings do not.
+/// Returns the init container that copies the guard. It meets Pod Security `restricted`, even if
+/// the pod's own settings do not.
 fn copier(settings: &Settings) -> Value {
     let mut copier = json!({
         "name": names::GUARD,
@@ -93,8 +99,8 @@ fn guard(container: &mut Value, copy: &DesiredCopy, settings: &Settings) {
     set_env(container, names::ENV_STOP_BUDGET, &copy.stop_budget.to_string());
 }
 
-/// Sets an environment variable of a container, overriding the manifest's value. It comes first, so that other variables can
-/// refer to it.
+/// Sets an environment variable of a container, overriding the manifest's value. It comes first, so
+/// that other variables can refer to it.
 pub fn set_env(container: &mut Value, name: &str, value: &str) {
     let variables = &mut container["env"];
     if let Value::Array(variables) = variables {

@@ -1,9 +1,10 @@
 //! Start commands of images, for guarded containers whose manifest has no `command`.
 //!
-//! The guard becomes the container's command, which replaces that of the image. So the agent has to read the image's command from
-//! its registry and pass it to the guard. The answers are stored in an annotation of the workload's namespace, for each pod
-//! template of the manifest. Registries are not asked again until a template changes. So neither an unreachable registry nor a
-//! moved tag changes a pod. A standby stores the answers, too, so that a failover needs no registry.
+//! The guard becomes the container's command, which replaces that of the image. So the agent has to
+//! read the image's command from its registry and pass it to the guard. The answers are stored in
+//! an annotation of the workload's namespace, for each pod template of the manifest. Registries are
+//! not asked again until a template changes. So neither an unreachable registry nor a moved tag
+//! changes a pod. A standby stores the answers, too, so that a failover needs no registry.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -33,7 +34,8 @@ pub struct ImageConfig {
     pub stop_signal: Option<String>,
 }
 
-/// Configurations of images, or the reasons why they cannot be read. Missing answers are still pending.
+/// Configurations of images, or the reasons why they cannot be read. Missing answers are still
+/// pending.
 pub type ImageAnswers = Answers<ImageConfig>;
 
 /// An image of a template whose configuration is needed.
@@ -41,7 +43,8 @@ pub type ImageAnswers = Answers<ImageConfig>;
 struct Need {
     template: String,
     question: ImageQuestion,
-    /// True if its registry may be asked. An image that is never pulled may exist only on the cluster's nodes.
+    /// True if its registry may be asked. An image that is never pulled may exist only on the
+    /// cluster's nodes.
     pulled: bool,
 }
 
@@ -55,7 +58,8 @@ pub struct ImageNeeds {
 }
 
 impl ImageNeeds {
-    /// Collects the images that the manifests of a copy need, and the answers stored in its namespace.
+    /// Collects the images that the manifests of a copy need, and the answers stored in its
+    /// namespace.
     #[must_use]
     pub fn of(copy: &DesiredCopy, observed: &ObservedCopy, cluster: Cluster<'_>) -> Self {
         let runs = matches!(copy.role, DesiredRole::Active | DesiredRole::Standby);
@@ -67,14 +71,23 @@ impl ImageNeeds {
             _ => (String::new(), false),
         };
         let manifests = manifest::read(copy, cluster).unwrap_or_default();
-        let templates = manifests.iter().filter_map(|manifest| pods::template(&manifest.key.kind, &manifest.body));
-        Self { needs: templates.flat_map(needs).collect(), kept: StoredAnswers::read(&kept), has_namespace }
+        let templates = manifests
+            .iter()
+            .filter_map(|manifest| pods::template(&manifest.key.kind, &manifest.body));
+        Self {
+            needs: templates.flat_map(needs).collect(),
+            kept: StoredAnswers::read(&kept),
+            has_namespace,
+        }
     }
 
     /// Returns the questions to registries.
     #[must_use]
     pub fn questions(&self) -> BTreeSet<ImageQuestion> {
-        let open = self.needs.iter().filter(|need| self.has_namespace && need.pulled && self.kept_for(need).is_none());
+        let open = self
+            .needs
+            .iter()
+            .filter(|need| self.has_namespace && need.pulled && self.kept_for(need).is_none());
         open.map(|need| need.question.clone()).collect()
     }
 
@@ -84,14 +97,19 @@ impl ImageNeeds {
         let (mut known, mut lacking) = (StoredAnswers::default(), BTreeMap::new());
         for need in &self.needs {
             let image = &need.question.image;
-            // If the registry fails, the answer about the same image in an earlier template is used.
+            // If the registry fails, the answer about the same image in an earlier template is
+            // used.
             let earlier = || self.kept.of_image(image);
             let config = match (self.kept_for(need), answers.get(&need.question)) {
                 (Some(kept), _) => Ok(kept.clone()),
                 (None, Some(Ok(config))) => Ok(config.clone()),
                 (None, Some(Err(why))) => earlier().cloned().ok_or_else(|| why.clone()),
-                (None, None) if need.pulled => Err("waiting for an answer from its registry".to_owned()),
-                (None, None) => Err("its registry is not asked, because imagePullPolicy is Never".to_owned()),
+                (None, None) if need.pulled => {
+                    Err("waiting for an answer from its registry".to_owned())
+                }
+                (None, None) => {
+                    Err("its registry is not asked, because imagePullPolicy is Never".to_owned())
+                }
             };
             match config {
                 Ok(config) => known.insert(&need.template, image, config),
@@ -110,7 +128,8 @@ impl ImageNeeds {
 
 fn needs(template: &Value) -> Vec<Need> {
     let spec = &template["spec"];
-    let containers = ["initContainers", "containers"].into_iter().flat_map(|list| spec[list].as_array());
+    let containers =
+        ["initContainers", "containers"].into_iter().flat_map(|list| spec[list].as_array());
     let silent = containers.flatten().filter(|container| !has_command(container));
     let need = |container: &Value| Need {
         template: digest(template),
@@ -130,20 +149,25 @@ pub struct Images {
 }
 
 impl Images {
-    /// Returns the value for the annotation [`names::IMAGES`], which is empty if there is nothing to store.
+    /// Returns the value for the annotation [`names::IMAGES`], which is empty if there is nothing
+    /// to store.
     #[must_use]
     pub fn to_keep(&self) -> String {
         self.kept.to_annotation()
     }
 
-    /// Returns the reason if the start command of an image is unknown. A standby reports it, because it could not start.
+    /// Returns the reason if the start command of an image is unknown. A standby reports it,
+    /// because it could not start.
     #[must_use]
     pub fn lacking(&self) -> Option<String> {
-        self.lacking.iter().next().map(|(image, why)| format!("cannot find the start command of image {image}: {why}"))
+        self.lacking
+            .iter()
+            .next()
+            .map(|(image, why)| format!("cannot find the start command of image {image}: {why}"))
     }
 
-    /// Sets command and stop signal of each container. The template must still be the one in the manifest. Fails if a container
-    /// has no command and that of its image is unknown.
+    /// Sets command and stop signal of each container. The template must still be the one in the
+    /// manifest. Fails if a container has no command and that of its image is unknown.
     pub fn complete(&self, template: &mut Value) -> Result<(), String> {
         let known = self.known.of_template(&digest(template));
         for container in containers_mut(template) {
@@ -158,7 +182,9 @@ impl Images {
 
             let is_set = |one: &Value| one["name"] == names::ENV_STOP_SIGNAL;
             if let Some(signal) = signal.filter(|signal| is_custom_signal(signal))
-                && !container["env"].as_array().is_some_and(|variables| variables.iter().any(is_set))
+                && !container["env"]
+                    .as_array()
+                    .is_some_and(|variables| variables.iter().any(is_set))
             {
                 guard::set_env(container, names::ENV_STOP_SIGNAL, &signal);
             }
@@ -168,7 +194,8 @@ impl Images {
     }
 
     fn lack(&self, container: &Value, image: &str) -> String {
-        let why = self.lacking.get(image).map_or("its registry has not been asked yet", String::as_str);
+        let why =
+            self.lacking.get(image).map_or("its registry has not been asked yet", String::as_str);
         explain(container, image, why)
     }
 }
@@ -181,8 +208,8 @@ fn explain(container: &Value, image: &str, why: &str) -> String {
     )
 }
 
-/// Sets command and arguments as defined by the image. As in Kubernetes, `args` of the container replace only the image's
-/// arguments.
+/// Sets command and arguments as defined by the image. As in Kubernetes, `args` of the container
+/// replace only the image's arguments.
 fn start(container: &mut Value, config: &ImageConfig) -> Result<(), String> {
     let has_args = container["args"].as_array().is_some_and(|args| !args.is_empty());
     if config.entrypoint.is_empty() && config.cmd.is_empty() && !has_args {
@@ -196,14 +223,14 @@ fn start(container: &mut Value, config: &ImageConfig) -> Result<(), String> {
     Ok(())
 }
 
-/// Escapes the words of an image's command for a field of a container. Kubernetes expands `$(NAME)` and `$$` in such a field, but
-/// not in an image.
+/// Escapes the words of an image's command for a field of a container. Kubernetes expands `$(NAME)`
+/// and `$$` in such a field, but not in an image.
 fn literal(words: &[String]) -> Value {
     words.iter().map(|word| word.replace('$', "$$")).collect()
 }
 
-/// Returns true if the guard must send another signal than SIGTERM, its default. Real-time signals are ignored, because only init
-/// systems understand them.
+/// Returns true if the guard must send another signal than SIGTERM, its default. Real-time signals
+/// are ignored, because only init systems understand them.
 fn is_custom_signal(signal: &str) -> bool {
     let real_time = signal.contains("RT") || signal.parse::<u8>().is_ok_and(|number| number > 31);
     !real_time && !["", "SIGTERM", "TERM", "15"].contains(&signal)

@@ -1,19 +1,22 @@
-//! Decides what an agent does: derives actions, each with its reason, from the desired state, the observed state and the lease
-//! (architecture/lease.md). `verbund-agent` carries them out through a [`Driver`]. There are two drivers: Kubernetes and the
-//! simulated cluster.
+//! Decides what an agent does: derives actions, each with its reason, from the desired state, the
+//! observed state and the lease (architecture/lease.md). `verbund-agent` carries them out through a
+//! [`Driver`]. There are two drivers: Kubernetes and the simulated cluster.
 //!
-//! The path of a workload: [`manifest`] rejects objects that may not run, [`mod@render`] turns manifests into the objects to
-//! apply, [`mod@reconcile`] compares these with the cluster, and [`readiness`] determines whether they are ready.
+//! The path of a workload: [`manifest`] rejects objects that may not run, [`mod@render`] turns
+//! manifests into the objects to apply, [`mod@reconcile`] compares these with the cluster, and
+//! [`readiness`] determines whether they are ready.
 //!
 //! Invariants:
-//! - An exclusive copy is applied only while the cluster holds the lease of the generation that the copy names. The desired state
-//!   must have been read linearizably in this run of the agent, at or after the log entry that opened the generation (lease.md 8
-//!   and 9). Otherwise the copy is fenced.
-//! - An epoch is never applied after a later one, or after a receipt that it has stopped (lease.md 11).
+//! - An exclusive copy is applied only while the cluster holds the lease of the generation that the
+//!   copy names. The desired state must have been read linearizably in this run of the agent, at or
+//!   after the log entry that opened the generation (lease.md 8 and 9). Otherwise the copy is
+//!   fenced.
+//! - An epoch is never applied after a later one, or after a receipt that it has stopped (lease.md
+//!   11).
 //! - Only objects with the owner's label are changed or removed.
 //!
-//! **Never in this crate**: tokio, clocks, randomness, files, the network or Kubernetes clients. The trait [`Driver`]
-//! only declares what a driver can do.
+//! **Never in this crate**: tokio, clocks, randomness, files, the network or Kubernetes clients.
+//! The trait [`Driver`] only declares what a driver can do.
 
 // A module imports only from the groups above its own.
 pub mod desired;
@@ -62,8 +65,8 @@ pub use action::{Act, Action, Why};
 pub use answers::{Answers, ImageQuestion};
 pub use data::{DataObject, WorkloadData};
 pub use desired::{
-    Desired, DesiredCopy, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret, Measuring, SecretContent,
-    SecretText,
+    Desired, DesiredCopy, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret, Measuring,
+    SecretContent, SecretText,
 };
 pub use driver::{ClusterEvent, Driver, LogLine, LogQuery, Measured};
 pub use dry_run::{ServerDryRun, TriedObject, TryOutcome};

@@ -1,5 +1,5 @@
-//! Parses and checks manifests. The agent rejects objects that may not run, even if the API accepted them (attack 23). The
-//! command line runs the same checks before a workload is signed.
+//! Parses and checks manifests. The agent rejects objects that may not run, even if the API
+//! accepted them (attack 23). The command line runs the same checks before a workload is signed.
 
 mod lists;
 mod pod;
@@ -82,7 +82,9 @@ impl fmt::Display for Unfit {
                     kinds.join(", ")
                 )
             }
-            Self::Closed { secret, reason } => write!(f, "cannot open the sealed manifests {secret}: {reason}"),
+            Self::Closed { secret, reason } => {
+                write!(f, "cannot open the sealed manifests {secret}: {reason}")
+            }
         }
     }
 }
@@ -127,8 +129,8 @@ pub struct Cluster<'a> {
     pub scopes: &'a Scopes,
 }
 
-/// Parses and checks the manifests of a copy. Returns those that are meant for this cluster. Fails if no part of the copy may be
-/// applied.
+/// Parses and checks the manifests of a copy. Returns those that are meant for this cluster. Fails
+/// if no part of the copy may be applied.
 pub fn read(copy: &DesiredCopy, cluster: Cluster<'_>) -> Result<Vec<Manifest>, Unfit> {
     let mut bodies = Vec::new();
     for (number, document) in copy.manifests.iter().enumerate() {
@@ -137,18 +139,31 @@ pub fn read(copy: &DesiredCopy, cluster: Cluster<'_>) -> Result<Vec<Manifest>, U
     let mut sealed = Vec::new();
     for secret in copy.sealed_manifests.iter() {
         match secret.manifests() {
-            Ok(all) => all.into_iter().for_each(|(place, one)| secret::join(&mut sealed, place, one.to_value())),
-            Err(Unreadable::Closed(reason)) => return Err(Unfit::Closed { secret: secret.name.clone(), reason }),
+            Ok(all) => all
+                .into_iter()
+                .for_each(|(place, one)| secret::join(&mut sealed, place, one.to_value())),
+            Err(Unreadable::Closed(reason)) => {
+                return Err(Unfit::Closed { secret: secret.name.clone(), reason });
+            }
             Err(Unreadable::NoList(field)) => {
                 let object = format!("sealed manifests {}", secret.name);
-                return Err(Unfit::Refused(vec![Fault { object, field, problem: Problem::NoList }]));
+                return Err(Unfit::Refused(vec![Fault {
+                    object,
+                    field,
+                    problem: Problem::NoList,
+                }]));
             }
         }
     }
     bodies.append(&mut sealed);
 
     let secrets = copy.secrets.iter().map(|secret| secret.name.clone()).collect();
-    let rules = Rules { workload: &copy.workload, mode: &copy.mode, secrets: &secrets, cluster: Some(cluster) };
+    let rules = Rules {
+        workload: &copy.workload,
+        mode: &copy.mode,
+        secrets: &secrets,
+        cluster: Some(cluster),
+    };
     let mut manifests = judge(bodies, &rules)?;
     manifests.retain(|manifest| {
         let clusters = clusters(&manifest.body);
@@ -158,7 +173,9 @@ pub fn read(copy: &DesiredCopy, cluster: Cluster<'_>) -> Result<Vec<Manifest>, U
     // The database runs at the standby, too. So do its backups, unless the owner says otherwise.
     let is_database = |body: &Value| {
         let data = copy.database.as_ref().map(|wanted| &wanted.data);
-        data.is_some_and(|data| data.is_cluster(body) || (data.is_own_schedule(body) && Role::of(body).is_none()))
+        data.is_some_and(|data| {
+            data.is_cluster(body) || (data.is_own_schedule(body) && Role::of(body).is_none())
+        })
     };
     for manifest in manifests.iter_mut().filter(|manifest| is_database(&manifest.body)) {
         let annotations = &mut manifest.body["metadata"]["annotations"];
@@ -170,8 +187,8 @@ pub fn read(copy: &DesiredCopy, cluster: Cluster<'_>) -> Result<Vec<Manifest>, U
     Ok(manifests)
 }
 
-/// Checks manifests, each with its position, in the same way as an agent before it applies them. Fails if none of them may be
-/// applied.
+/// Checks manifests, each with its position, in the same way as an agent before it applies them.
+/// Fails if none of them may be applied.
 pub fn judge(documents: Vec<(String, Value)>, rules: &Rules<'_>) -> Result<Vec<Manifest>, Unfit> {
     let mut faults = Vec::new();
     let mut refuse = |field: &str, problem| {
@@ -182,7 +199,8 @@ pub fn judge(documents: Vec<(String, Value)>, rules: &Rules<'_>) -> Result<Vec<M
         refuse("name", Problem::ReservedNamespace { found: namespace.to_owned() });
     }
 
-    let bodies = documents.into_iter().flat_map(|(place, document)| lists::placed(document, &place));
+    let bodies =
+        documents.into_iter().flat_map(|(place, document)| lists::placed(document, &place));
     let bodies: Vec<(String, Value)> = bodies.collect();
     if bodies.len() > MAX_OBJECTS {
         refuse("manifests", Problem::TooMany { found: bodies.len() });
@@ -197,7 +215,10 @@ pub fn judge(documents: Vec<(String, Value)>, rules: &Rules<'_>) -> Result<Vec<M
         match judge.one(&place, body, &mut faults) {
             Judged::Fits(manifest) => {
                 let same = |other: &Manifest| other.key.identity() == manifest.key.identity();
-                if manifests.iter().any(|other| same(other) && !are_apart(&other.body, &manifest.body)) {
+                if manifests
+                    .iter()
+                    .any(|other| same(other) && !are_apart(&other.body, &manifest.body))
+                {
                     let (object, field) = (manifest.key.to_string(), "metadata.name".to_owned());
                     faults.push(Fault { object, field, problem: Problem::Twice });
                 }
@@ -221,7 +242,8 @@ pub fn judge(documents: Vec<(String, Value)>, rules: &Rules<'_>) -> Result<Vec<M
 #[must_use]
 pub fn of_namespace(copy: &DesiredCopy) -> Option<Value> {
     let mut all = copy.manifests.iter().map(|document| document.to_value());
-    all.find(|body| body["apiVersion"] == "v1" && body["kind"] == "Namespace").map(|mut body| body["metadata"].take())
+    all.find(|body| body["apiVersion"] == "v1" && body["kind"] == "Namespace")
+        .map(|mut body| body["metadata"].take())
 }
 
 /// Returns the clusters for which an object is meant. An empty list means all clusters.
@@ -236,20 +258,31 @@ fn are_apart(one: &Value, other: &Value) -> bool {
     !one.is_empty() && !other.is_empty() && !one.iter().any(|name| other.contains(name))
 }
 
-/// Returns the kinds that the manifests define themselves, with their scope and the key of their custom resource definition
-/// (CRD).
+/// Returns the kinds that the manifests define themselves, with their scope and the key of their
+/// custom resource definition (CRD).
 fn definitions(bodies: &[(String, Value)]) -> BTreeMap<ApiKind, (Scope, ObjectKey)> {
     let mut found = BTreeMap::new();
     for (_, body) in bodies.iter().filter(|(_, body)| body["kind"] == "CustomResourceDefinition") {
-        let (Some(api), Some(name)) = (body["apiVersion"].as_str(), body["metadata"]["name"].as_str()) else {
+        let (Some(api), Some(name)) =
+            (body["apiVersion"].as_str(), body["metadata"]["name"].as_str())
+        else {
             continue;
         };
         let spec = &body["spec"];
         let scope = if spec["scope"] == "Cluster" { Scope::Cluster } else { Scope::Namespaced };
-        let (Some(group), Some(kind)) = (spec["group"].as_str(), spec["names"]["kind"].as_str()) else { continue };
+        let (Some(group), Some(kind)) = (spec["group"].as_str(), spec["names"]["kind"].as_str())
+        else {
+            continue;
+        };
         let key = ObjectKey::new(api, "CustomResourceDefinition", None, name);
-        for version in spec["versions"].as_array().into_iter().flatten().filter_map(|v| v["name"].as_str()) {
-            let kind = ApiKind { group: group.to_owned(), version: version.to_owned(), kind: kind.to_owned() };
+        for version in
+            spec["versions"].as_array().into_iter().flatten().filter_map(|v| v["name"].as_str())
+        {
+            let kind = ApiKind {
+                group: group.to_owned(),
+                version: version.to_owned(),
+                kind: kind.to_owned(),
+            };
             found.insert(kind, (scope, key.clone()));
         }
     }
@@ -271,7 +304,8 @@ struct Judge<'a> {
 impl Judge<'_> {
     fn one(&self, place: &str, mut body: Value, found: &mut Vec<Fault>) -> Judged {
         let before = found.len();
-        let text = |field: &Value| field.as_str().filter(|text| !text.is_empty()).map(str::to_owned);
+        let text =
+            |field: &Value| field.as_str().filter(|text| !text.is_empty()).map(str::to_owned);
         let (api, kind) = (text(&body["apiVersion"]), text(&body["kind"]));
         let name = text(&body["metadata"]["name"]);
         let (Some(api), Some(kind), Some(name)) = (api, kind, name) else {
@@ -288,8 +322,10 @@ impl Judge<'_> {
         if key.is_namespace() {
             // The agent creates the namespace itself, with the labels and annotations given here.
             if name != own {
-                let problem =
-                    Problem::ForeignNamespace { found: body["metadata"]["name"].to_string(), own: own.to_owned() };
+                let problem = Problem::ForeignNamespace {
+                    found: body["metadata"]["name"].to_string(),
+                    own: own.to_owned(),
+                };
                 faults.add("metadata.name", problem);
             }
             return Judged::Nothing;
@@ -305,13 +341,18 @@ impl Judge<'_> {
                 let namespace = &body["metadata"]["namespace"];
                 // If the namespace is not a string, the type check below reports it.
                 if namespace.as_str().is_some_and(|namespace| namespace != own) {
-                    let problem = Problem::ForeignNamespace { found: namespace.to_string(), own: own.to_owned() };
+                    let problem = Problem::ForeignNamespace {
+                        found: namespace.to_string(),
+                        own: own.to_owned(),
+                    };
                     faults.add("metadata.namespace", problem);
                 }
                 key.namespace = Some(own.to_owned());
             }
             (Some(Scope::Cluster), cluster) => {
-                let is_listed = |listed: &ApiKind| listed.group == key.kind.group && listed.kind == key.kind.kind;
+                let is_listed = |listed: &ApiKind| {
+                    listed.group == key.kind.group && listed.kind == key.kind.kind
+                };
                 if cluster.is_some_and(|cluster| !cluster.listed.iter().any(is_listed)) {
                     faults.add("kind", Problem::ClusterKind);
                 }
@@ -328,7 +369,8 @@ impl Judge<'_> {
         rights::judge(&key, &body, &mut faults);
         in_data(&key.kind, &mut body);
 
-        // These checks need fields of the right types. The cluster might read a field of a wrong type differently.
+        // These checks need fields of the right types. The cluster might read a field of a wrong
+        // type differently.
         if types::judge(&key.kind, &body, secret, &mut faults) {
             let guarded = *self.rules.mode == Mode::Exclusive { fence: FenceLevel::Guard };
             pod::judge(&key.kind, &body, guarded, &mut faults);
@@ -351,14 +393,19 @@ impl Judge<'_> {
         known.or_else(|| self.defined.get(kind).map(|(scope, _)| *scope))
     }
 
-    /// Checks labels and annotations. Returns true if the object may be taken over from another manager.
+    /// Checks labels and annotations. Returns true if the object may be taken over from another
+    /// manager.
     fn metadata(&self, body: &Value, faults: &mut Faults<'_>) -> bool {
         let metadata = &body["metadata"];
         for field in ["labels", "annotations"] {
             for name in metadata[field].as_object().into_iter().flatten().map(|(name, _)| name) {
-                let allowed = field == "annotations" && names::IN_MANIFESTS.contains(&name.as_str());
+                let allowed =
+                    field == "annotations" && names::IN_MANIFESTS.contains(&name.as_str());
                 if name.starts_with(names::PREFIX) && !allowed {
-                    faults.add(format!("metadata.{field}"), Problem::AgentSets { found: name.clone() });
+                    faults.add(
+                        format!("metadata.{field}"),
+                        Problem::AgentSets { found: name.clone() },
+                    );
                 }
             }
         }
@@ -370,7 +417,8 @@ impl Judge<'_> {
         metadata["annotations"][names::TAKE_OVER] == "true"
     }
 
-    /// Checks at which copies the object exists. At fence level `guard`, a pod needs the lease, and a standby has none.
+    /// Checks at which copies the object exists. At fence level `guard`, a pod needs the lease, and
+    /// a standby has none.
     fn role(&self, kind: &ApiKind, body: &Value, faults: &mut Faults<'_>) {
         let said = &body["metadata"]["annotations"][names::ROLE];
         let guarded = *self.rules.mode == Mode::Exclusive { fence: FenceLevel::Guard };
@@ -384,11 +432,15 @@ impl Judge<'_> {
             }
             // The activation deletes such an object.
             Some(Role::Standby) if pods::is_storage(kind) || pods::is_protected(body) => {
-                let problem = Problem::NotAllowed { found: said.to_string(), allowed: "active, both".to_owned() };
+                let problem = Problem::NotAllowed {
+                    found: said.to_string(),
+                    allowed: "active, both".to_owned(),
+                };
                 faults.add(format!("metadata.annotations.{}", names::ROLE), problem);
             }
             Some(Role::Both | Role::Standby) if guarded && !pods::is_inert(kind) => {
-                faults.add(format!("metadata.annotations.{}", names::ROLE), Problem::GuardedStandby);
+                faults
+                    .add(format!("metadata.annotations.{}", names::ROLE), Problem::GuardedStandby);
             }
             Some(_) => {}
         }
@@ -402,7 +454,9 @@ fn reserved(key: &ObjectKey, faults: &mut Faults<'_>) {
         ("", "LimitRange") => key.name == names::LIMITS,
         ("", "ServiceAccount") => key.name == names::SERVICE_ACCOUNT,
         ("", "ConfigMap") => key.name == names::EPOCH_CONFIG,
-        ("networking.k8s.io", "NetworkPolicy") => key.name == names::DEFAULT_DENY || key.name == names::BASE_EGRESS,
+        ("networking.k8s.io", "NetworkPolicy") => {
+            key.name == names::DEFAULT_DENY || key.name == names::BASE_EGRESS
+        }
         ("rbac.authorization.k8s.io", "RoleBinding") => key.name == names::ROLE_BINDING,
         _ => false,
     };
@@ -417,7 +471,14 @@ fn strip(body: &mut Value) {
         object.remove("status");
     }
     if let Some(metadata) = body["metadata"].as_object_mut() {
-        for field in ["managedFields", "resourceVersion", "uid", "creationTimestamp", "generation", "selfLink"] {
+        for field in [
+            "managedFields",
+            "resourceVersion",
+            "uid",
+            "creationTimestamp",
+            "generation",
+            "selfLink",
+        ] {
             metadata.remove(field);
         }
     }

@@ -1,8 +1,9 @@
-//! Refers to images in the registry of the cluster's site, so that workloads start there while other registries are unreachable.
+//! Refers to images in the registry of the cluster's site, so that workloads start there while
+//! other registries are unreachable.
 //!
-//! The agent copies each image by digest. The namespace stores the references, which stay the same until a pod template changes. So
-//! a moved tag restarts nothing. Objects that already use the names in the manifest keep them (see [`crate::render`]), so a copy
-//! restarts nothing either.
+//! The agent copies each image by digest. The namespace stores the references, which stay the same
+//! until a pod template changes. So a moved tag restarts nothing. Objects that already use the
+//! names in the manifest keep them (see [`crate::render`]), so a copy restarts nothing either.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +18,8 @@ use crate::observed::{NamespaceState, ObservedCopy};
 use crate::role::Role;
 use crate::{claims, pods};
 
-/// References to copied images, or the reasons why an image could not be copied. Missing answers are still pending.
+/// References to copied images, or the reasons why an image could not be copied. Missing answers
+/// are still pending.
 pub type MirrorAnswers = Answers<String>;
 
 /// An image in a manifest.
@@ -39,10 +41,16 @@ pub struct MirrorNeeds {
 }
 
 impl MirrorNeeds {
-    /// Collects the images in the manifests of a copy, and the references stored in its namespace. With `copies` set to false,
-    /// the agent copies no images, and only the stored references count.
+    /// Collects the images in the manifests of a copy, and the references stored in its namespace.
+    /// With `copies` set to false, the agent copies no images, and only the stored references
+    /// count.
     #[must_use]
-    pub fn of(copy: &DesiredCopy, observed: &ObservedCopy, cluster: Cluster<'_>, copies: bool) -> Self {
+    pub fn of(
+        copy: &DesiredCopy,
+        observed: &ObservedCopy,
+        cluster: Cluster<'_>,
+        copies: bool,
+    ) -> Self {
         // Without a namespace, there are no Secrets to pull images with.
         let NamespaceState::Ours(namespace) = &observed.namespace else { return Self::default() };
         let kept = Facts::read(&namespace.live).mirror;
@@ -51,7 +59,11 @@ impl MirrorNeeds {
             return Self::default();
         }
         Self {
-            needs: manifest::read(copy, cluster).unwrap_or_default().into_iter().flat_map(needs).collect(),
+            needs: manifest::read(copy, cluster)
+                .unwrap_or_default()
+                .into_iter()
+                .flat_map(needs)
+                .collect(),
             kept: StoredAnswers::read(&kept),
             stands_by: copy.role == DesiredRole::Standby,
             copies,
@@ -64,7 +76,8 @@ impl MirrorNeeds {
         self.needs.iter().filter_map(|need| self.question(need)).collect()
     }
 
-    /// Returns the image to copy. A standby also asks for images that it has: the registry may have lost them.
+    /// Returns the image to copy. A standby also asks for images that it has: the registry may have
+    /// lost them.
     fn question(&self, need: &Need) -> Option<ImageQuestion> {
         if !self.copies {
             return None;
@@ -88,7 +101,8 @@ impl MirrorNeeds {
             }
 
             let reference = match (self.kept_for(need), answer) {
-                // A lost image must not prevent a failover. Replicas that run with it stay as they are.
+                // A lost image must not prevent a failover. Replicas that run with it stay as they
+                // are.
                 (Some(_), Some(Err(_))) if !need.is_replica => None,
                 (Some(kept), _) => Some(kept),
                 (None, Some(answer)) => answer.as_ref().ok(),
@@ -117,7 +131,10 @@ fn needs(mut manifest: Manifest) -> Vec<Need> {
     let kind = manifest.key.kind.clone();
     let template = template(&kind, &manifest.body);
     let is_replica = Role::label(&manifest.body).is_some();
-    let question = ImageQuestion::new("", &pods::template(&kind, &manifest.body).unwrap_or(&manifest.body)["spec"]);
+    let question = ImageQuestion::new(
+        "",
+        &pods::template(&kind, &manifest.body).unwrap_or(&manifest.body)["spec"],
+    );
     let mut needs = Vec::new();
     each_image(&kind, &mut manifest.body, &mut |image| {
         let question = ImageQuestion { image: image.clone(), ..question.clone() };
@@ -126,7 +143,8 @@ fn needs(mut manifest: Manifest) -> Vec<Need> {
     needs
 }
 
-/// Returns the digest under which the references of an object are stored. Custom resources share an empty one.
+/// Returns the digest under which the references of an object are stored. Custom resources share an
+/// empty one.
 fn template(kind: &ApiKind, body: &Value) -> String {
     pods::template(kind, body).map(digest).unwrap_or_default()
 }
@@ -160,11 +178,13 @@ fn each_image(kind: &ApiKind, body: &mut Value, found: &mut impl FnMut(&mut Stri
     }
 }
 
-/// Searches a custom resource for images. Operators have no common schema for them, but use these field names. Without a tag or
-/// digest, the field may be something else, such as the disk image of a virtual machine.
+/// Searches a custom resource for images. Operators have no common schema for them, but use these
+/// field names. Without a tag or digest, the field may be something else, such as the disk image of
+/// a virtual machine.
 fn search(value: &mut Value, found: &mut impl FnMut(&mut String)) {
     match value {
-        Value::Object(fields) if fields.get("imagePullPolicy").is_some_and(|policy| policy == "Never") => {}
+        Value::Object(fields)
+            if fields.get("imagePullPolicy").is_some_and(|policy| policy == "Never") => {}
         Value::Object(fields) => {
             for (name, value) in fields.iter_mut() {
                 match value {
@@ -186,7 +206,8 @@ fn search(value: &mut Value, found: &mut impl FnMut(&mut String)) {
 #[derive(Clone, Debug, Default)]
 pub struct Mirror {
     known: StoredAnswers<String>,
-    /// The images that could not be copied, each with the reason. The copy uses their names in the manifest.
+    /// The images that could not be copied, each with the reason. The copy uses their names in the
+    /// manifest.
     lacking: BTreeMap<String, String>,
     /// The images that are being copied.
     pending: BTreeSet<String>,
@@ -194,27 +215,31 @@ pub struct Mirror {
 }
 
 impl Mirror {
-    /// Returns the value for the annotation [`crate::names::MIRROR`], which is empty if there is nothing to store.
+    /// Returns the value for the annotation [`crate::names::MIRROR`], which is empty if there is
+    /// nothing to store.
     #[must_use]
     pub fn to_keep(&self) -> String {
         self.kept.to_annotation()
     }
 
-    /// Returns the reason if the site's registry lacks an image. A standby reports it, because a failover may need the image while
-    /// other registries are unreachable.
+    /// Returns the reason if the site's registry lacks an image. A standby reports it, because a
+    /// failover may need the image while other registries are unreachable.
     #[must_use]
     pub fn lacking(&self) -> Option<String> {
         let failed = self.lacking.iter().next();
-        failed.map(|(image, why)| format!("cannot copy image {image} to the site's registry: {why}")).or_else(|| {
-            let image = self.pending.first()?;
-            Some(format!("copying image {image} to the site's registry"))
-        })
+        failed
+            .map(|(image, why)| format!("cannot copy image {image} to the site's registry: {why}"))
+            .or_else(|| {
+                let image = self.pending.first()?;
+                Some(format!("copying image {image} to the site's registry"))
+            })
     }
 
     /// Returns the references for an object, or `None` if it certainly needs none.
     pub(crate) fn references(&self, manifest: &Manifest) -> Option<References<'_>> {
         let known = self.known.of_template(&template(&manifest.key.kind, &manifest.body));
-        (known.is_some() || !self.pending.is_empty()).then_some(References { known, pending: &self.pending })
+        (known.is_some() || !self.pending.is_empty())
+            .then_some(References { known, pending: &self.pending })
     }
 }
 
@@ -234,7 +259,9 @@ impl References<'_> {
             None if self.pending.contains(image) => waits = Some(image.clone()),
             None => {}
         });
-        waits.map_or(Ok(()), |image| Err(format!("waiting until image {image} is copied to the site's registry")))
+        waits.map_or(Ok(()), |image| {
+            Err(format!("waiting until image {image} is copied to the site's registry"))
+        })
     }
 }
 

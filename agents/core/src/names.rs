@@ -1,73 +1,88 @@
-//! Labels, annotations and names that the agent writes into a cluster, and by which it recognises its own objects.
+//! Labels, annotations and names that the agent writes into a cluster, and by which it recognises
+//! its own objects.
 
 /// The field manager of everything that an agent applies.
 pub const FIELD_MANAGER: &str = "verbund";
 
-/// Label of every object that an agent applied: its workload. Objects without it are never changed or removed.
+/// Label of every object that an agent applied: its workload. Objects without it are never changed
+/// or removed.
 pub const WORKLOAD: &str = "verbund.de/workload";
 /// Label with the value [`MANAGER`], as Kubernetes recommends.
 pub const MANAGED_BY: &str = "app.kubernetes.io/managed-by";
 pub const MANAGER: &str = "verbund";
-/// Annotation of every object that an agent applied: the SHA-256 (hex) of the applied body without this annotation.
+/// Annotation of every object that an agent applied: the SHA-256 (hex) of the applied body without
+/// this annotation.
 pub const APPLIED: &str = "verbund.de/applied";
-/// Annotation of the namespace and of every pod template: the epoch. An admission policy can compare the two.
+/// Annotation of the namespace and of every pod template: the epoch. An admission policy can
+/// compare the two.
 pub const EPOCH: &str = "verbund.de/epoch";
-/// Annotation of the namespace: the last epoch with a receipt that it has stopped. This epoch and all earlier ones never run
-/// again.
+/// Annotation of the namespace: the last epoch with a receipt that it has stopped. This epoch and
+/// all earlier ones never run again.
 pub const STOPPED_EPOCH: &str = "verbund.de/stopped-epoch";
 /// Annotation of the namespace: the organisation.
 pub const ORGANISATION: &str = "verbund.de/organisation";
-/// Annotation of the namespace: `true` if the log does not know its workload, because a recovery has lost it.
+/// Annotation of the namespace: `true` if the log does not know its workload, because a recovery
+/// has lost it.
 pub const ORPHAN: &str = "verbund.de/orphan";
-/// Annotation of the namespace: the lease generation under which it runs, or `0` for a parallel workload.
+/// Annotation of the namespace: the lease generation under which it runs, or `0` for a parallel
+/// workload.
 pub const GENERATION: &str = "verbund.de/generation";
-/// Label of the namespace: `parallel`, or the fence level `data`, `guard` or `agent`. An admission policy selects by it.
+/// Label of the namespace: `parallel`, or the fence level `data`, `guard` or `agent`. An admission
+/// policy selects by it.
 pub const FENCE: &str = "verbund.de/fence";
-/// Label of the namespace: `true` while no pod may start, except as [`STANDBY`] says. An admission policy selects by it.
+/// Label of the namespace: `true` while no pod may start, except as [`STANDBY`] says. An admission
+/// policy selects by it.
 pub const FENCED: &str = "verbund.de/fenced";
-/// Label of a fenced namespace: with `true`, pods with the [`ROLE`] `both` may start nevertheless. An admission policy selects by
-/// it.
+/// Label of a fenced namespace: with `true`, pods with the [`ROLE`] `both` may start nevertheless.
+/// An admission policy selects by it.
 pub const STANDBY: &str = "verbund.de/standby";
 /// Annotation of the namespace: the time that containers have to stop, in milliseconds.
 pub const STOP_BUDGET: &str = "verbund.de/stop-budget";
-/// Annotation of the namespace: the start commands of images, for guarded containers whose manifest has none.
+/// Annotation of the namespace: the start commands of images, for guarded containers whose manifest
+/// has none.
 pub const IMAGES: &str = "verbund.de/images";
 /// Annotation of the namespace: the references to images in the registry of the cluster's site.
 pub const MIRROR: &str = "verbund.de/mirror";
-/// Annotation of a Secret that was delivered sealed, and of every pod template of its workload: the stamp of its values.
+/// Annotation of a Secret that was delivered sealed, and of every pod template of its workload: the
+/// stamp of its values.
 pub const SECRETS: &str = "verbund.de/secrets";
 /// Annotation on an object in a manifest: `true` takes it over from another manager.
 pub const TAKE_OVER: &str = "verbund.de/take-over";
 /// Annotation on an object in a manifest: `false` keeps it when it leaves the manifest.
 pub const PRUNE: &str = "verbund.de/prune";
-/// Annotation on an object in a manifest: with `true`, the agent may delete and recreate the object if it cannot be changed in
-/// place.
+/// Annotation on an object in a manifest: with `true`, the agent may delete and recreate the object
+/// if it cannot be changed in place.
 pub const REPLACE: &str = "verbund.de/replace";
-/// Annotation on an object in a manifest: comma-separated fields that other programs write, such as `spec.replicas` or the JSON
-/// pointer `/metadata/annotations/example.de~1x`. The manifest's value is used only when the object is created.
+/// Annotation on an object in a manifest: comma-separated fields that other programs write, such as
+/// `spec.replicas` or the JSON pointer `/metadata/annotations/example.de~1x`. The manifest's value
+/// is used only when the object is created.
 pub const IGNORE: &str = "verbund.de/ignore";
-/// Annotation on an object in a manifest: comma-separated names of the clusters that get it (default: all). So an object may
-/// differ between clusters, for example in its storage class.
+/// Annotation on an object in a manifest: comma-separated names of the clusters that get it
+/// (default: all). So an object may differ between clusters, for example in its storage class.
 pub const CLUSTERS: &str = "verbund.de/clusters";
-/// Annotation that an operator of the cluster sets on a workload's namespace: with `true`, the agent does not change its objects.
-/// If the lease is lost, it still fences them.
+/// Annotation that an operator of the cluster sets on a workload's namespace: with `true`, the
+/// agent does not change its objects. If the lease is lost, it still fences them.
 pub const PAUSED: &str = "verbund.de/paused";
-/// Annotation on an object in a manifest that claims volumes: what happens to their data when the workload moves. `claims::Way`
-/// lists the values.
+/// Annotation on an object in a manifest that claims volumes: what happens to their data when the
+/// workload moves. `claims::Way` lists the values.
 pub const DATA: &str = "verbund.de/data";
-/// Annotation on an object in a manifest, and label of its pods: whether it exists at the active copy, at the standby, or at
-/// both. `role::Role` lists the values.
+/// Annotation on an object in a manifest, and label of its pods: whether it exists at the active
+/// copy, at the standby, or at both. `role::Role` lists the values.
 pub const ROLE: &str = "verbund.de/role";
-/// Annotation of a database's `Cluster`: the lineage of its rows, as in the workload's `Replication`.
+/// Annotation of a database's `Cluster`: the lineage of its rows, as in the workload's
+/// `Replication`.
 pub const LINEAGE: &str = "verbund.de/lineage";
 /// Annotation of a database's `Cluster`: the manifest from which it was made, as JSON.
 pub const MANIFEST: &str = "verbund.de/manifest";
-/// Annotation of everything that a database's `Cluster` owns: the epoch of the workload's last activation.
+/// Annotation of everything that a database's `Cluster` owns: the epoch of the workload's last
+/// activation.
 pub const ACTIVATION: &str = "verbund.de/activation";
-/// Annotation of a database's Service while its role changes. Each new value makes the operator check the `Cluster`.
+/// Annotation of a database's Service while its role changes. Each new value makes the operator
+/// check the `Cluster`.
 pub const NUDGE: &str = "verbund.de/nudge";
 /// The annotations with [`PREFIX`] that a manifest may have.
-pub const IN_MANIFESTS: [&str; 8] = [TAKE_OVER, SIMULATE, PRUNE, REPLACE, IGNORE, CLUSTERS, DATA, ROLE];
+pub const IN_MANIFESTS: [&str; 8] =
+    [TAKE_OVER, SIMULATE, PRUNE, REPLACE, IGNORE, CLUSTERS, DATA, ROLE];
 /// Prefix of the namespace labels that configure Pod Security.
 pub const POD_SECURITY: &str = "pod-security.kubernetes.io/";
 /// Selector key that is added to a Service to stop its traffic, because no pod has it.
@@ -99,7 +114,8 @@ pub const ENV_EPOCH: &str = "VERBUND_EPOCH";
 pub const ENV_CLUSTER: &str = "VERBUND_CLUSTER";
 /// Environment of each guarded container: addresses of the agent's guard desk.
 pub const ENV_GUARD_DESK: &str = "VERBUND_GUARD_DESK";
-/// Environment of each guarded container: the agent's public key, with which the guard verifies its answers.
+/// Environment of each guarded container: the agent's public key, with which the guard verifies its
+/// answers.
 pub const ENV_GUARD_KEY: &str = "VERBUND_GUARD_KEY";
 /// Environment of each guarded container: the time that the program has to stop, in milliseconds.
 pub const ENV_STOP_BUDGET: &str = "VERBUND_STOP_BUDGET_MS";

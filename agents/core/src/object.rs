@@ -12,7 +12,8 @@ use verbund_model::resource::ApiKind;
 
 use crate::names;
 
-/// Reads an annotation of an object that has one of these values. Returns `None` if it is missing or unknown.
+/// Reads an annotation of an object that has one of these values. Returns `None` if it is missing
+/// or unknown.
 pub(crate) fn declared<T: Copy>(body: &Value, annotation: &str, values: &[(&str, T)]) -> Option<T> {
     let said = body["metadata"]["annotations"][annotation].as_str()?;
     values.iter().find(|(name, _)| *name == said).map(|(_, value)| *value)
@@ -29,7 +30,8 @@ pub enum Scope {
 /// The kinds that a cluster supports, with their scope, as listed by its API server.
 pub type Scopes = BTreeMap<ApiKind, Scope>;
 
-/// Identifies an object of a cluster. Keys that differ only in the API version identify the same object (see [`Self::identity`]).
+/// Identifies an object of a cluster. Keys that differ only in the API version identify the same
+/// object (see [`Self::identity`]).
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ObjectKey {
@@ -44,7 +46,8 @@ impl ObjectKey {
     #[must_use]
     pub fn new(api_version: &str, kind: &str, namespace: Option<&str>, name: &str) -> Self {
         let (group, version) = api_version.split_once('/').unwrap_or(("", api_version));
-        let kind = ApiKind { group: group.to_owned(), version: version.to_owned(), kind: kind.to_owned() };
+        let kind =
+            ApiKind { group: group.to_owned(), version: version.to_owned(), kind: kind.to_owned() };
         Self { kind, namespace: namespace.map(str::to_owned), name: name.to_owned() }
     }
 
@@ -101,15 +104,15 @@ pub enum Origin {
 pub struct Object {
     pub key: ObjectKey,
     pub origin: Origin,
-    /// The `metadata.resourceVersion` that the object must still have, if given. Otherwise the write fails. So a delayed write
-    /// cannot undo a later one.
+    /// The `metadata.resourceVersion` that the object must still have, if given. Otherwise the
+    /// write fails. So a delayed write cannot undo a later one.
     pub expect: Option<String>,
     /// The whole body for a server-side apply, with the annotation [`names::APPLIED`].
     pub body: Value,
     /// The value of that annotation.
     pub digest: String,
-    /// JSON pointers to fields that other programs write once the object exists, such as the number of replicas, which an
-    /// autoscaler sets.
+    /// JSON pointers to fields that other programs write once the object exists, such as the number
+    /// of replicas, which an autoscaler sets.
     pub yields: Vec<String>,
     /// The object to apply instead if the cluster rejects this one.
     pub fallback: Option<Arc<Self>>,
@@ -127,15 +130,18 @@ impl Object {
         Self { key, origin, expect: None, body, digest, yields: Vec::new(), fallback: None }
     }
 
-    /// Returns the body to apply over `live`. Fields in `yields` keep their live value while the agent still owns them, because
-    /// an apply without them would reset them to their defaults. Once other managers own them, they are left out.
+    /// Returns the body to apply over `live`. Fields in `yields` keep their live value while the
+    /// agent still owns them, because an apply without them would reset them to their defaults.
+    /// Once other managers own them, they are left out.
     #[must_use]
     pub fn over(&self, live: &Value, is_own: impl Fn(&str) -> bool) -> Value {
         let mut body = self.body.clone();
         for pointer in &self.yields {
             let Some((parent, field)) = pointer.rsplit_once('/') else { continue };
             let field = field.replace("~1", "/").replace("~0", "~");
-            let Some(parent) = body.pointer_mut(parent).and_then(Value::as_object_mut) else { continue };
+            let Some(parent) = body.pointer_mut(parent).and_then(Value::as_object_mut) else {
+                continue;
+            };
             match live.pointer(pointer).filter(|_| is_own(pointer)) {
                 Some(value) => drop(parent.insert(field, value.clone())),
                 None => drop(parent.remove(&field)),

@@ -26,12 +26,13 @@ pub enum NamespaceState {
     Ours(ObservedObject),
 }
 
-/// Whether an object has changed since this agent last applied it. That is known from the field owners that the cluster records.
-/// Comparing values would not work, because the API server changes them (versions, quantities, defaults, webhooks).
+/// Whether an object has changed since this agent last applied it. That is known from the field
+/// owners that the cluster records. Comparing values would not work, because the API server changes
+/// them (versions, quantities, defaults, webhooks).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Since {
-    /// This agent has not applied it since it started. Applying it again shows whether it has changed, and has no effect if the
-    /// object is as desired.
+    /// This agent has not applied it since it started. Applying it again shows whether it has
+    /// changed, and has no effect if the object is as desired.
     #[default]
     Unknown,
     /// The agent still owns every field that it applied.
@@ -43,8 +44,8 @@ pub enum Since {
     },
 }
 
-/// An object with the owner's label of a workload, in any namespace. A driver reports all of them. Controllers copy labels, so
-/// `reconcile` decides which of them the agent applied.
+/// An object with the owner's label of a workload, in any namespace. A driver reports all of them.
+/// Controllers copy labels, so `reconcile` decides which of them the agent applied.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ObservedObject {
     /// Its whole body, as read from the cluster.
@@ -52,9 +53,9 @@ pub struct ObservedObject {
     pub since: Since,
 }
 
-/// A pod in a workload's namespace, including pods that the agent did not create. It counts until the API server removes it.
-/// If it was removed without confirmation by the kubelet (by force, or with its node), the driver keeps it with `confirmed`
-/// false.
+/// A pod in a workload's namespace, including pods that the agent did not create. It counts until
+/// the API server removes it. If it was removed without confirmation by the kubelet (by force, or
+/// with its node), the driver keeps it with `confirmed` false.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ObservedPod {
     pub name: String,
@@ -66,10 +67,12 @@ pub struct ObservedPod {
     pub is_standby_only: bool,
     /// True if it has a deletion timestamp.
     pub terminating: bool,
-    /// True if all its containers have ended permanently, as reported by the kubelet (phase Succeeded or Failed).
+    /// True if all its containers have ended permanently, as reported by the kubelet (phase
+    /// Succeeded or Failed).
     pub ended: bool,
     pub ready: bool,
-    /// True if a container failed only because it had no lease, and the kubelet now delays its restart (back-off).
+    /// True if a container failed only because it had no lease, and the kubelet now delays its
+    /// restart (back-off).
     pub had_no_lease: bool,
     /// False if the pod vanished without confirmation by the kubelet. Then it may still be running.
     pub confirmed: bool,
@@ -84,18 +87,19 @@ pub struct ObservedCopy {
     /// Its objects, including cluster-scoped ones, but without the namespace.
     pub objects: BTreeMap<ObjectKey, ObservedObject>,
     pub pods: Vec<ObservedPod>,
-    /// The bodies of objects that a manifest names, but that exist without the owner's label. A driver looks only for the keys
-    /// that it was given.
+    /// The bodies of objects that a manifest names, but that exist without the owner's label. A
+    /// driver looks only for the keys that it was given.
     pub foreign: BTreeMap<ObjectKey, Arc<Value>>,
-    /// Kinds whose objects could not be read, each with the reason. A broken webhook or aggregated API must not block other
-    /// kinds.
+    /// Kinds whose objects could not be read, each with the reason. A broken webhook or aggregated
+    /// API must not block other kinds.
     pub unread: BTreeMap<ApiKind, String>,
 }
 
 impl ObservedCopy {
     /// Returns why objects of this kind could not be read.
     pub(crate) fn unread(&self, kind: &ApiKind) -> Option<&str> {
-        let same = |(other, _): &(&ApiKind, &String)| other.group == kind.group && other.kind == kind.kind;
+        let same =
+            |(other, _): &(&ApiKind, &String)| other.group == kind.group && other.kind == kind.kind;
         self.unread.iter().find(same).map(|(_, why)| why.as_str())
     }
 

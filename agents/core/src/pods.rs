@@ -6,8 +6,8 @@ use verbund_model::resource::ApiKind;
 use crate::names;
 use crate::object::{Object, ObjectKey};
 
-/// Returns the path of the pod template in a body of this kind, or `None` if the kind does not create pods itself. The path is
-/// empty for a `Pod`, which is its own template.
+/// Returns the path of the pod template in a body of this kind, or `None` if the kind does not
+/// create pods itself. The path is empty for a `Pod`, which is its own template.
 #[must_use]
 pub fn template_path(kind: &ApiKind) -> Option<&'static [&'static str]> {
     match (kind.group.as_str(), kind.kind.as_str()) {
@@ -22,7 +22,9 @@ pub fn template_path(kind: &ApiKind) -> Option<&'static [&'static str]> {
 
 #[must_use]
 pub fn template<'a>(kind: &ApiKind, body: &'a Value) -> Option<&'a Value> {
-    template_path(kind).map(|path| path.iter().fold(body, |value, field| &value[*field])).filter(|t| t.is_object())
+    template_path(kind)
+        .map(|path| path.iter().fold(body, |value, field| &value[*field]))
+        .filter(|t| t.is_object())
 }
 
 pub fn template_mut<'a>(kind: &ApiKind, body: &'a mut Value) -> Option<&'a mut Value> {
@@ -30,8 +32,8 @@ pub fn template_mut<'a>(kind: &ApiKind, body: &'a mut Value) -> Option<&'a mut V
     path.iter().try_fold(body, |value, field| value.get_mut(*field)).filter(|t| t.is_object())
 }
 
-/// Returns true if objects of this kind may exist where the copy must not run, because they neither create pods nor route
-/// traffic.
+/// Returns true if objects of this kind may exist where the copy must not run, because they neither
+/// create pods nor route traffic.
 #[must_use]
 pub fn is_inert(kind: &ApiKind) -> bool {
     matches!(
@@ -45,8 +47,13 @@ pub fn is_inert(kind: &ApiKind) -> bool {
                 | "PersistentVolumeClaim"
                 | "LimitRange"
                 | "ResourceQuota"
-        ) | ("rbac.authorization.k8s.io" | "apiextensions.k8s.io" | "scheduling.k8s.io" | "storage.k8s.io", _)
-            | ("networking.k8s.io", "NetworkPolicy")
+        ) | (
+            "rbac.authorization.k8s.io"
+                | "apiextensions.k8s.io"
+                | "scheduling.k8s.io"
+                | "storage.k8s.io",
+            _
+        ) | ("networking.k8s.io", "NetworkPolicy")
             | ("policy", "PodDisruptionBudget")
             | ("postgresql.cnpg.io", "ImageCatalog")
             | ("barmancloud.cnpg.io", "ObjectStore")
@@ -59,9 +66,10 @@ pub fn is_immutable(kind: &ApiKind) -> bool {
     matches!((kind.group.as_str(), kind.kind.as_str()), ("", "Pod") | ("batch", "Job"))
 }
 
-/// Returns true if deleting an object of this kind may delete data. That applies to volume claims and to everything that may own
-/// some: a StatefulSet can delete its claims, a custom resource definition (CRD) deletes all its objects, and only an operator
-/// knows what its custom resources own.
+/// Returns true if deleting an object of this kind may delete data. That applies to volume claims
+/// and to everything that may own some: a StatefulSet can delete its claims, a custom resource
+/// definition (CRD) deletes all its objects, and only an operator knows what its custom resources
+/// own.
 #[must_use]
 pub fn may_hold_data(kind: &ApiKind) -> bool {
     match kind.group.as_str() {
@@ -82,22 +90,25 @@ pub fn may_hold_data(kind: &ApiKind) -> bool {
     }
 }
 
-/// Returns true for volumes, their claims, and definitions (CRDs). Deleting one of them deletes its data.
+/// Returns true for volumes, their claims, and definitions (CRDs). Deleting one of them deletes its
+/// data.
 pub(crate) fn is_storage(kind: &ApiKind) -> bool {
     matches!(
         (kind.group.as_str(), kind.kind.as_str()),
-        ("", "PersistentVolumeClaim" | "PersistentVolume") | ("apiextensions.k8s.io", "CustomResourceDefinition")
+        ("", "PersistentVolumeClaim" | "PersistentVolume")
+            | ("apiextensions.k8s.io", "CustomResourceDefinition")
     )
 }
 
-/// Returns true if an object must stay when it leaves the manifests. Verbund and Helm have an annotation for that.
+/// Returns true if an object must stay when it leaves the manifests. Verbund and Helm have an
+/// annotation for that.
 pub(crate) fn is_protected(body: &Value) -> bool {
     let annotations = &body["metadata"]["annotations"];
     annotations[names::PRUNE] == "false" || annotations["helm.sh/resource-policy"] == "keep"
 }
 
-/// Returns true if an object that cannot be changed in place may be deleted and recreated. That is the case if neither pods nor
-/// data depend on it, or if its manifest allows it.
+/// Returns true if an object that cannot be changed in place may be deleted and recreated. That is
+/// the case if neither pods nor data depend on it, or if its manifest allows it.
 #[must_use]
 pub fn may_be_made_anew(object: &Object) -> bool {
     let kind = &object.key.kind;
@@ -105,7 +116,8 @@ pub fn may_be_made_anew(object: &Object) -> bool {
         || (template_path(kind).is_none() && !may_hold_data(kind))
 }
 
-/// Returns the position of a kind in the order of application, lowest first. Objects that others depend on come first.
+/// Returns the position of a kind in the order of application, lowest first. Objects that others
+/// depend on come first.
 #[must_use]
 pub fn rank(kind: &ApiKind, cluster_scoped: bool) -> u8 {
     match (kind.group.as_str(), kind.kind.as_str()) {
@@ -125,8 +137,9 @@ pub fn rank(kind: &ApiKind, cluster_scoped: bool) -> u8 {
     }
 }
 
-/// Adds a placeholder as the command of each container without one, for a workload of fence level `guard`. The rules of the
-/// federation require a command there, in every release. Agents remove the placeholder again.
+/// Adds a placeholder as the command of each container without one, for a workload of fence level
+/// `guard`. The rules of the federation require a command there, in every release. Agents remove
+/// the placeholder again.
 pub fn mark(manifest: &mut Value) {
     if manifest["kind"] == "List" {
         let items = manifest.get_mut("items").and_then(Value::as_array_mut);
@@ -139,8 +152,8 @@ pub fn mark(manifest: &mut Value) {
     }
 }
 
-/// Removes the placeholders of [`mark`]. This is needed at other fence levels, too, because a manifest may have been written for
-/// level `guard`.
+/// Removes the placeholders of [`mark`]. This is needed at other fence levels, too, because a
+/// manifest may have been written for level `guard`.
 pub(crate) fn unmark(manifest: &mut Value) {
     for container in containers_of(manifest) {
         if container["command"] == json!([names::IMAGE_COMMAND])
@@ -160,7 +173,8 @@ fn containers_of(manifest: &mut Value) -> impl Iterator<Item = &mut Value> {
 /// Returns the init containers and containers of a pod template.
 pub(crate) fn containers_mut(template: &mut Value) -> impl Iterator<Item = &mut Value> {
     let fields = template.get_mut("spec").and_then(Value::as_object_mut).into_iter().flatten();
-    let lists = fields.filter(|(field, _)| ["initContainers", "containers"].contains(&field.as_str()));
+    let lists =
+        fields.filter(|(field, _)| ["initContainers", "containers"].contains(&field.as_str()));
     lists.filter_map(|(_, list)| list.as_array_mut()).flatten()
 }
 

@@ -1,7 +1,9 @@
-//! Makes a workload's CloudNativePG `Cluster` follow the federation's decisions (architecture/data.md).
+//! Makes a workload's CloudNativePG `Cluster` follow the federation's decisions
+//! (architecture/data.md).
 //!
-//! [`Database`] decides what happens to the database in this cluster, `objects` adds the fields to its `Cluster`, [`Sample`] is
-//! what PostgreSQL reports, and [`Observer`] derives the reports to the log from samples.
+//! [`Database`] decides what happens to the database in this cluster, `objects` adds the fields to
+//! its `Cluster`, [`Sample`] is what PostgreSQL reports, and [`Observer`] derives the reports to
+//! the log from samples.
 
 mod backups;
 mod commits;
@@ -25,7 +27,9 @@ pub use self::commits::is_replicated;
 pub use self::image::wanted_major;
 pub(crate) use self::objects::{companions, key};
 pub use self::observer::Observer;
-pub use self::sample::{DatabaseReading, Sample, Seen, Stream, is_down, is_full, is_hopeless, service_name};
+pub use self::sample::{
+    DatabaseReading, Sample, Seen, Stream, is_down, is_full, is_hopeless, service_name,
+};
 use self::tracker::Tracker;
 use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole, Measuring};
 use crate::names;
@@ -37,7 +41,8 @@ enum Local {
     Absent,
     /// It is the primary, or can follow it.
     Follows,
-    /// It is from before the last failover. CloudNativePG does not rewind between clusters, so it would never catch up.
+    /// It is from before the last failover. CloudNativePG does not rewind between clusters, so it
+    /// would never catch up.
     Outdated,
     /// The log does not know where its rows come from.
     Unknown,
@@ -84,7 +89,12 @@ pub struct Database<'a> {
 impl<'a> Database<'a> {
     /// Returns `None` if the copy has no `data`.
     #[must_use]
-    pub fn of(copy: &'a DesiredCopy, observed: &ObservedCopy, here: &'a ClusterName, seen: Seen) -> Option<Self> {
+    pub fn of(
+        copy: &'a DesiredCopy,
+        observed: &ObservedCopy,
+        here: &'a ClusterName,
+        seen: Seen,
+    ) -> Option<Self> {
         let wanted = copy.database.as_ref()?;
         let key = key(copy, &wanted.data);
         let live = observed.objects.iter().find(|(other, _)| other.identity() == key.identity());
@@ -110,41 +120,59 @@ impl<'a> Database<'a> {
     }
 
     fn is_primary(&self) -> bool {
-        self.replication().map_or(self.copy.role == DesiredRole::Active, |log| log.primary == *self.here)
+        self.replication()
+            .map_or(self.copy.role == DesiredRole::Active, |log| log.primary == *self.here)
     }
 
     /// Returns true if the `Cluster` in the API server names this cluster as the primary.
     fn is_promoted(&self) -> bool {
-        self.live.as_ref().is_some_and(|live| live["spec"]["replica"]["primary"] == *objects::site_name(self.here))
+        self.live.as_ref().is_some_and(|live| {
+            live["spec"]["replica"]["primary"] == *objects::site_name(self.here)
+        })
     }
 
     fn local(&self, log: &Replication) -> Local {
-        let Some(live) = self.live.as_ref().filter(|live| live["metadata"]["deletionTimestamp"].is_null()) else {
+        let Some(live) =
+            self.live.as_ref().filter(|live| live["metadata"]["deletionTimestamp"].is_null())
+        else {
             return Local::Absent;
         };
-        let lineage = live["metadata"]["annotations"][names::LINEAGE].as_str().and_then(|text| text.parse().ok());
+        let lineage = live["metadata"]["annotations"][names::LINEAGE]
+            .as_str()
+            .and_then(|text| text.parse().ok());
         match lineage {
-            Some(lineage) if lineage == log.lineage && (self.is_primary() || !self.is_promoted()) => Local::Follows,
+            Some(lineage)
+                if lineage == log.lineage && (self.is_primary() || !self.is_promoted()) =>
+            {
+                Local::Follows
+            }
             Some(lineage) if (log.began..log.lineage).contains(&lineage) => Local::Outdated,
             _ => Local::Unknown,
         }
     }
 
-    /// Returns the reason if the rest of the workload must not start yet. The log must know the database first. Otherwise a
-    /// failover would start with an empty one.
+    /// Returns the reason if the rest of the workload must not start yet. The log must know the
+    /// database first. Otherwise a failover would start with an empty one.
     pub(crate) fn awaited(&self) -> Option<String> {
-        if self.replication().is_some() && self.is_promoted() && self.seen.sample.is_some_and(|sample| sample.writable)
+        if self.replication().is_some()
+            && self.is_promoted()
+            && self.seen.sample.is_some_and(|sample| sample.writable)
         {
             return None;
         }
-        let cause = self.lacks().or(self.seen.trouble.as_deref()).map(|cause| format!(": {cause}")).unwrap_or_default();
+        let cause = self
+            .lacks()
+            .or(self.seen.trouble.as_deref())
+            .map(|cause| format!(": {cause}"))
+            .unwrap_or_default();
         Some(format!("waiting until the database {} accepts writes{cause}", self.data().postgres))
     }
 
     /// Returns the standby for which this primary must stop cleanly, during a planned move.
     pub(crate) fn hands_over_to(&self) -> Option<&'a ClusterName> {
         let log = self.replication().filter(|log| log.serving && log.loss_accepted.is_none())?;
-        let can = self.copy.role == DesiredRole::Stopping && self.is_primary() && self.live.is_some();
+        let can =
+            self.copy.role == DesiredRole::Stopping && self.is_primary() && self.live.is_some();
         log.follower().filter(|_| can)
     }
 
@@ -158,11 +186,13 @@ impl<'a> Database<'a> {
         }
     }
 
-    /// Returns true if the move ends like a failover. CloudNativePG may never finish a demotion during which it loses a pod.
+    /// Returns true if the move ends like a failover. CloudNativePG may never finish a demotion
+    /// during which it loses a pod.
     fn gives_up_demotion(&self) -> bool {
         let check = self.wanted.measuring.as_ref().and_then(|measuring| measuring.check.as_ref());
         let skips_standby = check.is_some_and(|check| check.skips_standby);
-        let has_all_rows = self.replication().and_then(Replication::current).is_some() && !skips_standby;
+        let has_all_rows =
+            self.replication().and_then(Replication::current).is_some() && !skips_standby;
 
         self.seen.is_demotion_late && has_all_rows && self.demotion_token().is_none()
     }
@@ -173,8 +203,11 @@ impl<'a> Database<'a> {
             return "waiting until CloudNativePG has stopped the primary".to_owned();
         };
 
-        let command = format!("verbund failover {} --to {standby} --accept data-loss", self.copy.workload);
-        format!("CloudNativePG has not stopped the primary, and the standby may lack rows; wait, or run \"{command}\"")
+        let command =
+            format!("verbund failover {} --to {standby} --accept data-loss", self.copy.workload);
+        format!(
+            "CloudNativePG has not stopped the primary, and the standby may lack rows; wait, or run \"{command}\""
+        )
     }
 
     /// Returns true once the log has the proof that this primary has stopped cleanly.
@@ -192,24 +225,40 @@ impl<'a> Database<'a> {
     pub(crate) fn task(&self) -> Task {
         let waits = |reason: &str| Task::Wait(reason.to_owned());
         let Some(log) = self.replication() else {
-            return if self.live.is_none() { Task::Follow } else { waits("waiting until the primary accepts writes") };
+            return if self.live.is_none() {
+                Task::Follow
+            } else {
+                waits("waiting until the primary accepts writes")
+            };
         };
         if self.is_primary() {
-            return waits("the database here is the primary; it stays stopped until the workload is active again");
+            return waits(
+                "the database here is the primary; it stays stopped until the workload is active again",
+            );
         }
 
         let own = log.copies.get(self.here).cloned().unwrap_or_default();
-        let is_needed = !log.serving || [log.follower(), log.loss_accepted.as_ref()].contains(&Some(self.here));
+        let is_needed =
+            !log.serving || [log.follower(), log.loss_accepted.as_ref()].contains(&Some(self.here));
         let local = self.local(log);
         let released = self.seen.released == Some(log.lineage);
-        let keep =
-            |why: &str| Task::Keep(self.way_out(&format!("the database here is stopped and kept, because {why}")));
+        let keep = |why: &str| {
+            Task::Keep(
+                self.way_out(&format!("the database here is stopped and kept, because {why}")),
+            )
+        };
 
         match local {
             Local::Absent | Local::Follows if is_needed => return Task::Follow,
-            Local::Follows if !released && self.verdict() != Some(Verdict::Replace) => return Task::Follow,
-            Local::Outdated | Local::Unknown if is_needed => return waits("waiting until the primary accepts writes"),
-            Local::Outdated if own.kept && !released => return keep("it may have rows that the primary lacks"),
+            Local::Follows if !released && self.verdict() != Some(Verdict::Replace) => {
+                return Task::Follow;
+            }
+            Local::Outdated | Local::Unknown if is_needed => {
+                return waits("waiting until the primary accepts writes");
+            }
+            Local::Outdated if own.kept && !released => {
+                return keep("it may have rows that the primary lacks");
+            }
             Local::Unknown if !released => return keep("it is not a replica of the primary"),
             _ => {}
         }
@@ -221,10 +270,13 @@ impl<'a> Database<'a> {
         }
     }
 
-    /// Returns what happens to a standby's database that can never catch up. Returns `None` for all others.
+    /// Returns what happens to a standby's database that can never catch up. Returns `None` for all
+    /// others.
     pub(crate) fn verdict(&self) -> Option<Verdict> {
         self.replication()?.detached().filter(|standby| *standby == self.here)?;
-        let keep = |why: &str| Verdict::Keep(self.way_out(&format!("the database here cannot catch up, and {why}")));
+        let keep = |why: &str| {
+            Verdict::Keep(self.way_out(&format!("the database here cannot catch up, and {why}")))
+        };
         if self.seen.hopeless && self.seen.sample.is_none() {
             return Some(keep("cannot be compared with the primary, because it gives no metrics"));
         }
@@ -233,18 +285,24 @@ impl<'a> Database<'a> {
         let Some(measuring) = &self.wanted.measuring else {
             return Some(keep("is copied again by itself only with log format 7"));
         };
-        Some(match measuring.stuck_at(end).and_then(|stuck| Some((stuck.contained?, stuck.proofs))) {
-            None => Verdict::Pending,
-            Some((false, _)) => keep("may have rows that the primary lacks"),
-            Some((true, ..=Stuck::MAX_COPIES)) => Verdict::Replace,
-            Some((true, _)) => keep("earlier copies could not either; the primary needs a larger wal_keep_size"),
-        })
+        Some(
+            match measuring.stuck_at(end).and_then(|stuck| Some((stuck.contained?, stuck.proofs))) {
+                None => Verdict::Pending,
+                Some((false, _)) => keep("may have rows that the primary lacks"),
+                Some((true, ..=Stuck::MAX_COPIES)) => Verdict::Replace,
+                Some((true, _)) => keep(
+                    "earlier copies could not either; the primary needs a larger wal_keep_size",
+                ),
+            },
+        )
     }
 
-    /// Returns the pod that has run without PostgreSQL for too long. If PostgreSQL dies while CloudNativePG restarts it, the
-    /// operator waits for the whole `startDelay`, an hour by default.
+    /// Returns the pod that has run without PostgreSQL for too long. If PostgreSQL dies while
+    /// CloudNativePG restarts it, the operator waits for the whole `startDelay`, an hour by
+    /// default.
     pub(crate) fn stalled_instance<'p>(&self, pods: &'p [ObservedPod]) -> Option<&'p str> {
-        let primary = &self.live.as_ref().filter(|_| self.seen.needs_restart)?["status"]["currentPrimary"];
+        let primary =
+            &self.live.as_ref().filter(|_| self.seen.needs_restart)?["status"]["currentPrimary"];
         let pod = pods.iter().find(|pod| *primary == *pod.name && !pod.terminating)?;
         Some(&pod.name)
     }
@@ -263,8 +321,10 @@ impl<'a> Database<'a> {
         };
         if self.is_primary() {
             // A promotion ends the replication, so the last rows must arrive first.
-            let end = self.promotion_token().and_then(sample::end_of).filter(|_| !self.is_promoted());
-            let is_behind = end.is_some_and(|end| self.seen.sample.is_none_or(|sample| sample.position <= end));
+            let end =
+                self.promotion_token().and_then(sample::end_of).filter(|_| !self.is_promoted());
+            let is_behind =
+                end.is_some_and(|end| self.seen.sample.is_none_or(|sample| sample.position <= end));
             return is_behind.then_some("waiting for the last rows of the old primary");
         }
         if log.address(&log.primary).is_none() || (self.live.is_none() && !log.serving) {
@@ -272,7 +332,8 @@ impl<'a> Database<'a> {
         }
         // A new Cluster would use the volumes of the old one.
         let is_clear = self.seen.claims == Some(0) && log.complete_until(self.here).is_none();
-        (self.live.is_none() && !is_clear).then_some("waiting until the volumes of an earlier database are deleted")
+        (self.live.is_none() && !is_clear)
+            .then_some("waiting until the volumes of an earlier database are deleted")
     }
 
     fn promotion_token(&self) -> Option<&'a str> {
@@ -280,13 +341,17 @@ impl<'a> Database<'a> {
     }
 }
 
-/// Returns true if a database in a workload's namespace could acknowledge rows after another one was promoted (data.md 1).
+/// Returns true if a database in a workload's namespace could acknowledge rows after another one
+/// was promoted (data.md 1).
 pub(crate) fn needs_lease(observed: &ObservedCopy, database: Option<&Database<'_>>) -> bool {
     let mut clusters = observed.objects.iter().filter(|(key, _)| key.kind.group == Data::GROUP);
-    // A person could fail over to a third database, while the primary and its standby are cut off together.
+    // A person could fail over to a third database, while the primary and its standby are cut off
+    // together.
     let has_third = |log: &Replication| {
-        let mut others =
-            log.copies.iter().filter(|(name, _)| **name != log.primary && log.standby.as_ref() != Some(name));
+        let mut others = log
+            .copies
+            .iter()
+            .filter(|(name, _)| **name != log.primary && log.standby.as_ref() != Some(name));
         others.any(|(_, copy)| copy.complete_until.is_some())
     };
 
@@ -294,15 +359,18 @@ pub(crate) fn needs_lease(observed: &ObservedCopy, database: Option<&Database<'_
         || database.is_some_and(|one| one.is_promoted() && one.replication().is_some_and(has_third))
 }
 
-/// Returns true if the next step of a copy waits for a sample: it is starting, stopping, or its standby is joining.
+/// Returns true if the next step of a copy waits for a sample: it is starting, stopping, or its
+/// standby is joining.
 #[must_use]
 pub fn needs_frequent_samples(copy: &DesiredCopy, seen: &Seen) -> bool {
     let Some(wanted) = &copy.database else { return false };
-    let joins =
-        |log: &Replication| wanted.synchronous && matches!(log.state, ReplicaState::Streaming | ReplicaState::Joining);
+    let joins = |log: &Replication| {
+        wanted.synchronous && matches!(log.state, ReplicaState::Streaming | ReplicaState::Joining)
+    };
     match copy.role {
         DesiredRole::Active => {
-            !seen.sample.is_some_and(|sample| sample.writable) || wanted.replication.as_ref().is_some_and(joins)
+            !seen.sample.is_some_and(|sample| sample.writable)
+                || wanted.replication.as_ref().is_some_and(joins)
         }
         DesiredRole::Stopping => true,
         DesiredRole::Standby => {

@@ -5,13 +5,17 @@
 pub struct Quantity(u128);
 
 impl Quantity {
-    /// Parses a quantity. Returns `None` if the text is not a quantity, is negative, or has more than 30 digits.
+    /// Parses a quantity. Returns `None` if the text is not a quantity, is negative, or has more
+    /// than 30 digits.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let end = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
         let (number, suffix) = text.split_at(end);
         let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
-        if whole.len() + fraction.len() > 30 || (whole.is_empty() && fraction.is_empty()) || fraction.contains('.') {
+        if whole.len() + fraction.len() > 30
+            || (whole.is_empty() && fraction.is_empty())
+            || fraction.contains('.')
+        {
             return None;
         }
         let digits: u128 = format!("{whole}{fraction}").parse().ok()?;

@@ -1,4 +1,5 @@
-//! Questions of users about a workload in a cluster, and the answers. Answers are customer data, and are never stored.
+//! Questions of users about a workload in a cluster, and the answers. Answers are customer data,
+//! and are never stored.
 
 use std::collections::BTreeSet;
 
@@ -20,14 +21,15 @@ pub enum Question {
     Events(WorkloadName),
     /// Asks for a workload's objects that may contain data, also after its copy has moved away.
     Data(WorkloadName),
-    /// Orders the agent to delete what a former copy left. The agent answers with the objects that it found.
+    /// Orders the agent to delete what a former copy left. The agent answers with the objects that
+    /// it found.
     Clear(Clearing),
     /// Asks how the cluster's API server would answer if a workload were applied.
     DryRun(Box<ServerDryRun>),
 }
 
-/// An order to delete what a former copy left in a cluster. The caller signs all fields. So no site can redirect the
-/// order to another cluster, and it cannot be used again for a later copy.
+/// An order to delete what a former copy left in a cluster. The caller signs all fields. So no site
+/// can redirect the order to another cluster, and it cannot be used again for a later copy.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Clearing {
@@ -35,7 +37,8 @@ pub struct Clearing {
     pub workload: WorkloadName,
     /// Name of the cluster.
     pub cluster: ClusterName,
-    /// Last epoch of the workload. The order becomes void when the workload is activated again in any cluster.
+    /// Last epoch of the workload. The order becomes void when the workload is activated again in
+    /// any cluster.
     pub epoch: u64,
 }
 
@@ -48,7 +51,8 @@ pub enum AgentAnswer {
     Logs(Vec<LogLine>),
     /// Kubernetes events.
     Events(Vec<ClusterEvent>),
-    /// The workload's objects that may contain data. Empty if the cluster has none of its objects, otherwise one item.
+    /// The workload's objects that may contain data. Empty if the cluster has none of its objects,
+    /// otherwise one item.
     Data(Vec<WorkloadData>),
     /// Result of the dry run for each object.
     DryRun(Vec<TriedObject>),
@@ -78,7 +82,8 @@ impl Question {
         }
     }
 
-    /// Returns true if it concerns objects that a copy left behind. Then clusters without a copy are asked, too.
+    /// Returns true if it concerns objects that a copy left behind. Then clusters without a copy
+    /// are asked, too.
     #[must_use]
     pub const fn is_about_remains(&self) -> bool {
         matches!(self, Self::Data(_) | Self::Clear(_))
@@ -109,7 +114,8 @@ impl AgentAnswer {
     }
 }
 
-/// Drops the oldest half of the lines, which are grouped by pod. A line without a time belongs to the one before it.
+/// Drops the oldest half of the lines, which are grouped by pod. A line without a time belongs to
+/// the one before it.
 fn halve_oldest(lines: &mut Vec<LogLine>) {
     let mut last = None;
     let mut times: Vec<(Option<u64>, usize)> = Vec::new();
@@ -118,7 +124,8 @@ fn halve_oldest(lines: &mut Vec<LogLine>) {
         times.push((last, at));
     }
     times.sort_unstable();
-    let oldest: BTreeSet<usize> = times[..times.len().div_ceil(2)].iter().map(|(_, at)| *at).collect();
+    let oldest: BTreeSet<usize> =
+        times[..times.len().div_ceil(2)].iter().map(|(_, at)| *at).collect();
     let mut at = 0..;
     lines.retain(|_| at.next().is_some_and(|at| !oldest.contains(&at)));
 }
@@ -142,11 +149,15 @@ mod tests {
         };
         let of = |pod| (1..=10).map(move |second| line(pod, Some(second)));
         let lines: Vec<LogLine> = of("a").chain([line("a", None)]).chain(of("b")).collect();
-        let AgentAnswer::Logs(kept) = AgentAnswer::Logs(lines).bounded(2_000) else { unreachable!() };
+        let AgentAnswer::Logs(kept) = AgentAnswer::Logs(lines).bounded(2_000) else {
+            unreachable!()
+        };
         let kept: Vec<_> = kept.iter().map(|line| (line.pod.as_str(), line.time)).collect();
         let wanted = [6, 7, 8, 9, 10].map(Some);
         assert!(
-            wanted[2..].iter().all(|time| kept.contains(&("a", *time)) && kept.contains(&("b", *time))),
+            wanted[2..]
+                .iter()
+                .all(|time| kept.contains(&("a", *time)) && kept.contains(&("b", *time))),
             "{kept:?}"
         );
     }

@@ -32,19 +32,21 @@ pub fn of(kind: &ApiKind, live: &Value) -> Readiness {
         ("", _)
         | ("batch", "CronJob")
         | ("rbac.authorization.k8s.io" | "networking.k8s.io" | "policy" | "scheduling.k8s.io", _)
-        | ("autoscaling" | "admissionregistration.k8s.io" | "coordination.k8s.io", _) => Readiness::Ready,
-        ("apiextensions.k8s.io", "CustomResourceDefinition") => {
-            conditions(live, &["Established"]).unwrap_or_else(|| Readiness::Waiting("not established yet".to_owned()))
+        | ("autoscaling" | "admissionregistration.k8s.io" | "coordination.k8s.io", _) => {
+            Readiness::Ready
         }
-        (Data::GROUP, "Cluster") => {
-            conditions(live, &["Ready"]).unwrap_or_else(|| Readiness::Waiting("waiting for CloudNativePG".to_owned()))
-        }
+        ("apiextensions.k8s.io", "CustomResourceDefinition") => conditions(live, &["Established"])
+            .unwrap_or_else(|| Readiness::Waiting("not established yet".to_owned())),
+        (Data::GROUP, "Cluster") => conditions(live, &["Ready"])
+            .unwrap_or_else(|| Readiness::Waiting("waiting for CloudNativePG".to_owned())),
         // Many kinds never get a condition.
-        _ => conditions(live, &["Ready", "Available", "Established", "Healthy"]).unwrap_or(Readiness::Ready),
+        _ => conditions(live, &["Ready", "Available", "Established", "Healthy"])
+            .unwrap_or(Readiness::Ready),
     }
 }
 
-/// Adds the problem of a pod to the reason for waiting. If several pods have one, uses the first by name.
+/// Adds the problem of a pod to the reason for waiting. If several pods have one, uses the first by
+/// name.
 #[must_use]
 pub fn with_trouble(reason: String, pods: &[ObservedPod]) -> String {
     // The problem of a terminating pod will end with the pod, unless the pod vanished.
@@ -97,10 +99,14 @@ fn deployment(live: &Value) -> Readiness {
     if !is_seen(live) {
         return Readiness::Waiting("waiting for its controller".to_owned());
     }
-    if let Some(failure) = condition(live, "ReplicaFailure").filter(|condition| condition["status"] == "True") {
+    if let Some(failure) =
+        condition(live, "ReplicaFailure").filter(|condition| condition["status"] == "True")
+    {
         return Readiness::Failed(format!("cannot create pods: {}", told(failure)));
     }
-    if let Some(late) = condition(live, "Progressing").filter(|c| c["reason"] == "ProgressDeadlineExceeded") {
+    if let Some(late) =
+        condition(live, "Progressing").filter(|c| c["reason"] == "ProgressDeadlineExceeded")
+    {
         return Readiness::Failed(told(late));
     }
 
@@ -129,7 +135,8 @@ fn stateful_set(live: &Value) -> Readiness {
         return ready;
     }
     let partition = number(&live["spec"]["updateStrategy"]["rollingUpdate"], "partition");
-    let (updated, wanted) = (number(status, "updatedReplicas"), wanted(live).saturating_sub(partition));
+    let (updated, wanted) =
+        (number(status, "updatedReplicas"), wanted(live).saturating_sub(partition));
     if rolls && updated < wanted && status["currentRevision"] != status["updateRevision"] {
         return Readiness::Waiting(format!("{updated} of {wanted} replicas are updated"));
     }
@@ -143,24 +150,30 @@ fn daemon_set(live: &Value) -> Readiness {
     let status = &live["status"];
     let wanted = number(status, "desiredNumberScheduled");
     let rolls = live["spec"]["updateStrategy"]["type"] != "OnDelete";
-    let (updated, available) = (number(status, "updatedNumberScheduled"), number(status, "numberAvailable"));
+    let (updated, available) =
+        (number(status, "updatedNumberScheduled"), number(status, "numberAvailable"));
     if rolls && updated < wanted {
         return Readiness::Waiting(format!("{updated} of {wanted} nodes run the updated pod"));
     }
     if available < wanted {
-        return Readiness::Waiting(format!("its pod is available on {available} of {wanted} nodes"));
+        return Readiness::Waiting(format!(
+            "its pod is available on {available} of {wanted} nodes"
+        ));
     }
     Readiness::Ready
 }
 
 /// A running Job counts as ready. One that has failed permanently does not.
 fn job(live: &Value) -> Readiness {
-    if let Some(failed) = condition(live, "Failed").filter(|condition| condition["status"] == "True") {
+    if let Some(failed) =
+        condition(live, "Failed").filter(|condition| condition["status"] == "True")
+    {
         return Readiness::Failed(told(failed));
     }
     let status = &live["status"];
     let suspended = live["spec"]["suspend"] == true;
-    let complete = condition(live, "Complete").is_some_and(|condition| condition["status"] == "True");
+    let complete =
+        condition(live, "Complete").is_some_and(|condition| condition["status"] == "True");
     if complete || suspended || number(status, "ready") > 0 || number(status, "succeeded") > 0 {
         return Readiness::Ready;
     }
@@ -173,7 +186,9 @@ fn job(live: &Value) -> Readiness {
 fn pod(live: &Value) -> Readiness {
     match live["status"]["phase"].as_str() {
         Some("Succeeded") => Readiness::Ready,
-        Some("Failed") => Readiness::Failed(live["status"]["message"].as_str().unwrap_or("failed").to_owned()),
+        Some("Failed") => {
+            Readiness::Failed(live["status"]["message"].as_str().unwrap_or("failed").to_owned())
+        }
         _ => match condition(live, "Ready") {
             Some(ready) if ready["status"] == "True" => Readiness::Ready,
             Some(not) => Readiness::Waiting(told(not)),
@@ -183,7 +198,8 @@ fn pod(live: &Value) -> Readiness {
 }
 
 fn service(live: &Value) -> Readiness {
-    let has_address = live["status"]["loadBalancer"]["ingress"].as_array().is_some_and(|list| !list.is_empty());
+    let has_address =
+        live["status"]["loadBalancer"]["ingress"].as_array().is_some_and(|list| !list.is_empty());
     if live["spec"]["type"] == "LoadBalancer" && !has_address {
         return Readiness::Waiting("waiting for the address of its load balancer".to_owned());
     }
@@ -193,14 +209,17 @@ fn service(live: &Value) -> Readiness {
 fn claim(live: &Value) -> Readiness {
     match live["status"]["phase"].as_str() {
         Some("Lost") => Readiness::Failed("its volume is lost".to_owned()),
-        // Most storage classes bind a claim only when a pod uses it. Then the pod reports what it waits for.
+        // Most storage classes bind a claim only when a pod uses it. Then the pod reports what it
+        // waits for.
         _ => Readiness::Ready,
     }
 }
 
 /// Uses the first of these conditions that the object has. Returns `None` if it has none of them.
 fn conditions(live: &Value, names: &[&str]) -> Option<Readiness> {
-    if let Some(stalled) = condition(live, "Stalled").filter(|condition| condition["status"] == "True") {
+    if let Some(stalled) =
+        condition(live, "Stalled").filter(|condition| condition["status"] == "True")
+    {
         return Some(Readiness::Failed(told(stalled)));
     }
 

@@ -1,4 +1,5 @@
-//! Decides which actions a workload needs, from its desired state, its observed state and the lease.
+//! Decides which actions a workload needs, from its desired state, its observed state and the
+//! lease.
 
 mod activate;
 mod database;
@@ -26,10 +27,12 @@ pub(crate) use own_objects::OwnObjects;
 /// The right to run an exclusive copy, which follows from the lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Right {
-    /// The cluster holds the lease of this generation, and the desired state is current: it was read linearizably in this run of
-    /// the agent, at or after the log entry that opened the generation, and has been followed since (lease.md 8 and 9).
+    /// The cluster holds the lease of this generation, and the desired state is current: it was
+    /// read linearizably in this run of the agent, at or after the log entry that opened the
+    /// generation, and has been followed since (lease.md 8 and 9).
     Held { generation: u64 },
-    /// The agent has just started and could not renew the lease yet. Running pods continue, and nothing starts.
+    /// The agent has just started and could not renew the lease yet. Running pods continue, and
+    /// nothing starts.
     Starting,
     /// The cluster does not hold the lease.
     None,
@@ -39,19 +42,23 @@ pub enum Right {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Given {
     pub right: Right,
-    /// For how many milliseconds [`has_stopped`] has been true for this workload without interruption.
+    /// For how many milliseconds [`has_stopped`] has been true for this workload without
+    /// interruption.
     pub quiet: u64,
-    /// The lowest epoch that may still be activated, as far as this run of the agent knows. That is the greatest of three: the
-    /// last epoch that it activated, the one after its last receipt, and the one before which guards have stopped everything. The
-    /// namespace may record a later one. Of earlier epochs, only observed pods can still run.
+    /// The lowest epoch that may still be activated, as far as this run of the agent knows. That is
+    /// the greatest of three: the last epoch that it activated, the one after its last receipt, and
+    /// the one before which guards have stopped everything. The namespace may record a later one.
+    /// Of earlier epochs, only observed pods can still run.
     pub floor: u64,
 }
 
-/// Returns the actions for one workload, in the order in which to carry them out. If an action fails, those after it wait for the
-/// next round. The steps of fencing ([`Act::is_fencing`]) come first, and each is carried out even if another one fails.
+/// Returns the actions for one workload, in the order in which to carry them out. If an action
+/// fails, those after it wait for the next round. The steps of fencing ([`Act::is_fencing`]) come
+/// first, and each is carried out even if another one fails.
 ///
-/// If `desired` is `None`, the desired state is unknown. Then nothing starts, and an exclusive workload is fenced once the lease
-/// is lost. `Report` and `SignReceipt` are returned every time. The caller sends only changes to the federation.
+/// If `desired` is `None`, the desired state is unknown. Then nothing starts, and an exclusive
+/// workload is fenced once the lease is lost. `Report` and `SignReceipt` are returned every time.
+/// The caller sends only changes to the federation.
 #[must_use]
 pub fn reconcile(
     workload: &WorkloadName,
@@ -70,8 +77,10 @@ pub fn reconcile(
 
             // Reports leave the site, so they must not contain secrets.
             for action in &mut work.actions {
-                if let Act::Report { phase: CopyPhase::Starting { reason } | CopyPhase::Failed { reason }, .. } =
-                    &mut action.act
+                if let Act::Report {
+                    phase: CopyPhase::Starting { reason } | CopyPhase::Failed { reason },
+                    ..
+                } = &mut action.act
                 {
                     *reason = secret::tellable(reason, copy);
                 }
@@ -82,7 +91,8 @@ pub fn reconcile(
     work.actions
 }
 
-/// Returns the keys of all objects of a copy. A driver looks for these even if they lack the owner's label.
+/// Returns the keys of all objects of a copy. A driver looks for these even if they lack the
+/// owner's label.
 #[must_use]
 pub fn keys(copy: &DesiredCopy, context: &Context<'_>) -> BTreeSet<ObjectKey> {
     let desired = render(copy, context).unwrap_or_default();
@@ -104,7 +114,8 @@ impl Work<'_> {
         self.push(Act::Report { epoch, phase }, Why::Observed);
     }
 
-    /// Handles a workload whose desired state is unknown. Its namespace records whether it must be fenced.
+    /// Handles a workload whose desired state is unknown. Its namespace records whether it must be
+    /// fenced.
     fn unknown(&mut self, observed: &ObservedCopy, given: Given) {
         let NamespaceState::Ours(namespace) = &observed.namespace else { return };
         let facts = Facts::read(&namespace.live);
@@ -113,7 +124,13 @@ impl Work<'_> {
         }
     }
 
-    fn copy(&mut self, copy: &DesiredCopy, observed: &ObservedCopy, given: Given, context: &Context<'_>) {
+    fn copy(
+        &mut self,
+        copy: &DesiredCopy,
+        observed: &ObservedCopy,
+        given: Given,
+        context: &Context<'_>,
+    ) {
         let facts = match &observed.namespace {
             NamespaceState::Foreign => {
                 let reason = format!(
@@ -129,7 +146,8 @@ impl Work<'_> {
             NamespaceState::Absent | NamespaceState::Terminating { .. } => None,
         };
 
-        let is_of_others = |facts: &&Facts| facts.orphan && facts.organisation != copy.organisation.as_str();
+        let is_of_others =
+            |facts: &&Facts| facts.orphan && facts.organisation != copy.organisation.as_str();
         if let Some(facts) = facts.as_ref().filter(is_of_others)
             && matches!(copy.role, DesiredRole::Active | DesiredRole::Standby)
         {
@@ -144,7 +162,9 @@ impl Work<'_> {
             DesiredRole::Active => self.active(copy, facts.as_ref(), observed, given, context),
             DesiredRole::Standby => self.standby(copy, facts.as_ref(), observed, context),
             DesiredRole::Stopping => self.stopping(copy, facts.as_ref(), observed, given, context),
-            DesiredRole::Gone { deleted } => self.gone(copy.epoch, deleted, facts.as_ref(), observed),
+            DesiredRole::Gone { deleted } => {
+                self.gone(copy.epoch, deleted, facts.as_ref(), observed)
+            }
         }
     }
 
@@ -156,9 +176,12 @@ impl Work<'_> {
         given: Given,
         context: &Context<'_>,
     ) {
-        // An older epoch never runs again. Neither does an epoch with a receipt that it has stopped (lease.md 11).
+        // An older epoch never runs again. Neither does an epoch with a receipt that it has stopped
+        // (lease.md 11).
         let seen = facts.map_or(0, |facts| facts.epoch).max(given.floor);
-        if copy.epoch < seen || facts.is_some_and(|facts| facts.stopped >= copy.epoch && facts.stopped > 0) {
+        if copy.epoch < seen
+            || facts.is_some_and(|facts| facts.stopped >= copy.epoch && facts.stopped > 0)
+        {
             // Otherwise an exclusive copy that runs here would outlast its lease.
             let has_lease = matches!(given.right, Right::Held { .. } | Right::Starting);
             if let Some(facts) = facts.filter(|facts| facts.is_exclusive() && !has_lease) {
@@ -192,8 +215,9 @@ impl Work<'_> {
                 }
             }
 
-            // Pods of an earlier epoch must stop before this one starts. Replicas and pods of Kubernetes operators have no epoch:
-            // in a fenced namespace, they are old as well, unless it is that of a standby.
+            // Pods of an earlier epoch must stop before this one starts. Replicas and pods of
+            // Kubernetes operators have no epoch: in a fenced namespace, they are old as well,
+            // unless it is that of a standby.
             let fenced = facts.is_some_and(|facts| facts.fenced);
             let old = |pod: &ObservedPod| match pod.epoch {
                 _ if pod.ended => false,
@@ -204,8 +228,10 @@ impl Work<'_> {
                 && (observed.pods.iter().any(old) || (facts.epoch < copy.epoch && !fenced))
             {
                 self.fence(facts, Some((copy, context)), observed, &Why::Changed);
-                let reason =
-                    with_trouble("waiting until the copy of an earlier epoch has stopped".to_owned(), &observed.pods);
+                let reason = with_trouble(
+                    "waiting until the copy of an earlier epoch has stopped".to_owned(),
+                    &observed.pods,
+                );
                 self.report(copy.epoch, CopyPhase::Starting { reason });
                 return;
             }
@@ -214,7 +240,13 @@ impl Work<'_> {
         self.activate(copy, facts, observed, context);
     }
 
-    fn standby(&mut self, copy: &DesiredCopy, facts: Option<&Facts>, observed: &ObservedCopy, context: &Context<'_>) {
+    fn standby(
+        &mut self,
+        copy: &DesiredCopy,
+        facts: Option<&Facts>,
+        observed: &ObservedCopy,
+        context: &Context<'_>,
+    ) {
         if facts.is_some_and(|facts| self.retire_database(copy, facts, observed, context)) {
             return;
         }
@@ -225,8 +257,10 @@ impl Work<'_> {
         {
             self.fence(facts, Some((copy, context)), observed, &Why::Standby);
             if !fence::is_gone(observed) {
-                let reason =
-                    with_trouble("waiting until the copy that ran here has stopped".to_owned(), &observed.pods);
+                let reason = with_trouble(
+                    "waiting until the copy that ran here has stopped".to_owned(),
+                    &observed.pods,
+                );
                 self.report(copy.epoch, CopyPhase::Starting { reason });
                 return;
             }
@@ -250,7 +284,10 @@ impl Work<'_> {
             return;
         };
 
-        if given.right == Right::None && postgres::needs_lease(observed, context.database) && !is_quiet(observed) {
+        if given.right == Right::None
+            && postgres::needs_lease(observed, context.database)
+            && !is_quiet(observed)
+        {
             return self.fence_without_lease(facts, Some((copy, context)), observed);
         }
         self.fence(facts, Some((copy, context)), observed, &Why::Stopping);
@@ -268,7 +305,12 @@ impl Work<'_> {
         }
 
         if facts.stopped < copy.epoch {
-            let facts = Facts { stopped: copy.epoch, fenced: true, standby: running.is_some(), ..facts.clone() };
+            let facts = Facts {
+                stopped: copy.epoch,
+                fenced: true,
+                standby: running.is_some(),
+                ..facts.clone()
+            };
             let object = std::sync::Arc::new(base::namespace(&facts));
             self.push(Act::MarkStopped { object }, Why::Stopping);
         } else {
@@ -278,8 +320,9 @@ impl Work<'_> {
 
     /// Removes a copy. `last` is the workload's last epoch in the log.
     fn gone(&mut self, last: u64, deleted: bool, facts: Option<&Facts>, observed: &ObservedCopy) {
-        // The log does not know the workload that ran here if a recovery has lost it. A deletion was then that of an earlier
-        // workload of this name. Daemons of earlier releases send 0 for a deleted workload.
+        // The log does not know the workload that ran here if a recovery has lost it. A deletion
+        // was then that of an earlier workload of this name. Daemons of earlier releases send 0 for
+        // a deleted workload.
         let is_unknown = |facts: &Facts| if last == 0 { !deleted } else { facts.epoch > last };
         let is_orphan = facts.is_some_and(is_unknown);
         let deleted = deleted && !is_orphan;
@@ -291,17 +334,24 @@ impl Work<'_> {
                 return;
             }
             if marked.fenced && marked != *facts {
-                self.push(Act::Apply { object: std::sync::Arc::new(base::namespace(&marked)) }, Why::Gone);
+                self.push(
+                    Act::Apply { object: std::sync::Arc::new(base::namespace(&marked)) },
+                    Why::Gone,
+                );
             }
         }
 
-        // If the workload has moved, its data stays in its closed namespace, with all objects whose deletion could delete data.
+        // If the workload has moved, its data stays in its closed namespace, with all objects whose
+        // deletion could delete data.
         let ours = OwnObjects::of(self.workload.as_str(), observed);
         let objects = ours.in_order_of_removal(|key| deleted || !pods::may_hold_data(&key.kind));
         if !objects.is_empty() {
             self.push(Act::Prune { objects }, Why::Gone);
         } else if facts.is_some() && deleted {
-            self.push(Act::Prune { objects: vec![base::namespace_key(self.workload.as_str())] }, Why::Gone);
+            self.push(
+                Act::Prune { objects: vec![base::namespace_key(self.workload.as_str())] },
+                Why::Gone,
+            );
         }
     }
 }

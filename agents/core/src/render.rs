@@ -45,12 +45,18 @@ pub struct DesiredObject {
 
 impl DesiredObject {
     fn of(object: Object) -> Self {
-        Self { object: Arc::new(object), take_over: false, defined_by: None, lacks: None, original: None }
+        Self {
+            object: Arc::new(object),
+            take_over: false,
+            defined_by: None,
+            lacks: None,
+            original: None,
+        }
     }
 }
 
-/// Returns the objects of a copy in the order of application, without those of [`base`]. A copy that is stopping has the same
-/// objects as an active one, and a copy that is gone has none.
+/// Returns the objects of a copy in the order of application, without those of [`base`]. A copy
+/// that is stopping has the same objects as an active one, and a copy that is gone has none.
 pub fn render(copy: &DesiredCopy, context: &Context<'_>) -> Result<Vec<DesiredObject>, Unfit> {
     if matches!(copy.role, DesiredRole::Gone { .. }) {
         return Ok(Vec::new());
@@ -63,30 +69,37 @@ pub fn render(copy: &DesiredCopy, context: &Context<'_>) -> Result<Vec<DesiredOb
 
     let scaled = scaled(&manifests);
     let standby = copy.role == DesiredRole::Standby;
-    let desired =
-        manifests.into_iter().filter(|manifest| role::exists_at(&manifest.body, &manifest.key.kind, copy.role));
+    let desired = manifests
+        .into_iter()
+        .filter(|manifest| role::exists_at(&manifest.body, &manifest.key.kind, copy.role));
     let desired = desired.filter_map(|manifest| match context.database {
         Some(database) => database.fit_schedule(manifest),
         None => Some(manifest),
     });
     let objects = desired.map(|manifest| {
         let references = context.mirror.and_then(|mirror| mirror.references(&manifest));
-        let original = references.map(|_| Box::new(object(manifest.clone(), None, copy, context, &scaled)));
+        let original =
+            references.map(|_| Box::new(object(manifest.clone(), None, copy, context, &scaled)));
         DesiredObject { original, ..object(manifest, references, copy, context, &scaled) }
     });
     let mut objects: Vec<DesiredObject> = objects.collect();
 
     let workload = copy.workload.as_str();
     let secrets = copy.secrets.iter().filter_map(|secret| secret.object(workload));
-    objects =
-        secrets.chain(postgres::companions(copy, context.settings)).map(DesiredObject::of).chain(objects).collect();
+    objects = secrets
+        .chain(postgres::companions(copy, context.settings))
+        .map(DesiredObject::of)
+        .chain(objects)
+        .collect();
     if !standby {
-        objects.insert(0, DesiredObject::of(base::epoch_config(copy, context.cluster.name.as_str())));
+        objects
+            .insert(0, DesiredObject::of(base::epoch_config(copy, context.cluster.name.as_str())));
     }
     Ok(objects)
 }
 
-/// Returns the `Cluster` of a copy's database, made from the last manifest that the cluster has accepted.
+/// Returns the `Cluster` of a copy's database, made from the last manifest that the cluster has
+/// accepted.
 pub(crate) fn accepted_database(copy: &DesiredCopy, context: &Context<'_>) -> Option<Arc<Object>> {
     let database = context.database?;
     let (key, body) = (postgres::key(copy, database.data()), database.accepted_manifest()?);
@@ -96,7 +109,8 @@ pub(crate) fn accepted_database(copy: &DesiredCopy, context: &Context<'_>) -> Op
     desired.lacks.is_none().then_some(desired.object)
 }
 
-/// Returns a Service that selects no pods, so that it has no traffic. Returns `None` for objects that have no traffic anyway.
+/// Returns a Service that selects no pods, so that it has no traffic. Returns `None` for objects
+/// that have no traffic anyway.
 #[must_use]
 pub fn cut(desired: &DesiredObject) -> Option<Object> {
     let Object { key, origin, body, .. } = &*desired.object;
@@ -106,7 +120,9 @@ pub fn cut(desired: &DesiredObject) -> Option<Object> {
     }
     let mut body = body.clone();
     body["spec"]["selector"][names::CUT] = "true".into();
-    body["metadata"]["annotations"].as_object_mut().map(|annotations| annotations.remove(names::APPLIED));
+    body["metadata"]["annotations"]
+        .as_object_mut()
+        .map(|annotations| annotations.remove(names::APPLIED));
     Some(Object::seal(key.clone(), *origin, body))
 }
 
@@ -118,14 +134,17 @@ fn object(
     scaled: &BTreeSet<(String, String)>,
 ) -> DesiredObject {
     let Manifest { key, mut body, take_over, defined_by } = manifest;
-    // This must come before all changes, because images are looked up by the unchanged template. The template of a Pod is the
-    // whole object.
-    let template = pods::template_mut(&key.kind, &mut body).filter(|_| copy.fence() == Some(FenceLevel::Guard));
-    let lacks = template.and_then(|template| context.images.unwrap_or(&Images::default()).complete(template).err());
+    // This must come before all changes, because images are looked up by the unchanged template.
+    // The template of a Pod is the whole object.
+    let template = pods::template_mut(&key.kind, &mut body)
+        .filter(|_| copy.fence() == Some(FenceLevel::Guard));
+    let lacks = template
+        .and_then(|template| context.images.unwrap_or(&Images::default()).complete(template).err());
     let database = context.database.filter(|database| database.data().is_cluster(&body));
     let keeps_image = database.is_some_and(|database| database.complete(&mut body));
     let references = references.filter(|_| !keeps_image);
-    let lacks = lacks.or_else(|| references.and_then(|references| references.write(&key.kind, &mut body).err()));
+    let lacks = lacks
+        .or_else(|| references.and_then(|references| references.write(&key.kind, &mut body).err()));
     let lacks = lacks.or_else(|| database?.lacks().map(str::to_owned));
 
     if key.namespace.is_some() {
@@ -145,8 +164,8 @@ fn object(
         && key.kind.kind == "Job"
         && let Some(spec) = body["spec"].as_object_mut()
     {
-        // If a Job removed itself, the agent would create it again, and it would run a second time. So the Job stays until the
-        // copy is removed.
+        // If a Job removed itself, the agent would create it again, and it would run a second time.
+        // So the Job stays until the copy is removed.
         spec.remove("ttlSecondsAfterFinished");
     }
 
@@ -154,7 +173,8 @@ fn object(
         activate(template, replica_label, copy, context);
         // Immutable objects are not recreated when a secret changes, because a Job would run again.
         if !copy.secrets.is_empty() && !pods::is_immutable(&key.kind) {
-            template["metadata"]["annotations"][names::SECRETS] = secret::stamps(&copy.secrets).into();
+            template["metadata"]["annotations"][names::SECRETS] =
+                secret::stamps(&copy.secrets).into();
         }
     }
 
@@ -167,7 +187,13 @@ fn ignored(body: &Value) -> Vec<String> {
     let listed = body["metadata"]["annotations"][names::IGNORE].as_str().unwrap_or_default();
     let fields = listed.split(',').map(str::trim).filter(|field| !field.is_empty());
     fields
-        .map(|field| if field.starts_with('/') { field.to_owned() } else { format!("/{}", field.replace('.', "/")) })
+        .map(|field| {
+            if field.starts_with('/') {
+                field.to_owned()
+            } else {
+                format!("/{}", field.replace('.', "/"))
+            }
+        })
         .collect()
 }
 
@@ -180,9 +206,14 @@ fn label(body: &mut Value, workload: &str) {
     }
 }
 
-/// Adds the epoch and, at fence level `guard`, the guard to a pod template. Replicas get a label instead of the epoch, because a
-/// new epoch must not restart them.
-fn activate(template: &mut Value, replica_label: Option<&str>, copy: &DesiredCopy, context: &Context<'_>) {
+/// Adds the epoch and, at fence level `guard`, the guard to a pod template. Replicas get a label
+/// instead of the epoch, because a new epoch must not restart them.
+fn activate(
+    template: &mut Value,
+    replica_label: Option<&str>,
+    copy: &DesiredCopy,
+    context: &Context<'_>,
+) {
     if !template["metadata"].is_object() {
         template["metadata"] = Value::Object(serde_json::Map::new());
     }

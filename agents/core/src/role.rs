@@ -1,7 +1,8 @@
 //! Objects of a manifest that exist at the active copy, at the standby, or at both.
 //!
-//! By default, a standby gets only objects that neither create pods nor route traffic. Some data must arrive there before a
-//! failover needs it. Then the owner declares which objects run at the standby.
+//! By default, a standby gets only objects that neither create pods nor route traffic. Some data
+//! must arrive there before a failover needs it. Then the owner declares which objects run at the
+//! standby.
 
 use serde_json::Value;
 use verbund_model::resource::ApiKind;
@@ -26,7 +27,8 @@ pub enum Role {
 
 impl Role {
     /// All values of the annotation.
-    pub const ALL: [(&str, Self); 3] = [("active", Self::Active), (STANDBY, Self::Standby), (BOTH, Self::Both)];
+    pub const ALL: [(&str, Self); 3] =
+        [("active", Self::Active), (STANDBY, Self::Standby), (BOTH, Self::Both)];
 
     /// Reads the annotation of an object. Returns `None` if it is missing or unknown.
     #[must_use]
@@ -34,7 +36,8 @@ impl Role {
         declared(body, names::ROLE, &Self::ALL)
     }
 
-    /// Returns the label that admits the pods of an object at a standby, or `None` if they do not run there.
+    /// Returns the label that admits the pods of an object at a standby, or `None` if they do not
+    /// run there.
     pub(crate) fn label(body: &Value) -> Option<&'static str> {
         match Self::of(body)? {
             Self::Active => None,

@@ -87,7 +87,10 @@ impl ClusterFixture {
             "rbac.authorization.k8s.io/v1/Role",
             "v1/ResourceQuota",
         ];
-        let cluster = ["rbac.authorization.k8s.io/v1/ClusterRole", "apiextensions.k8s.io/v1/CustomResourceDefinition"];
+        let cluster = [
+            "rbac.authorization.k8s.io/v1/ClusterRole",
+            "apiextensions.k8s.io/v1/CustomResourceDefinition",
+        ];
 
         let scopes = namespaced.map(|kind| (kind, Scope::Namespaced)).into_iter();
         let scopes = scopes.chain(cluster.map(|kind| (kind, Scope::Cluster)));

@@ -1,4 +1,5 @@
-//! Secrets of a copy: the site's daemon opens them, and the agent creates them in the workload's namespace.
+//! Secrets of a copy: the site's daemon opens them, and the agent creates them in the workload's
+//! namespace.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -55,8 +56,13 @@ impl DesiredSecret {
         for (key, SecretText(base64)) in data {
             let bytes = BASE64.decode(base64.as_bytes()).unwrap_or_default();
             // The parser's message is dropped, because it might quote the secret.
-            let list: Vec<Document> = serde_json::from_slice(&bytes).map_err(|_| Unreadable::NoList(key.clone()))?;
-            all.extend(list.into_iter().enumerate().map(|(at, one)| (format!("{}/{key}[{at}]", self.name), one)));
+            let list: Vec<Document> =
+                serde_json::from_slice(&bytes).map_err(|_| Unreadable::NoList(key.clone()))?;
+            all.extend(
+                list.into_iter()
+                    .enumerate()
+                    .map(|(at, one)| (format!("{}/{key}[{at}]", self.name), one)),
+            );
         }
         Ok(all)
     }
@@ -67,12 +73,13 @@ impl DesiredSecret {
         ObjectKey::new("v1", "Secret", Some(workload), self.name.as_str())
     }
 
-    /// Returns its Kubernetes Secret, or `None` if it could not be opened. It is applied through the workload's own
-    /// ServiceAccount, like Secrets in manifests.
+    /// Returns its Kubernetes Secret, or `None` if it could not be opened. It is applied through
+    /// the workload's own ServiceAccount, like Secrets in manifests.
     #[must_use]
     pub fn object(&self, workload: &str) -> Option<Object> {
         let SecretContent::Opened { data } = &self.content else { return None };
-        let values: Map<String, Value> = data.iter().map(|(key, text)| (key.clone(), text.0.clone().into())).collect();
+        let values: Map<String, Value> =
+            data.iter().map(|(key, text)| (key.clone(), text.0.clone().into())).collect();
         let body = json!({
             "apiVersion": "v1",
             "kind": "Secret",
@@ -91,11 +98,13 @@ impl DesiredSecret {
     /// Returns true if the existing Secret already has these values, according to its annotation.
     #[must_use]
     pub fn is_there(&self, live: &Value) -> bool {
-        !self.stamp.is_empty() && live["metadata"]["annotations"][names::SECRETS] == self.stamp.as_str()
+        !self.stamp.is_empty()
+            && live["metadata"]["annotations"][names::SECRETS] == self.stamp.as_str()
     }
 }
 
-/// Derives the type of a Secret from its keys, because ingress controllers and image pulls require the right one.
+/// Derives the type of a Secret from its keys, because ingress controllers and image pulls require
+/// the right one.
 fn kind_of(data: &BTreeMap<String, SecretText>) -> &'static str {
     let has = |key: &str| data.contains_key(key);
     if has("tls.crt") && has("tls.key") {
@@ -107,12 +116,16 @@ fn kind_of(data: &BTreeMap<String, SecretText>) -> &'static str {
     }
 }
 
-/// Adds a sealed manifest to others. A Secret may be sealed in several parts, so that some of its values can change without the
-/// others. The parts are merged. If two have the same key, the later value is used.
+/// Adds a sealed manifest to others. A Secret may be sealed in several parts, so that some of its
+/// values can change without the others. The parts are merged. If two have the same key, the later
+/// value is used.
 pub(crate) fn join(all: &mut Vec<(String, Value)>, place: String, mut one: Value) {
-    let is_same =
-        |other: &Value| is_secret(&one) && is_secret(other) && other["metadata"]["name"] == one["metadata"]["name"];
-    let Some((_, whole)) = all.iter_mut().find(|(_, other)| is_same(other)) else { return all.push((place, one)) };
+    let is_same = |other: &Value| {
+        is_secret(&one) && is_secret(other) && other["metadata"]["name"] == one["metadata"]["name"]
+    };
+    let Some((_, whole)) = all.iter_mut().find(|(_, other)| is_same(other)) else {
+        return all.push((place, one));
+    };
     for (field, value) in one.as_object_mut().into_iter().flatten() {
         if let (Value::Object(before), Value::Object(more)) = (&mut whole[field], &mut *value) {
             before.append(more);
@@ -126,15 +139,18 @@ fn is_secret(object: &Value) -> bool {
     object["apiVersion"] == "v1" && object["kind"] == "Secret"
 }
 
-/// Normalises Secrets and ConfigMaps to the form that the API server stores: `stringData` becomes `data`, and base64 has no line
-/// breaks. Otherwise, keys that were removed from a manifest would stay in the cluster.
+/// Normalises Secrets and ConfigMaps to the form that the API server stores: `stringData` becomes
+/// `data`, and base64 has no line breaks. Otherwise, keys that were removed from a manifest would
+/// stay in the cluster.
 pub fn in_data(kind: &ApiKind, body: &mut Value) {
     let binary = match (kind.group.as_str(), kind.kind.as_str()) {
         ("", "Secret") => "data",
         ("", "ConfigMap") => "binaryData",
         _ => return,
     };
-    for value in body.get_mut(binary).and_then(Value::as_object_mut).into_iter().flat_map(Map::values_mut) {
+    for value in
+        body.get_mut(binary).and_then(Value::as_object_mut).into_iter().flat_map(Map::values_mut)
+    {
         if let Value::String(text) = value {
             text.retain(|c| !matches!(c, '\r' | '\n'));
         }
@@ -150,7 +166,10 @@ pub fn in_data(kind: &ApiKind, body: &mut Value) {
     // Values that are not strings stay where they are, so that the error names the right field.
     let Some(texts) = texts.filter(|texts| texts.values().all(Value::is_string)) else { return };
     for (key, text) in texts {
-        data.insert(key.clone(), BASE64.encode(text.as_str().unwrap_or_default().as_bytes()).into());
+        data.insert(
+            key.clone(),
+            BASE64.encode(text.as_str().unwrap_or_default().as_bytes()).into(),
+        );
     }
 
     if let Some(secret) = body.as_object_mut() {
@@ -159,27 +178,33 @@ pub fn in_data(kind: &ApiKind, body: &mut Value) {
     }
 }
 
-/// Returns the stamps of all secrets. Pod templates contain them, so that pods are replaced when a secret changes, and read the
-/// new values.
+/// Returns the stamps of all secrets. Pod templates contain them, so that pods are replaced when a
+/// secret changes, and read the new values.
 #[must_use]
 pub fn stamps(secrets: &[DesiredSecret]) -> String {
-    let all: Vec<String> = secrets.iter().map(|secret| format!("{}={}", secret.name, secret.stamp)).collect();
+    let all: Vec<String> =
+        secrets.iter().map(|secret| format!("{}={}", secret.name, secret.stamp)).collect();
     all.join(",")
 }
 
-/// Returns a text about a copy without secret values, so that it may leave the site. If other objects than Secrets were sealed,
-/// the whole text is replaced, because it might name them. The names of Secrets are not secret, because manifests that use them
-/// are not sealed.
+/// Returns a text about a copy without secret values, so that it may leave the site. If other
+/// objects than Secrets were sealed, the whole text is replaced, because it might name them. The
+/// names of Secrets are not secret, because manifests that use them are not sealed.
 #[must_use]
 pub fn tellable(text: &str, copy: &DesiredCopy) -> String {
-    let sealed = copy.sealed_manifests.iter().filter_map(|secret| secret.manifests().ok()).flatten();
+    let sealed =
+        copy.sealed_manifests.iter().filter_map(|secret| secret.manifests().ok()).flatten();
     let sealed: Vec<Value> = sealed.map(|(_, one)| one.to_value()).collect();
     if !sealed.iter().all(is_secret) {
         return "its manifests are sealed, so the reason stays at its site; if you have the rights, use \"verbund get \
             events\" and \"verbund logs\""
             .to_owned();
     }
-    let values = sealed.iter().flat_map(|one| one["data"].as_object()).flat_map(Map::values).filter_map(Value::as_str);
+    let values = sealed
+        .iter()
+        .flat_map(|one| one["data"].as_object())
+        .flat_map(Map::values)
+        .filter_map(Value::as_str);
     without(redact(text, &copy.secrets), values)
 }
 
@@ -190,13 +215,17 @@ pub fn redact(text: &str, secrets: &[DesiredSecret]) -> String {
         SecretContent::Opened { data } => Some(data),
         SecretContent::Closed { .. } => None,
     });
-    without(text.to_owned(), opened.flat_map(BTreeMap::values).map(|SecretText(base64)| base64.as_str()))
+    without(
+        text.to_owned(),
+        opened.flat_map(BTreeMap::values).map(|SecretText(base64)| base64.as_str()),
+    )
 }
 
 /// Removes values, given as base64, from a text.
 fn without<'a>(mut text: String, values: impl Iterator<Item = &'a str>) -> String {
     for base64 in values {
-        let clear = BASE64.decode(base64.as_bytes()).ok().and_then(|bytes| String::from_utf8(bytes).ok());
+        let clear =
+            BASE64.decode(base64.as_bytes()).ok().and_then(|bytes| String::from_utf8(bytes).ok());
         for value in [Some(base64), clear.as_deref()].into_iter().flatten() {
             if value.len() >= MIN_REDACTED_LENGTH && text.contains(value) {
                 text = text.replace(value, HIDDEN);
@@ -213,7 +242,8 @@ mod tests {
     #[test]
     fn values_are_hidden_in_debug_and_reports() {
         let data = [("password", "hunter2hunter2"), ("pin", "123")];
-        let data = data.map(|(key, value)| (key.to_owned(), SecretText::new(value.as_bytes()))).into();
+        let data =
+            data.map(|(key, value)| (key.to_owned(), SecretText::new(value.as_bytes()))).into();
         let secret = DesiredSecret {
             name: "db".parse().unwrap(),
             stamp: "1-1".to_owned(),
@@ -222,7 +252,8 @@ mod tests {
         let shown = format!("{secret:?}");
         assert!(!shown.contains("hunter2") && !shown.contains("aHVudGVy"), "{shown}");
         let base64 = BASE64.encode(b"hunter2hunter2");
-        let text = redact(&format!("no such user: hunter2hunter2 ({base64}), 123 tries"), &[secret]);
+        let text =
+            redact(&format!("no such user: hunter2hunter2 ({base64}), 123 tries"), &[secret]);
         assert_eq!(text, "no such user: <not shown> (<not shown>), 123 tries");
     }
 }

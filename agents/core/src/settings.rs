@@ -33,18 +33,19 @@ pub struct Settings {
     pub guard_pull: PullPolicy,
     /// Path of the guard in that image.
     pub guard_binary: String,
-    /// The user id with which the guard is copied. If `None`, the cluster chooses one (OpenShift rejects all others), or the
-    /// image names it.
+    /// The user id with which the guard is copied. If `None`, the cluster chooses one (OpenShift
+    /// rejects all others), or the image names it.
     pub guard_user: Option<u32>,
-    /// Addresses at which pods reach the agent's guard desk: comma-separated `IP:port`. Names are not allowed, so that a guard
-    /// does not need a name server.
+    /// Addresses at which pods reach the agent's guard desk: comma-separated `IP:port`. Names are
+    /// not allowed, so that a guard does not need a name server.
     pub guard_desk: String,
-    /// The agent's public key (P-256, SEC 1, hexadecimal), with which guards verify its answers. If empty, guards do not get a
-    /// key.
+    /// The agent's public key (P-256, SEC 1, hexadecimal), with which guards verify its answers. If
+    /// empty, guards do not get a key.
     pub guard_key: String,
     /// The ClusterRole with the rights of the agent's ServiceAccount in a workload's namespace.
     pub cluster_role: String,
-    /// The networks (CIDR) from which databases accept connections, besides their own namespace. If empty, all may connect.
+    /// The networks (CIDR) from which databases accept connections, besides their own namespace. If
+    /// empty, all may connect.
     pub database_sources: Vec<String>,
 }
 

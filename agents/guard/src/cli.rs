@@ -26,8 +26,8 @@ pub(crate) fn note(text: &str) {
     let _closed = writeln!(std::io::stderr(), "verbund-guard: {text}");
 }
 
-/// Runs a command line, given without the program's own name: `copy FILE`, `wait`, `run [--any-process] -- PROGRAM…`, or short
-/// `-- PROGRAM…`.
+/// Runs a command line, given without the program's own name: `copy FILE`, `wait`,
+/// `run [--any-process] -- PROGRAM…`, or short `-- PROGRAM…`.
 #[must_use]
 pub fn main(arguments: Vec<OsString>) -> ExitCode {
     let mut rest = arguments.into_iter().peekable();

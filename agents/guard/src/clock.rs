@@ -8,7 +8,8 @@ use verbund_lease::Tick;
 #[error("cannot read CLOCK_BOOTTIME: {0}")]
 pub struct ClockError(#[from] nix::Error);
 
-/// Returns the milliseconds since boot, including time in suspension (`CLOCK_BOOTTIME`, lease.md 1).
+/// Returns the milliseconds since boot, including time in suspension (`CLOCK_BOOTTIME`, lease.md
+/// 1).
 ///
 /// Fails if the kernel is older than 2.6.39, or if a seccomp filter forbids the call.
 pub fn now() -> Result<Tick, ClockError> {

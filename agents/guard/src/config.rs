@@ -15,17 +15,19 @@ pub const WORKLOAD: &str = "VERBUND_WORKLOAD";
 pub const EPOCH: &str = "VERBUND_EPOCH";
 /// The addresses (`IP:port`) at which the agent answers guards, separated by commas.
 pub const DESK: &str = "VERBUND_GUARD_DESK";
-/// The agent's public key: P-256, SEC1, in hexadecimal digits. Without it, the guard recognises an answer only by its random
-/// number, which other machines on the network path can read.
+/// The agent's public key: P-256, SEC1, in hexadecimal digits. Without it, the guard recognises an
+/// answer only by its random number, which other machines on the network path can read.
 pub const KEY: &str = "VERBUND_GUARD_KEY";
 /// How long it may take to stop the program, in milliseconds.
 pub const STOP_BUDGET: &str = "VERBUND_STOP_BUDGET_MS";
 /// The time between two questions, in milliseconds (default: 1,000).
 pub const INTERVAL: &str = "VERBUND_GUARD_INTERVAL_MS";
 
-/// The signal that asks the program to stop, by name (`SIGINT`, `INT`) or number (default: SIGTERM).
+/// The signal that asks the program to stop, by name (`SIGINT`, `INT`) or number (default:
+/// SIGTERM).
 pub const STOP_SIGNAL: &str = "VERBUND_STOP_SIGNAL";
-/// The file in which the kubelet looks for the reason why a container ended (default: `/dev/termination-log`).
+/// The file in which the kubelet looks for the reason why a container ended (default:
+/// `/dev/termination-log`).
 pub const TERMINATION_LOG: &str = "VERBUND_TERMINATION_LOG";
 
 #[derive(Clone, Debug)]
@@ -61,8 +63,8 @@ pub enum ConfigError {
 }
 
 impl Config {
-    /// Reads the settings from an environment, which `variable` looks up, and from a command line. Fails with the first setting
-    /// that is missing or invalid.
+    /// Reads the settings from an environment, which `variable` looks up, and from a command line.
+    /// Fails with the first setting that is missing or invalid.
     pub fn read(
         variable: impl Fn(&str) -> Option<String>,
         any_process: bool,
@@ -73,29 +75,36 @@ impl Config {
         }
         let need = |name| variable(name).ok_or(ConfigError::Missing(name));
         let bad = |name, got: &str, wanted| ConfigError::Bad { name, got: got.to_owned(), wanted };
-        let number = |name: &'static str, text: &str, wanted| text.parse::<u64>().map_err(|_| bad(name, text, wanted));
+        let number = |name: &'static str, text: &str, wanted| {
+            text.parse::<u64>().map_err(|_| bad(name, text, wanted))
+        };
 
         let name = need(WORKLOAD)?;
-        let workload = WorkloadName::new(&name).map_err(|_| bad(WORKLOAD, &name, "the name of a workload"))?;
+        let workload =
+            WorkloadName::new(&name).map_err(|_| bad(WORKLOAD, &name, "the name of a workload"))?;
         let epoch = Epoch(number(EPOCH, &need(EPOCH)?, "a number")?);
         let desk = need(DESK)?;
-        let desks = desk.split(',').map(|one| one.trim().parse()).collect::<Result<Vec<SocketAddr>, _>>();
-        let desks = desks
-            .map_err(|_| bad(DESK, &desk, "addresses of the form IP:port, separated by commas (no host names)"))?;
+        let desks =
+            desk.split(',').map(|one| one.trim().parse()).collect::<Result<Vec<SocketAddr>, _>>();
+        let desks = desks.map_err(|_| {
+            bad(DESK, &desk, "addresses of the form IP:port, separated by commas (no host names)")
+        })?;
         let budget = need(STOP_BUDGET)?;
         let stop_budget = number(STOP_BUDGET, &budget, "a number of milliseconds")?;
         if stop_budget == 0 {
             return Err(bad(STOP_BUDGET, &budget, "more than 0 milliseconds"));
         }
-        let interval =
-            variable(INTERVAL).map_or(Ok(1_000), |text| number(INTERVAL, &text, "a number of milliseconds"))?;
-        let key =
-            variable(KEY).map(|text| verifying(&text).ok_or_else(|| bad(KEY, &text, "a P-256 public key in hex")));
+        let interval = variable(INTERVAL)
+            .map_or(Ok(1_000), |text| number(INTERVAL, &text, "a number of milliseconds"))?;
+        let key = variable(KEY).map(|text| {
+            verifying(&text).ok_or_else(|| bad(KEY, &text, "a P-256 public key in hex"))
+        });
         let (key, interval) = (key.transpose()?, interval.max(10));
         let stop_signal = variable(STOP_SIGNAL).map_or(Ok(Signal::SIGTERM), |text| {
             signal(&text).ok_or_else(|| bad(STOP_SIGNAL, &text, "a signal such as SIGINT"))
         })?;
-        let termination_log = variable(TERMINATION_LOG).unwrap_or_else(|| "/dev/termination-log".to_owned()).into();
+        let termination_log =
+            variable(TERMINATION_LOG).unwrap_or_else(|| "/dev/termination-log".to_owned()).into();
         Ok(Self {
             workload,
             epoch,
@@ -111,7 +120,8 @@ impl Config {
     }
 }
 
-/// Parses a signal by name, with or without `SIG`, or by number, as `STOPSIGNAL` of an image may contain it.
+/// Parses a signal by name, with or without `SIG`, or by number, as `STOPSIGNAL` of an image may
+/// contain it.
 fn signal(text: &str) -> Option<Signal> {
     match text.parse::<i32>() {
         Ok(number) => Signal::try_from(number).ok(),
@@ -181,7 +191,10 @@ mod tests {
         for (name, value) in wrong {
             let mut variables = good();
             variables.insert(name, value.to_owned());
-            assert!(matches!(read(&variables), Err(ConfigError::Bad { name: at, .. }) if at == name), "{name}={value}");
+            assert!(
+                matches!(read(&variables), Err(ConfigError::Bad { name: at, .. }) if at == name),
+                "{name}={value}"
+            );
         }
 
         let nothing = Config::read(|name| good().get(name).cloned(), false, Vec::new());

@@ -1,4 +1,5 @@
-//! Copies the guard into a volume that the pod's containers share, because their images do not contain it.
+//! Copies the guard into a volume that the pod's containers share, because their images do not
+//! contain it.
 
 use std::fs::{self, Permissions};
 use std::io;
@@ -12,8 +13,8 @@ pub struct CopyError {
     source: io::Error,
 }
 
-/// Copies the running program to `path`, where every user may read and execute it. A container that starts in the meantime sees
-/// either the whole file or no file.
+/// Copies the running program to `path`, where every user may read and execute it. A container that
+/// starts in the meantime sees either the whole file or no file.
 pub fn copy(path: &Path) -> Result<(), CopyError> {
     let new = path.with_extension("new");
     let copy = || {

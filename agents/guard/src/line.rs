@@ -6,8 +6,8 @@ use std::os::fd::{AsFd, BorrowedFd};
 
 use crate::wire::ANSWER;
 
-/// One non-blocking socket for each address of the agent. A question that cannot be sent counts as lost, because the next one
-/// follows soon.
+/// One non-blocking socket for each address of the agent. A question that cannot be sent counts as
+/// lost, because the next one follows soon.
 #[derive(Debug)]
 pub struct Line {
     desks: Vec<SocketAddr>,
@@ -21,8 +21,9 @@ impl Line {
         line
     }
 
-    /// Opens new sockets with other ports. An address translation on the network path may still remember an agent that no longer
-    /// runs. An address without a route is tried again the next time.
+    /// Opens new sockets with other ports. An address translation on the network path may still
+    /// remember an agent that no longer runs. An address without a route is tried again the next
+    /// time.
     pub fn renew(&mut self) {
         self.sockets = self.desks.iter().filter_map(|desk| open(*desk).ok()).collect();
     }
@@ -32,8 +33,8 @@ impl Line {
             self.renew();
         }
         for socket in &self.sockets {
-            // All failures are treated as a lost question, because the next one follows soon and a grant counts from the moment
-            // of sending.
+            // All failures are treated as a lost question, because the next one follows soon and a
+            // grant counts from the moment of sending.
             let _lost = socket.send(question);
         }
     }
@@ -43,7 +44,8 @@ impl Line {
         self.sockets.iter().map(AsFd::as_fd)
     }
 
-    /// Returns received datagrams: at most 64, so that a flood cannot keep the guard from checking its clock.
+    /// Returns received datagrams: at most 64, so that a flood cannot keep the guard from checking
+    /// its clock.
     pub fn heard(&self) -> Vec<Vec<u8>> {
         let mut all = Vec::new();
         for socket in &self.sockets {
@@ -52,8 +54,8 @@ impl Line {
             while all.len() < 64 {
                 match socket.recv(&mut buffer) {
                     Ok(length) => all.push(buffer[..length].to_vec()),
-                    // The address refused an earlier question (ICMP). That is reported once for each question, and an answer may
-                    // follow.
+                    // The address refused an earlier question (ICMP). That is reported once for
+                    // each question, and an answer may follow.
                     Err(error) if error.kind() == io::ErrorKind::ConnectionRefused => {}
                     Err(_) => break,
                 }

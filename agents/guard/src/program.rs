@@ -13,7 +13,8 @@ use nix::unistd::{Pid, getpid};
 #[derive(Debug)]
 pub struct Program {
     pid: Pid,
-    /// True if the guard is process 1. Then it can signal every process of its namespace, and no process outlives it.
+    /// True if the guard is process 1. Then it can signal every process of its namespace, and no
+    /// process outlives it.
     first: bool,
     ended: Option<u8>,
 }
@@ -22,11 +23,14 @@ impl Program {
     /// Starts the program with the guard's environment, working directory and open streams.
     pub fn start(command: &[OsString]) -> io::Result<Self> {
         let first = getpid() == Pid::from_raw(1);
-        let [program, arguments @ ..] = command else { return Err(io::ErrorKind::InvalidInput.into()) };
+        let [program, arguments @ ..] = command else {
+            return Err(io::ErrorKind::InvalidInput.into());
+        };
         let mut command = Command::new(program);
         command.args(arguments);
         if !first {
-            // Without its own namespace, the program gets a process group, which can be signalled as a whole.
+            // Without its own namespace, the program gets a process group, which can be signalled
+            // as a whole.
             command.process_group(0);
         }
         let child = command.spawn()?;
@@ -42,9 +46,14 @@ impl Program {
         }
     }
 
-    /// Kills the program and everything that it started: all processes of the namespace, or of its process group.
+    /// Kills the program and everything that it started: all processes of the namespace, or of its
+    /// process group.
     pub fn kill(&self) {
-        let all = if self.first { kill(Pid::from_raw(-1), Signal::SIGKILL) } else { killpg(self.pid, Signal::SIGKILL) };
+        let all = if self.first {
+            kill(Pid::from_raw(-1), Signal::SIGKILL)
+        } else {
+            killpg(self.pid, Signal::SIGKILL)
+        };
         match all {
             // There are no processes left.
             Ok(()) | Err(Errno::ESRCH) => {}
@@ -52,12 +61,15 @@ impl Program {
         }
     }
 
-    /// Reaps all children that have ended, so that none remains as a zombie. Returns the program's exit code once it has ended.
-    /// If a signal killed the program, the code is 128 plus the signal's number, as in shells.
+    /// Reaps all children that have ended, so that none remains as a zombie. Returns the program's
+    /// exit code once it has ended. If a signal killed the program, the code is 128 plus the
+    /// signal's number, as in shells.
     pub fn reap(&mut self) -> Option<u8> {
         loop {
             match waitpid(Pid::from_raw(-1), Some(WaitPidFlag::WNOHANG)) {
-                Ok(WaitStatus::Exited(pid, code)) if pid == self.pid => self.ended = u8::try_from(code & 0xff).ok(),
+                Ok(WaitStatus::Exited(pid, code)) if pid == self.pid => {
+                    self.ended = u8::try_from(code & 0xff).ok()
+                }
                 Ok(WaitStatus::Signaled(pid, signal, _)) if pid == self.pid => {
                     self.ended = u8::try_from(128 + signal as i32).ok();
                 }

@@ -15,11 +15,18 @@ use verbund_lease::Tick;
 pub struct Signals(SignalFd);
 
 impl Signals {
-    /// Blocks the signals. A program that is started later has none blocked, because the standard library clears the mask between
-    /// fork and exec.
+    /// Blocks the signals. A program that is started later has none blocked, because the standard
+    /// library clears the mask between fork and exec.
     pub fn new() -> nix::Result<Self> {
         let mut set = SigSet::all();
-        for own in [Signal::SIGSEGV, Signal::SIGBUS, Signal::SIGFPE, Signal::SIGILL, Signal::SIGABRT, Signal::SIGTRAP] {
+        for own in [
+            Signal::SIGSEGV,
+            Signal::SIGBUS,
+            Signal::SIGFPE,
+            Signal::SIGILL,
+            Signal::SIGABRT,
+            Signal::SIGTRAP,
+        ] {
             set.remove(own);
         }
         set.thread_block()?;
@@ -31,7 +38,9 @@ impl Signals {
         loop {
             let Some(info) = self.0.read_signal()? else { return Ok(None) };
             // Real-time signals have no name here, and containers normally do not receive any.
-            if let Some(signal) = i32::try_from(info.ssi_signo).ok().and_then(|raw| Signal::try_from(raw).ok()) {
+            if let Some(signal) =
+                i32::try_from(info.ssi_signo).ok().and_then(|raw| Signal::try_from(raw).ok())
+            {
                 return Ok(Some(signal));
             }
         }
@@ -56,10 +65,14 @@ pub struct Alarm(TimerFd);
 impl Alarm {
     /// Creates a disarmed timer.
     pub fn new() -> nix::Result<Self> {
-        Ok(Self(TimerFd::new(ClockId::CLOCK_BOOTTIME, TimerFlags::TFD_NONBLOCK | TimerFlags::TFD_CLOEXEC)?))
+        Ok(Self(TimerFd::new(
+            ClockId::CLOCK_BOOTTIME,
+            TimerFlags::TFD_NONBLOCK | TimerFlags::TFD_CLOEXEC,
+        )?))
     }
 
-    /// Sets the timer to `tick`, and replaces the previous setting. A tick in the past expires at once.
+    /// Sets the timer to `tick`, and replaces the previous setting. A tick in the past expires at
+    /// once.
     pub fn set(&self, tick: Tick) -> nix::Result<()> {
         let millis = i64::try_from(tick.max(1)).map_err(|_| Errno::EINVAL)?;
         let at = Expiration::OneShot(TimeSpec::milliseconds(millis));

@@ -1,4 +1,5 @@
-//! The main loop of the guard. It reads the clock, follows the advice of [`Guard`] and waits for the next event.
+//! The main loop of the guard. It reads the clock, follows the advice of [`Guard`] and waits for
+//! the next event.
 
 use std::fs::OpenOptions;
 use std::io::{self, Write as _};
@@ -17,12 +18,13 @@ use crate::program::Program;
 use crate::signals::{Alarm, Signals, asks_to_end};
 use crate::wire::{self, Answer};
 
-/// Exit code if the guard stopped the program, or if this epoch is not active here (`EX_TEMPFAIL`). The kubelet starts the
-/// container again, and the guard waits for a grant.
+/// Exit code if the guard stopped the program, or if this epoch is not active here (`EX_TEMPFAIL`).
+/// The kubelet starts the container again, and the guard waits for a grant.
 pub const NO_LEASE: u8 = 75;
 
-/// The termination message of a container that was stopped, or not started, because there was no lease. When an agent acquires
-/// the lease, it uses this message to find such containers. A program may also exit with 75, but does not write this message.
+/// The termination message of a container that was stopped, or not started, because there was no
+/// lease. When an agent acquires the lease, it uses this message to find such containers. A program
+/// may also exit with 75, but does not write this message.
 pub const NO_LEASE_MESSAGE: &str = "verbund-guard: no lease";
 
 /// Number of unanswered questions after which the guard opens new ports.
@@ -50,7 +52,8 @@ fn system(what: &'static str) -> impl Fn(Errno) -> GuardFailure {
     move |source| GuardFailure::System { what, source }
 }
 
-/// Guards one program until the program or its lease ends. Returns the exit code: the program's own, or 75.
+/// Guards one program until the program or its lease ends. Returns the exit code: the program's
+/// own, or 75.
 ///
 /// If this fails, the program was not started, or has been killed.
 pub fn run(config: Config) -> Result<u8, GuardFailure> {
@@ -61,7 +64,8 @@ pub fn run(config: Config) -> Result<u8, GuardFailure> {
     // Otherwise another process of the same user could write into the guard's memory (ptrace).
     nix::sys::prctl::set_dumpable(false).map_err(system("protecting the guard's memory"))?;
     if pid != Pid::from_raw(1) {
-        nix::sys::prctl::set_child_subreaper(true).map_err(system("becoming the parent of orphans"))?;
+        nix::sys::prctl::set_child_subreaper(true)
+            .map_err(system("becoming the parent of orphans"))?;
     }
     let mut supervisor = Supervisor::new(config)?;
     let outcome = supervisor.guard_program();
@@ -100,13 +104,26 @@ impl Supervisor {
     fn new(config: Config) -> Result<Self, GuardFailure> {
         let id = getrandom::u64()?;
         let mut guard = Guard::new(config.workload.clone(), config.epoch, id, config.stop_budget);
-        // An example of this guard's questions, with which answers are compared. It is never sent, so it cannot be answered.
+        // An example of this guard's questions, with which answers are compared. It is never sent,
+        // so it cannot be answered.
         let own = guard.ask(0);
         let signals = Signals::new().map_err(system("blocking signals"))?;
         let alarm = Alarm::new().map_err(system("creating a timer"))?;
         let line = Line::new(config.desks.clone());
         let (program, next_question, unanswered, granted, told) = (None, 0, 0, false, "");
-        Ok(Self { config, guard, own, line, signals, alarm, program, next_question, unanswered, granted, told })
+        Ok(Self {
+            config,
+            guard,
+            own,
+            line,
+            signals,
+            alarm,
+            program,
+            next_question,
+            unanswered,
+            granted,
+            told,
+        })
     }
 
     fn guard_program(&mut self) -> Result<u8, GuardFailure> {
@@ -132,7 +149,9 @@ impl Supervisor {
                 }
                 wake = wake.min(until);
             }
-            Advice::End { deadline } => return Ok(Some(End::Lease { kill: self.kill_at(tick, deadline) })),
+            Advice::End { deadline } => {
+                return Ok(Some(End::Lease { kill: self.kill_at(tick, deadline) }));
+            }
         }
 
         if tick >= self.next_question {
@@ -144,15 +163,21 @@ impl Supervisor {
         self.signalled()
     }
 
-    /// Returns when to kill processes that do not stop by themselves. A fifth of the stop budget (from 20 ms to 1 s) is reserved
-    /// for killing. The result is never later than a stop budget from now.
+    /// Returns when to kill processes that do not stop by themselves. A fifth of the stop budget
+    /// (from 20 ms to 1 s) is reserved for killing. The result is never later than a stop budget
+    /// from now.
     fn kill_at(&self, tick: Tick, deadline: Tick) -> Tick {
         let reserve = (self.config.stop_budget / 5).clamp(20, 1_000);
         tick.saturating_add(self.config.stop_budget).min(deadline).saturating_sub(reserve)
     }
 
     fn start(&mut self) -> Result<(), GuardFailure> {
-        let program = self.config.command.first().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
+        let program = self
+            .config
+            .command
+            .first()
+            .map(|name| name.to_string_lossy().into_owned())
+            .unwrap_or_default();
         let started = Program::start(&self.config.command);
         self.program = Some(started.map_err(|source| GuardFailure::Start { program, source })?);
         self.say("lease granted; program started");
@@ -164,13 +189,14 @@ impl Supervisor {
             self.line.renew();
             self.unanswered = 0;
         }
-        // Read the clock before the question is sent, because a grant counts from this moment (lease.md 1).
+        // Read the clock before the question is sent, because a grant counts from this moment
+        // (lease.md 1).
         let sent = now()?;
         let question = self.guard.ask(sent);
         self.line.ask(&wire::encode_question(&question));
         self.unanswered += 1;
-        // The guard asks more often before the program has started, and after a question without a grant, because a new agent
-        // must reach it before the lease ends.
+        // The guard asks more often before the program has started, and after a question without a
+        // grant, because a new agent must reach it before the lease ends.
         let settled = self.program.is_some() && std::mem::take(&mut self.granted);
         let interval = if settled { self.config.interval } else { self.config.interval.min(250) };
         self.next_question = sent.saturating_add(interval);
@@ -192,7 +218,8 @@ impl Supervisor {
         for datagram in self.line.heard() {
             match wire::decode_answer(&datagram, &self.own, self.config.key.as_ref()) {
                 Ok(Answer::Granted(grant)) => {
-                    // A second answer to the same question is normal. There may be two addresses, or a datagram was repeated.
+                    // A second answer to the same question is normal. There may be two addresses,
+                    // or a datagram was repeated.
                     if self.guard.granted(&grant).is_ok() {
                         (self.unanswered, self.granted) = (0, true);
                     }
@@ -218,7 +245,9 @@ impl Supervisor {
                 // The program was never started, so only the guard has to end.
                 (None, signal) if asks_to_end(signal) || signal == self.config.stop_signal => {
                     self.explain();
-                    return Ok(Some(End::Code(u8::try_from(128 + signal as i32).unwrap_or(NO_LEASE))));
+                    return Ok(Some(End::Code(
+                        u8::try_from(128 + signal as i32).unwrap_or(NO_LEASE),
+                    )));
                 }
                 (None, _) => {}
             }
@@ -256,8 +285,8 @@ impl Supervisor {
         Ok(NO_LEASE)
     }
 
-    /// Kills all remaining processes and waits until they are gone. If the guard is process 1, the kernel does the same again
-    /// when it exits.
+    /// Kills all remaining processes and waits until they are gone. If the guard is process 1, the
+    /// kernel does the same again when it exits.
     fn sweep(&mut self) -> Result<(), GuardFailure> {
         let Some(program) = &mut self.program else { return Ok(()) };
         program.kill();
@@ -279,17 +308,23 @@ impl Supervisor {
 
     /// Reports to the kubelet that the lease was missing.
     fn explain(&self) {
-        // This never blocks, even if the file is a pipe. If the file does not exist, the kubelet does not need it.
+        // This never blocks, even if the file is a pipe. If the file does not exist, the kubelet
+        // does not need it.
         let mut options = OpenOptions::new();
         let file = options.write(true).truncate(true).custom_flags(nix::libc::O_NONBLOCK);
-        let _untold = file.open(&self.config.termination_log).map(|mut file| writeln!(file, "{NO_LEASE_MESSAGE}"));
+        let _untold = file
+            .open(&self.config.termination_log)
+            .map(|mut file| writeln!(file, "{NO_LEASE_MESSAGE}"));
     }
 
     /// Writes to the container's log, but does not repeat the last message.
     fn say(&mut self, what: &'static str) {
         if self.told != what {
             self.told = what;
-            crate::cli::note(&format!("{} epoch {}: {what}", self.config.workload, self.config.epoch));
+            crate::cli::note(&format!(
+                "{} epoch {}: {what}",
+                self.config.workload, self.config.epoch
+            ));
         }
     }
 }

@@ -7,7 +7,8 @@ use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 
 use crate::signals::{Signals, asks_to_end};
 
-/// Waits until a signal asks the process to end. As process 1 it would otherwise not receive such signals.
+/// Waits until a signal asks the process to end. As process 1 it would otherwise not receive such
+/// signals.
 ///
 /// Fails if the kernel refuses to deliver signals.
 pub fn wait() -> nix::Result<()> {

@@ -1,8 +1,8 @@
 //! The protocol between a guard and its agent: one datagram in each direction.
 //!
-//! Each question is independent, so the protocol needs no connection, which could hang while the network is cut. A guard
-//! without an answer simply continues to count. An answer is never longer than its question, so that the agent cannot be
-//! used to amplify forged requests.
+//! Each question is independent, so the protocol needs no connection, which could hang while the
+//! network is cut. A guard without an answer simply continues to count. An answer is never longer
+//! than its question, so that the agent cannot be used to amplify forged requests.
 //!
 //! | question (100 bytes) | answer (94 bytes) |
 //! |---|---|
@@ -11,9 +11,10 @@
 //! | length of the name, name, zeros up to 63 | guard, nonce, milliseconds: 8 bytes each, big endian |
 //! | 7 zeros | P-256 signature, `r ‖ s`; zeros without a key |
 //!
-//! The signature covers `"verbund guard answer 1"`, a zero, the whole question, the code and the milliseconds. So only the agent
-//! can start or stop a program. The answer does not repeat the question, because guard and nonce identify it. No other message
-//! that an agent signs begins with this text (they begin with `DSSEv1`).
+//! The signature covers `"verbund guard answer 1"`, a zero, the whole question, the code and the
+//! milliseconds. So only the agent can start or stop a program. The answer does not repeat the
+//! question, because guard and nonce identify it. No other message that an agent signs begins with
+//! this text (they begin with `DSSEv1`).
 
 use p256::ecdsa::signature::Verifier as _;
 use p256::ecdsa::{Signature, VerifyingKey};
@@ -82,11 +83,13 @@ pub fn decode_question(bytes: &[u8]) -> Result<Question, WireError> {
     }
     let name = std::str::from_utf8(&bytes[30..30 + length]).map_err(|_| WireError::Name)?;
     let workload = WorkloadName::new(name).map_err(|_| WireError::Name)?;
-    let (epoch, guard, nonce) = (Epoch(number(bytes, 5)), number(bytes, 13), Nonce(number(bytes, 21)));
+    let (epoch, guard, nonce) =
+        (Epoch(number(bytes, 5)), number(bytes, 13), Nonce(number(bytes, 21)));
     Ok(Question { workload, epoch, guard, nonce })
 }
 
-/// Encodes the answer to `question`. `sign` returns the raw P-256 signature of a message, or `None` if guards have no key.
+/// Encodes the answer to `question`. `sign` returns the raw P-256 signature of a message, or `None`
+/// if guards have no key.
 pub fn encode_answer(
     question: &Question,
     decision: &Result<Grant, Denied>,
@@ -111,8 +114,13 @@ pub fn encode_answer(
     bytes
 }
 
-/// Decodes an answer. `own` is any question of this guard, and its nonce is ignored. With a key, only signed answers are valid.
-pub fn decode_answer(bytes: &[u8], own: &Question, key: Option<&VerifyingKey>) -> Result<Answer, WireError> {
+/// Decodes an answer. `own` is any question of this guard, and its nonce is ignored. With a key,
+/// only signed answers are valid.
+pub fn decode_answer(
+    bytes: &[u8],
+    own: &Question,
+    key: Option<&VerifyingKey>,
+) -> Result<Answer, WireError> {
     if bytes.len() != ANSWER || bytes[..5] != ANSWERS[..] {
         return Err(WireError::Form);
     }
@@ -124,7 +132,8 @@ pub fn decode_answer(bytes: &[u8], own: &Question, key: Option<&VerifyingKey>) -
     let (what, remaining) = (bytes[5], number(bytes, 22));
     if let Some(key) = key {
         let signature = Signature::from_slice(&bytes[30..]).map_err(|_| WireError::Signature)?;
-        key.verify(&signed(&question, what, remaining), &signature).map_err(|_| WireError::Signature)?;
+        key.verify(&signed(&question, what, remaining), &signature)
+            .map_err(|_| WireError::Signature)?;
     }
 
     match what {

@@ -38,7 +38,10 @@ fn never_starts_without_an_answer_signed_by_the_agent() {
     stranger.sign_with(9);
     let mut deceived = Guarded::start(&stranger, "true", 1_000, BEATS);
     wait_until("ten questions", || stranger.asked() >= 10);
-    assert!(deceived.runs() && deceived.beats() == 0, "the guard accepted a grant that the agent did not sign");
+    assert!(
+        deceived.runs() && deceived.beats() == 0,
+        "the guard accepted a grant that the agent did not sign"
+    );
     stranger.sign_with(desk::AGENT);
     wait_until("beats under the agent's own grant", || deceived.beats() > 0);
 }
@@ -85,7 +88,8 @@ fn kills_a_program_that_ignores_sigterm() {
     assert_eq!(guarded.beats(), last, "a process outlived the guard");
 }
 
-/// PostgreSQL needs this. After SIGTERM it waits for its clients, and after SIGINT it writes its checkpoint at once.
+/// PostgreSQL needs this. After SIGTERM it waits for its clients, and after SIGINT it writes its
+/// checkpoint at once.
 #[test]
 fn stops_the_program_with_the_configured_signal() {
     // The test runner may have been started with SIGINT ignored, which a shell cannot reset.
@@ -204,7 +208,8 @@ fn refuses_to_run_unless_it_is_process_1() {
     assert_eq!(guarded.beats(), 0);
 }
 
-/// As process 1 of its own namespace the guard also kills processes that have left their group and their parent.
+/// As process 1 of its own namespace the guard also kills processes that have left their group and
+/// their parent.
 #[test]
 fn process_1_kills_detached_processes() {
     if !guarded::can_unshare() {
@@ -212,7 +217,8 @@ fn process_1_kills_detached_processes() {
         return;
     }
     let desk = FakeAgent::start(Says::Grant(4_000));
-    let escapes = format!("setsid sh -c 'trap \"\" TERM; {BEATS}' & sleep 0.1; trap '' TERM; {BEATS}");
+    let escapes =
+        format!("setsid sh -c 'trap \"\" TERM; {BEATS}' & sleep 0.1; trap '' TERM; {BEATS}");
     let mut guarded = Guarded::first(&desk, 2_500, &escapes);
     wait_until("beats", || guarded.beats() > 6);
     desk.say(Says::Nothing);
@@ -231,7 +237,8 @@ fn process_1_reaps_orphans() {
         return;
     }
     let desk = FakeAgent::start(Says::Grant(60_000));
-    // Twenty children lose their parent at the same time. The program waits until none of them is a zombie.
+    // Twenty children lose their parent at the same time. The program waits until none of them is a
+    // zombie.
     let orphans = "for i in $(seq 20); do (sh -c 'exit 0' &) ; done
         for i in $(seq 200); do grep -l '^State:.Z' /proc/[0-9]*/status >/dev/null 2>&1 || exit 9; sleep 0.05; done; exit 8";
     assert_eq!(Guarded::first(&desk, 1_000, orphans).code(), Some(9), "zombies were left");
@@ -258,7 +265,8 @@ fn wait_ends_on_sigterm() {
     let status = format!("/proc/{}/status", waiting.id());
     // If a signal arrived before the guard blocks signals, it would end the process in another way.
     wait_until("signals held back", || {
-        std::fs::read_to_string(&status).is_ok_and(|text| !text.contains("SigBlk:\t0000000000000000"))
+        std::fs::read_to_string(&status)
+            .is_ok_and(|text| !text.contains("SigBlk:\t0000000000000000"))
     });
     let id = nix::unistd::Pid::from_raw(waiting.id().try_into().unwrap());
     nix::sys::signal::kill(id, nix::sys::signal::Signal::SIGUSR1).unwrap();

@@ -21,7 +21,8 @@ use crate::error::KubeError;
 const PAGE: u32 = 500;
 /// Maximum number of pages of one list: a million objects.
 const MAX_PAGES: usize = 2_000;
-/// The pauses before a request is repeated after a new binding, in milliseconds. RBAC does not apply the binding at once.
+/// The pauses before a request is repeated after a new binding, in milliseconds. RBAC does not
+/// apply the binding at once.
 const BINDING_PAUSES: [u64; 6] = [0, 50, 100, 200, 400, 800];
 
 /// The account whose rights a request uses.
@@ -74,13 +75,18 @@ impl Server {
     }
 
     /// Like [`Self::call`], with the agent's own rights.
-    pub async fn own<T: DeserializeOwned>(&self, what: &str, request: Request<Vec<u8>>) -> Result<T, KubeError> {
+    pub async fn own<T: DeserializeOwned>(
+        &self,
+        what: &str,
+        request: Request<Vec<u8>>,
+    ) -> Result<T, KubeError> {
         read(what, &self.repeated(what, &request, usize::MAX).await?)
     }
 
     /// Like [`Self::call`], but returns the last `most` bytes of any answer.
     ///
-    /// If the agent may not act for a workload yet, it creates the binding, and repeats the request until RBAC knows it.
+    /// If the agent may not act for a workload yet, it creates the binding, and repeats the request
+    /// until RBAC knows it.
     pub async fn bytes(
         &self,
         who: As<'_>,
@@ -94,7 +100,8 @@ impl Server {
         let account = format!("system:serviceaccount:{workload}:{}", names::SERVICE_ACCOUNT);
         // A workload's name has only letters, digits and hyphens.
         let account = HeaderValue::from_str(&account);
-        let account = account.map_err(|why| KubeError::Answer { what: what.to_owned(), why: why.to_string() })?;
+        let account = account
+            .map_err(|why| KubeError::Answer { what: what.to_owned(), why: why.to_string() })?;
         request.headers_mut().insert(HeaderName::from_static("impersonate-user"), account);
 
         let mut last = match self.repeated(what, &request, most).await {
@@ -114,7 +121,12 @@ impl Server {
     }
 
     /// Sends a request, and retries after transient failures.
-    async fn repeated(&self, what: &str, request: &Request<Vec<u8>>, most: usize) -> Result<Vec<u8>, KubeError> {
+    async fn repeated(
+        &self,
+        what: &str,
+        request: &Request<Vec<u8>>,
+        most: usize,
+    ) -> Result<Vec<u8>, KubeError> {
         for pause in self.pauses {
             let wait = match self.once(what, again(request), most).await {
                 Err(error) if error.is_transient() => {
@@ -128,20 +140,35 @@ impl Server {
         self.once(what, again(request), most).await
     }
 
-    async fn once(&self, what: &str, request: Request<Vec<u8>>, most: usize) -> Result<Vec<u8>, KubeError> {
+    async fn once(
+        &self,
+        what: &str,
+        request: Request<Vec<u8>>,
+        most: usize,
+    ) -> Result<Vec<u8>, KubeError> {
         let answered = async {
-            let answer = self.client.send(request.map(Body::from)).await.map_err(|error| KubeError::of(what, error))?;
+            let answer = self
+                .client
+                .send(request.map(Body::from))
+                .await
+                .map_err(|error| KubeError::of(what, error))?;
             let (parts, body) = answer.into_parts();
             let body = end_of(body, most).await.map_err(|error| KubeError::of(what, error))?;
             let is_refused = parts.status.is_client_error() || parts.status.is_server_error();
             if is_refused { Err(KubeError::refused(what, &parts, &body)) } else { Ok(body) }
         };
-        let silent = |_| KubeError::Silent { what: what.to_owned(), seconds: self.timeout.as_secs() };
+        let silent =
+            |_| KubeError::Silent { what: what.to_owned(), seconds: self.timeout.as_secs() };
         tokio::time::timeout(self.timeout, answered).await.map_err(silent)?
     }
 
     /// Returns one object, or `None` if it does not exist.
-    pub async fn get(&self, who: As<'_>, path: &str, name: &str) -> Result<Option<Value>, KubeError> {
+    pub async fn get(
+        &self,
+        who: As<'_>,
+        path: &str,
+        name: &str,
+    ) -> Result<Option<Value>, KubeError> {
         let what = format!("reading {path}/{name}");
         let request = kube::core::Request::new(path).get(name, &GetParams::default());
         match self.call(who, &what, built(&what, request)?).await {
@@ -151,8 +178,14 @@ impl Server {
         }
     }
 
-    /// Returns all objects of a list, in as many pages as necessary. They are read from the store, not from a cache.
-    pub async fn list(&self, who: As<'_>, path: &str, labels: Option<&str>) -> Result<Vec<Value>, KubeError> {
+    /// Returns all objects of a list, in as many pages as necessary. They are read from the store,
+    /// not from a cache.
+    pub async fn list(
+        &self,
+        who: As<'_>,
+        path: &str,
+        labels: Option<&str>,
+    ) -> Result<Vec<Value>, KubeError> {
         let what = format!("listing {path}");
         let mut all = Vec::new();
         let mut from = String::new();
@@ -166,7 +199,8 @@ impl Server {
             let request = built(&what, kube::core::Request::new(path).list(&params))?;
 
             let mut page: Value = match self.call(who, &what, request).await {
-                // The store no longer has the version at which the list began, so the list starts again.
+                // The store no longer has the version at which the list began, so the list starts
+                // again.
                 Err(KubeError::Refused { code: 410, .. }) if !from.is_empty() => {
                     (all, from) = (Vec::new(), String::new());
                     continue;
@@ -204,7 +238,8 @@ async fn end_of(mut body: Body, most: usize) -> Result<Vec<u8>, kube::Error> {
 }
 
 fn read<T: DeserializeOwned>(what: &str, bytes: &[u8]) -> Result<T, KubeError> {
-    serde_json::from_slice(bytes).map_err(|why| KubeError::Answer { what: what.to_owned(), why: why.to_string() })
+    serde_json::from_slice(bytes)
+        .map_err(|why| KubeError::Answer { what: what.to_owned(), why: why.to_string() })
 }
 
 /// Copies a request, so that it can be sent again.

@@ -1,6 +1,7 @@
-//! Detects changes that other managers make to the agent's objects. For every field, the API server records the last writer
-//! (`managedFields`). Its answer to an apply shows which fields belong to the agent. As long as that stays the same, the fields
-//! are unchanged. Values are not compared, so versions, defaults, quantities and webhooks do not look like changes.
+//! Detects changes that other managers make to the agent's objects. For every field, the API server
+//! records the last writer (`managedFields`). Its answer to an apply shows which fields belong to
+//! the agent. As long as that stays the same, the fields are unchanged. Values are not compared, so
+//! versions, defaults, quantities and webhooks do not look like changes.
 
 use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -9,10 +10,12 @@ use serde_json::Value;
 use verbund_agent_core::{ObjectKey, Since, names};
 use verbund_model::WorkloadName;
 
-/// Group, kind, namespace and name. The version is not included, because all versions show the same object.
+/// Group, kind, namespace and name. The version is not included, because all versions show the same
+/// object.
 type Identity = (String, String, Option<String>, String);
 
-/// The fields that belonged to the agent after each apply of this run, as the API server returned them.
+/// The fields that belonged to the agent after each apply of this run, as the API server returned
+/// them.
 #[derive(Default)]
 pub struct Applied(Mutex<HashMap<Identity, Box<str>>>);
 
@@ -31,14 +34,20 @@ impl Applied {
         };
         let before: Value = serde_json::from_str(&before).unwrap_or_default();
         let mut path = Vec::new();
-        if lost(&before, owned(live), &mut path) { Since::Changed { field: path.join(".") } } else { Since::Kept }
+        if lost(&before, owned(live), &mut path) {
+            Since::Changed { field: path.join(".") }
+        } else {
+            Since::Kept
+        }
     }
 
-    /// Returns true if a field belongs to the agent. The field is given as a JSON pointer. Items of lists have no such pointers,
-    /// and count as fields of others.
+    /// Returns true if a field belongs to the agent. The field is given as a JSON pointer. Items of
+    /// lists have no such pointers, and count as fields of others.
     pub fn is_own(live: &Value, pointer: &str) -> bool {
-        let mut parts =
-            pointer.split('/').skip(1).map(|part| format!("f:{}", part.replace("~1", "/").replace("~0", "~")));
+        let mut parts = pointer
+            .split('/')
+            .skip(1)
+            .map(|part| format!("f:{}", part.replace("~1", "/").replace("~0", "~")));
         parts.try_fold(owned(live), |fields, part| fields.get(&part)).is_some()
     }
 
@@ -48,7 +57,8 @@ impl Applied {
 
     /// Forgets all objects in a workload's namespace.
     pub fn forget_namespace(&self, workload: &WorkloadName) {
-        self.lock().retain(|(_, _, namespace, _), _| namespace.as_deref() != Some(workload.as_str()));
+        self.lock()
+            .retain(|(_, _, namespace, _), _| namespace.as_deref() != Some(workload.as_str()));
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<Identity, Box<str>>> {
@@ -65,24 +75,29 @@ fn identity(key: &ObjectKey) -> Identity {
 fn owned(live: &Value) -> &Value {
     let entries = live["metadata"]["managedFields"].as_array();
     let is_ours = |entry: &&Value| {
-        entry["manager"] == names::FIELD_MANAGER && entry["operation"] == "Apply" && entry["subresource"].is_null()
+        entry["manager"] == names::FIELD_MANAGER
+            && entry["operation"] == "Apply"
+            && entry["subresource"].is_null()
     };
     entries.into_iter().flatten().find(is_ours).map_or(&Value::Null, |entry| &entry["fieldsV1"])
 }
 
 /// Returns true if `now` lacks a field of `before`. The location of the field is then in `path`.
 fn lost(before: &Value, now: &Value, path: &mut Vec<String>) -> bool {
-    before.as_object().into_iter().flatten().filter(|(name, _)| *name != ".").any(|(name, within)| {
-        path.push(readable(name));
-        let is_lost = now.get(name).is_none_or(|now| lost(within, now, path));
-        if !is_lost {
-            path.pop();
-        }
-        is_lost
-    })
+    before.as_object().into_iter().flatten().filter(|(name, _)| *name != ".").any(
+        |(name, within)| {
+            path.push(readable(name));
+            let is_lost = now.get(name).is_none_or(|now| lost(within, now, path));
+            if !is_lost {
+                path.pop();
+            }
+            is_lost
+        },
+    )
 }
 
-/// `f:replicas` is a field, `k:{"name":"web"}` a list item by its key, and `v:"a"` a list item by its value.
+/// `f:replicas` is a field, `k:{"name":"web"}` a list item by its key, and `v:"a"` a list item by
+/// its value.
 fn readable(name: &str) -> String {
     match name.split_once(':') {
         Some(("f", field)) => field.to_owned(),
@@ -105,7 +120,8 @@ mod tests {
     }
 
     fn since(after_apply: &Value, later: &Value) -> Since {
-        let (applied, key) = (Applied::default(), ObjectKey::new("apps/v1", "Deployment", Some("a"), "web"));
+        let (applied, key) =
+            (Applied::default(), ObjectKey::new("apps/v1", "Deployment", Some("a"), "web"));
         assert_eq!(applied.since(&key, &live(later)), Since::Unknown);
         applied.note(&key, &live(after_apply));
         // Another version shows the same object.
@@ -120,7 +136,10 @@ mod tests {
         let scaled = json!({ "f:spec": { "f:volumeMounts": mounts } });
         assert_eq!(since(&all, &scaled), Since::Changed { field: "spec.replicas".to_owned() });
         let mut removed = all.clone();
-        removed["f:spec"]["f:volumeMounts"].as_object_mut().unwrap().remove("k:{\"mountPath\":\"/b\"}");
+        removed["f:spec"]["f:volumeMounts"]
+            .as_object_mut()
+            .unwrap()
+            .remove("k:{\"mountPath\":\"/b\"}");
         let field = "spec.volumeMounts.[{\"mountPath\":\"/b\"}]".to_owned();
         assert_eq!(since(&all, &removed), Since::Changed { field });
     }
@@ -132,7 +151,8 @@ mod tests {
 
     #[test]
     fn removed_object_is_forgotten() {
-        let (applied, key) = (Applied::default(), ObjectKey::new("v1", "ConfigMap", Some("a"), "x"));
+        let (applied, key) =
+            (Applied::default(), ObjectKey::new("v1", "ConfigMap", Some("a"), "x"));
         let of_cluster = ObjectKey::new("v1", "PersistentVolume", None, "x");
         let object = live(&json!({ "f:data": {} }));
         for key in [&key, &of_cluster] {

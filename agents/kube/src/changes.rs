@@ -8,9 +8,10 @@ use tokio::sync::Notify;
 use tokio::time::Instant;
 use verbund_model::WorkloadName;
 
-/// How long after a change a workload is checked again. Consequences of the change, such as the status of a Deployment or a bound
-/// volume, follow a little later, and are not watched.
-const SETTLE: [Duration; 3] = [Duration::from_millis(300), Duration::from_millis(1_000), Duration::from_millis(3_000)];
+/// How long after a change a workload is checked again. Consequences of the change, such as the
+/// status of a Deployment or a bound volume, follow a little later, and are not watched.
+const SETTLE: [Duration; 3] =
+    [Duration::from_millis(300), Duration::from_millis(1_000), Duration::from_millis(3_000)];
 
 /// Workloads that are due for a check, now or soon.
 #[derive(Default)]
@@ -44,7 +45,8 @@ impl Changes {
         self.noticed.notify_one();
     }
 
-    /// Waits until workloads are due, and returns them. No workload is lost if the future is dropped.
+    /// Waits until workloads are due, and returns them. No workload is lost if the future is
+    /// dropped.
     pub async fn next(&self) -> BTreeSet<WorkloadName> {
         loop {
             // Create this before the check, so that a mark in between wakes it.

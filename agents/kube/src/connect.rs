@@ -45,32 +45,43 @@ pub enum ConnectError {
 
 /// Creates a client for an API server, without connecting yet.
 ///
-/// Agents get kubeconfigs from others, so some contexts are refused: those that run programs (`exec`, `auth-provider`), trust any
-/// server (`insecure-skip-tls-verify`), do not use TLS, impersonate another user (`as`), read other files (`tokenFile`,
-/// `client-key`, …), use a proxy, or lead to an address that cannot be an API server, such as the metadata services of clouds.
-/// Loopback is allowed, because an API server may run on the agent's machine. It must present a certificate of the file's CA. The
-/// operator of the agent names a token file separately. Only the context in use is checked.
+/// Agents get kubeconfigs from others, so some contexts are refused: those that run programs
+/// (`exec`, `auth-provider`), trust any server (`insecure-skip-tls-verify`), do not use TLS,
+/// impersonate another user (`as`), read other files (`tokenFile`, `client-key`, …), use a proxy,
+/// or lead to an address that cannot be an API server, such as the metadata services of clouds.
+/// Loopback is allowed, because an API server may run on the agent's machine. It must present a
+/// certificate of the file's CA. The operator of the agent names a token file separately. Only the
+/// context in use is checked.
 pub async fn connect(connection: &Connection) -> Result<Client, ConnectError> {
     let config = match &connection.kubeconfig {
         Some(path) => {
             let wrong = |why: String| ConnectError::Kubeconfig { path: path.clone(), why };
-            let file = Kubeconfig::read_from(path).map_err(|error| wrong(crate::error::chain(&error)))?;
+            let file =
+                Kubeconfig::read_from(path).map_err(|error| wrong(crate::error::chain(&error)))?;
             let file = in_use(file, connection).and_then(settled).map_err(wrong)?;
             check(&file, connection.token_file.is_some()).map_err(wrong)?;
-            let options = KubeConfigOptions { context: connection.context.clone(), ..KubeConfigOptions::default() };
+            let options = KubeConfigOptions {
+                context: connection.context.clone(),
+                ..KubeConfigOptions::default()
+            };
             let config = Config::from_custom_kubeconfig(file, &options).await;
             config.map_err(|error| wrong(crate::error::chain(&error)))?
         }
-        None => Config::incluster().map_err(|error| ConnectError::NoPod(crate::error::chain(&error)))?,
+        None => {
+            Config::incluster().map_err(|error| ConnectError::NoPod(crate::error::chain(&error)))?
+        }
     };
 
-    // Only `api.rs` decides about retries. A watch without data for longer than the interval of its bookmarks is broken,
-    // and is resumed. The time for which a connection was idle before a request does not count.
+    // Only `api.rs` decides about retries. A watch without data for longer than the interval of its
+    // bookmarks is broken, and is resumed. The time for which a connection was idle before a
+    // request does not count.
     let mut config = config;
-    (config.default_retry, config.read_timeout, config.reset_reader_on_write) = (false, Some(READ_TIMEOUT), true);
+    (config.default_retry, config.read_timeout, config.reset_reader_on_write) =
+        (false, Some(READ_TIMEOUT), true);
     let url = config.cluster_url.to_string();
     let builder = ClientBuilder::try_from(config);
-    let builder = builder.map_err(|error| ConnectError::Client { url, why: crate::error::chain(&error) })?;
+    let builder =
+        builder.map_err(|error| ConnectError::Client { url, why: crate::error::chain(&error) })?;
 
     let warnings = Arc::new(Warnings::default());
     Ok(builder.with_layer(&MapResponseLayer::new(move |response| warnings.log(response))).build())
@@ -90,8 +101,8 @@ pub async fn with_warnings<T>(requests: impl Future<Output = T>) -> (T, Vec<Stri
 /// Maximum number of different warnings that are logged.
 const MAX_WARNINGS: usize = 1_000;
 
-/// Warnings that were already logged. API servers repeat them with each request, for example about a version that the next
-/// Kubernetes release no longer supports.
+/// Warnings that were already logged. API servers repeat them with each request, for example about
+/// a version that the next Kubernetes release no longer supports.
 #[derive(Default)]
 struct Warnings(Mutex<BTreeSet<String>>);
 
@@ -102,7 +113,9 @@ impl Warnings {
             // The header has the form `299 - "text"`.
             let text = warning.to_str().unwrap_or_default();
             let warning = text.splitn(3, ' ').nth(2).unwrap_or(text).trim_matches('"');
-            if WARNINGS.try_with(|all| all.borrow_mut().push(warning.to_owned())).is_err() && self.is_new(warning) {
+            if WARNINGS.try_with(|all| all.borrow_mut().push(warning.to_owned())).is_err()
+                && self.is_new(warning)
+            {
                 tracing::warn!(warning, "warning from the API server");
             }
         }
@@ -117,7 +130,8 @@ impl Warnings {
 
 /// Removes everything from a kubeconfig except for the context in use.
 fn in_use(mut file: Kubeconfig, connection: &Connection) -> Result<Kubeconfig, String> {
-    let name = connection.context.clone().or_else(|| file.current_context.clone()).unwrap_or_default();
+    let name =
+        connection.context.clone().or_else(|| file.current_context.clone()).unwrap_or_default();
     file.contexts.retain(|context| context.name == name);
     let context = file.contexts.first().and_then(|context| context.context.clone());
     let context = context.ok_or_else(|| format!("it has no context {name:?}"))?;
@@ -133,7 +147,9 @@ fn in_use(mut file: Kubeconfig, connection: &Connection) -> Result<Kubeconfig, S
     let user = context.user.unwrap_or_default();
     file.auth_infos.retain(|other| other.name == user);
     let Some(found) = file.auth_infos.first_mut() else {
-        return Err(format!("context {name:?} refers to user {user:?}, which the file does not contain"));
+        return Err(format!(
+            "context {name:?} refers to user {user:?}, which the file does not contain"
+        ));
     };
 
     if let Some(token) = &connection.token_file {
@@ -143,8 +159,9 @@ fn in_use(mut file: Kubeconfig, connection: &Connection) -> Result<Kubeconfig, S
     Ok(file)
 }
 
-/// Removes line ends within data and after tokens, as client-go does, because some tools write them. Also checks the version of
-/// the client's certificate, because TLS would only report a problem with its key.
+/// Removes line ends within data and after tokens, as client-go does, because some tools write
+/// them. Also checks the version of the client's certificate, because TLS would only report a
+/// problem with its key.
 fn settled(file: Kubeconfig) -> Result<Kubeconfig, String> {
     let odd = |error: serde_json::Error| error.to_string();
     let mut value = serde_json::to_value(file).map_err(odd)?;
@@ -160,7 +177,8 @@ fn settled(file: Kubeconfig) -> Result<Kubeconfig, String> {
         }
     }
 
-    let certificate = value["users"][0]["user"]["client-certificate-data"].as_str().unwrap_or_default();
+    let certificate =
+        value["users"][0]["user"]["client-certificate-data"].as_str().unwrap_or_default();
     let pem = BASE64.decode(certificate.as_bytes()).unwrap_or_default();
     if let Ok((_, pem)) = parse_x509_pem(&pem)
         && let Ok(found) = pem.parse_x509()
@@ -191,7 +209,12 @@ fn check(file: &Kubeconfig, own_token: bool) -> Result<(), String> {
         let refused = [
             ("exec", with.exec.is_some()),
             ("auth-provider", with.auth_provider.is_some()),
-            ("as", with.impersonate.is_some() || with.impersonate_uid.is_some() || with.impersonate_groups.is_some()),
+            (
+                "as",
+                with.impersonate.is_some()
+                    || with.impersonate_uid.is_some()
+                    || with.impersonate_groups.is_some(),
+            ),
         ];
         if let Some((field, _)) = refused.iter().find(|(_, is)| *is) {
             return Err(format!(
@@ -205,10 +228,15 @@ fn check(file: &Kubeconfig, own_token: bool) -> Result<(), String> {
                 user.name
             ));
         }
-        let files =
-            [("client-certificate", with.client_certificate.is_some()), ("client-key", with.client_key.is_some())];
+        let files = [
+            ("client-certificate", with.client_certificate.is_some()),
+            ("client-key", with.client_key.is_some()),
+        ];
         if let Some((field, _)) = files.iter().find(|(_, is)| *is) {
-            return Err(format!("user {:?} uses {field}, which refers to another file; {INLINE}", user.name));
+            return Err(format!(
+                "user {:?} uses {field}, which refers to another file; {INLINE}",
+                user.name
+            ));
         }
     }
 
@@ -227,9 +255,13 @@ fn check(file: &Kubeconfig, own_token: bool) -> Result<(), String> {
             ));
         }
         if at.proxy_url.is_some() {
-            return Err(format!("cluster {:?} uses proxy-url, which agents do not support; remove it", cluster.name));
+            return Err(format!(
+                "cluster {:?} uses proxy-url, which agents do not support; remove it",
+                cluster.name
+            ));
         }
-        if let Some(server) = at.server.as_deref().filter(|server| !server.starts_with("https://")) {
+        if let Some(server) = at.server.as_deref().filter(|server| !server.starts_with("https://"))
+        {
             return Err(format!(
                 "cluster {:?} has the server {server:?}; use an address that begins with https://",
                 cluster.name
@@ -261,8 +293,12 @@ mod tests {
     #[test]
     fn repeated_warning_is_logged_once() {
         let warnings = Warnings::default();
-        let deprecated = "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice";
-        assert_eq!([deprecated, deprecated, "another"].map(|text| warnings.is_new(text)), [true, false, true]);
+        let deprecated =
+            "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice";
+        assert_eq!(
+            [deprecated, deprecated, "another"].map(|text| warnings.is_new(text)),
+            [true, false, true]
+        );
     }
 
     #[test]
@@ -274,13 +310,29 @@ mod tests {
             ("{exec: {apiVersion: client.authentication.k8s.io/v1, command: sh}}", https, "exec"),
             ("{auth-provider: {name: gcp, config: {}}}", https, "auth-provider"),
             ("{token: t, as: admin}", https, "uses as"),
-            ("{token: t}", "{server: 'https://10.0.0.1', insecure-skip-tls-verify: true}", "insecure"),
+            (
+                "{token: t}",
+                "{server: 'https://10.0.0.1', insecure-skip-tls-verify: true}",
+                "insecure",
+            ),
             ("{token: t}", "{server: 'http://169.254.169.254'}", "https"),
             ("{tokenFile: /etc/passwd}", https, "tokenFile"),
-            ("{client-certificate: /etc/passwd, client-key-data: eA==}", https, "client-certificate"),
+            (
+                "{client-certificate: /etc/passwd, client-key-data: eA==}",
+                https,
+                "client-certificate",
+            ),
             ("{client-certificate-data: eA==, client-key: /etc/passwd}", https, "client-key"),
-            ("{token: t}", "{server: 'https://10.0.0.1', certificate-authority: /etc/passwd}", "certificate-authority"),
-            ("{token: t}", "{server: 'https://10.0.0.1', proxy-url: 'http://10.0.0.2'}", "proxy-url"),
+            (
+                "{token: t}",
+                "{server: 'https://10.0.0.1', certificate-authority: /etc/passwd}",
+                "certificate-authority",
+            ),
+            (
+                "{token: t}",
+                "{server: 'https://10.0.0.1', proxy-url: 'http://10.0.0.2'}",
+                "proxy-url",
+            ),
         ];
         for (user, cluster, word) in bad {
             let why = check(&file(user, cluster), false).unwrap_err();
@@ -290,7 +342,13 @@ mod tests {
 
     #[test]
     fn metadata_services_are_no_api_servers() {
-        for good in ["10.0.0.1:6443", "127.0.0.1:6443", "[fd00::1]:6443", "api.example", "k8s-1.land.example:6443"] {
+        for good in [
+            "10.0.0.1:6443",
+            "127.0.0.1:6443",
+            "[fd00::1]:6443",
+            "api.example",
+            "k8s-1.land.example:6443",
+        ] {
             check(&file("{token: t}", &format!("{{server: 'https://{good}'}}")), false).unwrap();
         }
 
@@ -310,12 +368,14 @@ mod tests {
             "",
         ];
         for bad in bad {
-            let why = check(&file("{token: t}", &format!("{{server: 'https://{bad}'}}")), false).unwrap_err();
+            let why = check(&file("{token: t}", &format!("{{server: 'https://{bad}'}}")), false)
+                .unwrap_err();
             assert!(why.contains("the address of an API server"), "{bad}: {why}");
         }
     }
 
-    /// Returns a kubeconfig with this user and cluster in its current context, and with contexts that an agent refuses.
+    /// Returns a kubeconfig with this user and cluster in its current context, and with contexts
+    /// that an agent refuses.
     fn with_other_contexts(user: &str, cluster: &str) -> Kubeconfig {
         Kubeconfig::from_yaml(&format!(
             "apiVersion: v1\nkind: Config\ncurrent-context: c\ncontexts: [{{name: c, context: {{cluster: k, user: u}}}}, \
@@ -334,9 +394,12 @@ mod tests {
     #[test]
     fn only_the_context_in_use_is_checked() {
         let https = "{server: 'https://10.0.0.1:6443'}";
-        let of = |name: &str| Connection { context: Some(name.to_owned()), ..Connection::default() };
+        let of =
+            |name: &str| Connection { context: Some(name.to_owned()), ..Connection::default() };
         taken(with_other_contexts("{token: t}", https), &Connection::default()).unwrap();
-        for (name, word) in [("cloud", "exec"), ("gone", "user \"gone\""), ("none", "context \"none\"")] {
+        for (name, word) in
+            [("cloud", "exec"), ("gone", "user \"gone\""), ("none", "context \"none\"")]
+        {
             let why = taken(with_other_contexts("{token: t}", https), &of(name)).unwrap_err();
             assert!(why.contains(word), "{why}");
         }
@@ -344,8 +407,11 @@ mod tests {
 
     #[test]
     fn line_ends_in_tokens_and_certificates_are_removed() {
-        let cluster = "{server: 'https://10.0.0.1:6443', certificate-authority-data: \"QUJD\\nREVG\\n\"}";
-        let file = taken(with_other_contexts("{token: \"beispiel\\n\"}", cluster), &Connection::default()).unwrap();
+        let cluster =
+            "{server: 'https://10.0.0.1:6443', certificate-authority-data: \"QUJD\\nREVG\\n\"}";
+        let file =
+            taken(with_other_contexts("{token: \"beispiel\\n\"}", cluster), &Connection::default())
+                .unwrap();
         let value = serde_json::to_value(file).unwrap();
         assert_eq!(value["users"][0]["user"]["token"], "beispiel");
         assert_eq!(value["clusters"][0]["cluster"]["certificate-authority-data"], "QUJDREVG");
@@ -362,8 +428,11 @@ mod tests {
     #[test]
     fn client_certificate_of_x509_version_1_is_refused() {
         let user = format!("{{client-certificate-data: {OF_VERSION_1}, client-key-data: eA==}}");
-        let why =
-            taken(with_other_contexts(&user, "{server: 'https://10.0.0.1:6443'}"), &Connection::default()).unwrap_err();
+        let why = taken(
+            with_other_contexts(&user, "{server: 'https://10.0.0.1:6443'}"),
+            &Connection::default(),
+        )
+        .unwrap_err();
         assert!(why.contains("the client certificate has X.509 version 1, not 3"), "{why}");
     }
 
@@ -371,7 +440,9 @@ mod tests {
     fn token_file_is_taken_from_the_options_only() {
         let https = "{server: 'https://10.0.0.1:6443'}";
         let theirs = with_other_contexts("{tokenFile: /etc/passwd}", https);
-        assert!(taken(theirs.clone(), &Connection::default()).unwrap_err().contains("--token-file"));
+        assert!(
+            taken(theirs.clone(), &Connection::default()).unwrap_err().contains("--token-file")
+        );
         let own = Connection { token_file: Some("/run/token".into()), ..Connection::default() };
         let with = taken(theirs, &own).unwrap().auth_infos.remove(0).auth_info.unwrap();
         assert_eq!(with.token_file.as_deref(), Some("/run/token"));

@@ -11,8 +11,9 @@ use serde_json::Value;
 use tokio::task::JoinSet;
 use verbund_agent_core::postgres::DatabaseReading;
 use verbund_agent_core::{
-    ClusterEvent, Driver, ImageAnswers, ImageQuestion, LogLine, LogQuery, Measured, MirrorAnswers, NamespaceState,
-    Object, ObjectKey, Observed, ObservedCopy, ObservedObject, ObservedPod, TryOutcome, base, names,
+    ClusterEvent, Driver, ImageAnswers, ImageQuestion, LogLine, LogQuery, Measured, MirrorAnswers,
+    NamespaceState, Object, ObjectKey, Observed, ObservedCopy, ObservedObject, ObservedPod,
+    TryOutcome, base, names,
 };
 use verbund_model::WorkloadName;
 use verbund_model::resource::Data;
@@ -28,11 +29,13 @@ use crate::{database, events, logs, measure, pods, stop};
 
 #[derive(Clone, Debug)]
 pub struct Options {
-    /// Interval between checks of all workloads. They are necessary because only pods and namespaces are watched.
+    /// Interval between checks of all workloads. They are necessary because only pods and
+    /// namespaces are watched.
     pub resync: Duration,
     /// Limit for one request.
     pub timeout: Duration,
-    /// Pause before the first of three retries of a request. Each further pause is three times as long.
+    /// Pause before the first of three retries of a request. Each further pause is three times as
+    /// long.
     pub pause: Duration,
     /// The client for image registries. If `None`, no registry is asked.
     pub registries: Option<Arc<Registries>>,
@@ -43,7 +46,13 @@ pub struct Options {
 impl Default for Options {
     fn default() -> Self {
         let (resync, timeout) = (Duration::from_secs(15), Duration::from_secs(10));
-        Self { resync, timeout, pause: Duration::from_millis(100), registries: None, images_to: None }
+        Self {
+            resync,
+            timeout,
+            pause: Duration::from_millis(100),
+            registries: None,
+            images_to: None,
+        }
     }
 }
 
@@ -57,8 +66,8 @@ pub struct KubeDriver {
 }
 
 impl KubeDriver {
-    /// Creates a driver for the API server that `client` reaches (see [`crate::connect`]). Starts the watches, which retry until
-    /// the server answers.
+    /// Creates a driver for the API server that `client` reaches (see [`crate::connect`]). Starts
+    /// the watches, which retry until the server answers.
     ///
     /// Must be called within a tokio runtime.
     #[must_use]
@@ -70,8 +79,10 @@ impl KubeDriver {
         tasks.spawn(resync(Arc::clone(&watched), options.resync));
         let server = Server::new(client, options.timeout, options.pause);
         let Options { registries, images_to, .. } = options;
-        let images = Images::new(Configurations, server.clone(), Arc::clone(&watched), registries.clone());
-        let copies = |to| Images::new(Copies { to }, server.clone(), Arc::clone(&watched), registries);
+        let images =
+            Images::new(Configurations, server.clone(), Arc::clone(&watched), registries.clone());
+        let copies =
+            |to| Images::new(Copies { to }, server.clone(), Arc::clone(&watched), registries);
         let mirror = images_to.map(copies);
         Self { objects: Objects::new(server), watched, images, mirror, _tasks: tasks }
     }
@@ -88,17 +99,22 @@ impl KubeDriver {
         if namespace == NamespaceState::Absent {
             self.objects.forget(workload);
         }
-        let ObservedObjects { objects, foreign, unread } = self.objects.of(workload, wanted, inside).await?;
+        let ObservedObjects { objects, foreign, unread } =
+            self.objects.of(workload, wanted, inside).await?;
         let pods = match &namespace {
             NamespaceState::Foreign => Vec::new(),
             NamespaceState::Absent => self.watched.ghosts(workload),
-            NamespaceState::Terminating { .. } | NamespaceState::Ours(_) => self.pods(workload).await?,
+            NamespaceState::Terminating { .. } | NamespaceState::Ours(_) => {
+                self.pods(workload).await?
+            }
         };
         Ok((workload.clone(), Arc::new(ObservedCopy { namespace, objects, pods, foreign, unread })))
     }
 
     async fn namespace(&self, workload: &WorkloadName) -> Result<NamespaceState, KubeError> {
-        let Some(live) = self.objects.server.get(As::Agent, "/api/v1/namespaces", workload.as_str()).await? else {
+        let Some(live) =
+            self.objects.server.get(As::Agent, "/api/v1/namespaces", workload.as_str()).await?
+        else {
             return Ok(NamespaceState::Absent);
         };
         Ok(if !owned_by(&live, workload) {
@@ -132,7 +148,9 @@ impl KubeDriver {
         grace: u32,
         which: impl Fn(&str) -> bool,
     ) -> Result<(), KubeError> {
-        let NamespaceState::Ours(namespace) = self.namespace(workload).await? else { return Ok(()) };
+        let NamespaceState::Ours(namespace) = self.namespace(workload).await? else {
+            return Ok(());
+        };
 
         // Parallel workloads need no receipts, so their pods need no finalizer.
         let confirm = namespace.live["metadata"]["labels"][names::FENCE] != "parallel";
@@ -141,11 +159,14 @@ impl KubeDriver {
 
         let seconds = (grace / 1_000).max(1);
         let mut each = Vec::new();
-        for pod in listed.iter().filter(|pod| pod["metadata"]["name"].as_str().is_some_and(&which)) {
+        for pod in listed.iter().filter(|pod| pod["metadata"]["name"].as_str().is_some_and(&which))
+        {
             each.push(stop::end(&self.objects.server, workload, pod, seconds, confirm));
         }
-        let done: Vec<Result<(), KubeError>> =
-            futures::stream::iter(each).buffer_unordered(crate::objects::MAX_PARALLEL).collect().await;
+        let done: Vec<Result<(), KubeError>> = futures::stream::iter(each)
+            .buffer_unordered(crate::objects::MAX_PARALLEL)
+            .collect()
+            .await;
 
         // Fail only after all pods were tried.
         done.into_iter().collect()
@@ -171,7 +192,10 @@ impl Driver for KubeDriver {
         Ok(present)
     }
 
-    async fn observe(&self, wanted: &BTreeMap<WorkloadName, BTreeSet<ObjectKey>>) -> Result<Observed, KubeError> {
+    async fn observe(
+        &self,
+        wanted: &BTreeMap<WorkloadName, BTreeSet<ObjectKey>>,
+    ) -> Result<Observed, KubeError> {
         let mut each = Vec::new();
         for (workload, keys) in wanted {
             each.push(self.copy(workload, keys));
@@ -189,7 +213,11 @@ impl Driver for KubeDriver {
         Ok(())
     }
 
-    async fn dry_run(&self, workload: &WorkloadName, object: &Object) -> Result<(TryOutcome, Vec<String>), KubeError> {
+    async fn dry_run(
+        &self,
+        workload: &WorkloadName,
+        object: &Object,
+    ) -> Result<(TryOutcome, Vec<String>), KubeError> {
         let (outcome, warnings) = with_warnings(self.objects.dry_run(workload, object)).await;
         Ok((outcome?, warnings))
     }
@@ -208,7 +236,8 @@ impl Driver for KubeDriver {
     }
 
     async fn make_way(&self, workload: &WorkloadName, key: &ObjectKey) -> Result<(), KubeError> {
-        // The next StatefulSet with that name adopts the pods and claims of this one. Other kinds would create new ones.
+        // The next StatefulSet with that name adopts the pods and claims of this one. Other kinds
+        // would create new ones.
         let keeps = (key.kind.group.as_str(), key.kind.kind.as_str()) == ("apps", "StatefulSet");
         let with = if keeps { PropagationPolicy::Orphan } else { PropagationPolicy::Background };
         self.objects.delete(workload, key, with).await?;
@@ -259,7 +288,12 @@ impl Driver for KubeDriver {
         database::read(&self.objects.server, workload, data, timeout).await
     }
 
-    async fn nudge(&self, workload: &WorkloadName, data: &Data, mark: u64) -> Result<(), KubeError> {
+    async fn nudge(
+        &self,
+        workload: &WorkloadName,
+        data: &Data,
+        mark: u64,
+    ) -> Result<(), KubeError> {
         database::nudge(&self.objects.server, workload, data, mark).await
     }
 

@@ -1,9 +1,10 @@
-//! Elects the agent that works for a cluster, while the others stand by. The holder of a Lease object is elected, as with
-//! Kubernetes' own controllers.
+//! Elects the agent that works for a cluster, while the others stand by. The holder of a Lease
+//! object is elected, as with Kubernetes' own controllers.
 //!
-//! Safety does not depend on the election. If two agents work, the federation renews the cluster's lease only for the one that
-//! started last. The other one exits when it learns of that (lease.md 2). So a holder that cannot reach the API server may
-//! continue, and a standby may take over quickly.
+//! Safety does not depend on the election. If two agents work, the federation renews the cluster's
+//! lease only for the one that started last. The other one exits when it learns of that (lease.md
+//! 2). So a holder that cannot reach the API server may continue, and a standby may take over
+//! quickly.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -21,8 +22,9 @@ pub const NAME: &str = "verbund-agent";
 const SHARED: &str = "verbund.de/shared";
 /// How often the holder renews the Lease object, and how often a standby reads it.
 const RENEW_INTERVAL: Duration = Duration::from_millis(500);
-/// A holder counts as gone if it has not renewed the object for this long while the API server answered. The last grants of
-/// guards are valid for about 6 s, less the stop budget. The election and the start of the next agent must fit into that time.
+/// A holder counts as gone if it has not renewed the object for this long while the API server
+/// answered. The last grants of guards are valid for about 6 s, less the stop budget. The election
+/// and the start of the next agent must fit into that time.
 const LEASE_DURATION: Duration = Duration::from_secs(2);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
 
@@ -36,15 +38,16 @@ pub struct Election {
 }
 
 impl Election {
-    /// Creates a candidate with the unique name `identity`, in the namespace of `client`. `shared` is a small text file that the
-    /// active agent writes. Its successor receives the file on any node. The file must not contain secrets.
+    /// Creates a candidate with the unique name `identity`, in the namespace of `client`. `shared`
+    /// is a small text file that the active agent writes. Its successor receives the file on any
+    /// node. The file must not contain secrets.
     #[must_use]
     pub fn new(client: Client, identity: String, shared: PathBuf) -> Self {
         Self { leases: Api::default_namespaced(client), identity, shared, held: None }
     }
 
-    /// Reads the shared file from the Lease object, unless this agent has one. If there is none, the agent starts with its
-    /// enrolment alone.
+    /// Reads the shared file from the Lease object, unless this agent has one. If there is none,
+    /// the agent starts with its enrolment alone.
     pub async fn take_over(&self) -> std::io::Result<()> {
         if fs::try_exists(&self.shared).await.unwrap_or(false) {
             return Ok(());
@@ -63,19 +66,22 @@ impl Election {
         loop {
             match self.look().await {
                 Some(found) => {
-                    let version = found.as_ref().and_then(|lease| lease.metadata.resource_version.clone());
+                    let version =
+                        found.as_ref().and_then(|lease| lease.metadata.resource_version.clone());
                     let since = match &seen {
                         Some((before, since)) if *before == version => *since,
                         _ => Instant::now(),
                     };
                     seen = Some((version, since));
 
-                    if (holder(found.as_ref()).is_none() || since.elapsed() >= LEASE_DURATION) && self.take(found).await
+                    if (holder(found.as_ref()).is_none() || since.elapsed() >= LEASE_DURATION)
+                        && self.take(found).await
                     {
                         return;
                     }
                 }
-                // If the API server does not answer, that does not show whether the holder still runs.
+                // If the API server does not answer, that does not show whether the holder still
+                // runs.
                 None => seen = None,
             }
 
@@ -90,7 +96,8 @@ impl Election {
             if self.take(self.held.clone()).await {
                 continue;
             }
-            // The write failed. Either the answer to an earlier write was lost, or another agent has written the object.
+            // The write failed. Either the answer to an earlier write was lost, or another agent
+            // has written the object.
             let Some(found) = self.look().await else { continue };
             match holder(found.as_ref()) {
                 Some(other) if other != self.identity => return other.to_owned(),
@@ -106,11 +113,14 @@ impl Election {
                 spec.holder_identity = None;
             }
             // If this fails, the others wait until the lease has expired.
-            let _unheard = timeout(REQUEST_TIMEOUT, self.leases.replace(NAME, &PostParams::default(), &lease)).await;
+            let _unheard =
+                timeout(REQUEST_TIMEOUT, self.leases.replace(NAME, &PostParams::default(), &lease))
+                    .await;
         }
     }
 
-    /// Returns the object, or `Some(None)` if it does not exist. Returns `None` if the API server did not answer.
+    /// Returns the object, or `Some(None)` if it does not exist. Returns `None` if the API server
+    /// did not answer.
     async fn look(&self) -> Option<Option<Lease>> {
         match timeout(REQUEST_TIMEOUT, self.leases.get_opt(NAME)).await {
             Ok(Ok(found)) => Some(found),
@@ -122,8 +132,8 @@ impl Election {
         }
     }
 
-    /// Writes this agent's name into the object that was found. Returns false if another agent was faster, or if the write
-    /// failed.
+    /// Writes this agent's name into the object that was found. Returns false if another agent was
+    /// faster, or if the write failed.
     async fn take(&mut self, found: Option<Lease>) -> bool {
         let now = Some(MicroTime(k8s_openapi::jiff::Timestamp::now()));
         let before = found.as_ref().and_then(|lease| lease.spec.clone()).unwrap_or_default();
@@ -133,12 +143,15 @@ impl Election {
             lease_duration_seconds: i32::try_from(LEASE_DURATION.as_secs()).ok(),
             renew_time: now.clone(),
             acquire_time: if continues { before.acquire_time } else { now },
-            lease_transitions: Some(before.lease_transitions.unwrap_or(0).saturating_add(i32::from(!continues))),
+            lease_transitions: Some(
+                before.lease_transitions.unwrap_or(0).saturating_add(i32::from(!continues)),
+            ),
             ..LeaseSpec::default()
         };
 
         let is_new = found.is_none();
-        // The write contains the version that was found, so the API server refuses it if the object has changed.
+        // The write contains the version that was found, so the API server refuses it if the object
+        // has changed.
         let new = || ObjectMeta { name: Some(NAME.to_owned()), ..ObjectMeta::default() };
         let mut metadata = found.map_or_else(new, |found| found.metadata);
         if let Ok(text) = fs::read_to_string(&self.shared).await {

@@ -36,17 +36,20 @@ pub enum KubeError {
         /// True if objects of this kind have a namespace in the cluster.
         namespaced: bool,
     },
-    #[error("{object}: not in the namespace of workload {workload}, which is the only one that it may use")]
+    #[error(
+        "{object}: not in the namespace of workload {workload}, which is the only one that it may use"
+    )]
     Outside { object: String, workload: WorkloadName },
     #[error("{object}: exists and does not belong to workload {workload}; not changed")]
     NotOurs { object: String, workload: WorkloadName },
 }
 
 impl KubeError {
-    /// Creates the error for an answer with an error status. Overloaded API servers, and proxies in front of them, answer in
-    /// plain text instead of with a `Status`.
+    /// Creates the error for an answer with an error status. Overloaded API servers, and proxies in
+    /// front of them, answer in plain text instead of with a `Status`.
     pub(crate) fn refused(what: &str, parts: &http::response::Parts, body: &[u8]) -> Self {
-        let status = serde_json::from_slice::<Status>(body).ok().filter(|status| !status.message.is_empty());
+        let status =
+            serde_json::from_slice::<Status>(body).ok().filter(|status| !status.message.is_empty());
         let status = status.unwrap_or_else(|| {
             let reason = parts.status.canonical_reason().unwrap_or_default().replace(' ', "");
             Status::failure(String::from_utf8_lossy(body).trim(), &reason)
@@ -55,7 +58,11 @@ impl KubeError {
         Self::Refused {
             what: what.to_owned(),
             code: parts.status.as_u16(),
-            wait: status.details.as_ref().map_or(0, |details| details.retry_after_seconds).max(wait),
+            wait: status
+                .details
+                .as_ref()
+                .map_or(0, |details| details.retry_after_seconds)
+                .max(wait),
             reason: status.reason,
             message: status.message,
         }
@@ -103,7 +110,8 @@ impl KubeError {
         matches!(self, Self::Refused { code: 409, .. })
     }
 
-    /// Returns true if an object cannot be changed in this way, but only replaced. Each kind has its own message for that.
+    /// Returns true if an object cannot be changed in this way, but only replaced. Each kind has
+    /// its own message for that.
     pub(crate) fn is_fixed(&self) -> bool {
         match self {
             Self::Refused { code: 422, message, .. } => {
@@ -115,18 +123,23 @@ impl KubeError {
         }
     }
 
-    /// Returns true if the caller lacks a right (RBAC). A quota or a policy that forbids the request does not count.
+    /// Returns true if the caller lacks a right (RBAC). A quota or a policy that forbids the
+    /// request does not count.
     pub(crate) fn lacks_right(&self) -> bool {
         match self {
-            Self::Refused { code: 403, message, .. } => message.contains("User \"") && message.contains("\" cannot "),
+            Self::Refused { code: 403, message, .. } => {
+                message.contains("User \"") && message.contains("\" cannot ")
+            }
             _ => false,
         }
     }
 }
 
-/// Returns the pause that a server requests (`Retry-After`, RFC 9110), or zero if it does not request one.
+/// Returns the pause that a server requests (`Retry-After`, RFC 9110), or zero if it does not
+/// request one.
 pub(crate) fn retry_after(headers: &HeaderMap) -> Duration {
-    let text = headers.get(RETRY_AFTER).and_then(|value| value.to_str().ok()).unwrap_or_default().trim();
+    let text =
+        headers.get(RETRY_AFTER).and_then(|value| value.to_str().ok()).unwrap_or_default().trim();
     let until = || httpdate::parse_http_date(text).ok()?.duration_since(SystemTime::now()).ok();
     text.parse().map(Duration::from_secs).ok().or_else(until).unwrap_or_default()
 }

@@ -9,7 +9,10 @@ use crate::error::KubeError;
 use crate::objects::Objects;
 
 /// Returns the events in a workload's namespace, oldest first.
-pub async fn read(objects: &Objects, workload: &WorkloadName) -> Result<Vec<ClusterEvent>, KubeError> {
+pub async fn read(
+    objects: &Objects,
+    workload: &WorkloadName,
+) -> Result<Vec<ClusterEvent>, KubeError> {
     let path = format!("/api/v1/namespaces/{workload}/events");
     let listed = objects.server.list(As::Workload(workload), &path, None).await?;
     let mut events: Vec<ClusterEvent> = listed.iter().map(event).collect();
@@ -17,7 +20,8 @@ pub async fn read(objects: &Objects, workload: &WorkloadName) -> Result<Vec<Clus
     Ok(events)
 }
 
-/// Converts an event. New events have their count in a series, old ones have a count field, and some only have a creation time.
+/// Converts an event. New events have their count in a series, old ones have a count field, and
+/// some only have a creation time.
 fn event(event: &Value) -> ClusterEvent {
     let times = [
         &event["series"]["lastObservedTime"],
@@ -26,8 +30,14 @@ fn event(event: &Value) -> ClusterEvent {
         &event["firstTimestamp"],
         &event["metadata"]["creationTimestamp"],
     ];
-    let time = times.into_iter().find_map(Value::as_str).and_then(|text| text.parse::<jiff::Timestamp>().ok());
-    let count = [&event["series"]["count"], &event["count"]].into_iter().find_map(Value::as_u64).unwrap_or(1);
+    let time = times
+        .into_iter()
+        .find_map(Value::as_str)
+        .and_then(|text| text.parse::<jiff::Timestamp>().ok());
+    let count = [&event["series"]["count"], &event["count"]]
+        .into_iter()
+        .find_map(Value::as_u64)
+        .unwrap_or(1);
     let text = |field: &str| event[field].as_str().unwrap_or_default().to_owned();
     let about = &event["involvedObject"];
     let part = |field: &str| about[field].as_str().unwrap_or_default();

@@ -1,9 +1,11 @@
 //! Pods that vanished without confirmation by the kubelet.
 //!
-//! A pod can disappear from the API server while its containers still run. The garbage collector may delete it because its node
-//! is gone, or a user may delete it by force (`--force --grace-period=0`). Such a pod of an exclusive workload is kept here, and
-//! counts as running, until its node has restarted or its epoch is over. A restart of the agent forgets these pods. Pods that the
-//! agent itself stops have a finalizer, and cannot vanish ([`crate::FINALIZER`]).
+//! A pod can disappear from the API server while its containers still run. The garbage collector
+//! may delete it because its node is gone, or a user may delete it by force
+//! (`--force --grace-period=0`). Such a pod of an exclusive workload is kept here, and counts as
+//! running, until its node has restarted or its epoch is over. A restart of the agent forgets these
+//! pods. Pods that the agent itself stops have a finalizer, and cannot vanish
+//! ([`crate::FINALIZER`]).
 
 use std::collections::BTreeMap;
 
@@ -41,9 +43,16 @@ impl Ghosts {
         tracing::warn!(namespace, pod = name, %node,
             "pod was deleted without confirmation that it stopped; an exclusive workload can move only after the node \
              restarts");
-        let trouble =
-            format!("deleted without confirmation that it stopped; it may run on node {node} until that node restarts");
-        let pod = ObservedPod { confirmed: false, ended: false, ready: false, trouble, ..pods::observed(last) };
+        let trouble = format!(
+            "deleted without confirmation that it stopped; it may run on node {node} until that node restarts"
+        );
+        let pod = ObservedPod {
+            confirmed: false,
+            ended: false,
+            ready: false,
+            trouble,
+            ..pods::observed(last)
+        };
         self.by_namespace.entry(namespace.to_owned()).or_default().push(Ghost { pod, node, boot });
     }
 
@@ -54,7 +63,8 @@ impl Ghosts {
         ghosts.into_iter().flatten().map(|ghost| ghost.pod.clone()).collect()
     }
 
-    /// Records the current nodes, and forgets the pods of nodes that have restarted. Returns the namespaces of these pods.
+    /// Records the current nodes, and forgets the pods of nodes that have restarted. Returns the
+    /// namespaces of these pods.
     pub(crate) fn seen(&mut self, nodes: &[Node]) -> Vec<String> {
         for node in nodes.iter().filter(|node| !node.boot.is_empty()) {
             self.boots.insert(node.name.clone(), node.boot.clone());
@@ -105,7 +115,10 @@ mod tests {
         let kept = ghosts.of("register");
         assert_eq!(kept.len(), 1);
         assert!(!kept[0].confirmed && !kept[0].ended);
-        assert!(ghosts.seen(&[]).is_empty(), "a missing node does not prove that the pod has ended");
+        assert!(
+            ghosts.seen(&[]).is_empty(),
+            "a missing node does not prove that the pod has ended"
+        );
         assert!(ghosts.seen(&[node("one")]).is_empty());
         assert_eq!(ghosts.seen(&[node("two")]), ["register"]);
         assert!(ghosts.of("register").is_empty());

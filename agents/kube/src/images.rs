@@ -1,4 +1,5 @@
-//! Answers questions about images in the background, so that a slow registry only delays the pods that need the answer.
+//! Answers questions about images in the background, so that a slow registry only delays the pods
+//! that need the answer.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -16,7 +17,8 @@ use crate::api::{As, Server};
 use crate::registry::{Registries, RegistryError, SiteRegistry};
 use crate::watches::Watched;
 
-/// How long an answer is valid. A tag may move, and if a user then changes a workload, the new image is expected.
+/// How long an answer is valid. A tag may move, and if a user then changes a workload, the new
+/// image is expected.
 const VALIDITY: Duration = Duration::from_secs(60);
 /// The pauses after failures.
 const BACKOFF: Backoff = Backoff::new(Duration::from_secs(5), MAX_PAUSE);
@@ -74,8 +76,12 @@ impl Task for Configurations {
         image: &str,
         logins: &[Login],
     ) -> Result<ImageConfig, Unknown> {
-        let nodes = server.list(As::Agent, "/api/v1/nodes", None).await.map_err(|error| error.to_string())?;
-        let architecture = |node: &Value| node["status"]["nodeInfo"]["architecture"].as_str().map(str::to_owned);
+        let nodes = server
+            .list(As::Agent, "/api/v1/nodes", None)
+            .await
+            .map_err(|error| error.to_string())?;
+        let architecture =
+            |node: &Value| node["status"]["nodeInfo"]["architecture"].as_str().map(str::to_owned);
         let architectures: BTreeSet<String> = nodes.iter().filter_map(architecture).collect();
         Ok(registries.config(image, logins, &architectures).await?)
     }
@@ -89,7 +95,13 @@ impl Task for Copies {
         if question.image.contains('@') { PRESENCE } else { VALIDITY }
     }
 
-    async fn ask(&self, registries: &Registries, _: &Server, image: &str, logins: &[Login]) -> Result<String, Unknown> {
+    async fn ask(
+        &self,
+        registries: &Registries,
+        _: &Server,
+        image: &str,
+        logins: &[Login],
+    ) -> Result<String, Unknown> {
         Ok(registries.copy(image, logins, &self.to).await?)
     }
 }
@@ -136,14 +148,23 @@ struct Asker<T: Task> {
 }
 
 impl<T: Task> Images<T> {
-    pub fn new(task: T, server: Server, watched: Arc<Watched>, registries: Option<Arc<Registries>>) -> Self {
+    pub fn new(
+        task: T,
+        server: Server,
+        watched: Arc<Watched>,
+        registries: Option<Arc<Registries>>,
+    ) -> Self {
         let asker = Asker { task, server, watched, registries, entries: Mutex::default() };
         Self { asker: Arc::new(asker), tasks: Mutex::default() }
     }
 
-    /// Returns the answers that are known now. Requests the others in the background, and marks the workload as changed when they
-    /// arrive.
-    pub fn known(&self, workload: &WorkloadName, questions: &BTreeSet<ImageQuestion>) -> Answers<T::Answer> {
+    /// Returns the answers that are known now. Requests the others in the background, and marks the
+    /// workload as changed when they arrive.
+    pub fn known(
+        &self,
+        workload: &WorkloadName,
+        questions: &BTreeSet<ImageQuestion>,
+    ) -> Answers<T::Answer> {
         let now = Instant::now();
         let mut entries = self.asker.entries();
         entries.retain(|_, entry| entry.again.is_none_or(|again| now < again + MAX_PAUSE));
@@ -152,19 +173,26 @@ impl<T: Task> Images<T> {
         for question in questions {
             let key = (workload.clone(), question.clone());
             let is_new = !entries.contains_key(&key);
-            let entry =
-                entries.entry(key.clone()).or_insert(Entry { said: None, asked: now, again: None, backoff: BACKOFF });
+            let entry = entries.entry(key.clone()).or_insert(Entry {
+                said: None,
+                asked: now,
+                again: None,
+                backoff: BACKOFF,
+            });
             if is_new || entry.again.is_some_and(|again| again <= now) {
                 (entry.asked, entry.again) = (now, None);
-                // Keep an error until there is a new answer. Do not keep another answer, because it may be outdated.
+                // Keep an error until there is a new answer. Do not keep another answer, because it
+                // may be outdated.
                 entry.said = entry.said.take().filter(Result::is_err);
                 let mut tasks = self.tasks.lock().unwrap_or_else(PoisonError::into_inner);
                 while tasks.try_join_next().is_some() {}
                 tasks.spawn(Arc::clone(&self.asker).ask(key));
             }
 
-            let late = || Err(format!("no result after {} s; still waiting", ANSWER_TIMEOUT.as_secs()));
-            let said = entry.said.clone().or_else(|| (now > entry.asked + ANSWER_TIMEOUT).then(late));
+            let late =
+                || Err(format!("no result after {} s; still waiting", ANSWER_TIMEOUT.as_secs()));
+            let said =
+                entry.said.clone().or_else(|| (now > entry.asked + ANSWER_TIMEOUT).then(late));
             answers.extend(said.map(|said| (question.clone(), said)));
         }
 
@@ -199,9 +227,15 @@ impl<T: Task> Asker<T> {
         self.watched.changes.mark(workload);
     }
 
-    async fn answer(&self, workload: &WorkloadName, question: &ImageQuestion) -> Result<T::Answer, Unknown> {
-        let registries =
-            self.registries.as_ref().ok_or_else(|| "this agent is not set up to ask registries".to_owned())?;
+    async fn answer(
+        &self,
+        workload: &WorkloadName,
+        question: &ImageQuestion,
+    ) -> Result<T::Answer, Unknown> {
+        let registries = self
+            .registries
+            .as_ref()
+            .ok_or_else(|| "this agent is not set up to ask registries".to_owned())?;
         let mut logins = Vec::new();
         for secret in self.secrets(workload, question).await? {
             logins.extend(login::of_secret(&secret));
@@ -209,24 +243,34 @@ impl<T: Task> Asker<T> {
         self.task.ask(registries, &self.server, &question.image, &logins).await
     }
 
-    /// Returns the Secrets with which the pod pulls its images. A missing Secret is not an error, because it may not be needed.
-    /// The kubelet does the same.
-    async fn secrets(&self, workload: &WorkloadName, question: &ImageQuestion) -> Result<Vec<Value>, String> {
+    /// Returns the Secrets with which the pod pulls its images. A missing Secret is not an error,
+    /// because it may not be needed. The kubelet does the same.
+    async fn secrets(
+        &self,
+        workload: &WorkloadName,
+        question: &ImageQuestion,
+    ) -> Result<Vec<Value>, String> {
         let who = As::Workload(workload);
         let of_namespace = |kind: &str| format!("/api/v1/namespaces/{workload}/{kind}");
         let failed = |error: crate::KubeError| error.to_string();
 
         let mut names = question.pull_secrets.clone();
         if names.is_empty() {
-            let account = self.server.get(who, &of_namespace("serviceaccounts"), &question.service_account).await;
-            names = answers::names(&account.map_err(failed)?.unwrap_or_default()["imagePullSecrets"]);
+            let account = self
+                .server
+                .get(who, &of_namespace("serviceaccounts"), &question.service_account)
+                .await;
+            names =
+                answers::names(&account.map_err(failed)?.unwrap_or_default()["imagePullSecrets"]);
         }
 
         let mut found = Vec::new();
         for pause in [1; TRIES] {
             found.clear();
             for name in &names {
-                found.extend(self.server.get(who, &of_namespace("secrets"), name).await.map_err(failed)?);
+                found.extend(
+                    self.server.get(who, &of_namespace("secrets"), name).await.map_err(failed)?,
+                );
             }
             if found.len() == names.len() {
                 break;

@@ -43,7 +43,12 @@ pub struct Kinds(RwLock<Option<(Instant, Arc<KindTable>)>>);
 
 impl Kinds {
     /// Returns the kinds. Discovers them again if the last discovery is older than `age`.
-    pub async fn known(&self, client: &Client, age: Duration, timeout: Duration) -> Result<Arc<KindTable>, KubeError> {
+    pub async fn known(
+        &self,
+        client: &Client,
+        age: Duration,
+        timeout: Duration,
+    ) -> Result<Arc<KindTable>, KubeError> {
         let last = self.0.read().unwrap_or_else(PoisonError::into_inner).clone();
         match last {
             Some((at, known)) if at.elapsed() < age => Ok(known),
@@ -51,8 +56,14 @@ impl Kinds {
         }
     }
 
-    /// Returns one kind. If it is unknown, discovers the kinds again, because it may have been defined since.
-    pub async fn find(&self, client: &Client, kind: &ApiKind, timeout: Duration) -> Result<Kind, KubeError> {
+    /// Returns one kind. If it is unknown, discovers the kinds again, because it may have been
+    /// defined since.
+    pub async fn find(
+        &self,
+        client: &Client,
+        kind: &ApiKind,
+        timeout: Duration,
+    ) -> Result<Kind, KubeError> {
         for age in [Duration::MAX, REDISCOVERY_AGE] {
             if let Some(found) = self.known(client, age, timeout).await?.get(kind) {
                 return Ok(found.clone());
@@ -61,7 +72,11 @@ impl Kinds {
         Err(KubeError::UnknownKind { kind: kind.clone() })
     }
 
-    async fn discover(&self, client: &Client, timeout: Duration) -> Result<Arc<KindTable>, KubeError> {
+    async fn discover(
+        &self,
+        client: &Client,
+        timeout: Duration,
+    ) -> Result<Arc<KindTable>, KubeError> {
         let what = "listing the cluster's kinds";
         let find = async {
             match Discovery::new(client.clone()).run_aggregated().await {
@@ -75,7 +90,8 @@ impl Kinds {
         let silent = |_| KubeError::Silent { what: what.to_owned(), seconds: timeout.as_secs() };
         let found = tokio::time::timeout(timeout, find).await.map_err(silent)?;
         let known = Arc::new(all(&found.map_err(|error| KubeError::of(what, error))?));
-        *self.0.write().unwrap_or_else(PoisonError::into_inner) = Some((Instant::now(), Arc::clone(&known)));
+        *self.0.write().unwrap_or_else(PoisonError::into_inner) =
+            Some((Instant::now(), Arc::clone(&known)));
         Ok(known)
     }
 }
@@ -83,9 +99,11 @@ impl Kinds {
 fn all(found: &Discovery) -> KindTable {
     let mut known = KindTable::new();
     for group in found.groups() {
-        // If the group's preferred version does not contain a kind, use the most stable version that does.
+        // If the group's preferred version does not contain a kind, use the most stable version
+        // that does.
         let by_kind = |(resource, _): (ApiResource, _)| (resource.kind, resource.version);
-        let mut preferred: BTreeMap<String, String> = group.resources_by_stability().into_iter().map(by_kind).collect();
+        let mut preferred: BTreeMap<String, String> =
+            group.resources_by_stability().into_iter().map(by_kind).collect();
         preferred.extend(group.recommended_resources().into_iter().map(by_kind));
 
         for version in group.versions() {
@@ -99,7 +117,8 @@ fn all(found: &Discovery) -> KindTable {
                     KubeScope::Namespaced => Scope::Namespaced,
                     KubeScope::Cluster => Scope::Cluster,
                 };
-                let listable = can.supports_operation(verbs::LIST) && can.supports_operation(verbs::DELETE);
+                let listable =
+                    can.supports_operation(verbs::LIST) && can.supports_operation(verbs::DELETE);
                 let preferred = preferred.get(&resource.kind) == Some(&resource.version);
                 known.insert(kind, Kind { resource, scope, listable, preferred });
             }

@@ -34,21 +34,26 @@ pub async fn read(objects: &Objects, query: &LogQuery) -> Result<Vec<LogLine>, K
 
             let uri = uri(&format!("{path}/{name}"), container, query);
             let what = format!("reading the log of {workload}/{name}, container {container}");
-            let request = Request::get(&uri).body(Vec::new()).map_err(kube::core::request::Error::BuildRequest);
+            let request = Request::get(&uri)
+                .body(Vec::new())
+                .map_err(kube::core::request::Error::BuildRequest);
             let request = built(&what, request)?;
-            let written = match objects.server.bytes(As::Workload(workload), &what, request, MAX_BYTES).await {
-                Ok(written) => written,
-                // The container has not started yet, or has disappeared in the meantime.
-                Err(KubeError::Refused { code: 400 | 404, .. }) => continue,
-                Err(error) => return Err(error),
-            };
+            let written =
+                match objects.server.bytes(As::Workload(workload), &what, request, MAX_BYTES).await
+                {
+                    Ok(written) => written,
+                    // The container has not started yet, or has disappeared in the meantime.
+                    Err(KubeError::Refused { code: 400 | 404, .. }) => continue,
+                    Err(error) => return Err(error),
+                };
 
             // Programs may write bytes that are not UTF-8.
             let text = String::from_utf8_lossy(whole_lines(&written));
             let read = text.lines().map(|text| line(name, container, text));
             // The API server only compares whole seconds.
-            lines
-                .extend(read.filter(|line| query.since.is_none_or(|since| line.time.is_none_or(|time| time >= since))));
+            lines.extend(read.filter(|line| {
+                query.since.is_none_or(|since| line.time.is_none_or(|time| time >= since))
+            }));
         }
     }
 
@@ -64,7 +69,8 @@ fn whole_lines(written: &[u8]) -> &[u8] {
     &written[end..]
 }
 
-/// Returns the URI of a container's log. The API server's own limit (`limitBytes`) would leave out the newest lines.
+/// Returns the URI of a container's log. The API server's own limit (`limitBytes`) would leave out
+/// the newest lines.
 fn uri(pod: &str, container: &str, query: &LogQuery) -> String {
     let tail = query.tail.min(MAX_LINES);
     let mut uri = format!("{pod}/log?container={container}&tailLines={tail}&timestamps=true");
@@ -81,12 +87,17 @@ fn uri(pod: &str, container: &str, query: &LogQuery) -> String {
 /// Parses a line with a timestamp, as the kubelet returns it: RFC 3339, a space, and the text.
 fn line(pod: &str, container: &str, whole: &str) -> LogLine {
     let parsed = whole.split_once(' ').unwrap_or((whole, ""));
-    let time = parsed.0.parse::<jiff::Timestamp>().ok().and_then(|time| u64::try_from(time.as_millisecond()).ok());
+    let time = parsed
+        .0
+        .parse::<jiff::Timestamp>()
+        .ok()
+        .and_then(|time| u64::try_from(time.as_millisecond()).ok());
     let text = if time.is_some() { parsed.1 } else { whole };
     LogLine { pod: pod.to_owned(), container: container.to_owned(), time, text: text.to_owned() }
 }
 
-/// Returns the names of a pod's containers. They are DNS labels, so they do not need escaping in a URL.
+/// Returns the names of a pod's containers. They are DNS labels, so they do not need escaping in a
+/// URL.
 fn containers(pod: &Value) -> impl Iterator<Item = &str> {
     let lists = ["initContainers", "containers"].into_iter();
     let all = lists.flat_map(|list| pod["spec"][list].as_array().into_iter().flatten());
@@ -100,7 +111,10 @@ mod tests {
     #[test]
     fn timestamp_is_split_from_the_line() {
         let read = line("web-1", "main", "2026-11-28T18:00:01.250999999Z GET /  200");
-        assert_eq!((read.time.map(|time| time % 60_000), read.text.as_str()), (Some(1_250), "GET /  200"));
+        assert_eq!(
+            (read.time.map(|time| time % 60_000), read.text.as_str()),
+            (Some(1_250), "GET /  200")
+        );
         let empty = line("web-1", "main", "2026-11-28T18:00:01Z");
         assert_eq!((empty.time.map(|time| time % 60_000), empty.text.as_str()), (Some(1_000), ""));
         let odd = line("web-1", "main", "unable to retrieve container logs");
@@ -110,12 +124,20 @@ mod tests {
     #[test]
     fn uri_contains_the_options_of_the_query() {
         let workload = verbund_model::WorkloadName::new("kfz").unwrap();
-        let mut query = LogQuery { workload, pod: None, container: None, tail: 5, since: None, previous: false };
+        let mut query = LogQuery {
+            workload,
+            pod: None,
+            container: None,
+            tail: 5,
+            since: None,
+            previous: false,
+        };
         assert_eq!(uri("/p", "c", &query), "/p/log?container=c&tailLines=5&timestamps=true");
         (query.tail, query.since, query.previous) = (u32::MAX, Some(1_700_000_000_999), true);
         let uri = uri("/p", "c", &query);
         assert!(
-            uri.contains("tailLines=10000&") && uri.ends_with("&sinceTime=2023-11-14T22:13:20Z&previous=true"),
+            uri.contains("tailLines=10000&")
+                && uri.ends_with("&sinceTime=2023-11-14T22:13:20Z&previous=true"),
             "{uri}"
         );
     }

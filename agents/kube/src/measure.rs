@@ -20,7 +20,8 @@ use verbund_agent_core::quantity::Quantity;
 /// Maximum age of the known kinds.
 const KINDS: Duration = Duration::from_secs(30);
 
-/// The capacity that is assumed if a storage driver does not publish one: 1 PiB, which always counts as enough.
+/// The capacity that is assumed if a storage driver does not publish one: 1 PiB, which always
+/// counts as enough.
 pub const UNPUBLISHED: u64 = 1 << 50;
 
 const STORAGE: &str = "/apis/storage.k8s.io/v1";
@@ -48,8 +49,10 @@ pub async fn measure(objects: &Objects, watched: &Watched) -> Result<Measured, K
     let allocatable = open.fold(Amounts::default(), |sum, node| sum.plus(&node.allocatable));
 
     let (ready, impairment) = nodes::judge(&nodes);
-    let impairment =
-        [impairment, objects.unread.told(&known)].into_iter().filter(|text| !text.is_empty()).collect::<Vec<_>>();
+    let impairment = [impairment, objects.unread.told(&known)]
+        .into_iter()
+        .filter(|text| !text.is_empty())
+        .collect::<Vec<_>>();
     let impairment: String = impairment.join("; ").chars().take(500).collect();
 
     let observation = Observation {
@@ -78,7 +81,11 @@ async fn usable_kinds(objects: &Objects, known: &kinds::KindTable) -> BTreeSet<A
 }
 
 fn names(objects: &[Value]) -> BTreeSet<String> {
-    objects.iter().filter_map(|object| object["metadata"]["name"].as_str()).map(str::to_owned).collect()
+    objects
+        .iter()
+        .filter_map(|object| object["metadata"]["name"].as_str())
+        .map(str::to_owned)
+        .collect()
 }
 
 async fn version(objects: &Objects) -> Result<KubernetesVersion, KubeError> {
@@ -93,7 +100,10 @@ async fn version(objects: &Objects) -> Result<KubernetesVersion, KubeError> {
     };
     match (number("major"), number("minor")) {
         (Some(major), Some(minor)) => Ok(KubernetesVersion { major, minor }),
-        _ => Err(KubeError::Answer { what: what.to_owned(), why: format!("it contains no version: {answer}") }),
+        _ => Err(KubeError::Answer {
+            what: what.to_owned(),
+            why: format!("it contains no version: {answer}"),
+        }),
     }
 }
 
@@ -104,9 +114,13 @@ async fn foreign_pods(
 ) -> Result<Amounts, KubeError> {
     let pods = objects.server.list(As::Agent, "/api/v1/pods", None).await?;
     let live = pods.iter().filter(|pod| {
-        let is_ours = pod["metadata"]["namespace"].as_str().is_some_and(|namespace| ours.contains(namespace));
+        let is_ours =
+            pod["metadata"]["namespace"].as_str().is_some_and(|namespace| ours.contains(namespace));
         let counts = pod["spec"]["nodeName"].as_str().is_none_or(&counts);
-        !is_ours && counts && pod["status"]["phase"] != "Succeeded" && pod["status"]["phase"] != "Failed"
+        !is_ours
+            && counts
+            && pod["status"]["phase"] != "Succeeded"
+            && pod["status"]["phase"] != "Failed"
     });
     Ok(live.fold(Amounts::default(), |sum, pod| sum.plus(&requests::of_pod(&pod["spec"]))))
 }
@@ -116,12 +130,19 @@ struct Storage {
     foreign: u64,
 }
 
-/// Returns the size of all volumes plus the free capacity that drivers publish. If a driver does not publish one, the free
-/// capacity is [`UNPUBLISHED`].
-async fn storage(objects: &Objects, classes: &[Value], ours: &BTreeSet<String>) -> Result<Storage, KubeError> {
-    let bytes = |quantity: &Value| quantity.as_str().and_then(Quantity::parse).map_or(0, Quantity::whole);
-    let left = objects.server.list(As::Agent, &format!("{STORAGE}/csistoragecapacities"), None).await?;
-    let published: BTreeSet<&str> = left.iter().filter_map(|one| one["storageClassName"].as_str()).collect();
+/// Returns the size of all volumes plus the free capacity that drivers publish. If a driver does
+/// not publish one, the free capacity is [`UNPUBLISHED`].
+async fn storage(
+    objects: &Objects,
+    classes: &[Value],
+    ours: &BTreeSet<String>,
+) -> Result<Storage, KubeError> {
+    let bytes =
+        |quantity: &Value| quantity.as_str().and_then(Quantity::parse).map_or(0, Quantity::whole);
+    let left =
+        objects.server.list(As::Agent, &format!("{STORAGE}/csistoragecapacities"), None).await?;
+    let published: BTreeSet<&str> =
+        left.iter().filter_map(|one| one["storageClassName"].as_str()).collect();
     let silent = names(classes).iter().any(|class| !published.contains(class.as_str()));
     let free = if silent {
         UNPUBLISHED

@@ -12,8 +12,8 @@ pub struct Node {
     pub boot: String,
     /// The problem of the node. Empty if it has none.
     pub trouble: String,
-    /// True if workloads can run there. The node must be ready and not cordoned, and must not have a taint that
-    /// excludes them.
+    /// True if workloads can run there. The node must be ready and not cordoned, and must not have
+    /// a taint that excludes them.
     pub open: bool,
     pub ready: bool,
     /// The capacity that it offers to pods.
@@ -28,7 +28,9 @@ pub fn read(node: &Value) -> Node {
 
     let mut trouble = Vec::new();
     if !ready {
-        let why = condition("Ready").and_then(|condition| condition["reason"].as_str()).unwrap_or("no condition Ready");
+        let why = condition("Ready")
+            .and_then(|condition| condition["reason"].as_str())
+            .unwrap_or("no condition Ready");
         trouble.push(format!("not ready ({why})"));
     }
     for pressure in ["MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnavailable"] {
@@ -38,11 +40,17 @@ pub fn read(node: &Value) -> Node {
     }
 
     let taints = node["spec"]["taints"].as_array().map_or(&[][..], Vec::as_slice);
-    let kept = taints.iter().any(|taint| taint["effect"] == "NoSchedule" || taint["effect"] == "NoExecute");
+    let kept = taints
+        .iter()
+        .any(|taint| taint["effect"] == "NoSchedule" || taint["effect"] == "NoExecute");
     let cordoned = node["spec"]["unschedulable"] == true;
 
     Node {
-        trouble: if trouble.is_empty() { String::new() } else { format!("node {name}: {}", trouble.join(", ")) },
+        trouble: if trouble.is_empty() {
+            String::new()
+        } else {
+            format!("node {name}: {}", trouble.join(", "))
+        },
         boot: node["status"]["nodeInfo"]["bootID"].as_str().unwrap_or_default().to_owned(),
         open: ready && !kept && !cordoned,
         ready,
@@ -54,7 +62,8 @@ pub fn read(node: &Value) -> Node {
 /// Returns whether the cluster can run pods, and a summary of its problems.
 pub fn judge(nodes: &[Node]) -> (bool, String) {
     let ready = nodes.iter().any(|node| node.ready);
-    let mut wrong: Vec<&str> = nodes.iter().map(|node| node.trouble.as_str()).filter(|text| !text.is_empty()).collect();
+    let mut wrong: Vec<&str> =
+        nodes.iter().map(|node| node.trouble.as_str()).filter(|text| !text.is_empty()).collect();
     let more = wrong.len().saturating_sub(5);
     wrong.truncate(5);
     let mut text = wrong.join("; ");
@@ -64,7 +73,9 @@ pub fn judge(nodes: &[Node]) -> (bool, String) {
     if nodes.is_empty() {
         "the cluster has no nodes".clone_into(&mut text);
     } else if ready && !nodes.iter().any(|node| node.open) {
-        text = format!("no node accepts pods; all ready nodes are cordoned or tainted. {text}").trim_end().to_owned();
+        text = format!("no node accepts pods; all ready nodes are cordoned or tainted. {text}")
+            .trim_end()
+            .to_owned();
     }
     (ready, text)
 }

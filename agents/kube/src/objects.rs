@@ -18,7 +18,8 @@ use crate::kinds::{Kind, KindTable, Kinds};
 use crate::operator::Operator;
 use crate::unread::Unread;
 
-/// Interval of complete searches for objects of a workload. Other searches only look at kinds where some were found.
+/// Interval of complete searches for objects of a workload. Other searches only look at kinds where
+/// some were found.
 const SWEEP: Duration = Duration::from_secs(600);
 /// Maximum age of the known kinds during a search.
 const KINDS: Duration = Duration::from_secs(60);
@@ -27,8 +28,10 @@ pub const MAX_PARALLEL: usize = 8;
 /// The time limit for reading objects of a kind that Kubernetes itself does not serve.
 const EXTENSION_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Kinds that are not searched. Events and nodes never belong to a workload, and namespaces are read separately.
-const SKIPPED: [(&str, &str); 4] = [("", "Event"), ("events.k8s.io", "Event"), ("", "Namespace"), ("", "Node")];
+/// Kinds that are not searched. Events and nodes never belong to a workload, and namespaces are
+/// read separately.
+const SKIPPED: [(&str, &str); 4] =
+    [("", "Event"), ("events.k8s.io", "Event"), ("", "Namespace"), ("", "Node")];
 
 /// The kinds in which objects of a workload were found, and the time of the last complete search.
 #[derive(Default)]
@@ -60,7 +63,15 @@ impl Objects {
     pub fn new(server: Server) -> Self {
         let (kinds, applied, unread) = (Kinds::default(), Applied::default(), Unread::default());
         let operator = Operator::default();
-        Self { server, kinds, operator, applied, unread, namespaced: Mutex::default(), cluster: Mutex::default() }
+        Self {
+            server,
+            kinds,
+            operator,
+            applied,
+            unread,
+            namespaced: Mutex::default(),
+            cluster: Mutex::default(),
+        }
     }
 
     pub async fn kind(&self, kind: &ApiKind) -> Result<Kind, KubeError> {
@@ -74,7 +85,11 @@ impl Objects {
     pub async fn apply(&self, workload: &WorkloadName, object: &Object) -> Result<(), KubeError> {
         let (kind, path) = self.place(workload, object).await?;
         let who = rights(workload, object, kind.scope);
-        let live = if object.yields.is_empty() { None } else { self.server.get(who, &path, &object.key.name).await? };
+        let live = if object.yields.is_empty() {
+            None
+        } else {
+            self.server.get(who, &path, &object.key.name).await?
+        };
         let params = PatchParams::apply(names::FIELD_MANAGER).force();
         let answer = self.patch(who, &path, object, live.as_ref(), &params).await?;
         self.applied.note(&object.key, &answer);
@@ -86,13 +101,19 @@ impl Objects {
     }
 
     /// Returns the result that applying one object would have.
-    pub async fn dry_run(&self, workload: &WorkloadName, object: &Object) -> Result<TryOutcome, KubeError> {
+    pub async fn dry_run(
+        &self,
+        workload: &WorkloadName,
+        object: &Object,
+    ) -> Result<TryOutcome, KubeError> {
         let (kind, path) = self.place(workload, object).await?;
         let who = rights(workload, object, kind.scope);
         let live = self.server.get(who, &path, &object.key.name).await?;
         let params = PatchParams::apply(names::FIELD_MANAGER).force().dry_run();
         let answer = match self.patch(who, &path, object, live.as_ref(), &params).await {
-            Err(KubeError::Refused { message, .. }) => return Ok(TryOutcome::Refused { reason: message }),
+            Err(KubeError::Refused { message, .. }) => {
+                return Ok(TryOutcome::Refused { reason: message });
+            }
             answer => answer?,
         };
         // A dry run does not change the version, so compare the contents.
@@ -101,11 +122,20 @@ impl Objects {
             object
         };
         let Some(live) = live else { return Ok(TryOutcome::Created) };
-        Ok(if content(live) == content(answer) { TryOutcome::Unchanged } else { TryOutcome::Changed })
+        Ok(if content(live) == content(answer) {
+            TryOutcome::Unchanged
+        } else {
+            TryOutcome::Changed
+        })
     }
 
-    /// Returns the kind of an object and the path of its list. Fails if the workload may not write the object.
-    async fn place(&self, workload: &WorkloadName, object: &Object) -> Result<(Kind, String), KubeError> {
+    /// Returns the kind of an object and the path of its list. Fails if the workload may not write
+    /// the object.
+    async fn place(
+        &self,
+        workload: &WorkloadName,
+        object: &Object,
+    ) -> Result<(Kind, String), KubeError> {
         let kind = self.kind(&object.key.kind).await?;
         confine(workload, &object.key, kind.scope)?;
         let path = kind.path(object.key.namespace.as_deref());
@@ -131,7 +161,8 @@ impl Objects {
             body["metadata"]["resourceVersion"] = version.as_str().into();
         }
         let what = format!("applying {}", object.key);
-        let request = kube::core::Request::new(path).patch(&object.key.name, params, &Patch::Apply(&body));
+        let request =
+            kube::core::Request::new(path).patch(&object.key.name, params, &Patch::Apply(&body));
         self.server.call(who, &what, built(&what, request)?).await
     }
 
@@ -143,9 +174,10 @@ impl Objects {
     ) -> Result<(), KubeError> {
         let there = self.server.get(As::Agent, path, &object.key.name).await?;
         match there {
-            Some(there) if !owned_by(&there, workload) => {
-                Err(KubeError::NotOurs { object: object.key.to_string(), workload: workload.clone() })
-            }
+            Some(there) if !owned_by(&there, workload) => Err(KubeError::NotOurs {
+                object: object.key.to_string(),
+                workload: workload.clone(),
+            }),
             _ => Ok(()),
         }
     }
@@ -165,7 +197,14 @@ impl Objects {
         confine(workload, key, kind.scope)?;
         let path = kind.path(key.namespace.as_deref());
         let own = kind.scope == Scope::Cluster || is_base(key);
-        self.delete_at(if own { As::Agent } else { As::Workload(workload) }, workload, key, &path, with).await
+        self.delete_at(
+            if own { As::Agent } else { As::Workload(workload) },
+            workload,
+            key,
+            &path,
+            with,
+        )
+        .await
     }
 
     async fn delete_at(
@@ -185,9 +224,15 @@ impl Objects {
         }
 
         let text = |field: &str| live["metadata"][field].as_str().map(str::to_owned);
-        // Delete exactly the object whose label was read, and not one that was taken over or replaced in the meantime.
-        let preconditions = Some(Preconditions { uid: text("uid"), resource_version: text("resourceVersion") });
-        let params = DeleteParams { preconditions, propagation_policy: Some(with), ..DeleteParams::default() };
+        // Delete exactly the object whose label was read, and not one that was taken over or
+        // replaced in the meantime.
+        let preconditions =
+            Some(Preconditions { uid: text("uid"), resource_version: text("resourceVersion") });
+        let params = DeleteParams {
+            preconditions,
+            propagation_policy: Some(with),
+            ..DeleteParams::default()
+        };
 
         self.applied.forget(key);
         let what = format!("removing {key}");
@@ -199,8 +244,8 @@ impl Objects {
         }
     }
 
-    /// Returns all objects with the owner's label of this workload: those in its namespace (if it has one), and cluster-scoped
-    /// ones. Also returns wanted objects that exist without the label.
+    /// Returns all objects with the owner's label of this workload: those in its namespace (if it
+    /// has one), and cluster-scoped ones. Also returns wanted objects that exist without the label.
     pub async fn of(
         &self,
         workload: &WorkloadName,
@@ -211,11 +256,17 @@ impl Objects {
 
         let mut lists = Vec::new();
         let sweeps = has_namespace && self.sweeps(workload);
-        for (kind, found) in known.iter().filter(|(kind, found)| found.listable && found.preferred && !skipped(kind)) {
+        for (kind, found) in
+            known.iter().filter(|(kind, found)| found.listable && found.preferred && !skipped(kind))
+        {
             let wants = wanted.iter().any(|key| same_kind(&key.kind, kind));
             let looks = match found.scope {
-                Scope::Namespaced => has_namespace && (sweeps || wants || self.traced(workload, kind)),
-                Scope::Cluster => wants || self.lock_cluster().kinds.iter().any(|traced| same_kind(traced, kind)),
+                Scope::Namespaced => {
+                    has_namespace && (sweeps || wants || self.traced(workload, kind))
+                }
+                Scope::Cluster => {
+                    wants || self.lock_cluster().kinds.iter().any(|traced| same_kind(traced, kind))
+                }
             };
             if looks {
                 lists.push(async move {
@@ -239,7 +290,8 @@ impl Objects {
             self.remember(workload, &key.kind, Scope::Namespaced);
         }
         if sweeps {
-            self.lock_namespaced().entry(workload.clone()).or_default().swept = Some(Instant::now());
+            self.lock_namespaced().entry(workload.clone()).or_default().swept =
+                Some(Instant::now());
         }
 
         self.add_foreign(workload, wanted, &known, has_namespace, &mut found).await?;
@@ -279,7 +331,8 @@ impl Objects {
         let items = match self.server.list(who, &path, Some(&label)).await {
             // The kind has just been removed, or cannot be listed after all.
             Err(KubeError::Refused { code: 404 | 405, .. }) => Vec::new(),
-            // If the operator has not given the agent rights for a cluster-scoped kind, the agent has no objects of that kind.
+            // If the operator has not given the agent rights for a cluster-scoped kind, the agent
+            // has no objects of that kind.
             Err(error) if namespace.is_none() && error.lacks_right() => Vec::new(),
             items => items?,
         };
@@ -309,22 +362,28 @@ impl Objects {
         has_namespace: bool,
         found: &mut ObservedObjects,
     ) -> Result<(), KubeError> {
-        let is_ours = |key: &ObjectKey| found.objects.keys().any(|other| other.identity() == key.identity());
+        let is_ours =
+            |key: &ObjectKey| found.objects.keys().any(|other| other.identity() == key.identity());
         let mut looks = Vec::new();
         for key in wanted.iter().filter(|key| !is_ours(key) && !key.is_namespace()) {
             let Some(kind) = known.get(&key.kind) else { continue };
             let inside = key.namespace.as_deref() == Some(workload.as_str()) && has_namespace;
             if inside || kind.scope == Scope::Cluster {
                 let look = self.look(workload, key, kind.path(key.namespace.as_deref()));
-                looks.push(async move { Ok::<_, KubeError>((key, self.reading(&key.kind, look).await?)) });
+                looks.push(async move {
+                    Ok::<_, KubeError>((key, self.reading(&key.kind, look).await?))
+                });
             }
         }
 
-        let read: Vec<_> = futures::stream::iter(looks).buffer_unordered(MAX_PARALLEL).try_collect().await?;
+        let read: Vec<_> =
+            futures::stream::iter(looks).buffer_unordered(MAX_PARALLEL).try_collect().await?;
         for (key, read) in read {
             match read {
                 // An object that got the label after the list was read is not foreign.
-                Ok(Some(live)) if !owned_by(&live, workload) => drop(found.foreign.insert(key.clone(), live)),
+                Ok(Some(live)) if !owned_by(&live, workload) => {
+                    drop(found.foreign.insert(key.clone(), live))
+                }
                 Ok(_) => {}
                 Err(why) => drop(found.unread.insert(key.kind.clone(), why)),
             }
@@ -342,7 +401,8 @@ impl Objects {
     ) -> Result<Option<Arc<Value>>, KubeError> {
         let who = if key.namespace.is_some() { As::Workload(workload) } else { As::Agent };
         match self.server.get(who, &path, &key.name).await {
-            // If the agent may not even read a cluster-scoped object, it cannot apply it either, and gets an error later.
+            // If the agent may not even read a cluster-scoped object, it cannot apply it either,
+            // and gets an error later.
             Err(error) if error.lacks_right() && key.namespace.is_none() => Ok(None),
             found => Ok(found?.map(Arc::new)),
         }
@@ -357,7 +417,10 @@ impl Objects {
         let mut lists = Vec::new();
         for (kind, found) in known.iter() {
             let is_traced = traced.iter().any(|other| same_kind(other, kind));
-            let holds = found.scope == Scope::Cluster && found.listable && found.preferred && !skipped(kind);
+            let holds = found.scope == Scope::Cluster
+                && found.listable
+                && found.preferred
+                && !skipped(kind);
             if holds && (sweeps || is_traced) {
                 lists.push(async move {
                     let items = self.reading(kind, self.of_all(found.path(None))).await?;
@@ -369,7 +432,9 @@ impl Objects {
             futures::stream::iter(lists).buffer_unordered(MAX_PARALLEL).try_collect().await?;
 
         let mut trace = self.lock_cluster();
-        trace.kinds.extend(found.iter().filter(|(_, items)| !items.is_empty()).map(|(kind, _)| kind.clone()));
+        trace.kinds.extend(
+            found.iter().filter(|(_, items)| !items.is_empty()).map(|(kind, _)| kind.clone()),
+        );
         if sweeps {
             trace.swept = Some(Instant::now());
         }
@@ -390,14 +455,18 @@ impl Objects {
     fn remember(&self, workload: &WorkloadName, kind: &ApiKind, scope: Scope) {
         let kind = kind.clone();
         match scope {
-            Scope::Namespaced => drop(self.lock_namespaced().entry(workload.clone()).or_default().kinds.insert(kind)),
+            Scope::Namespaced => {
+                drop(self.lock_namespaced().entry(workload.clone()).or_default().kinds.insert(kind))
+            }
             Scope::Cluster => drop(self.lock_cluster().kinds.insert(kind)),
         }
     }
 
     fn traced(&self, workload: &WorkloadName, kind: &ApiKind) -> bool {
         let traces = self.lock_namespaced();
-        traces.get(workload).is_some_and(|trace| trace.kinds.iter().any(|other| same_kind(other, kind)))
+        traces
+            .get(workload)
+            .is_some_and(|trace| trace.kinds.iter().any(|other| same_kind(other, kind)))
     }
 
     fn sweeps(&self, workload: &WorkloadName) -> bool {
@@ -423,7 +492,8 @@ impl Objects {
 const fn rights<'a>(workload: &'a WorkloadName, object: &Object, scope: Scope) -> As<'a> {
     match (object.origin, scope) {
         (Origin::Manifest, Scope::Namespaced) => As::Workload(workload),
-        // Cluster-scoped objects are applied with the agent's rights, to which its operator adds each kind.
+        // Cluster-scoped objects are applied with the agent's rights, to which its operator adds
+        // each kind.
         (Origin::Base, _) | (Origin::Manifest, Scope::Cluster) => As::Agent,
     }
 }
@@ -443,7 +513,13 @@ fn skipped(kind: &ApiKind) -> bool {
 
 /// Returns true for the objects that every namespace has, which are the agent's own.
 fn is_base(key: &ObjectKey) -> bool {
-    let named = [names::QUOTA, names::DEFAULT_DENY, names::BASE_EGRESS, names::SERVICE_ACCOUNT, names::EPOCH_CONFIG];
+    let named = [
+        names::QUOTA,
+        names::DEFAULT_DENY,
+        names::BASE_EGRESS,
+        names::SERVICE_ACCOUNT,
+        names::EPOCH_CONFIG,
+    ];
     key.is_namespace() || named.contains(&key.name.as_str())
 }
 
@@ -456,7 +532,8 @@ pub fn owned_by(live: &Value, workload: &WorkloadName) -> bool {
     label(live) == Some(workload.as_str())
 }
 
-/// Checks that an object is in the namespace of its workload, and has the scope that the cluster reports for its kind.
+/// Checks that an object is in the namespace of its workload, and has the scope that the cluster
+/// reports for its kind.
 fn confine(workload: &WorkloadName, key: &ObjectKey, scope: Scope) -> Result<(), KubeError> {
     let object = key.to_string();
     match (scope, key.namespace.as_deref()) {

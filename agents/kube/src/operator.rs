@@ -1,4 +1,5 @@
-//! Finds out whether the cluster's CloudNativePG is new enough for databases that follow their workload.
+//! Finds out whether the cluster's CloudNativePG is new enough for databases that follow their
+//! workload.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -25,8 +26,13 @@ impl Operator {
 
         let what = "reading the schemas of CloudNativePG";
         let request = Request::get(format!("/openapi/v3/apis/{}/v1", Data::GROUP)).body(Vec::new());
-        let Ok(request) = built(what, request.map_err(kube::core::request::Error::BuildRequest)) else { return false };
-        let Ok(schemas) = server.bytes(As::Agent, what, request, MAX_BYTES).await else { return false };
+        let Ok(request) = built(what, request.map_err(kube::core::request::Error::BuildRequest))
+        else {
+            return false;
+        };
+        let Ok(schemas) = server.bytes(As::Agent, what, request, MAX_BYTES).await else {
+            return false;
+        };
 
         let is_new = String::from_utf8_lossy(&schemas).contains(NEWEST_FIELD);
         self.0.store(is_new, Ordering::Relaxed);

@@ -7,7 +7,10 @@ use verbund_agent_core::{ObservedPod, names};
 /// Converts a pod to the type that the agent's core uses.
 pub fn observed(pod: &Value) -> ObservedPod {
     let metadata = &pod["metadata"];
-    let epoch = metadata["annotations"][names::EPOCH].as_str().and_then(|epoch| epoch.parse().ok()).unwrap_or(0);
+    let epoch = metadata["annotations"][names::EPOCH]
+        .as_str()
+        .and_then(|epoch| epoch.parse().ok())
+        .unwrap_or(0);
     ObservedPod {
         name: metadata["name"].as_str().unwrap_or_default().to_owned(),
         epoch,
@@ -31,12 +34,14 @@ pub fn is_bound(pod: &Value) -> bool {
     pod["spec"]["nodeName"].as_str().is_some_and(|node| !node.is_empty())
 }
 
-/// Returns true if the kubelet has confirmed that no container of the pod runs or can run again. For that, the pod must be in a
-/// final phase, and each container that has a status must have ended.
+/// Returns true if the kubelet has confirmed that no container of the pod runs or can run again.
+/// For that, the pod must be in a final phase, and each container that has a status must have
+/// ended.
 ///
-/// The kubelet sets that phase once all containers of a pod are down (since Kubernetes 1.27 also for deleted pods). The garbage
-/// collector sets it too, for pods of lost nodes, but it does not change the status of containers. A pod without a node that is
-/// being deleted never ran, because the API server no longer assigns it to a node.
+/// The kubelet sets that phase once all containers of a pod are down (since Kubernetes 1.27 also
+/// for deleted pods). The garbage collector sets it too, for pods of lost nodes, but it does not
+/// change the status of containers. A pod without a node that is being deleted never ran, because
+/// the API server no longer assigns it to a node.
 pub fn has_ended(pod: &Value) -> bool {
     if !is_bound(pod) {
         return is_terminating(pod);
@@ -46,7 +51,10 @@ pub fn has_ended(pod: &Value) -> bool {
         return false;
     }
     let conditions = status["conditions"].as_array().map_or(&[][..], Vec::as_slice);
-    if conditions.iter().any(|c| c["type"] == "DisruptionTarget" && c["reason"] == "DeletionByPodGC") {
+    if conditions
+        .iter()
+        .any(|c| c["type"] == "DisruptionTarget" && c["reason"] == "DeletionByPodGC")
+    {
         return false;
     }
     let kinds = ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"];
@@ -54,9 +62,11 @@ pub fn has_ended(pod: &Value) -> bool {
     statuses.all(|container| !container["state"]["terminated"].is_null() || never_ran(container))
 }
 
-/// Returns true if a container of a pod in a final phase never started. Such a container is waiting and has no ID.
+/// Returns true if a container of a pod in a final phase never started. Such a container is waiting
+/// and has no ID.
 fn never_ran(container: &Value) -> bool {
-    !container["state"]["waiting"].is_null() && container["containerID"].as_str().is_none_or(str::is_empty)
+    !container["state"]["waiting"].is_null()
+        && container["containerID"].as_str().is_none_or(str::is_empty)
 }
 
 fn is_ready(pod: &Value) -> bool {
@@ -64,13 +74,15 @@ fn is_ready(pod: &Value) -> bool {
     conditions.iter().any(|condition| condition["type"] == "Ready" && condition["status"] == "True")
 }
 
-/// Returns true if the kubelet delays the restart of a container that had no lease. Either its guard stopped the program, or the
-/// container was stopped while the guard waited.
+/// Returns true if the kubelet delays the restart of a container that had no lease. Either its
+/// guard stopped the program, or the container was stopped while the guard waited.
 fn had_no_lease(pod: &Value) -> bool {
     ["initContainerStatuses", "containerStatuses"].into_iter().any(|kind| {
         pod["status"][kind].as_array().into_iter().flatten().any(|container| {
-            let message = container["lastState"]["terminated"]["message"].as_str().unwrap_or_default();
-            container["state"]["waiting"]["reason"] == "CrashLoopBackOff" && message.starts_with(names::NO_LEASE)
+            let message =
+                container["lastState"]["terminated"]["message"].as_str().unwrap_or_default();
+            container["state"]["waiting"]["reason"] == "CrashLoopBackOff"
+                && message.starts_with(names::NO_LEASE)
         })
     })
 }
@@ -102,7 +114,8 @@ fn container_trouble(container: &Value) -> Option<String> {
     let waiting = &container["state"]["waiting"];
     if let Some(reason) = waiting["reason"].as_str().filter(|reason| !USUAL.contains(reason)) {
         let last = &container["lastState"]["terminated"]["exitCode"];
-        let last = last.as_i64().map(|code| format!(" (last exit code {code})")).unwrap_or_default();
+        let last =
+            last.as_i64().map(|code| format!(" (last exit code {code})")).unwrap_or_default();
         let what = format!("container {name}: {reason}{last}");
         return Some(match waiting["message"].as_str() {
             Some(message) if !message.is_empty() => format!("{what}: {}", short(message)),
@@ -113,15 +126,17 @@ fn container_trouble(container: &Value) -> Option<String> {
     let ended = &container["state"]["terminated"];
     match ended["exitCode"].as_i64() {
         None | Some(0) => None,
-        Some(code) => {
-            Some(format!("container {name}: {}, exit code {code}", ended["reason"].as_str().unwrap_or("ended")))
-        }
+        Some(code) => Some(format!(
+            "container {name}: {}, exit code {code}",
+            ended["reason"].as_str().unwrap_or("ended")
+        )),
     }
 }
 
 fn sentence(what: &str, of: &Value) -> String {
     let parts = [Some(what), of["reason"].as_str(), of["message"].as_str()];
-    let parts: Vec<String> = parts.into_iter().flatten().filter(|part| !part.is_empty()).map(short).collect();
+    let parts: Vec<String> =
+        parts.into_iter().flatten().filter(|part| !part.is_empty()).map(short).collect();
     parts.join(": ")
 }
 

@@ -1,15 +1,15 @@
-//! Reads the configurations of images from registries, and copies images (OCI distribution-spec 1.1). The tag leads to the
-//! manifest, which contains the digest of the configuration.
+//! Reads the configurations of images from registries, and copies images (OCI distribution-spec
+//! 1.1). The tag leads to the manifest, which contains the digest of the configuration.
 //!
-//! The authors of workloads name the images, so any server may be the registry. That is why only `https` is used, also for
-//! redirects and for servers that issue tokens. Addresses that cannot belong to a host are refused, answers have a size limit,
-//! and content must match its digest.
+//! The authors of workloads name the images, so any server may be the registry. That is why only
+//! `https` is used, also for redirects and for servers that issue tokens. Addresses that cannot
+//! belong to a host are refused, answers have a size limit, and content must match its digest.
 //!
-//! A proxy resolves names itself, so then only the name or address in the URL is checked. If a name leads to another service, the
-//! TLS handshake fails before a request is sent.
+//! A proxy resolves names itself, so then only the name or address in the URL is checked. If a name
+//! leads to another service, the TLS handshake fails before a request is sent.
 //!
-//! The crate oci-client cannot enforce these limits: it has no hook for the resolver or for redirects, and reads
-//! manifests of any size.
+//! The crate oci-client cannot enforce these limits: it has no hook for the resolver or for
+//! redirects, and reads manifests of any size.
 
 mod copy;
 mod digest;
@@ -48,7 +48,8 @@ use repository::{Document, Repository};
 
 /// Limit for one request, including its redirects.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
-/// Maximum size of an answer in bytes. Manifests may have 4 MiB (distribution-spec), and configurations are smaller.
+/// Maximum size of an answer in bytes. Manifests may have 4 MiB (distribution-spec), and
+/// configurations are smaller.
 const MAX_ANSWER: usize = 4 << 20;
 const MAX_REDIRECTS: usize = 5;
 /// Maximum number of configurations that are kept.
@@ -118,30 +119,39 @@ impl RegistryError {
 }
 
 impl Registries {
-    /// Creates a client that trusts the certification authorities of this machine, and those in `ca`, a file of certificates
-    /// (PEM). Fails if the file contains none, or if the proxy's password cannot be read.
+    /// Creates a client that trusts the certification authorities of this machine, and those in
+    /// `ca`, a file of certificates (PEM). Fails if the file contains none, or if the proxy's
+    /// password cannot be read.
     pub fn new(ca: Option<&Path>, proxy: Option<Proxy>) -> Result<Self, RegistriesError> {
         let mut roots = RootCertStore::empty();
-        // Container images often do not contain any certification authorities. Then only those in `ca` are trusted.
+        // Container images often do not contain any certification authorities. Then only those in
+        // `ca` are trusted.
         roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
 
         let why = |path: &Path, why: String| RegistriesError::Ca { path: path.to_owned(), why };
         if let Some(path) = ca {
             let before = roots.len();
-            for certificate in CertificateDer::pem_file_iter(path).map_err(|error| why(path, error.to_string()))? {
+            for certificate in
+                CertificateDer::pem_file_iter(path).map_err(|error| why(path, error.to_string()))?
+            {
                 let certificate = certificate.map_err(|error| why(path, error.to_string()))?;
                 roots.add(certificate).map_err(|error| why(path, error.to_string()))?;
             }
             if roots.len() == before {
-                let convert = format!("openssl x509 -inform DER -in {} -out ca.pem", path.display());
+                let convert =
+                    format!("openssl x509 -inform DER -in {} -out ca.pem", path.display());
                 return Err(why(
                     path,
-                    format!("the file contains no PEM certificate; to convert one from DER, run: {convert}"),
+                    format!(
+                        "the file contains no PEM certificate; to convert one from DER, run: {convert}"
+                    ),
                 ));
             }
         }
 
-        let http = web::client(roots, proxy.as_ref())?.dns_resolver(HostAddresses).connect_timeout(REQUEST_TIMEOUT);
+        let http = web::client(roots, proxy.as_ref())?
+            .dns_resolver(HostAddresses)
+            .connect_timeout(REQUEST_TIMEOUT);
         Ok(Self {
             http: http.build().map_err(WebError::from)?,
             proxy,
@@ -150,7 +160,8 @@ impl Registries {
         })
     }
 
-    /// Returns the configuration of an image for nodes of one of these architectures. Uses the logins that match the image.
+    /// Returns the configuration of an image for nodes of one of these architectures. Uses the
+    /// logins that match the image.
     pub(crate) async fn config(
         &self,
         image: &str,
@@ -177,8 +188,13 @@ impl Registries {
     }
 
     /// Reads the manifest of an image with the first login that its registry accepts.
-    async fn open(&self, reference: &Reference, logins: &[Login]) -> Result<(Repository<'_>, Document), RegistryError> {
-        let mut tries: Vec<Option<Login>> = login::matching(logins, &reference.name()).into_iter().map(Some).collect();
+    async fn open(
+        &self,
+        reference: &Reference,
+        logins: &[Login],
+    ) -> Result<(Repository<'_>, Document), RegistryError> {
+        let mut tries: Vec<Option<Login>> =
+            login::matching(logins, &reference.name()).into_iter().map(Some).collect();
         if tries.is_empty() {
             tries.push(None);
         }
@@ -215,7 +231,8 @@ impl Registries {
             let words = config["config"][field].as_array().into_iter().flatten();
             words.filter_map(Value::as_str).map(str::to_owned).collect()
         };
-        let stop_signal = config["config"]["StopSignal"].as_str().filter(|signal| !signal.is_empty());
+        let stop_signal =
+            config["config"]["StopSignal"].as_str().filter(|signal| !signal.is_empty());
         let said = ImageConfig {
             entrypoint: words("Entrypoint"),
             cmd: words("Cmd"),
@@ -238,7 +255,9 @@ impl Registries {
 
     /// Sends a request, and returns the whole answer.
     async fn ask(&self, request: &Asked) -> Result<Answer, RegistryError> {
-        let asked = tokio::time::timeout(REQUEST_TIMEOUT, async { self.send(request).await?.whole().await });
+        let asked = tokio::time::timeout(REQUEST_TIMEOUT, async {
+            self.send(request).await?.whole().await
+        });
         let late = || format!("no answer within {} s", REQUEST_TIMEOUT.as_secs());
         asked.await.map_err(|_| self.unreachable(&request.uri.to_string(), late()))?
     }
@@ -251,17 +270,25 @@ impl Registries {
             *request.method_mut() = method.clone();
             *request.uri_mut() = uri.clone();
             request.headers_mut().clone_from(&headers);
-            request.headers_mut().extend(authorizations.of(&uri).map(|value| (AUTHORIZATION, value.clone())));
+            request
+                .headers_mut()
+                .extend(authorizations.of(&uri).map(|value| (AUTHORIZATION, value.clone())));
 
             let answer = self.exchange(request).await?;
             let next = answer.headers.get(LOCATION).filter(|_| answer.status.is_redirection());
             let Some(next) = next else { return Ok(answer) };
             let next = next.to_str();
-            let next = next.map_err(|why| RegistryError::Answer { host: answer.host.clone(), why: why.to_string() })?;
+            let next = next.map_err(|why| RegistryError::Answer {
+                host: answer.host.clone(),
+                why: why.to_string(),
+            })?;
             let next = location::resolve(&uri, next);
             uri = next.parse().map_err(|_| RegistryError::Address(next.clone()))?;
         }
-        Err(RegistryError::Unreachable { host: uri.to_string(), why: "too many redirects".to_owned() })
+        Err(RegistryError::Unreachable {
+            host: uri.to_string(),
+            why: "too many redirects".to_owned(),
+        })
     }
 
     /// Sends one request, unless its address cannot belong to a registry.
@@ -270,9 +297,11 @@ impl Registries {
         let uri = request.uri().clone();
         let wrong = || RegistryError::Address(uri.to_string());
         let is_allowed = |request: &reqwest::Request| {
-            request.url().scheme() == "https" && request.url().host_str().is_some_and(address::is_host_name)
+            request.url().scheme() == "https"
+                && request.url().host_str().is_some_and(address::is_host_name)
         };
-        let request = reqwest::Request::try_from(request).ok().filter(is_allowed).ok_or_else(wrong)?;
+        let request =
+            reqwest::Request::try_from(request).ok().filter(is_allowed).ok_or_else(wrong)?;
 
         let url = request.url().clone();
         let host = url.host_str().unwrap_or_default().to_owned();
@@ -282,16 +311,24 @@ impl Registries {
                 Ok(Arriving { status: parts.status, headers: parts.headers, body, host, uri })
             }
             // The URL may contain a signature.
-            Err(error) => Err(self.unreachable(url.as_str(), crate::error::chain(&error.without_url()))),
+            Err(error) => {
+                Err(self.unreachable(url.as_str(), crate::error::chain(&error.without_url())))
+            }
         }
     }
 
-    /// Returns the error for a request without an answer. It names the proxy, if the request went through it.
+    /// Returns the error for a request without an answer. It names the proxy, if the request went
+    /// through it.
     fn unreachable(&self, url: &str, mut why: String) -> RegistryError {
-        let Ok(url) = url.parse::<reqwest::Url>() else { return RegistryError::Address(url.to_owned()) };
+        let Ok(url) = url.parse::<reqwest::Url>() else {
+            return RegistryError::Address(url.to_owned());
+        };
 
-        if let Some(Proxy { address, .. }) = self.proxy.as_ref().filter(|proxy| proxy.carries(&url)) {
-            why += &format!("; check that the proxy {address} allows this host, or add the host to --proxy-except");
+        if let Some(Proxy { address, .. }) = self.proxy.as_ref().filter(|proxy| proxy.carries(&url))
+        {
+            why += &format!(
+                "; check that the proxy {address} allows this host, or add the host to --proxy-except"
+            );
         }
         RegistryError::Unreachable { host: url.host_str().unwrap_or_default().to_owned(), why }
     }
@@ -304,9 +341,12 @@ impl Resolve for HostAddresses {
     fn resolve(&self, name: Name) -> Resolving {
         Box::pin(async move {
             let all = tokio::net::lookup_host((name.as_str(), 0)).await?;
-            let hosts: Vec<SocketAddr> = all.filter(|address| address::is_host_address(address.ip())).collect();
+            let hosts: Vec<SocketAddr> =
+                all.filter(|address| address::is_host_address(address.ip())).collect();
             if hosts.is_empty() {
-                return Err(format!("{} has no address that can be a registry's", name.as_str()).into());
+                return Err(
+                    format!("{} has no address that can be a registry's", name.as_str()).into()
+                );
             }
             Ok(Box::new(hosts.into_iter()) as Addrs)
         })

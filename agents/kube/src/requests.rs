@@ -5,11 +5,15 @@ use verbund_model::resource::Amounts;
 
 use verbund_agent_core::quantity::Quantity;
 
-/// Returns the requests of a pod. The basis is the greater of two values: the sum of its containers, and its largest init
-/// container with the sidecars that run beside it. The overhead is added. CPU and memory that are requested for the whole pod
-/// (`spec.resources`) replace those of its containers.
+/// Returns the requests of a pod. The basis is the greater of two values: the sum of its
+/// containers, and its largest init container with the sidecars that run beside it. The overhead is
+/// added. CPU and memory that are requested for the whole pod (`spec.resources`) replace those of
+/// its containers.
 pub fn of_pod(spec: &Value) -> Amounts {
-    let mut running = list(&spec["containers"]).iter().map(of_container).fold(Amounts::default(), |a, b| a.plus(&b));
+    let mut running = list(&spec["containers"])
+        .iter()
+        .map(of_container)
+        .fold(Amounts::default(), |a, b| a.plus(&b));
     let (mut beside, mut starting) = (Amounts::default(), Amounts::default());
     for container in list(&spec["initContainers"]) {
         let asks = of_container(container);
@@ -43,7 +47,9 @@ pub fn amounts(resources: &Value) -> Amounts {
             "cpu" => sum.cpu_millis = quantity.millis(),
             "memory" => sum.memory_bytes = quantity.whole(),
             "pods" => sum.pods = quantity.whole(),
-            extended if extended.contains('/') => drop(sum.extended.insert(extended.to_owned(), quantity.whole())),
+            extended if extended.contains('/') => {
+                drop(sum.extended.insert(extended.to_owned(), quantity.whole()))
+            }
             _ => {}
         }
     }
@@ -114,6 +120,9 @@ mod tests {
     fn extended_resources_are_counted() {
         let node = json!({ "cpu": "8", "ephemeral-storage": "1Gi", "hugepages-2Mi": "0", "nvidia.com/gpu": "2" });
         let sum = amounts(&node);
-        assert_eq!((sum.cpu_millis, sum.extended_of("nvidia.com/gpu"), sum.extended.len()), (8_000, 2, 1));
+        assert_eq!(
+            (sum.cpu_millis, sum.extended_of("nvidia.com/gpu"), sum.extended.len()),
+            (8_000, 2, 1)
+        );
     }
 }

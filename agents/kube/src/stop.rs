@@ -10,8 +10,9 @@ use crate::api::{As, Server, built};
 use crate::error::KubeError;
 use crate::pods;
 
-/// The finalizer for pods of exclusive workloads that the agent stops. The API server keeps the pod until the agent has read its
-/// last status. The finalizer does not keep containers running. If the agent never returns, an operator must remove it.
+/// The finalizer for pods of exclusive workloads that the agent stops. The API server keeps the pod
+/// until the agent has read its last status. The finalizer does not keep containers running. If the
+/// agent never returns, an operator must remove it.
 pub const FINALIZER: &str = "verbund.de/stop";
 
 /// Limit for adding the finalizer, because an admission webhook may hang.
@@ -29,10 +30,16 @@ fn name(pod: &Value) -> &str {
 }
 
 fn finalizers(pod: &Value) -> Vec<&str> {
-    pod["metadata"]["finalizers"].as_array().into_iter().flatten().filter_map(Value::as_str).collect()
+    pod["metadata"]["finalizers"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .filter_map(Value::as_str)
+        .collect()
 }
 
-/// Stops a pod within `seconds` (at least one). With `confirm`, the pod stays until the agent has read how it ended.
+/// Stops a pod within `seconds` (at least one). With `confirm`, the pod stays until the agent has
+/// read how it ended.
 pub async fn end(
     server: &Server,
     workload: &WorkloadName,
@@ -40,16 +47,23 @@ pub async fn end(
     seconds: u32,
     confirm: bool,
 ) -> Result<(), KubeError> {
-    let ends_soon = pod["metadata"]["deletionGracePeriodSeconds"].as_u64().is_some_and(|grace| grace <= seconds.into());
+    let ends_soon = pod["metadata"]["deletionGracePeriodSeconds"]
+        .as_u64()
+        .is_some_and(|grace| grace <= seconds.into());
     if pods::is_terminating(pod) && ends_soon {
         return Ok(());
     }
 
-    // The API server does not accept a new finalizer once a pod is being deleted. A pod that never ran does not need one.
+    // The API server does not accept a new finalizer once a pod is being deleted. A pod that never
+    // ran does not need one.
     if confirm && !pods::is_terminating(pod) && pods::is_bound(pod) && !pods::has_ended(pod) {
-        // Delete the pod even if the finalizer could not be added, because the watch usually also shows how the pod ended.
+        // Delete the pod even if the finalizer could not be added, because the watch usually also
+        // shows how the pod ended.
         let held = tokio::time::timeout(FINALIZER_TIMEOUT, hold(server, workload, pod)).await;
-        let why = held.map_or_else(|_| Some("no answer in time".to_owned()), |held| held.err().map(|e| e.to_string()));
+        let why = held.map_or_else(
+            |_| Some("no answer in time".to_owned()),
+            |held| held.err().map(|e| e.to_string()),
+        );
         if let Some(why) = why {
             tracing::warn!(%workload, pod = name(pod), why, "cannot add the finalizer to a pod; deleting it without, so the proof of its end may come later");
         }
@@ -84,7 +98,11 @@ async fn hold(server: &Server, workload: &WorkloadName, pod: &Value) -> Result<(
 }
 
 /// Removes the agent's finalizer from a pod that has ended, so that the API server deletes it.
-pub async fn release(server: &Server, workload: &WorkloadName, pod: &Value) -> Result<(), KubeError> {
+pub async fn release(
+    server: &Server,
+    workload: &WorkloadName,
+    pod: &Value,
+) -> Result<(), KubeError> {
     change(server, workload, pod, |pod| {
         let all = finalizers(pod);
         let others: Vec<&str> = all.iter().copied().filter(|one| *one != FINALIZER).collect();
@@ -98,7 +116,8 @@ pub fn is_held(pod: &Value) -> bool {
     pods::is_terminating(pod) && pods::has_ended(pod) && finalizers(pod).contains(&FINALIZER)
 }
 
-/// Changes a pod's finalizers. If another client has changed the pod in the meantime, reads it and tries again.
+/// Changes a pod's finalizers. If another client has changed the pod in the meantime, reads it and
+/// tries again.
 async fn change(
     server: &Server,
     workload: &WorkloadName,
@@ -115,7 +134,11 @@ async fn change(
             "finalizers": finalizers, "uid": metadata["uid"], "resourceVersion": metadata["resourceVersion"],
         } });
         let patch = Patch::Merge(&body);
-        let request = kube::core::Request::new(path(workload)).patch(name(pod), &PatchParams::default(), &patch);
+        let request = kube::core::Request::new(path(workload)).patch(
+            name(pod),
+            &PatchParams::default(),
+            &patch,
+        );
 
         match server.call::<Value>(As::Workload(workload), &what, built(&what, request)?).await {
             Ok(_) => return Ok(()),

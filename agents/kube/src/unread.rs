@@ -1,5 +1,5 @@
-//! Kinds whose objects cannot be read, because another program's conversion webhook or aggregated API is broken. That only
-//! affects workloads that use these kinds.
+//! Kinds whose objects cannot be read, because another program's conversion webhook or aggregated
+//! API is broken. That only affects workloads that use these kinds.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -17,13 +17,14 @@ const RETRY_DELAY: Duration = Duration::from_secs(30);
 pub struct Unread(Mutex<BTreeMap<ApiKind, (Instant, String)>>);
 
 impl Unread {
-    /// Returns true if Kubernetes itself serves a kind. If reading it fails, the API server has failed.
+    /// Returns true if Kubernetes itself serves a kind. If reading it fails, the API server has
+    /// failed.
     pub fn is_own(kind: &ApiKind) -> bool {
         !kind.group.contains('.')
     }
 
-    /// Returns the reason if a kind is skipped now. After the pause, one caller gets `None` and tries again, while the others
-    /// still skip the kind.
+    /// Returns the reason if a kind is skipped now. After the pause, one caller gets `None` and
+    /// tries again, while the others still skip the kind.
     pub fn why(&self, kind: &ApiKind) -> Option<String> {
         let mut failed = self.lock();
         let (when, why) = failed.get_mut(kind)?;
@@ -43,12 +44,13 @@ impl Unread {
         }
     }
 
-    /// Returns a message about all kinds that cannot be read, or an empty text if there are none. Forgets kinds that no longer
-    /// exist in the cluster.
+    /// Returns a message about all kinds that cannot be read, or an empty text if there are none.
+    /// Forgets kinds that no longer exist in the cluster.
     pub fn told(&self, known: &KindTable) -> String {
         let mut failed = self.lock();
         failed.retain(|kind, _| known.contains_key(kind));
-        let tell = |(kind, (_, why)): (&ApiKind, &(Instant, String))| format!("cannot read {kind}: {why}");
+        let tell =
+            |(kind, (_, why)): (&ApiKind, &(Instant, String))| format!("cannot read {kind}: {why}");
         failed.iter().map(tell).collect::<Vec<_>>().join("; ")
     }
 

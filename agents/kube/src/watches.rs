@@ -56,12 +56,13 @@ struct WatchedPod {
 }
 
 impl Watched {
-    /// Returns the requests of pods that do not belong to a workload. Includes pods on nodes that `counts` selects, and those
-    /// without a node. Returns `None` before the pods are known.
+    /// Returns the requests of pods that do not belong to a workload. Includes pods on nodes that
+    /// `counts` selects, and those without a node. Returns `None` before the pods are known.
     pub fn foreign(&self, counts: impl Fn(&str) -> bool) -> Option<Amounts> {
         let table = self.lock();
-        let is_foreign =
-            |namespace: &str| WorkloadName::new(namespace).map_or(true, |name| !table.ours.contains_key(&name));
+        let is_foreign = |namespace: &str| {
+            WorkloadName::new(namespace).map_or(true, |name| !table.ours.contains_key(&name))
+        };
         let pods = table.pods.iter().filter(|((namespace, _), seen)| {
             seen.live && is_foreign(namespace) && (seen.node.is_empty() || counts(&seen.node))
         });
@@ -73,8 +74,8 @@ impl Watched {
         self.lock().ghosts.of(workload.as_str())
     }
 
-    /// Records pods that were read without the watch, which may be broken. If a pod has ended, it did not vanish while it ran,
-    /// even if the watch never reports its end.
+    /// Records pods that were read without the watch, which may be broken. If a pod has ended, it
+    /// did not vanish while it ran, even if the watch never reports its end.
     pub fn read(&self, pods: &[Value]) {
         let mut table = self.lock();
         pods.iter().filter(|pod| pods::has_ended(pod)).for_each(|pod| table.ended(pod));
@@ -83,7 +84,8 @@ impl Watched {
     /// Records the current nodes.
     pub fn nodes(&self, nodes: &[Node]) {
         let freed = self.lock().ghosts.seen(nodes);
-        self.changes.mark_all(freed.iter().filter_map(|namespace| WorkloadName::new(namespace).ok()));
+        self.changes
+            .mark_all(freed.iter().filter_map(|namespace| WorkloadName::new(namespace).ok()));
     }
 
     /// Returns the workloads that have a namespace in this cluster.
@@ -157,10 +159,12 @@ impl Table {
         vec![workload]
     }
 
-    /// Completes a new list of namespaces. Those that were deleted while the watch was broken no longer belong to workloads.
+    /// Completes a new list of namespaces. Those that were deleted while the watch was broken no
+    /// longer belong to workloads.
     fn forget_unlisted(&mut self) -> Vec<WorkloadName> {
         let listed = std::mem::take(&mut self.ours_listed);
-        let gone: Vec<WorkloadName> = self.ours.keys().filter(|name| !listed.contains(*name)).cloned().collect();
+        let gone: Vec<WorkloadName> =
+            self.ours.keys().filter(|name| !listed.contains(*name)).cloned().collect();
         gone.iter().for_each(|name| drop(self.ours.remove(name)));
         gone
     }
@@ -172,7 +176,8 @@ impl Table {
 
     fn seen(pod: &Value) -> Option<((String, String), WatchedPod)> {
         let metadata = &pod["metadata"];
-        let key = (metadata["namespace"].as_str()?.to_owned(), metadata["name"].as_str()?.to_owned());
+        let key =
+            (metadata["namespace"].as_str()?.to_owned(), metadata["name"].as_str()?.to_owned());
         let live = pod["status"]["phase"] != "Succeeded" && pod["status"]["phase"] != "Failed";
         let node = pod["spec"]["nodeName"].as_str().unwrap_or_default().to_owned();
         Some((key, WatchedPod { asks: requests::of_pod(&pod["spec"]), live, node, last: None }))
@@ -219,7 +224,8 @@ impl Table {
         let (workload, mut seen) = (self.workload(&key.0), self.with_last(&key, seen, pod));
         // A late event must not revive a pod that is known to have ended.
         let before = self.pods.remove(&key).and_then(|before| before.last);
-        if let Some(ended) = before.filter(|before| is_same(before, pod) && pods::has_ended(before)) {
+        if let Some(ended) = before.filter(|before| is_same(before, pod) && pods::has_ended(before))
+        {
             seen.last = Some(ended);
         }
         self.pods.insert(key, seen);
@@ -259,7 +265,8 @@ fn slim(pod: &Value) -> Value {
     let mut slim = Value::Null;
     slim["metadata"]["name"] = pod["metadata"]["name"].clone();
     slim["metadata"]["uid"] = pod["metadata"]["uid"].clone();
-    slim["metadata"]["annotations"][names::EPOCH] = pod["metadata"]["annotations"][names::EPOCH].clone();
+    slim["metadata"]["annotations"][names::EPOCH] =
+        pod["metadata"]["annotations"][names::EPOCH].clone();
     slim["metadata"]["labels"][names::ROLE] = pod["metadata"]["labels"][names::ROLE].clone();
     slim["metadata"]["deletionTimestamp"] = pod["metadata"]["deletionTimestamp"].clone();
     slim["spec"]["nodeName"] = pod["spec"]["nodeName"].clone();
@@ -267,7 +274,8 @@ fn slim(pod: &Value) -> Value {
     slim
 }
 
-/// Watches all pods. A broken watch resumes at its last version. If that is too old, the pods are listed again. Never returns.
+/// Watches all pods. A broken watch resumes at its last version. If that is too old, the pods are
+/// listed again. Never returns.
 pub async fn pods(client: Client, watched: Arc<Watched>) {
     let kind = ApiResource::erase::<Pod>(&());
     let all = watcher(Api::<DynamicObject>::all_with(client, &kind), watcher::Config::default());
@@ -282,8 +290,9 @@ pub async fn namespaces(client: Client, watched: Arc<Watched>) {
     follow(all, |event| watched.namespace(&event)).await;
 }
 
-/// Resumes a broken watch after one second, even if the API server was unreachable for a long time. No other agent works for the
-/// cluster, and this one cannot react to changes that it does not see. (The pauses of kube-rs grow to 30 s.)
+/// Resumes a broken watch after one second, even if the API server was unreachable for a long time.
+/// No other agent works for the cluster, and this one cannot react to changes that it does not see.
+/// (The pauses of kube-rs grow to 30 s.)
 struct Steady;
 
 impl Iterator for Steady {
@@ -312,7 +321,10 @@ async fn follow(
             Ok(Event::Apply(object)) => take(Event::Apply(value(object))),
             Ok(Event::Delete(object)) => take(Event::Delete(value(object))),
             Err(error) => {
-                tracing::debug!(error = crate::error::chain(&error), "lost a watch on the API server; resuming it")
+                tracing::debug!(
+                    error = crate::error::chain(&error),
+                    "lost a watch on the API server; resuming it"
+                )
             }
         }
     }

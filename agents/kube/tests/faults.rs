@@ -1,4 +1,5 @@
-//! The driver with a scripted API server that refuses requests, fails, does not answer or breaks the connection.
+//! The driver with a scripted API server that refuses requests, fails, does not answer or breaks
+//! the connection.
 
 #![allow(clippy::unwrap_used, reason = "in tests a failure is the message")]
 
@@ -57,8 +58,8 @@ async fn retry_delay_in_the_status_is_honoured() {
     assert!(begun.elapsed() >= Duration::from_secs(2), "{:?}", begun.elapsed());
 }
 
-/// Priority and fairness of the API server answer like this. There is no `Status`, and only the header contains the
-/// pause.
+/// Priority and fairness of the API server answer like this. There is no `Status`, and only the
+/// header contains the pause.
 #[tokio::test(start_paused = true)]
 async fn retry_after_header_is_honoured() {
     let server = Scripted::default();
@@ -69,7 +70,8 @@ async fn retry_after_header_is_honoured() {
     assert!(begun.elapsed() >= Duration::from_secs(3), "{:?}", begun.elapsed());
 }
 
-/// The webhook behind `things` is broken, and `scrapeconfigs` exist in a version that their group does not prefer.
+/// The webhook behind `things` is broken, and `scrapeconfigs` exist in a version that their group
+/// does not prefer.
 #[tokio::test]
 async fn broken_kind_does_not_hide_others() {
     let server = Scripted::default();
@@ -78,24 +80,42 @@ async fn broken_kind_does_not_hide_others() {
         "monitoring.example",
         &[("v1", "prometheuses", "Prometheus"), ("v1alpha1", "scrapeconfigs", "ScrapeConfig")],
     );
-    server.says_always("GET", "/apis", groups(&[monitoring, group("broken.example", &[("v1", "things", "Thing")])]));
+    server.says_always(
+        "GET",
+        "/apis",
+        groups(&[monitoring, group("broken.example", &[("v1", "things", "Thing")])]),
+    );
     let namespace = json!({ "metadata": { "name": "register", "labels": labels } });
     server.says_always("GET", "/api/v1/namespaces/register", Answer::Json(namespace));
     server.says_always("GET", "/api/v1/namespaces/register/pods", list(&[]));
     let item = json!({ "metadata": { "name": "web", "namespace": "register", "labels": labels } });
-    server.says_always("GET", "/apis/monitoring.example/v1alpha1/namespaces/register/scrapeconfigs", list(&[item]));
+    server.says_always(
+        "GET",
+        "/apis/monitoring.example/v1alpha1/namespaces/register/scrapeconfigs",
+        list(&[item]),
+    );
     let things = "/apis/broken.example/v1/namespaces/register/things";
     server.says_always("GET", things, refusal(500, "conversion webhook failed"));
 
     let driver = driver(&server);
-    let wanted =
-        [(name("register"), [ObjectKey::new("broken.example/v1", "Thing", Some("register"), "a")].into())].into();
+    let wanted = [(
+        name("register"),
+        [ObjectKey::new("broken.example/v1", "Thing", Some("register"), "a")].into(),
+    )]
+    .into();
 
     for _ in 0..2 {
         let seen = driver.observe(&wanted).await.unwrap().remove(&name("register")).unwrap();
-        assert!(seen.objects.keys().map(|key| key.kind.kind.as_str()).eq(["ScrapeConfig"]), "{:?}", seen.objects);
-        let unread: Vec<_> =
-            seen.unread.iter().map(|(kind, why)| (kind.kind.as_str(), why.contains("webhook"))).collect();
+        assert!(
+            seen.objects.keys().map(|key| key.kind.kind.as_str()).eq(["ScrapeConfig"]),
+            "{:?}",
+            seen.objects
+        );
+        let unread: Vec<_> = seen
+            .unread
+            .iter()
+            .map(|(kind, why)| (kind.kind.as_str(), why.contains("webhook")))
+            .collect();
         assert_eq!(unread, [("Thing", true)]);
     }
     assert!(server.asked("GET", things).len() <= 4, "a broken kind must be skipped for a while");
@@ -112,7 +132,10 @@ async fn retries_are_limited() {
     server.says_always("GET", EVENTS, refusal(503, "no leader"));
     let error = driver(&server).events(&name("register")).await.unwrap_err();
     assert_eq!(server.asked("GET", EVENTS).len(), 4);
-    assert!(error.to_string().contains("503") && error.to_string().contains("no leader"), "{error}");
+    assert!(
+        error.to_string().contains("503") && error.to_string().contains("no leader"),
+        "{error}"
+    );
 }
 
 #[tokio::test]
@@ -128,7 +151,8 @@ async fn refusal_is_not_retried() {
     let server = Scripted::default();
     let path = "/api/v1/namespaces/register/configmaps/settings";
     server.says_always("PATCH", path, refusal(403, "exceeded quota: verbund"));
-    let error = driver(&server).apply(&name("register"), &config_map("register")).await.unwrap_err();
+    let error =
+        driver(&server).apply(&name("register"), &config_map("register")).await.unwrap_err();
     assert!(error.to_string().contains("exceeded quota"), "{error}");
     assert_eq!(server.asked("PATCH", path).len(), 1);
 }
@@ -144,7 +168,8 @@ async fn missing_impersonation_right_is_granted() {
     server.says("PATCH", path, Answer::Json(json!({})));
     let review = json!({ "status": { "userInfo": { "username": "agent" } } });
     server.says("POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", Answer::Json(review));
-    let binding = "/apis/rbac.authorization.k8s.io/v1/namespaces/register/rolebindings/verbund-impersonation";
+    let binding =
+        "/apis/rbac.authorization.k8s.io/v1/namespaces/register/rolebindings/verbund-impersonation";
     server.says("PATCH", binding, Answer::Json(json!({})));
 
     driver(&server).apply(&name("register"), &config_map("register")).await.unwrap();
@@ -152,8 +177,13 @@ async fn missing_impersonation_right_is_granted() {
     let applied = server.asked("PATCH", path);
     assert_eq!(applied.len(), 3);
     for request in &applied {
-        assert_eq!(request.acts_as.as_deref(), Some("system:serviceaccount:register:verbund-agent"));
-        assert!(request.query.contains("fieldManager=verbund") && request.query.contains("force=true"));
+        assert_eq!(
+            request.acts_as.as_deref(),
+            Some("system:serviceaccount:register:verbund-agent")
+        );
+        assert!(
+            request.query.contains("fieldManager=verbund") && request.query.contains("force=true")
+        );
     }
 
     let bound = server.asked("PATCH", binding);
@@ -168,10 +198,15 @@ async fn delete_removes_only_unchanged_objects_of_the_workload() {
     let path = "/api/v1/namespaces/register/configmaps/settings";
     let key = ObjectKey::new("v1", "ConfigMap", Some("register"), "settings");
     let driver = driver(&server);
-    server.says("GET", path, Answer::Json(json!({ "metadata": { "name": "settings", "labels": {} } })));
+    server.says(
+        "GET",
+        path,
+        Answer::Json(json!({ "metadata": { "name": "settings", "labels": {} } })),
+    );
     let error = driver.delete(&name("register"), &key).await.unwrap_err();
     assert!(matches!(error, KubeError::NotOurs { .. }), "{error}");
-    let other = json!({ "metadata": { "name": "settings", "labels": { names::WORKLOAD: "other" } } });
+    let other =
+        json!({ "metadata": { "name": "settings", "labels": { names::WORKLOAD: "other" } } });
     server.says("GET", path, Answer::Json(other));
     assert!(driver.delete(&name("register"), &key).await.is_err());
     assert!(server.asked("DELETE", path).is_empty(), "an object of another owner was deleted");
@@ -216,10 +251,16 @@ async fn object_outside_the_namespace_is_not_applied() {
     without.key.namespace = None;
     let scope = driver.apply(&name("register"), &without).await.unwrap_err();
     assert!(matches!(scope, KubeError::Scope { namespaced: true, .. }), "{scope}");
-    let unknown = Object { key: ObjectKey::new("x.de/v1", "Akte", Some("register"), "a"), ..config_map("register") };
+    let unknown = Object {
+        key: ObjectKey::new("x.de/v1", "Akte", Some("register"), "a"),
+        ..config_map("register")
+    };
     let unknown = driver.apply(&name("register"), &unknown).await.unwrap_err();
     assert!(matches!(unknown, KubeError::UnknownKind { .. }), "{unknown}");
-    assert!(server.all().iter().all(|request| request.method == "GET"), "the driver wrote an object");
+    assert!(
+        server.all().iter().all(|request| request.method == "GET"),
+        "the driver wrote an object"
+    );
 }
 
 #[tokio::test]
@@ -242,7 +283,8 @@ async fn expected_resource_version_is_sent() {
     let server = Scripted::default();
     let path = "/api/v1/namespaces/register/configmaps/settings";
     server.says_always("PATCH", path, refusal(409, "the object has been modified"));
-    let object = config_map("register").expecting(&json!({ "metadata": { "resourceVersion": "41" } }));
+    let object =
+        config_map("register").expecting(&json!({ "metadata": { "resourceVersion": "41" } }));
     let error = driver(&server).apply(&name("register"), &object).await.unwrap_err();
     assert!(matches!(error, KubeError::Refused { code: 409, .. }), "{error}");
     let sent = server.asked("PATCH", path);

@@ -19,8 +19,8 @@ use crate::dial::Dialled;
 use crate::message::{Certified, NOT_NOW, OpenSession, Sessions};
 use crate::proto::agent_client::AgentClient;
 use crate::proto::{
-    self, AskReply, CertifyRequest, RenewRequest, SessionRequest, SubmitRequest, WatchRequest, ask_reply, renew_reply,
-    watch_message,
+    self, AskReply, CertifyRequest, RenewRequest, SessionRequest, SubmitRequest, WatchRequest,
+    ask_reply, renew_reply, watch_message,
 };
 use crate::service::RenewalMessage;
 use crate::{AgentAnswer, Question};
@@ -60,10 +60,13 @@ impl From<Status> for LinkError {
         }
 
         match status.code() {
-            Code::PermissionDenied | Code::FailedPrecondition | Code::InvalidArgument | Code::Unauthenticated => {
-                Self::Refused(reason)
+            Code::PermissionDenied
+            | Code::FailedPrecondition
+            | Code::InvalidArgument
+            | Code::Unauthenticated => Self::Refused(reason),
+            Code::Unavailable if status.metadata().contains_key(NOT_NOW) => {
+                Self::Unavailable(reason)
             }
-            Code::Unavailable if status.metadata().contains_key(NOT_NOW) => Self::Unavailable(reason),
             _ => Self::Unreachable(reason),
         }
     }
@@ -84,62 +87,92 @@ impl Link {
     #[must_use]
     pub fn new(dialled: Dialled) -> Self {
         let client = AgentClient::new(dialled.channel).max_decoding_message_size(MAX_MESSAGE);
-        Self { client: client.max_encoding_message_size(4 * MAX_MESSAGE), attempts: dialled.attempts }
+        Self {
+            client: client.max_encoding_message_size(4 * MAX_MESSAGE),
+            attempts: dialled.attempts,
+        }
     }
 
-    /// Waits for an attempt to open the connection. Returns at once if there was one since the last call.
+    /// Waits for an attempt to open the connection. Returns at once if there was one since the last
+    /// call.
     pub async fn connecting(&self) {
         self.attempts.notified().await;
     }
 
-    /// Follows the desired state of the cluster. `have` contains the workloads that have objects in the cluster.
-    pub async fn watch(&self, cluster: ClusterName, have: &BTreeSet<WorkloadName>) -> Result<Watch, LinkError> {
+    /// Follows the desired state of the cluster. `have` contains the workloads that have objects in
+    /// the cluster.
+    pub async fn watch(
+        &self,
+        cluster: ClusterName,
+        have: &BTreeSet<WorkloadName>,
+    ) -> Result<Watch, LinkError> {
         let request = WatchRequest {
             have: have.iter().map(WorkloadName::to_string).collect(),
             databases: true,
             measurements: true,
         };
         let stream = self.client.clone().watch(request).await?.into_inner();
-        Ok(Watch { stream, desired: Desired::nothing(cluster), changed: BTreeSet::new(), began: false })
+        Ok(Watch {
+            stream,
+            desired: Desired::nothing(cluster),
+            changed: BTreeSet::new(),
+            began: false,
+        })
     }
 
     /// Forwards a renewal to the voters. Returns each answer when it arrives.
     pub async fn renew(
         &self,
         renewal: &Renewal,
-    ) -> Result<impl Stream<Item = Result<RenewalMessage, LinkError>> + Send + use<>, LinkError> {
-        let mut request = Request::new(RenewRequest { renewal: serde_json::to_vec(renewal).map_err(nonsense)? });
+    ) -> Result<impl Stream<Item = Result<RenewalMessage, LinkError>> + Send + use<>, LinkError>
+    {
+        let mut request =
+            Request::new(RenewRequest { renewal: serde_json::to_vec(renewal).map_err(nonsense)? });
         // An answer that arrives after the lease has ended is useless.
         request.set_timeout(Duration::from_millis(renewal.length));
         let stream = self.client.clone().renew(request).await?.into_inner();
         Ok(stream.map(|reply| renewal_message(reply?)))
     }
 
-    /// Submits an envelope in binary form and waits for its outcome. If this fails, the envelope may have been applied.
+    /// Submits an envelope in binary form and waits for its outcome. If this fails, the envelope
+    /// may have been applied.
     pub async fn submit(&self, envelope: Vec<u8>) -> Result<Outcome, LinkError> {
-        let reply = self.client.clone().submit(with_timeout(SubmitRequest { envelope })).await?.into_inner();
+        let reply = self
+            .client
+            .clone()
+            .submit(with_timeout(SubmitRequest { envelope }))
+            .await?
+            .into_inner();
         serde_json::from_slice(&reply.outcome).map_err(nonsense)
     }
 
     /// Returns the sessions of the agent's key, which the agent needs to sign.
     pub async fn sessions(&self) -> Result<Sessions, LinkError> {
-        let reply = self.client.clone().session(with_timeout(SessionRequest {})).await?.into_inner();
+        let reply =
+            self.client.clone().session(with_timeout(SessionRequest {})).await?.into_inner();
         let sessions: Sessions = serde_json::from_slice(&reply.sessions).map_err(nonsense)?;
-        let open = (reply.until > 0).then_some(OpenSession { until: reply.until, highest: reply.highest });
+        let open =
+            (reply.until > 0).then_some(OpenSession { until: reply.until, highest: reply.highest });
         Ok(Sessions { open, ..sessions })
     }
 
     /// Requests a certificate. The agent's registered key has signed the request.
     pub async fn certify(&self, request: &LoginRequest) -> Result<Certified, LinkError> {
         let request = serde_json::to_vec(request).map_err(nonsense)?;
-        let reply = self.client.clone().certify(with_timeout(CertifyRequest { request })).await?.into_inner();
+        let reply = self
+            .client
+            .clone()
+            .certify(with_timeout(CertifyRequest { request }))
+            .await?
+            .into_inner();
         Ok(Certified { chain: reply.chain, anchor: reply.anchor, anchors: reply.anchors })
     }
 
     /// Opens the call on which the daemon asks questions.
     pub async fn questions(&self) -> Result<QuestionStream, LinkError> {
         let (answers, replies) = mpsc::channel(16);
-        // The call begins with a message, because some proxies do not forward anything before the first one.
+        // The call begins with a message, because some proxies do not forward anything before the
+        // first one.
         let hello = AskReply { number: 0, reply: None, knows: KNOWN.map(str::to_owned).to_vec() };
         answers.send(hello).await.map_err(nonsense)?;
         let questions = self.client.clone().ask(ReceiverStream::new(replies)).await?.into_inner();
@@ -155,9 +188,15 @@ fn with_timeout<T>(message: T) -> Request<T> {
 
 fn renewal_message(reply: proto::RenewReply) -> Result<RenewalMessage, LinkError> {
     match reply.reply {
-        Some(renew_reply::Reply::Membership(json)) => serde_json::from_slice(&json).map(RenewalMessage::Membership),
-        Some(renew_reply::Reply::Answer(json)) => serde_json::from_slice(&json).map(RenewalMessage::Answer),
-        Some(renew_reply::Reply::Refused(json)) => serde_json::from_slice(&json).map(RenewalMessage::Refused),
+        Some(renew_reply::Reply::Membership(json)) => {
+            serde_json::from_slice(&json).map(RenewalMessage::Membership)
+        }
+        Some(renew_reply::Reply::Answer(json)) => {
+            serde_json::from_slice(&json).map(RenewalMessage::Answer)
+        }
+        Some(renew_reply::Reply::Refused(json)) => {
+            serde_json::from_slice(&json).map(RenewalMessage::Refused)
+        }
         None => return Err(nonsense("an empty reply to a renewal")),
     }
     .map_err(nonsense)
@@ -183,12 +222,13 @@ pub struct Watch {
 }
 
 impl Watch {
-    /// Waits for the next state. No state is lost if the future is dropped. Fails if the watch has ended. A new watch begins with
-    /// a complete state.
+    /// Waits for the next state. No state is lost if the future is dropped. Fails if the watch has
+    /// ended. A new watch begins with a complete state.
     pub async fn next(&mut self) -> Result<Update, LinkError> {
         loop {
             let message = self.stream.message().await?;
-            let message = message.ok_or_else(|| LinkError::Unreachable("the daemon ended the watch".to_owned()))?;
+            let message = message
+                .ok_or_else(|| LinkError::Unreachable("the daemon ended the watch".to_owned()))?;
             if let Some(update) = self.take(message)? {
                 return Ok(update);
             }
@@ -216,7 +256,8 @@ impl Watch {
 
                 self.desired.index = commit.index;
                 self.desired.lease = serde_json::from_slice(&commit.lease).map_err(nonsense)?;
-                self.desired.cluster_kinds = serde_json::from_slice(&commit.cluster_kinds).map_err(nonsense)?;
+                self.desired.cluster_kinds =
+                    serde_json::from_slice(&commit.cluster_kinds).map_err(nonsense)?;
 
                 let (changed, first) = (std::mem::take(&mut self.changed), !self.began);
                 self.began = true;
@@ -235,12 +276,13 @@ pub struct QuestionStream {
 }
 
 impl QuestionStream {
-    /// Waits for the next question, and returns it with its number. If this release does not support a question, answers it with
-    /// an error. Fails if the call has ended.
+    /// Waits for the next question, and returns it with its number. If this release does not
+    /// support a question, answers it with an error. Fails if the call has ended.
     pub async fn next(&mut self) -> Result<(u64, Question), LinkError> {
         loop {
             let message = self.questions.message().await?;
-            let message = message.ok_or_else(|| LinkError::Unreachable("the daemon ended the call".to_owned()))?;
+            let message = message
+                .ok_or_else(|| LinkError::Unreachable("the daemon ended the call".to_owned()))?;
             match serde_json::from_slice(&message.question) {
                 Ok(question) => return Ok((message.number, question)),
                 Err(error) => {
@@ -275,7 +317,8 @@ impl Answers {
     }
 }
 
-/// The part of a desired state that the server has already sent, so that only changes follow. The counterpart of [`Watch`].
+/// The part of a desired state that the server has already sent, so that only changes follow. The
+/// counterpart of [`Watch`].
 #[derive(Default)]
 pub(crate) struct Sent {
     copies: BTreeMap<WorkloadName, Arc<DesiredCopy>>,
@@ -284,7 +327,10 @@ pub(crate) struct Sent {
 
 impl Sent {
     /// Returns the messages that update an agent to `desired`.
-    pub(crate) fn difference(&mut self, desired: &Desired) -> Result<Vec<proto::WatchMessage>, serde_json::Error> {
+    pub(crate) fn difference(
+        &mut self,
+        desired: &Desired,
+    ) -> Result<Vec<proto::WatchMessage>, serde_json::Error> {
         let message = |message| proto::WatchMessage { message: Some(message) };
         let mut messages = Vec::new();
 

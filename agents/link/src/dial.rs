@@ -13,7 +13,9 @@ use tokio::sync::Notify;
 use tonic::transport::{Channel, Endpoint};
 use tower::Service;
 use verbund_identity::Subject;
-use verbund_tls::{Address, Alpn, DialError, Dialer, Expected, PeerConnection, Pinned, TlsCredentials};
+use verbund_tls::{
+    Address, Alpn, DialError, Dialer, Expected, PeerConnection, Pinned, TlsCredentials,
+};
 
 /// Interval of keep-alive pings on an idle connection, and the limit for their answers.
 const KEEPALIVE: Duration = Duration::from_secs(2);
@@ -44,7 +46,8 @@ pub(crate) enum ConnectError {
     NoNode(String),
 }
 
-/// A connection to a daemon. It is opened when it is first used. If it breaks, it is opened again with the next address.
+/// A connection to a daemon. It is opened when it is first used. If it breaks, it is opened again
+/// with the next address.
 #[derive(Clone, Debug)]
 pub struct Dialled {
     pub(crate) channel: Channel,
@@ -57,7 +60,8 @@ impl DialTarget {
     #[must_use]
     pub fn dial(self) -> Dialled {
         let attempts = Arc::new(Notify::new());
-        let connector = Connector { target: Arc::new(self), turn: Arc::default(), attempts: attempts.clone() };
+        let connector =
+            Connector { target: Arc::new(self), turn: Arc::default(), attempts: attempts.clone() };
         // The connector ignores this address and uses its own.
         let endpoint = Endpoint::from_static("http://daemon.invalid")
             .http2_keep_alive_interval(KEEPALIVE)
@@ -70,8 +74,8 @@ impl DialTarget {
 #[derive(Clone)]
 struct Connector {
     target: Arc<DialTarget>,
-    /// The position of the address to try first. It advances with each connection, so that the agent does not stay with a daemon
-    /// that answers but cannot help.
+    /// The position of the address to try first. It advances with each connection, so that the
+    /// agent does not stay with a daemon that answers but cannot help.
     turn: Arc<AtomicUsize>,
     attempts: Arc<Notify>,
 }
@@ -100,12 +104,16 @@ impl Service<Uri> for Connector {
                     let expected = Expected::Domain(credentials.identity.id().trust_domain);
                     target.dialer.dial(credentials, &addresses, &expected, Alpn::H2).await?
                 }
-                DialAs::Nobody(pinned) => target.dialer.dial_pinned(&addresses, pinned, Alpn::H2, None).await?,
+                DialAs::Nobody(pinned) => {
+                    target.dialer.dial_pinned(&addresses, pinned, Alpn::H2, None).await?
+                }
             };
 
-            let is_node = line.peer().is_some_and(|peer| matches!(peer.id.subject, Subject::Node(_)));
+            let is_node =
+                line.peer().is_some_and(|peer| matches!(peer.id.subject, Subject::Node(_)));
             if !is_node {
-                let who = line.peer().map_or_else(|| "a stranger".to_owned(), |peer| peer.id.to_string());
+                let who =
+                    line.peer().map_or_else(|| "a stranger".to_owned(), |peer| peer.id.to_string());
                 return Err(ConnectError::NoNode(who));
             }
             Ok(TokioIo::new(line))

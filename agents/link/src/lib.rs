@@ -1,13 +1,15 @@
-//! The protocol between an agent and its site's daemon: gRPC over a TLS connection that the agent opens.
+//! The protocol between an agent and its site's daemon: gRPC over a TLS connection that the agent
+//! opens.
 //!
 //! - The daemon implements [`AgentService`] and serves it with [`serve`] on a separate listener.
-//! - The agent uses [`Link`]. [`Link::watch`] returns the desired state: first all of it, read linearizably, then its changes.
-//!   [`Link::renew`] forwards a renewal of the lease to the voters and returns their answers. [`Link::submit`] submits signed
-//!   envelopes. On [`Link::questions`] the agent answers questions of the daemon, such as those for the logs of a workload.
+//! - The agent uses [`Link`]. [`Link::watch`] returns the desired state: first all of it, read
+//!   linearizably, then its changes. [`Link::renew`] forwards a renewal of the lease to the voters
+//!   and returns their answers. [`Link::submit`] submits signed envelopes. On [`Link::questions`]
+//!   the agent answers questions of the daemon, such as those for the logs of a workload.
 //!
-//! The certificate identifies the caller: `spiffe://<trust domain>/agent/<cluster>` in the site's own trust domain. The
-//! connection does not prove the content. Every replica checks the envelopes, and the holder of a lease counts the answers
-//! itself.
+//! The certificate identifies the caller: `spiffe://<trust domain>/agent/<cluster>` in the site's
+//! own trust domain. The connection does not prove the content. Every replica checks the envelopes,
+//! and the holder of a lease counts the answers itself.
 //!
 //! **Never in this crate**: decisions of an agent or of a daemon, keys, and the replicated state.
 
@@ -28,7 +30,8 @@ pub use server::{QueryError, Questions, serve};
 pub use service::{AgentService, AgentServiceError, RenewalMessage, RenewalMessages};
 pub use verbund_agent_core::{AgentAnswer, Question};
 
-/// Maximum size of a message in bytes. The manifests of a copy fit into an envelope, and so into a message.
+/// Maximum size of a message in bytes. The manifests of a copy fit into an envelope, and so into a
+/// message.
 pub const MAX_MESSAGE: usize = 1024 * 1024;
 /// Maximum number of workloads that an agent may name when it starts a watch.
 pub const MAX_HAVE: usize = 100_000;

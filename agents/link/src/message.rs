@@ -5,8 +5,8 @@ use verbund_lease::{MembershipId, Refused, Voters};
 use verbund_model::resource::Millis;
 use verbund_model::{FederationId, NodeId};
 
-/// The metadata key that marks the status for [`crate::AgentServiceError::Unavailable`], so that a client can distinguish it from
-/// a broken connection.
+/// The metadata key that marks the status for [`crate::AgentServiceError::Unavailable`], so that a
+/// client can distinguish it from a broken connection.
 pub(crate) const NOT_NOW: &str = "verbund-not-now";
 
 /// The voters of one membership, as the site's daemon knows them.
@@ -55,7 +55,7 @@ pub struct Certified {
     pub chain: Vec<Vec<u8>>,
     /// The site's trust anchor, in DER.
     pub anchor: Vec<u8>,
-    /// All current trust anchors of the site, in DER. They replace those that the agent has. If the list is empty, the agent
-    /// keeps its anchors.
+    /// All current trust anchors of the site, in DER. They replace those that the agent has. If the
+    /// list is empty, the agent keeps its anchors.
     pub anchors: Vec<Vec<u8>>,
 }

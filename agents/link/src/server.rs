@@ -25,22 +25,22 @@ use crate::client::Sent;
 use crate::message::{Certified, NOT_NOW};
 use crate::proto::agent_server::{Agent, AgentServer};
 use crate::proto::{
-    AskQuestion, AskReply, CertifyReply, CertifyRequest, RenewReply, RenewRequest, SessionReply, SessionRequest,
-    SubmitReply, SubmitRequest, WatchMessage, WatchRequest, renew_reply,
+    AskQuestion, AskReply, CertifyReply, CertifyRequest, RenewReply, RenewRequest, SessionReply,
+    SessionRequest, SubmitReply, SubmitRequest, WatchMessage, WatchRequest, renew_reply,
 };
 use crate::service::{AgentService, AgentServiceError, RenewalMessage};
 use crate::{MAX_HAVE, MAX_MESSAGE};
 
 pub use workload_query::{QueryError, Questions};
 
-/// The daemon reports every connected agent as alive. So it must disconnect a hung agent before the lease ends. Otherwise the
-/// leader opens a new lease that the agent cannot hold.
+/// The daemon reports every connected agent as alive. So it must disconnect a hung agent before the
+/// lease ends. Otherwise the leader opens a new lease that the agent cannot hold.
 const PING_INTERVAL: Duration = Duration::from_secs(2);
 const PING_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Serves the agents of the site `own` on the connections of `incoming`, until `stop`. The connections come from a
-/// [`verbund_tls::Acceptor`] of the kind `Admin`. A caller without an agent's certificate of that trust domain may only request a
-/// certificate.
+/// Serves the agents of the site `own` on the connections of `incoming`, until `stop`. The
+/// connections come from a [`verbund_tls::Acceptor`] of the kind `Admin`. A caller without an
+/// agent's certificate of that trust domain may only request a certificate.
 pub async fn serve<D, S, IO, E>(
     service: Arc<D>,
     own: TrustDomain,
@@ -77,8 +77,11 @@ impl<D: AgentService> Agents<D> {
     fn cluster<T>(&self, request: &Request<T>) -> Result<ClusterName, Box<Status>> {
         let refused = |why: String| Box::new(Status::permission_denied(why));
         let caller = request.extensions().get::<Caller>();
-        let peer = caller.filter(|caller| caller.may_call(Service::AgentApi)).and_then(|caller| caller.peer.as_ref());
-        let peer = peer.ok_or_else(|| refused("only agents with a certificate may call".to_owned()))?;
+        let peer = caller
+            .filter(|caller| caller.may_call(Service::AgentApi))
+            .and_then(|caller| caller.peer.as_ref());
+        let peer =
+            peer.ok_or_else(|| refused("only agents with a certificate may call".to_owned()))?;
         match &peer.id.subject {
             Subject::Agent(name) if peer.id.trust_domain == self.own => {
                 ClusterName::new(name.as_str()).map_err(|error| refused(error.to_string()))
@@ -108,7 +111,10 @@ fn internal(error: serde_json::Error) -> Status {
 impl<D: AgentService> Agent for Agents<D> {
     type WatchStream = ReceiverStream<Result<WatchMessage, Status>>;
 
-    async fn watch(&self, request: Request<WatchRequest>) -> Result<Response<Self::WatchStream>, Status> {
+    async fn watch(
+        &self,
+        request: Request<WatchRequest>,
+    ) -> Result<Response<Self::WatchStream>, Status> {
         let cluster = self.cluster(&request).map_err(|status| *status)?;
         let WatchRequest { have, databases, measurements } = request.into_inner();
         let for_older_agent: Rewrite = match (databases, measurements) {
@@ -118,13 +124,15 @@ impl<D: AgentService> Agent for Agents<D> {
         };
 
         if have.len() > MAX_HAVE {
-            return Err(Status::invalid_argument(format!("too many workloads; at most {MAX_HAVE} are allowed")));
+            return Err(Status::invalid_argument(format!(
+                "too many workloads; at most {MAX_HAVE} are allowed"
+            )));
         }
         let have: Result<BTreeSet<_>, _> = have.into_iter().map(WorkloadName::new).collect();
         let have = have.map_err(|error| Status::invalid_argument(error.to_string()))?;
 
-        // Create a state only after the previous one was sent. So a slow agent receives fewer states, but each of them is
-        // complete.
+        // Create a state only after the previous one was sent. So a slow agent receives fewer
+        // states, but each of them is complete.
         let (sender, receiver) = mpsc::channel(64);
         let service = self.service.clone();
         tokio::spawn(async move {
@@ -137,18 +145,29 @@ impl<D: AgentService> Agent for Agents<D> {
 
     type RenewStream = BoxStream<'static, Result<RenewReply, Status>>;
 
-    async fn renew(&self, request: Request<RenewRequest>) -> Result<Response<Self::RenewStream>, Status> {
+    async fn renew(
+        &self,
+        request: Request<RenewRequest>,
+    ) -> Result<Response<Self::RenewStream>, Status> {
         let cluster = self.cluster(&request).map_err(|status| *status)?;
-        let renewal: Renewal = serde_json::from_slice(&request.into_inner().renewal)
-            .map_err(|error| Status::invalid_argument(format!("cannot read the lease renewal: {error}")))?;
+        let renewal: Renewal =
+            serde_json::from_slice(&request.into_inner().renewal).map_err(|error| {
+                Status::invalid_argument(format!("cannot read the lease renewal: {error}"))
+            })?;
         if renewal.cluster != cluster {
-            return Err(Status::permission_denied(format!("{cluster} cannot renew the lease of {}", renewal.cluster)));
+            return Err(Status::permission_denied(format!(
+                "{cluster} cannot renew the lease of {}",
+                renewal.cluster
+            )));
         }
         let messages = self.service.renew(&cluster, renewal).await.map_err(status)?;
         Ok(Response::new(messages.map(|message| reply(&message).map_err(internal)).boxed()))
     }
 
-    async fn submit(&self, request: Request<SubmitRequest>) -> Result<Response<SubmitReply>, Status> {
+    async fn submit(
+        &self,
+        request: Request<SubmitRequest>,
+    ) -> Result<Response<SubmitReply>, Status> {
         let cluster = self.cluster(&request).map_err(|status| *status)?;
         let envelope = request.into_inner().envelope;
         if envelope.len() > verbund_identity::envelope::MAX_ENVELOPE {
@@ -158,7 +177,10 @@ impl<D: AgentService> Agent for Agents<D> {
         Ok(Response::new(SubmitReply { outcome: serde_json::to_vec(&outcome).map_err(internal)? }))
     }
 
-    async fn session(&self, request: Request<SessionRequest>) -> Result<Response<SessionReply>, Status> {
+    async fn session(
+        &self,
+        request: Request<SessionRequest>,
+    ) -> Result<Response<SessionReply>, Status> {
         let cluster = self.cluster(&request).map_err(|status| *status)?;
         let sessions = self.service.sessions(&cluster).await.map_err(status)?;
         let (until, highest) = sessions.open.map_or((0, 0), |open| (open.until, open.highest));
@@ -166,36 +188,54 @@ impl<D: AgentService> Agent for Agents<D> {
         Ok(Response::new(SessionReply { sessions, until, highest }))
     }
 
-    async fn certify(&self, request: Request<CertifyRequest>) -> Result<Response<CertifyReply>, Status> {
+    async fn certify(
+        &self,
+        request: Request<CertifyRequest>,
+    ) -> Result<Response<CertifyReply>, Status> {
         let caller = request.extensions().get::<Caller>();
-        let may = |caller: &&Caller| caller.may_call(Service::Enrol) || caller.may_call(Service::AgentApi);
+        let may = |caller: &&Caller| {
+            caller.may_call(Service::Enrol) || caller.may_call(Service::AgentApi)
+        };
         if caller.filter(may).is_none() {
             return Err(Status::permission_denied("only agents may request agent certificates"));
         }
-        let request: LoginRequest = serde_json::from_slice(&request.into_inner().request)
-            .map_err(|error| Status::invalid_argument(format!("cannot read the certificate request: {error}")))?;
+        let request: LoginRequest =
+            serde_json::from_slice(&request.into_inner().request).map_err(|error| {
+                Status::invalid_argument(format!("cannot read the certificate request: {error}"))
+            })?;
         if request.csr.len() > verbund_identity::login::MAX_CSR {
             return Err(Status::invalid_argument("the certificate signing request is too large"));
         }
-        let Certified { chain, anchor, anchors } = self.service.certify(request).await.map_err(status)?;
+        let Certified { chain, anchor, anchors } =
+            self.service.certify(request).await.map_err(status)?;
         Ok(Response::new(CertifyReply { chain, anchor, anchors }))
     }
 
     type AskStream = ReceiverStream<Result<AskQuestion, Status>>;
 
-    async fn ask(&self, request: Request<Streaming<AskReply>>) -> Result<Response<Self::AskStream>, Status> {
+    async fn ask(
+        &self,
+        request: Request<Streaming<AskReply>>,
+    ) -> Result<Response<Self::AskStream>, Status> {
         let cluster = self.cluster(&request).map_err(|status| *status)?;
         let mut replies = request.into_inner();
-        let hello = replies.message().await?.ok_or_else(|| Status::cancelled("the agent ended the call"))?;
+        let hello = replies
+            .message()
+            .await?
+            .ok_or_else(|| Status::cancelled("the agent ended the call"))?;
         Ok(Response::new(self.questions.attach(cluster, hello, replies)))
     }
 }
 
 fn reply(message: &RenewalMessage) -> Result<RenewReply, serde_json::Error> {
     let reply = match message {
-        RenewalMessage::Membership(membership) => renew_reply::Reply::Membership(serde_json::to_vec(membership)?),
+        RenewalMessage::Membership(membership) => {
+            renew_reply::Reply::Membership(serde_json::to_vec(membership)?)
+        }
         RenewalMessage::Answer(answer) => renew_reply::Reply::Answer(serde_json::to_vec(answer)?),
-        RenewalMessage::Refused(refusal) => renew_reply::Reply::Refused(serde_json::to_vec(refusal)?),
+        RenewalMessage::Refused(refusal) => {
+            renew_reply::Reply::Refused(serde_json::to_vec(refusal)?)
+        }
     };
     Ok(RenewReply { reply: Some(reply) })
 }

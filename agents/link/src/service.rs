@@ -28,7 +28,8 @@ pub enum AgentServiceError {
 /// A message that a daemon forwards while it asks the voters to renew a lease.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RenewalMessage {
-    /// A membership. Answers that refer to it count from now on. The current memberships come first.
+    /// A membership. Answers that refer to it count from now on. The current memberships come
+    /// first.
     Membership(Membership),
     /// A voter's grant. The daemon has checked that it came from that voter.
     Answer(Answer),
@@ -38,19 +39,21 @@ pub enum RenewalMessage {
 /// The messages about one renewal.
 pub type RenewalMessages = BoxStream<'static, RenewalMessage>;
 
-/// A daemon, as the agents of its site use it. `cluster` is the caller, according to its certificate. The daemon must check that
-/// the cluster is registered at this site.
+/// A daemon, as the agents of its site use it. `cluster` is the caller, according to its
+/// certificate. The daemon must check that the cluster is registered at this site.
 pub trait AgentService: Send + Sync + 'static {
-    /// Reads the desired state of the cluster linearizably. It includes everything that was committed when the call began.
-    /// Workloads in `known` that have no copy there are [`verbund_agent_core::DesiredRole::Gone`].
+    /// Reads the desired state of the cluster linearizably. It includes everything that was
+    /// committed when the call began. Workloads in `known` that have no copy there are
+    /// [`verbund_agent_core::DesiredRole::Gone`].
     fn read(
         &self,
         cluster: &ClusterName,
         known: &BTreeSet<WorkloadName>,
     ) -> impl Future<Output = Result<Desired, AgentServiceError>> + Send;
 
-    /// Waits until the desired state of the cluster may differ from that at index `after`, and returns it as this daemon has
-    /// applied it. Copies that have not changed should be the same `Arc`.
+    /// Waits until the desired state of the cluster may differ from that at index `after`, and
+    /// returns it as this daemon has applied it. Copies that have not changed should be the same
+    /// `Arc`.
     fn next(
         &self,
         cluster: &ClusterName,
@@ -58,16 +61,16 @@ pub trait AgentService: Send + Sync + 'static {
         after: u64,
     ) -> impl Future<Output = Result<Desired, AgentServiceError>> + Send;
 
-    /// Sends a renewal to all voters at the same time, and returns the messages that arrive. The caller has checked that the
-    /// renewal is for this cluster.
+    /// Sends a renewal to all voters at the same time, and returns the messages that arrive. The
+    /// caller has checked that the renewal is for this cluster.
     fn renew(
         &self,
         cluster: &ClusterName,
         renewal: Renewal,
     ) -> impl Future<Output = Result<RenewalMessages, AgentServiceError>> + Send;
 
-    /// Submits an envelope in binary form, whose size is limited, and waits for its outcome. The key of this cluster's agent must
-    /// have signed it.
+    /// Submits an envelope in binary form, whose size is limited, and waits for its outcome. The
+    /// key of this cluster's agent must have signed it.
     fn submit(
         &self,
         cluster: &ClusterName,
@@ -75,9 +78,16 @@ pub trait AgentService: Send + Sync + 'static {
     ) -> impl Future<Output = Result<Outcome, AgentServiceError>> + Send;
 
     /// Returns the sessions of the agent's key, which the agent needs to sign.
-    fn sessions(&self, cluster: &ClusterName) -> impl Future<Output = Result<Sessions, AgentServiceError>> + Send;
+    fn sessions(
+        &self,
+        cluster: &ClusterName,
+    ) -> impl Future<Output = Result<Sessions, AgentServiceError>> + Send;
 
-    /// Issues a certificate for an agent's name to the key in the request. The caller may have no certificate yet, so the daemon
-    /// must check that the request is fresh, and signed with the key that is registered for an agent of this site.
-    fn certify(&self, request: LoginRequest) -> impl Future<Output = Result<Certified, AgentServiceError>> + Send;
+    /// Issues a certificate for an agent's name to the key in the request. The caller may have no
+    /// certificate yet, so the daemon must check that the request is fresh, and signed with the key
+    /// that is registered for an agent of this site.
+    fn certify(
+        &self,
+        request: LoginRequest,
+    ) -> impl Future<Output = Result<Certified, AgentServiceError>> + Send;
 }

@@ -12,18 +12,23 @@ use tokio::net::TcpListener;
 use tokio::sync::watch;
 use verbund_agent_core::{Desired, DesiredCopy, DesiredLease, DesiredRole, LogLine, LogQuery};
 use verbund_agent_link::{
-    AgentAnswer, AgentService, AgentServiceError, Certified, DialAs, DialTarget, Link, LinkError, Membership,
-    OpenSession, QueryError, Question, Questions, Refusal, RenewalMessage, RenewalMessages, Sessions, serve,
+    AgentAnswer, AgentService, AgentServiceError, Certified, DialAs, DialTarget, Link, LinkError,
+    Membership, OpenSession, QueryError, Question, Questions, Refusal, RenewalMessage,
+    RenewalMessages, Sessions, serve,
 };
 use verbund_identity::{LoginRequest, Subject, TrustDomain};
 use verbund_keys::{IssuingCa, Signer, SoftwareKey, issue_ca, make_root};
-use verbund_lease::{Answer, Generation, Incarnation, MembershipId, Nonce, Refused, Renewal, Voters};
+use verbund_lease::{
+    Answer, Generation, Incarnation, MembershipId, Nonce, Refused, Renewal, Voters,
+};
 use verbund_model::resource::{Amounts, Mode};
 use verbund_model::{
-    Accepted, Algorithm, ClusterName, FederationId, KeyId, NodeId, OrgName, Outcome, SiteName, WorkloadName,
+    Accepted, Algorithm, ClusterName, FederationId, KeyId, NodeId, OrgName, Outcome, SiteName,
+    WorkloadName,
 };
 use verbund_tls::{
-    Acceptor, Bundle, Dialer, Domain, Limits, Listener, LiveIdentity, Pin, Pinned, TlsCredentials, Trust,
+    Acceptor, Bundle, Dialer, Domain, Limits, Listener, LiveIdentity, Pin, Pinned, TlsCredentials,
+    Trust,
 };
 
 const HOUR: time::Duration = time::Duration::hours(1);
@@ -42,16 +47,19 @@ impl Site {
         let key = || Arc::new(SoftwareKey::generate(Algorithm::P384).unwrap());
         let (root_key, ca_key) = (key(), key());
         let root = make_root(&root_key, &domain, std(HOUR * 1000), now).unwrap();
-        let ca = issue_ca(&root_key, &root, ca_key.public_key(), &domain, std(HOUR * 100), now).unwrap();
+        let ca =
+            issue_ca(&root_key, &root, ca_key.public_key(), &domain, std(HOUR * 100), now).unwrap();
         let ca = IssuingCa::new(domain.clone(), ca, ca_key).unwrap();
         Self { domain, anchor: root.der().to_vec(), ca }
     }
 
     fn identity(&self, subject: Subject) -> Arc<LiveIdentity> {
         let ips = vec!["127.0.0.1".parse().unwrap()];
-        let issued = self.ca.issue_identity(subject, Vec::new(), ips, std(HOUR), OffsetDateTime::now_utc());
+        let issued =
+            self.ca.issue_identity(subject, Vec::new(), ips, std(HOUR), OffsetDateTime::now_utc());
         let issued = issued.unwrap();
-        let chain = issued.chain.iter().map(|certificate| certificate.der().to_vec().into()).collect();
+        let chain =
+            issued.chain.iter().map(|certificate| certificate.der().to_vec().into()).collect();
         let key = PrivatePkcs8KeyDer::from(issued.key.to_pkcs8().unwrap().to_vec());
         LiveIdentity::from_pkcs8(chain, self.anchor.clone().into(), key).unwrap()
     }
@@ -66,9 +74,14 @@ fn std(duration: time::Duration) -> Duration {
 }
 
 fn trust(sites: &[&Site]) -> Arc<Trust> {
-    let domain =
-        |site: &&Site| (site.domain.clone(), Domain { anchors: vec![site.anchor.clone()], ..Domain::default() });
-    Trust::new(Bundle { sequence: 1, domains: sites.iter().map(domain).collect(), ..Bundle::default() })
+    let domain = |site: &&Site| {
+        (site.domain.clone(), Domain { anchors: vec![site.anchor.clone()], ..Domain::default() })
+    };
+    Trust::new(Bundle {
+        sequence: 1,
+        domains: sites.iter().map(domain).collect(),
+        ..Bundle::default()
+    })
 }
 
 fn cluster(name: &str) -> ClusterName {
@@ -109,7 +122,11 @@ impl Scripted {
 }
 
 impl AgentService for Scripted {
-    async fn read(&self, cluster: &ClusterName, known: &BTreeSet<WorkloadName>) -> Result<Desired, AgentServiceError> {
+    async fn read(
+        &self,
+        cluster: &ClusterName,
+        known: &BTreeSet<WorkloadName>,
+    ) -> Result<Desired, AgentServiceError> {
         self.note(&format!("read {known:?}"), cluster);
         if *cluster == self::cluster("unknown") {
             return Err(AgentServiceError::Unknown(cluster.clone()));
@@ -125,10 +142,15 @@ impl AgentService for Scripted {
     ) -> Result<Desired, AgentServiceError> {
         let mut changes = self.desired.subscribe();
         let next = changes.wait_for(|desired| desired.index > after).await;
-        next.map(|next| next.clone()).map_err(|error| AgentServiceError::Unavailable(error.to_string()))
+        next.map(|next| next.clone())
+            .map_err(|error| AgentServiceError::Unavailable(error.to_string()))
     }
 
-    async fn renew(&self, cluster: &ClusterName, renewal: Renewal) -> Result<RenewalMessages, AgentServiceError> {
+    async fn renew(
+        &self,
+        cluster: &ClusterName,
+        renewal: Renewal,
+    ) -> Result<RenewalMessages, AgentServiceError> {
         self.note("renew", cluster);
         let id = MembershipId { term: 1, node: 1, index: 1 };
         let voters = Voters::uniform([NodeId(1)]);
@@ -140,7 +162,11 @@ impl AgentService for Scripted {
         Ok(stream::iter(heard).boxed())
     }
 
-    async fn submit(&self, cluster: &ClusterName, envelope: Vec<u8>) -> Result<Outcome, AgentServiceError> {
+    async fn submit(
+        &self,
+        cluster: &ClusterName,
+        envelope: Vec<u8>,
+    ) -> Result<Outcome, AgentServiceError> {
         self.note(&format!("submit {}", envelope.len()), cluster);
         if envelope.is_empty() {
             return Err(AgentServiceError::Unavailable("there is no leader".to_owned()));
@@ -150,7 +176,13 @@ impl AgentService for Scripted {
 
     async fn sessions(&self, cluster: &ClusterName) -> Result<Sessions, AgentServiceError> {
         self.note("sessions", cluster);
-        Ok(Sessions { federation: FederationId::default(), generation: 2, last: 3, time: 4, open: Some(OPEN) })
+        Ok(Sessions {
+            federation: FederationId::default(),
+            generation: 2,
+            last: 3,
+            time: 4,
+            open: Some(OPEN),
+        })
     }
 
     async fn certify(&self, request: LoginRequest) -> Result<Certified, AgentServiceError> {
@@ -188,7 +220,8 @@ async fn served() -> Served {
     let node = site.identity(Subject::Node(NodeId::mint(0, 1)));
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let trust = trust(&[&site, &stranger]);
-    let acceptor = Acceptor::start(listener, Listener::Admin, trust, &node, Limits::default()).unwrap();
+    let acceptor =
+        Acceptor::start(listener, Listener::Admin, trust, &node, Limits::default()).unwrap();
     let address = acceptor.local_addr().into();
 
     let questions = Questions::new();
@@ -204,7 +237,10 @@ impl Served {
         // The first address refuses connections, so that the link tries the next one.
         let nobody = "127.0.0.1:1".parse().unwrap();
         let addresses = vec![nobody, self.address.clone()];
-        Link::new(DialTarget { who: DialAs::Agent(credentials), dialer: Dialer::default(), addresses }.dial())
+        Link::new(
+            DialTarget { who: DialAs::Agent(credentials), dialer: Dialer::default(), addresses }
+                .dial(),
+        )
     }
 
     fn calls(&self) -> Vec<String> {
@@ -254,7 +290,8 @@ async fn watch_delivers_changes_of_the_desired_state() {
 async fn renewals_envelopes_and_sessions_reach_the_daemon() {
     let served = served().await;
     let link = served.link(served.site.agent("one"));
-    let heard: Vec<_> = link.renew(&renewal("one")).await.unwrap().map(Result::unwrap).collect().await;
+    let heard: Vec<_> =
+        link.renew(&renewal("one")).await.unwrap().map(Result::unwrap).collect().await;
     assert!(matches!(
         &heard[..],
         [RenewalMessage::Membership(_), RenewalMessage::Answer(_), RenewalMessage::Refused(_)]
@@ -276,7 +313,9 @@ async fn agent_cannot_renew_another_clusters_lease() {
     let served = served().await;
     let link = served.link(served.site.agent("one"));
     let refused = link.renew(&renewal("two")).await.map(drop);
-    assert!(matches!(refused, Err(LinkError::Refused(why)) if why.contains("cannot renew the lease of two")));
+    assert!(
+        matches!(refused, Err(LinkError::Refused(why)) if why.contains("cannot renew the lease of two"))
+    );
     assert_eq!(served.calls(), [""; 0]);
     let unknown = served.link(served.site.agent("unknown"));
     let mut watch = unknown.watch(cluster("unknown"), &BTreeSet::new()).await.unwrap();
@@ -292,7 +331,8 @@ async fn only_agents_of_the_site_may_call() {
     for identity in [node, user, served.stranger.agent("one")] {
         let who = identity.id();
         // The client trusts both sites, so that the refusal comes from the server.
-        let credentials = TlsCredentials { trust: trust(&[&served.site, &served.stranger]), identity };
+        let credentials =
+            TlsCredentials { trust: trust(&[&served.site, &served.stranger]), identity };
         let target = DialTarget {
             who: DialAs::Agent(credentials),
             dialer: Dialer::default(),
@@ -310,11 +350,15 @@ async fn only_agents_of_the_site_may_call() {
 #[tokio::test]
 async fn caller_without_certificate_may_only_request_one() {
     let served = served().await;
-    let pinned =
-        Pinned { pin: Pin::of_certificate(&served.site.anchor).unwrap(), domain: Some(served.site.domain.clone()) };
+    let pinned = Pinned {
+        pin: Pin::of_certificate(&served.site.anchor).unwrap(),
+        domain: Some(served.site.domain.clone()),
+    };
     let dial = |pinned: Pinned| {
         let addresses = vec![served.address.clone()];
-        Link::new(DialTarget { who: DialAs::Nobody(pinned), dialer: Dialer::default(), addresses }.dial())
+        Link::new(
+            DialTarget { who: DialAs::Nobody(pinned), dialer: Dialer::default(), addresses }.dial(),
+        )
     };
     let request = LoginRequest {
         federation: FederationId::default(),
@@ -325,7 +369,8 @@ async fn caller_without_certificate_may_only_request_one() {
     };
 
     let link = dial(pinned.clone());
-    let certified = Certified { chain: vec![vec![1]], anchor: vec![2], anchors: vec![vec![2], vec![3]] };
+    let certified =
+        Certified { chain: vec![vec![1]], anchor: vec![2], anchors: vec![vec![2], vec![3]] };
     assert_eq!(link.certify(&request).await.unwrap(), certified);
     assert!(matches!(link.sessions().await, Err(LinkError::Refused(_))));
     assert_eq!(served.calls(), ["certify CSR"]);
@@ -345,12 +390,20 @@ async fn daemon_gets_answers_from_the_agent() {
         since: None,
         previous: false,
     });
-    assert_eq!(served.questions.ask(&cluster("one"), &query).await, Err(QueryError::NotHere(cluster("one"))));
+    assert_eq!(
+        served.questions.ask(&cluster("one"), &query).await,
+        Err(QueryError::NotHere(cluster("one")))
+    );
 
     let link = served.link(served.site.agent("one"));
     let mut questions = link.questions().await.unwrap();
     let answers = questions.answers();
-    let line = LogLine { pod: "p".to_owned(), container: "c".to_owned(), time: None, text: "hello".to_owned() };
+    let line = LogLine {
+        pod: "p".to_owned(),
+        container: "c".to_owned(),
+        time: None,
+        text: "hello".to_owned(),
+    };
     let found = AgentAnswer::Logs(vec![line]);
     let reply = found.clone();
     tokio::spawn(async move {
@@ -382,7 +435,9 @@ fn long_logs_lose_their_oldest_lines() {
         time: None,
         text: "x".repeat(number),
     };
-    let AgentAnswer::Logs(lines) = AgentAnswer::Logs((0..3_000).map(line).collect()).bounded(512 * 1024) else {
+    let AgentAnswer::Logs(lines) =
+        AgentAnswer::Logs((0..3_000).map(line).collect()).bounded(512 * 1024)
+    else {
         unreachable!()
     };
     assert!(!lines.is_empty() && lines.len() < 3_000);

@@ -36,16 +36,17 @@ pub struct Agent<D, U> {
 }
 
 impl<D: Driver, U: Uplink> Agent<D, U> {
-    /// Creates an agent without a lease (lease.md 9). The agent registers its start before it asks for a lease. Guards receive
-    /// its public key.
+    /// Creates an agent without a lease (lease.md 9). The agent registers its start before it asks
+    /// for a lease. Guards receive its public key.
     #[must_use]
     pub fn new(mut config: AgentConfig, parts: Parts<D, U>) -> Self {
         use std::fmt::Write as _;
-        config.settings.guard_key = parts.signer.public_key().point().iter().fold(String::new(), |mut text, byte| {
-            // Writing to a `String` cannot fail.
-            let _ = write!(text, "{byte:02x}");
-            text
-        });
+        config.settings.guard_key =
+            parts.signer.public_key().point().iter().fold(String::new(), |mut text, byte| {
+                // Writing to a `String` cannot fail.
+                let _ = write!(text, "{byte:02x}");
+                text
+            });
         let shared = Shared::new(config, parts.clock.clone());
         Self { outbox: Outbox::new(shared.clone()), shared, parts }
     }
@@ -73,15 +74,20 @@ impl<D: Driver, U: Uplink> Agent<D, U> {
         self.shared.lease_until().is_some()
     }
 
-    /// Runs until the future is dropped. After that, applied objects stay, and leases and grants expire by themselves.
+    /// Runs until the future is dropped. After that, applied objects stay, and leases and grants
+    /// expire by themselves.
     ///
     /// Fails if this process must exit.
     pub async fn run(self) -> Result<(), AgentError> {
         loop {
             let Recovered { generation } = self.run_until_recovery().await?;
-            tracing::warn!(generation, "the federation was recovered; registering this agent again");
+            tracing::warn!(
+                generation,
+                "the federation was recovered; registering this agent again"
+            );
 
-            // The recovery may have dropped any entry that this agent has seen or caused. So it continues like a new process.
+            // The recovery may have dropped any entry that this agent has seen or caused. So it
+            // continues like a new process.
             self.shared.forget_log();
             self.outbox.forget_log();
         }
@@ -89,8 +95,10 @@ impl<D: Driver, U: Uplink> Agent<D, U> {
 
     /// Registers a start, and works under it until the federation generation ends.
     async fn run_until_recovery(&self) -> Result<Recovered, AgentError> {
-        let Self { shared, outbox, parts: Parts { driver, uplink, signer, clock, sessions } } = self;
-        let mut author = Author::new(uplink.clone(), signer.clone(), clock.clone(), sessions.clone());
+        let Self { shared, outbox, parts: Parts { driver, uplink, signer, clock, sessions } } =
+            self;
+        let mut author =
+            Author::new(uplink.clone(), signer.clone(), clock.clone(), sessions.clone());
         let reconciler = Reconciler::new(shared.clone(), driver.clone(), outbox.clone());
 
         let registered = async move {
@@ -102,10 +110,15 @@ impl<D: Driver, U: Uplink> Agent<D, U> {
                     reporting::report(shared.clone(), outbox.clone(), author),
                 )
             };
-            beside(watching::watch(shared.clone(), driver.clone(), uplink.clone(), generation), working).await
+            beside(
+                watching::watch(shared.clone(), driver.clone(), uplink.clone(), generation),
+                working,
+            )
+            .await
         };
 
-        // These also run while the agent cannot register, because exclusive copies must be stopped once their lease has expired.
+        // These also run while the agent cannot register, because exclusive copies must be stopped
+        // once their lease has expired.
         let measuring = reporting::measure(shared.clone(), driver.clone(), outbox.clone());
         beside(registered, async { tokio::join!(reconciler.run(), measuring) }).await
     }

@@ -1,5 +1,6 @@
-//! The site's trust anchors, as its daemons reported them last. They replace those of the enrolment until the enrolment itself
-//! changes. With a new enrolment, the operator decides again which anchors to trust.
+//! The site's trust anchors, as its daemons reported them last. They replace those of the enrolment
+//! until the enrolment itself changes. With a new enrolment, the operator decides again which
+//! anchors to trust.
 
 use std::fs;
 use std::io;
@@ -44,21 +45,27 @@ impl AnchorStore {
         folder.join(FILE)
     }
 
-    /// Returns the stored anchors if they belong to an enrolment with the anchors `enrolled`, or else `enrolled`.
+    /// Returns the stored anchors if they belong to an enrolment with the anchors `enrolled`, or
+    /// else `enrolled`.
     pub(crate) async fn known(&self, enrolled: &[Der]) -> Vec<Der> {
         let path = self.0.clone();
-        let read = off_runtime(|| serde_json::from_slice::<AnchorsFile>(&fs::read(path?).ok()?).ok()).await;
+        let read =
+            off_runtime(|| serde_json::from_slice::<AnchorsFile>(&fs::read(path?).ok()?).ok())
+                .await;
         // Without a valid file, use the enrolment's anchors.
-        let told = read.ok().flatten().filter(|told| told.enrolled == enrolled && !told.told.is_empty());
+        let told =
+            read.ok().flatten().filter(|told| told.enrolled == enrolled && !told.told.is_empty());
         told.map_or_else(|| enrolled.to_vec(), |told| told.told)
     }
 
-    /// Stores the anchors that the daemons reported. If that fails, the daemons report them again after the next start, provided
-    /// that the enrolment's anchors are still valid.
+    /// Stores the anchors that the daemons reported. If that fails, the daemons report them again
+    /// after the next start, provided that the enrolment's anchors are still valid.
     pub(crate) async fn keep(&self, enrolled: &[Der], told: &[Der]) {
         let Some(path) = self.0.clone() else { return };
         let told = AnchorsFile { enrolled: enrolled.to_vec(), told: told.to_vec() };
-        let written = off_runtime(move || files::replace_json(&path, &told, files::PUBLIC).map_err(io::Error::from));
+        let written = off_runtime(move || {
+            files::replace_json(&path, &told, files::PUBLIC).map_err(io::Error::from)
+        });
         if let Err(error) = written.await.and_then(|written| written) {
             tracing::warn!(%error,
                 "cannot write the site's trust anchors to disk; the next start uses those in agent.json");

@@ -12,14 +12,17 @@ use crate::state::Shared;
 pub struct Answering(pub(crate) Arc<Shared>);
 
 impl Answering {
-    /// Removes everything that an earlier copy of the workload left here, at its owner's request. If the agent restarts, the
-    /// owner must repeat the request.
+    /// Removes everything that an earlier copy of the workload left here, at its owner's request.
+    /// If the agent restarts, the owner must repeat the request.
     ///
-    /// Fails if the request is for another cluster, if a copy of the workload is wanted here, or if the agent has not read the
-    /// desired state yet.
+    /// Fails if the request is for another cluster, if a copy of the workload is wanted here, or if
+    /// the agent has not read the desired state yet.
     pub fn clear(&self, clearing: &Clearing) -> Result<(), String> {
         if clearing.cluster != self.0.config.cluster {
-            return Err(format!("the request is for cluster {}, not for this one", clearing.cluster));
+            return Err(format!(
+                "the request is for cluster {}, not for this one",
+                clearing.cluster
+            ));
         }
         self.0.clear(&clearing.workload)?;
         tracing::info!(workload = %clearing.workload,
@@ -28,7 +31,11 @@ impl Answering {
     }
 
     /// Returns the result that applying each object of a workload would have.
-    pub async fn dry_run<D: Driver>(&self, driver: &Arc<D>, asked: ServerDryRun) -> Result<Vec<TriedObject>, String> {
+    pub async fn dry_run<D: Driver>(
+        &self,
+        driver: &Arc<D>,
+        asked: ServerDryRun,
+    ) -> Result<Vec<TriedObject>, String> {
         dry_run(driver.clone(), self.0.clone(), asked).await
     }
 }

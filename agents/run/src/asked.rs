@@ -46,12 +46,20 @@ async fn once<D: Driver>(
     }
 }
 
-async fn find<D: Driver>(driver: &Arc<D>, question: Question, answering: &Answering) -> Result<AgentAnswer, String> {
+async fn find<D: Driver>(
+    driver: &Arc<D>,
+    question: Question,
+    answering: &Answering,
+) -> Result<AgentAnswer, String> {
     let failed = |error: D::Error| error.to_string();
     match question {
         Question::Logs(query) => driver.logs(&query).await.map(AgentAnswer::Logs).map_err(failed),
-        Question::Events(workload) => driver.events(&workload).await.map(AgentAnswer::Events).map_err(failed),
-        Question::Data(workload) => data(&**driver, &workload).await.map(AgentAnswer::Data).map_err(failed),
+        Question::Events(workload) => {
+            driver.events(&workload).await.map(AgentAnswer::Events).map_err(failed)
+        }
+        Question::Data(workload) => {
+            data(&**driver, &workload).await.map(AgentAnswer::Data).map_err(failed)
+        }
         Question::Clear(clearing) => {
             let there = data(&**driver, &clearing.workload).await.map_err(failed)?;
             answering.clear(&clearing)?;
@@ -61,11 +69,16 @@ async fn find<D: Driver>(driver: &Arc<D>, question: Question, answering: &Answer
     }
 }
 
-/// Returns the objects that may hold data of a workload. The list is empty if the workload is not here.
-async fn data<D: Driver>(driver: &D, workload: &WorkloadName) -> Result<Vec<WorkloadData>, D::Error> {
+/// Returns the objects that may hold data of a workload. The list is empty if the workload is not
+/// here.
+async fn data<D: Driver>(
+    driver: &D,
+    workload: &WorkloadName,
+) -> Result<Vec<WorkloadData>, D::Error> {
     let observed = driver.observe(&[(workload.clone(), BTreeSet::new())].into()).await?;
-    let is_there =
-        |observed: &&Arc<ObservedCopy>| !matches!(observed.namespace, NamespaceState::Absent | NamespaceState::Foreign);
+    let is_there = |observed: &&Arc<ObservedCopy>| {
+        !matches!(observed.namespace, NamespaceState::Absent | NamespaceState::Foreign)
+    };
     let Some(observed) = observed.get(workload).filter(is_there) else { return Ok(Vec::new()) };
     let claims = driver.volume_claims(workload).await?;
     Ok(WorkloadData::of(workload, observed, &claims).into_iter().collect())

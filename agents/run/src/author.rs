@@ -17,16 +17,19 @@ use crate::blocking::off_runtime;
 use crate::clock::Clock;
 use crate::uplink::Uplink;
 
-/// The validity of an envelope, in milliseconds. It is long enough to find a leader, and below the limit of 15 min.
+/// The validity of an envelope, in milliseconds. It is long enough to find a leader, and below the
+/// limit of 15 min.
 const VALIDITY: Millis = 5 * 60 * 1000;
-/// Each author shortens the validity by a random time below this, in milliseconds. Otherwise two agents of one cluster that
-/// register at the same moment would sign the same bytes, and both get the same incarnation.
+/// Each author shortens the validity by a random time below this, in milliseconds. Otherwise two
+/// agents of one cluster that register at the same moment would sign the same bytes, and both get
+/// the same incarnation.
 const VALIDITY_SPREAD: Millis = 60 * 1000;
 /// A session is no longer used if it ends within this time, in milliseconds.
 const MIN_REMAINING: Millis = 20 * 60 * 1000;
 /// Delay before a command with an unknown outcome is submitted again.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
-/// The number of sequence numbers that are reserved at a time. A restart loses those that were not used.
+/// The number of sequence numbers that are reserved at a time. A restart loses those that were not
+/// used.
 const BLOCK: u64 = 64;
 
 /// Why a command was not submitted, or why its outcome is unknown.
@@ -40,7 +43,9 @@ pub enum AuthorError {
     Keep { path: PathBuf, source: std::io::Error },
     #[error("cannot open a session: {0}")]
     Session(String),
-    #[error("the daemon is in federation generation {found}, but this agent has registered in generation {own}")]
+    #[error(
+        "the daemon is in federation generation {found}, but this agent has registered in generation {own}"
+    )]
     OtherGeneration { found: u32, own: u32 },
 }
 
@@ -70,12 +75,14 @@ impl SessionStore {
         let Some(path) = self.0.clone() else { return Ok(()) };
         let keep = |source| AuthorError::Keep { path: path.clone(), source };
         let file = path.clone();
-        let written = off_runtime(move || files::replace_json(&file, &session, files::PUBLIC)).await;
+        let written =
+            off_runtime(move || files::replace_json(&file, &session, files::PUBLIC)).await;
         written.map_err(keep)?.map_err(|error| keep(error.into()))
     }
 }
 
-/// Returns true if the federation does not know the session, or if another process has used it in the meantime.
+/// Returns true if the federation does not know the session, or if another process has used it in
+/// the meantime.
 const fn rejects_session(outcome: &Outcome) -> bool {
     matches!(
         outcome,
@@ -115,19 +122,36 @@ pub struct Author<U> {
 
 impl<U: Uplink> Author<U> {
     #[must_use]
-    pub fn new(uplink: U, signer: Arc<dyn Signer>, clock: Arc<dyn Clock>, store: SessionStore) -> Self {
+    pub fn new(
+        uplink: U,
+        signer: Arc<dyn Signer>,
+        clock: Arc<dyn Clock>,
+        store: SessionStore,
+    ) -> Self {
         let key = key_id(signer.public_key());
         let validity = VALIDITY - RandomState::new().hash_one(()) % VALIDITY_SPREAD;
-        Self { uplink, signer, key, clock, store, session: None, reserved: 0..0, validity, generation: None }
+        Self {
+            uplink,
+            signer,
+            key,
+            clock,
+            store,
+            session: None,
+            reserved: 0..0,
+            validity,
+            generation: None,
+        }
     }
 
-    /// Signs only for the federation generation of the last accepted command from now on, and returns that generation. Reports
-    /// name epochs and rounds, which may mean something else after a recovery.
+    /// Signs only for the federation generation of the last accepted command from now on, and
+    /// returns that generation. Reports name epochs and rounds, which may mean something else after
+    /// a recovery.
     pub(crate) fn keep_generation(&mut self) -> u32 {
         *self.generation.insert(self.session.as_ref().map_or(0, |(_, session)| session.generation))
     }
 
-    /// Signs a command and waits for its outcome. After [`AuthorError::Link`] the command may have been applied.
+    /// Signs a command and waits for its outcome. After [`AuthorError::Link`] the command may have
+    /// been applied.
     pub async fn submit(&mut self, command: &Command) -> Result<Outcome, AuthorError> {
         for _ in 0..2 {
             let (sessions, session) = self.session().await?;
@@ -140,11 +164,13 @@ impl<U: Uplink> Author<U> {
                 _ => return Ok(outcome),
             }
         }
-        Err(AuthorError::Session("the federation does not know the sessions that this agent opened".to_owned()))
+        Err(AuthorError::Session(
+            "the federation does not know the sessions that this agent opened".to_owned(),
+        ))
     }
 
-    /// Like [`Author::submit`], for a command that must not be applied twice. While the outcome is unknown, the same envelope is
-    /// submitted again, and the federation applies it at most once.
+    /// Like [`Author::submit`], for a command that must not be applied twice. While the outcome is
+    /// unknown, the same envelope is submitted again, and the federation applies it at most once.
     ///
     /// Fails if nothing was submitted, or if the daemon refused the envelope.
     pub async fn submit_once(&mut self, command: &Command) -> Result<Outcome, AuthorError> {
@@ -160,7 +186,9 @@ impl<U: Uplink> Author<U> {
                     return Ok(outcome);
                 }
                 Err(refused @ LinkError::Refused(_)) => return Err(refused.into()),
-                Err(error) => tracing::info!(%error, "no outcome for a submitted change; submitting it again"),
+                Err(error) => {
+                    tracing::info!(%error, "no outcome for a submitted change; submitting it again")
+                }
             }
             tokio::time::sleep(RETRY_DELAY).await;
         }
@@ -169,7 +197,9 @@ impl<U: Uplink> Author<U> {
     async fn session(&mut self) -> Result<(Sessions, Session), AuthorError> {
         let now = self.clock.wall();
         let lives = |session: &Session| session.until > now.saturating_add(MIN_REMAINING);
-        if let Some((sessions, session)) = self.session.clone().filter(|(_, session)| lives(session)) {
+        if let Some((sessions, session)) =
+            self.session.clone().filter(|(_, session)| lives(session))
+        {
             return Ok((sessions, session));
         }
         let sessions = self.uplink.sessions().await?;
@@ -179,8 +209,10 @@ impl<U: Uplink> Author<U> {
 
         let stored = self.store.read().await;
         let (generation, number) = (sessions.generation, sessions.last);
-        let known = stored.filter(|stored| (stored.generation, stored.number) == (generation, number));
-        // Another process may have opened or used the session, and some of its envelopes may still be on their way.
+        let known =
+            stored.filter(|stored| (stored.generation, stored.number) == (generation, number));
+        // Another process may have opened or used the session, and some of its envelopes may still
+        // be on their way.
         let open = sessions.open.map(|open| {
             let next = open.highest.saturating_add(BLOCK).max(known.map_or(0, |known| known.next));
             Session { generation, number, until: open.until, next }
@@ -204,7 +236,8 @@ impl<U: Uplink> Author<U> {
             let envelope = self.sign(sessions, number, 0, Command::OpenSession {})?;
             match self.uplink.submit(envelope).await? {
                 Outcome::Accepted(Accepted::SessionOpened { until }) => {
-                    let session = Session { generation: sessions.generation, number, until, next: 1 };
+                    let session =
+                        Session { generation: sessions.generation, number, until, next: 1 };
                     self.store.write(session).await?;
                     return Ok(session);
                 }
@@ -212,7 +245,9 @@ impl<U: Uplink> Author<U> {
                 other => return Err(AuthorError::Session(format!("{other:?}"))),
             }
         }
-        Err(AuthorError::Session("another process uses the same key; run only one agent for each cluster".to_owned()))
+        Err(AuthorError::Session(
+            "another process uses the same key; run only one agent for each cluster".to_owned(),
+        ))
     }
 
     async fn sequence(&mut self, mut session: Session) -> Result<u64, AuthorError> {
@@ -231,7 +266,13 @@ impl<U: Uplink> Author<U> {
         Ok(sequence)
     }
 
-    fn sign(&self, sessions: &Sessions, session: u64, sequence: u64, command: Command) -> Result<Vec<u8>, AuthorError> {
+    fn sign(
+        &self,
+        sessions: &Sessions,
+        session: u64,
+        sequence: u64,
+        command: Command,
+    ) -> Result<Vec<u8>, AuthorError> {
         let statement = Statement::new(
             (sessions.federation, sessions.generation),
             self.key,

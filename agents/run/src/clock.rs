@@ -7,7 +7,8 @@ use verbund_lease::Tick;
 use verbund_model::resource::Millis;
 
 pub trait Clock: Send + Sync + 'static {
-    /// Returns milliseconds of a clock that includes time in suspension and never goes back (lease.md 1).
+    /// Returns milliseconds of a clock that includes time in suspension and never goes back
+    /// (lease.md 1).
     fn tick(&self) -> Tick;
 
     /// Returns the wall clock in milliseconds since 1970.

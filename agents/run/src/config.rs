@@ -19,8 +19,8 @@ pub struct AgentConfig {
     pub measure: Duration,
     /// Age at which the last reported measurement is reported again, even if nothing has changed.
     pub measurement_age: Duration,
-    /// How long after the agent's start exclusive copies may keep running without a lease. Used until the agent knows how long
-    /// leases last.
+    /// How long after the agent's start exclusive copies may keep running without a lease. Used
+    /// until the agent knows how long leases last.
     pub start_grace: Duration,
     /// Maximum number of workloads that the agent changes at the same time.
     pub parallel: usize,

@@ -7,8 +7,8 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use verbund_agent_core::postgres::{
-    DatabaseReading, Observer, Sample, Seen, is_down, is_full, is_hopeless, needs_frequent_samples, waits_for_operator,
-    wanted_major,
+    DatabaseReading, Observer, Sample, Seen, is_down, is_full, is_hopeless, needs_frequent_samples,
+    waits_for_operator, wanted_major,
 };
 use verbund_agent_core::{DesiredCopy, DesiredDatabase, DesiredRole, Driver, LogQuery};
 use verbund_lease::Tick;
@@ -23,11 +23,13 @@ use crate::state::Shared;
 const INTERVAL: Tick = 2_000;
 /// Interval while a workload waits for its database.
 const SHORT_INTERVAL: Duration = Duration::from_millis(250);
-/// How long after a change of the copy or its replication the short interval is used, in milliseconds.
+/// How long after a change of the copy or its replication the short interval is used, in
+/// milliseconds.
 const HURRY: Tick = 60_000;
 /// Interval at which the operator is made to check a database whose role changes, in milliseconds.
 const NUDGE_INTERVAL: Tick = 500;
-/// Least and greatest time for a sample, in milliseconds. Between them, it may take twice as long as the last one.
+/// Least and greatest time for a sample, in milliseconds. Between them, it may take twice as long
+/// as the last one.
 const TIMEOUTS: (Tick, Tick) = (2_000, 16_000);
 const MAX_PARALLEL: usize = 16;
 /// Number of log lines to search for the reason why a replica receives nothing.
@@ -96,21 +98,31 @@ pub(crate) async fn sample<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outbo
     }
 }
 
-/// Returns at most `room` copies whose databases must be sampled now, those that have waited longest first.
-fn due(shared: &Shared, all: &mut BTreeMap<WorkloadName, Watched>, room: usize) -> Vec<Arc<DesiredCopy>> {
+/// Returns at most `room` copies whose databases must be sampled now, those that have waited
+/// longest first.
+fn due(
+    shared: &Shared,
+    all: &mut BTreeMap<WorkloadName, Watched>,
+    room: usize,
+) -> Vec<Arc<DesiredCopy>> {
     let (Some(desired), now) = (shared.desired(), shared.clock.tick()) else { return Vec::new() };
     all.retain(|name, watched| {
-        watched.is_running || desired.workloads.get(name).is_some_and(|copy| copy.database.is_some())
+        watched.is_running
+            || desired.workloads.get(name).is_some_and(|copy| copy.database.is_some())
     });
 
     let mut due = Vec::new();
     for copy in desired.workloads.values().filter(|copy| copy.database.is_some()) {
         let watched = all.entry(copy.workload.clone()).or_default();
         if !watched.copy.as_ref().is_some_and(|before| Arc::ptr_eq(before, copy)) {
-            (watched.copy, watched.changed, watched.major) = (Some(copy.clone()), now, wanted_major(copy));
+            (watched.copy, watched.changed, watched.major) =
+                (Some(copy.clone()), now, wanted_major(copy));
         }
-        let hurries = now < watched.changed + HURRY && needs_frequent_samples(copy, &shared.seen_database(copy));
-        if !watched.is_running && (hurries || watched.sampled <= watched.changed || now >= watched.sampled + INTERVAL) {
+        let hurries = now < watched.changed + HURRY
+            && needs_frequent_samples(copy, &shared.seen_database(copy));
+        if !watched.is_running
+            && (hurries || watched.sampled <= watched.changed || now >= watched.sampled + INTERVAL)
+        {
             due.push((watched.sampled, copy));
         }
     }
@@ -124,7 +136,8 @@ fn due(shared: &Shared, all: &mut BTreeMap<WorkloadName, Watched>, room: usize) 
     due.into_iter().take(room).map(start).collect()
 }
 
-/// Reads the state of a database, and the address at which other sites reach it. `major` is the version that it should have.
+/// Reads the state of a database, and the address at which other sites reach it. `major` is the
+/// version that it should have.
 async fn look<D: Driver>(
     driver: &D,
     copy: &DesiredCopy,
@@ -142,29 +155,39 @@ async fn look<D: Driver>(
             seen.sample = Sample::parse(metrics);
             seen.is_full = seen.sample.is_none() && is_full(metrics);
             seen.is_down = seen.sample.is_none() && is_down(metrics);
-            seen.needs_upgrade = seen.sample.and_then(|sample| sample.end).is_some_and(|end| Some(end.major) < major);
+            seen.needs_upgrade = seen
+                .sample
+                .and_then(|sample| sample.end)
+                .is_some_and(|end| Some(end.major) < major);
 
-            let trouble =
-                if seen.is_full { "all connections to PostgreSQL are taken" } else { "PostgreSQL does not answer" };
+            let trouble = if seen.is_full {
+                "all connections to PostgreSQL are taken"
+            } else {
+                "PostgreSQL does not answer"
+            };
             seen.trouble = seen.sample.is_none().then(|| trouble.to_owned());
         }
         Some(Err(error)) => seen.trouble = Some(error.clone()),
         None if copy.role == DesiredRole::Standby => {
             let claims = driver.volume_claims(workload).await.map_err(failed)?;
-            let own = claims.iter().filter(|claim| claim["metadata"]["labels"]["cnpg.io/cluster"] == *data.postgres);
+            let own = claims
+                .iter()
+                .filter(|claim| claim["metadata"]["labels"]["cnpg.io/cluster"] == *data.postgres);
             seen.claims = Some(own.count());
         }
         None => {}
     }
 
-    let may_be_stuck = seen.sample.map_or(seen.trouble.is_some(), |sample| !sample.writable && !sample.receiving);
+    let may_be_stuck =
+        seen.sample.map_or(seen.trouble.is_some(), |sample| !sample.writable && !sample.receiving);
     if copy.role == DesiredRole::Standby && may_be_stuck {
         seen.hopeless = cannot_catch_up(driver, workload, &reading).await;
     }
     Ok((seen, reading.address()))
 }
 
-/// Makes the operator check a database whose role changes. It would check some steps again only after 10 s.
+/// Makes the operator check a database whose role changes. It would check some steps again only
+/// after 10 s.
 async fn nudge<D: Driver>(driver: &D, copy: &DesiredCopy, mark: u64) {
     if let Some(wanted) = copy.database.as_ref().filter(|_| waits_for_operator(copy))
         && let Err(error) = driver.nudge(&copy.workload, &wanted.data, mark).await
@@ -173,15 +196,27 @@ async fn nudge<D: Driver>(driver: &D, copy: &DesiredCopy, mark: u64) {
     }
 }
 
-async fn cannot_catch_up<D: Driver>(driver: &D, workload: &WorkloadName, reading: &DatabaseReading) -> bool {
-    let pod = reading.pod.as_ref().and_then(|pod| pod["metadata"]["name"].as_str()).map(str::to_owned);
+async fn cannot_catch_up<D: Driver>(
+    driver: &D,
+    workload: &WorkloadName,
+    reading: &DatabaseReading,
+) -> bool {
+    let pod =
+        reading.pod.as_ref().and_then(|pod| pod["metadata"]["name"].as_str()).map(str::to_owned);
     let (workload, container) = (workload.clone(), Some("postgres".to_owned()));
-    let query = LogQuery { workload, pod, container, tail: LOG_LINES, since: None, previous: false };
+    let query =
+        LogQuery { workload, pod, container, tail: LOG_LINES, since: None, previous: false };
     driver.logs(&query).await.is_ok_and(|lines| lines.iter().any(|line| is_hopeless(&line.text)))
 }
 
 /// Returns a report if the log has another address.
-fn new_address(copy: &DesiredCopy, here: &ClusterName, address: Option<Address>) -> Option<DatabaseReport> {
+fn new_address(
+    copy: &DesiredCopy,
+    here: &ClusterName,
+    address: Option<Address>,
+) -> Option<DatabaseReport> {
     let log = copy.database.as_ref()?.replication.as_ref()?;
-    address.filter(|address| log.address(here) != Some(address)).map(|address| DatabaseReport::Reachable { address })
+    address
+        .filter(|address| log.address(here) != Some(address))
+        .map(|address| DatabaseReport::Reachable { address })
 }

@@ -1,4 +1,5 @@
-//! Dry runs. The agent asks the cluster's API server for the result of applying a workload, before a user applies it.
+//! Dry runs. The agent asks the cluster's API server for the result of applying a workload, before
+//! a user applies it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -7,8 +8,8 @@ use futures::StreamExt as _;
 use verbund_agent_core::dry_run::{ToTry, closed_namespace, objects};
 use verbund_agent_core::postgres::{Database, Seen};
 use verbund_agent_core::{
-    Cluster, Context, Desired, Driver, MirrorAnswers, MirrorNeeds, NamespaceState, Object, ServerDryRun, TriedObject,
-    TryOutcome, base, keys,
+    Cluster, Context, Desired, Driver, MirrorAnswers, MirrorNeeds, NamespaceState, Object,
+    ServerDryRun, TriedObject, TryOutcome, base, keys,
 };
 use verbund_model::WorkloadName;
 
@@ -18,8 +19,9 @@ use crate::state::Shared;
 const TIMEOUT: Duration = Duration::from_secs(10);
 const MAX_PARALLEL: usize = 4;
 
-/// Returns the result that applying each object would have. An API server accepts objects only in an existing namespace. So a
-/// workload without one gets a closed namespace for the duration of the dry run.
+/// Returns the result that applying each object would have. An API server accepts objects only in
+/// an existing namespace. So a workload without one gets a closed namespace for the duration of the
+/// dry run.
 pub(crate) async fn dry_run<D: Driver>(
     driver: Arc<D>,
     shared: Arc<Shared>,
@@ -28,12 +30,17 @@ pub(crate) async fn dry_run<D: Driver>(
     if asked.cluster != shared.config.cluster {
         return Err(format!("the request is for cluster {}, not for this one", asked.cluster));
     }
-    // Use a separate task, so that the namespace is removed even if the caller no longer waits for the answer.
+    // Use a separate task, so that the namespace is removed even if the caller no longer waits for
+    // the answer.
     let task = tokio::spawn(async move { tried(&*driver, &shared, &asked).await });
     task.await.map_err(|error| error.to_string())?
 }
 
-async fn tried<D: Driver>(driver: &D, shared: &Arc<Shared>, asked: &ServerDryRun) -> Result<Vec<TriedObject>, String> {
+async fn tried<D: Driver>(
+    driver: &D,
+    shared: &Arc<Shared>,
+    asked: &ServerDryRun,
+) -> Result<Vec<TriedObject>, String> {
     let name = &asked.workload.name;
     let target = shared.target(name);
     let copy = asked.copy(target.copy.as_deref());
@@ -54,19 +61,25 @@ async fn tried<D: Driver>(driver: &D, shared: &Arc<Shared>, asked: &ServerDryRun
     let observed = observed.map_err(|error| error.to_string())?;
     let observed = observed.get(name).ok_or("the cluster did not report which objects exist")?;
 
-    let mirror = MirrorNeeds::of(&copy, observed, context.cluster, false).answered(&MirrorAnswers::new());
+    let mirror =
+        MirrorNeeds::of(&copy, observed, context.cluster, false).answered(&MirrorAnswers::new());
     let database = Database::of(&copy, observed, &shared.config.cluster, Seen::default());
     let context = Context { mirror: Some(&mirror), database: database.as_ref(), ..context };
     let wanted = objects(&copy, observed, &context).map_err(|unfit| unfit.to_string())?;
 
     match &observed.namespace {
         NamespaceState::Ours(_) => return each(driver, name, wanted).await,
-        NamespaceState::Foreign => return Err(format!("the namespace {name} exists and does not belong to Verbund")),
-        NamespaceState::Terminating { .. } => return Err(format!("the namespace {name} is still being removed")),
+        NamespaceState::Foreign => {
+            return Err(format!("the namespace {name} exists and does not belong to Verbund"));
+        }
+        NamespaceState::Terminating { .. } => {
+            return Err(format!("the namespace {name} is still being removed"));
+        }
         NamespaceState::Absent => {}
     }
 
-    // No other task touches the namespace until it is removed again. Fails if a copy is about to use it.
+    // No other task touches the namespace until it is removed again. Fails if a copy is about to
+    // use it.
     let _aside = shared.set_aside(name)?;
     let tried = match make(driver, name, closed_namespace(&copy, context.settings)).await {
         Ok(()) => each(driver, name, wanted).await,
@@ -80,7 +93,11 @@ async fn tried<D: Driver>(driver: &D, shared: &Arc<Shared>, asked: &ServerDryRun
     tried
 }
 
-async fn make<D: Driver>(driver: &D, workload: &WorkloadName, objects: Vec<Object>) -> Result<(), String> {
+async fn make<D: Driver>(
+    driver: &D,
+    workload: &WorkloadName,
+    objects: Vec<Object>,
+) -> Result<(), String> {
     for object in objects {
         driver.apply(workload, &object).await.map_err(|error| error.to_string())?;
     }
@@ -88,7 +105,11 @@ async fn make<D: Driver>(driver: &D, workload: &WorkloadName, objects: Vec<Objec
 }
 
 /// Tries the objects whose result is not known yet.
-async fn each<D: Driver>(driver: &D, workload: &WorkloadName, wanted: Vec<ToTry>) -> Result<Vec<TriedObject>, String> {
+async fn each<D: Driver>(
+    driver: &D,
+    workload: &WorkloadName,
+    wanted: Vec<ToTry>,
+) -> Result<Vec<TriedObject>, String> {
     let one = |(object, known): ToTry| async move {
         let (outcome, warnings) = match known {
             Some(outcome) => (outcome, Vec::new()),
@@ -97,7 +118,11 @@ async fn each<D: Driver>(driver: &D, workload: &WorkloadName, wanted: Vec<ToTry>
                 (TryOutcome::Untried { reason }, Vec::new())
             }),
         };
-        TriedObject { object: format!("{} {}", object.key.kind.kind, object.key.name), outcome, warnings }
+        TriedObject {
+            object: format!("{} {}", object.key.kind.kind, object.key.name),
+            outcome,
+            warnings,
+        }
     };
     let all = futures::stream::iter(wanted.into_iter().map(one)).buffered(MAX_PARALLEL).collect();
     let tried = tokio::time::timeout(TIMEOUT, all).await;

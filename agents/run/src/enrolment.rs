@@ -1,5 +1,5 @@
-//! The folder of an agent. It contains the agent's cluster, the addresses of its site's daemons, and the key with which the agent
-//! signs.
+//! The folder of an agent. It contains the agent's cluster, the addresses of its site's daemons,
+//! and the key with which the agent signs.
 //!
 //! ```text
 //! FOLDER/agent.json        the enrolment; nothing in it is secret
@@ -8,7 +8,8 @@
 //! FOLDER/anchors.json      the site's trust anchors, as its daemons reported them last
 //! ```
 //!
-//! In a cluster the first two come from a mounted Secret, in one read-only folder: see [`Enrolment::take_over`].
+//! In a cluster the first two come from a mounted Secret, in one read-only folder: see
+//! [`Enrolment::take_over`].
 
 use std::fs;
 use std::io;
@@ -17,7 +18,10 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use verbund_identity::TrustDomain;
-use verbund_keys::{CreateError, KdfParameters, KeyFile, KeyLabel, Passphrase, ReadError, Signer, UnlockError, files};
+use verbund_keys::{
+    CreateError, KdfParameters, KeyFile, KeyLabel, Passphrase, ReadError, Signer, UnlockError,
+    files,
+};
 use verbund_model::resource::Der;
 use verbund_model::{ClusterName, FederationId, PublicKey, SiteName};
 
@@ -77,23 +81,24 @@ impl Enrolment {
         TrustDomain { site: self.site.clone(), federation: self.federation_name.clone() }
     }
 
-    /// Creates the agent's key, encrypted with a passphrase, and returns its public half, which a Plattformbetreiber registers.
-    /// Fails if the folder already has a key.
+    /// Creates the agent's key, encrypted with a passphrase, and returns its public half, which a
+    /// Plattformbetreiber registers. Fails if the folder already has a key.
     pub fn make_key(
         folder: &Path,
         passphrase: &Passphrase,
         parameters: KdfParameters,
     ) -> Result<PublicKey, EnrolmentError> {
         let keys = folder.join(KEYS);
-        fs::create_dir_all(&keys).map_err(|source| EnrolmentError::Io { path: keys.clone(), source })?;
+        fs::create_dir_all(&keys)
+            .map_err(|source| EnrolmentError::Io { path: keys.clone(), source })?;
         // Agents sign envelopes as users do, so their key has the same label.
         let file = KeyFile::create(&keys.join(KEY), KeyLabel::User, passphrase, parameters)?;
         Ok(file.public_key().clone())
     }
 
-    /// Copies `agent.json` and `agent.key` from the folder `from` to the agent's own folder, where only the owner can read the
-    /// key. `from` may be a mounted Secret, whose files a group can read. Replaces files that differ. A new key also removes the
-    /// old session.
+    /// Copies `agent.json` and `agent.key` from the folder `from` to the agent's own folder, where
+    /// only the owner can read the key. `from` may be a mounted Secret, whose files a group can
+    /// read. Replaces files that differ. A new key also removes the old session.
     ///
     /// Fails without any change if the files belong to another agent.
     pub fn take_over(from: &Path, folder: &Path) -> Result<(), EnrolmentError> {
@@ -111,14 +116,19 @@ impl Enrolment {
         fs::create_dir_all(&keys).map_err(|source| io(&keys, source))?;
         if take(&from.join(KEY), &keys.join(KEY))? {
             match fs::remove_file(folder.join(SESSION)) {
-                Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(io(&folder.join(SESSION), error)),
+                Err(error) if error.kind() != io::ErrorKind::NotFound => {
+                    return Err(io(&folder.join(SESSION), error));
+                }
                 _ => {}
             }
         }
         take(&from.join(FILE), &folder.join(FILE)).map(drop)
     }
 
-    pub fn open_key(folder: &Path, passphrase: &Passphrase) -> Result<Arc<dyn Signer>, EnrolmentError> {
+    pub fn open_key(
+        folder: &Path,
+        passphrase: &Passphrase,
+    ) -> Result<Arc<dyn Signer>, EnrolmentError> {
         let file = KeyFile::read(&folder.join(KEYS).join(KEY))?;
         file.expect_label(KeyLabel::User)?;
         Ok(Arc::new(file.unlock(passphrase)?))
@@ -153,8 +163,8 @@ impl Enrolment {
         if length > MAX_FILE {
             return Err(damaged(format!("it has {length} bytes; at most {MAX_FILE} are allowed")));
         }
-        let enrolment: Self =
-            serde_json::from_slice(&fs::read(&path).map_err(io)?).map_err(|error| damaged(error.to_string()))?;
+        let enrolment: Self = serde_json::from_slice(&fs::read(&path).map_err(io)?)
+            .map_err(|error| damaged(error.to_string()))?;
 
         if enrolment.v != VERSION {
             return Err(damaged(format!(
@@ -163,7 +173,9 @@ impl Enrolment {
             )));
         }
         if enrolment.addresses.is_empty() || enrolment.anchors.is_empty() {
-            return Err(damaged("it contains no address or no trust anchor of the site".to_owned()));
+            return Err(damaged(
+                "it contains no address or no trust anchor of the site".to_owned(),
+            ));
         }
         Ok(enrolment)
     }
@@ -229,8 +241,11 @@ mod tests {
     #[test]
     fn take_over_accepts_only_the_same_cluster() {
         use std::os::unix::fs::PermissionsExt as _;
-        let (made, secret, folder) =
-            (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        let (made, secret, folder) = (
+            tempfile::tempdir().unwrap(),
+            tempfile::tempdir().unwrap(),
+            tempfile::tempdir().unwrap(),
+        );
         let passphrase = Passphrase::new("a passphrase of some length").unwrap();
         let parameters = KdfParameters { memory_kib: 8 * 1024, passes: 1, lanes: 1 };
 
@@ -240,7 +255,8 @@ mod tests {
             for (from, to) in [("agent.json", "agent.json"), ("keys/agent.key", "agent.key")] {
                 let _before = fs::remove_file(secret.path().join(to));
                 fs::copy(made.join(from), secret.path().join(to)).unwrap();
-                fs::set_permissions(secret.path().join(to), fs::Permissions::from_mode(0o440)).unwrap();
+                fs::set_permissions(secret.path().join(to), fs::Permissions::from_mode(0o440))
+                    .unwrap();
             }
             public
         };
@@ -263,7 +279,10 @@ mod tests {
 
         // Files for another cluster are refused, and nothing changes.
         let other = tempfile::tempdir().unwrap();
-        hand_in(other.path(), &Enrolment { cluster: ClusterName::new("two").unwrap(), ..enrolment() });
+        hand_in(
+            other.path(),
+            &Enrolment { cluster: ClusterName::new("two").unwrap(), ..enrolment() },
+        );
         assert!(matches!(
             Enrolment::take_over(secret.path(), folder.path()),
             Err(EnrolmentError::Other { found, .. }) if found.as_str() == "one"

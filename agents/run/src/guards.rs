@@ -15,8 +15,8 @@ use verbund_tls::Repeats;
 
 use crate::state::Shared;
 
-/// The maximum number of answers to one address in each [`WINDOW`]. A guard asks up to four times a second, and the guards of a
-/// whole node may share its address.
+/// The maximum number of answers to one address in each [`WINDOW`]. A guard asks up to four times a
+/// second, and the guards of a whole node may share its address.
 const MAX_ANSWERS: u32 = 1_000;
 const WINDOW: Duration = Duration::from_secs(1);
 
@@ -25,14 +25,20 @@ const WINDOW: Duration = Duration::from_secs(1);
 pub struct GuardService(pub(crate) Arc<Shared>);
 
 impl GuardService {
-    /// Decides whether a container may run, and for how long from the moment at which the guard sent its question.
+    /// Decides whether a container may run, and for how long from the moment at which the guard
+    /// sent its question.
     pub fn answer(&self, question: &Question) -> Result<Grant, Denied> {
         self.0.answer(question)
     }
 }
 
-/// Answers guards on a socket, with signatures of the agent's key. Returns only when the socket fails.
-pub async fn serve_guards(socket: UdpSocket, service: GuardService, signer: Arc<dyn Signer>) -> io::Error {
+/// Answers guards on a socket, with signatures of the agent's key. Returns only when the socket
+/// fails.
+pub async fn serve_guards(
+    socket: UdpSocket,
+    service: GuardService,
+    signer: Arc<dyn Signer>,
+) -> io::Error {
     let mut desk = Desk::new(service, signer);
     let mut bytes = [0; wire::QUESTION + 1];
     loop {
@@ -49,9 +55,10 @@ pub async fn serve_guards(socket: UdpSocket, service: GuardService, signer: Arc<
     }
 }
 
-/// Answers guards, and protects the agent from other senders. Every machine in the cluster's network can send to the desk, and
-/// each signature costs processor time. So the desk only answers questions that a guard of this cluster may ask, and limits the
-/// number of answers to each address.
+/// Answers guards, and protects the agent from other senders. Every machine in the cluster's
+/// network can send to the desk, and each signature costs processor time. So the desk only answers
+/// questions that a guard of this cluster may ask, and limits the number of answers to each
+/// address.
 struct Desk {
     service: GuardService,
     signer: Arc<dyn Signer>,
@@ -63,7 +70,13 @@ struct Desk {
 
 impl Desk {
     fn new(service: GuardService, signer: Arc<dyn Signer>) -> Self {
-        Self { service, signer, answered: BTreeMap::new(), since: Instant::now(), flooding: Repeats::default() }
+        Self {
+            service,
+            signer,
+            answered: BTreeMap::new(),
+            since: Instant::now(),
+            flooding: Repeats::default(),
+        }
     }
 
     /// Returns the answer to a datagram, or `None` if the datagram must not be answered.

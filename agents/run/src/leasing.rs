@@ -11,13 +11,14 @@ use verbund_agent_core::Right;
 use crate::state::Shared;
 use crate::uplink::Uplink;
 
-/// The interval of renewals while the lease is about to expire. There are two reasons for that. The agent may have just started,
-/// so that guards still use grants of its predecessor and the voters may not know of the start yet. Or its daemon cannot be
-/// reached, because it restarts.
+/// The interval of renewals while the lease is about to expire. There are two reasons for that. The
+/// agent may have just started, so that guards still use grants of its predecessor and the voters
+/// may not know of the start yet. Or its daemon cannot be reached, because it restarts.
 const URGENT_INTERVAL: Duration = Duration::from_millis(200);
 const MAX_PENDING: usize = 16;
 
-/// Renews the lease. Each renewal waits for its answers separately, so that a slow one does not delay the next. Never returns.
+/// Renews the lease. Each renewal waits for its answers separately, so that a slow one does not
+/// delay the next. Never returns.
 pub(crate) async fn renew<U: Uplink>(shared: Arc<Shared>, uplink: U) {
     let mut ticks = tokio::time::interval(shared.config.renew);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -52,7 +53,11 @@ pub(crate) async fn renew<U: Uplink>(shared: Arc<Shared>, uplink: U) {
 }
 
 /// Sends a renewal and processes its answers. Returns false if it could not be sent.
-async fn send_renewal<U: Uplink>(shared: &Shared, uplink: &U, renewal: &verbund_lease::Renewal) -> bool {
+async fn send_renewal<U: Uplink>(
+    shared: &Shared,
+    uplink: &U,
+    renewal: &verbund_lease::Renewal,
+) -> bool {
     let mut answers = match uplink.renew(renewal).await {
         Ok(answers) => answers,
         Err(error) => {

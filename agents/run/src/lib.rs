@@ -1,5 +1,6 @@
-//! The agent of a cluster. It connects to its site's daemons, applies the desired state, holds the cluster's lease, stops copies
-//! that may no longer run, answers guards, and signs its reports (architecture/lease.md).
+//! The agent of a cluster. It connects to its site's daemons, applies the desired state, holds the
+//! cluster's lease, stops copies that may no longer run, answers guards, and signs its reports
+//! (architecture/lease.md).
 //!
 //! ```text
 //!            ┌────────── watch ──────────┐          ┌── act ──▶ Driver ──▶ cluster
@@ -8,13 +9,16 @@
 //!                               GuardGrants ◀── guards (UDP)
 //! ```
 //!
-//! [`Agent::run`] is generic over the [`verbund_agent_core::Driver`] (Kubernetes, or the simulated cluster) and over the
-//! [`Uplink`], which is [`verbund_agent_link::Link`] in a real agent. Time comes from a [`Clock`].
+//! [`Agent::run`] is generic over the [`verbund_agent_core::Driver`] (Kubernetes, or the simulated
+//! cluster) and over the [`Uplink`], which is [`verbund_agent_link::Link`] in a real agent. Time
+//! comes from a [`Clock`].
 //!
-//! Other crates make the decisions: `verbund_lease` decides whether the lease is held and whether a receipt may be signed, and
-//! `verbund_agent_core` decides on the actions in the cluster. This crate only decides when to check.
+//! Other crates make the decisions: `verbund_lease` decides whether the lease is held and whether a
+//! receipt may be signed, and `verbund_agent_core` decides on the actions in the cluster. This
+//! crate only decides when to check.
 //!
-//! **Never in this crate**: the rules of the lease, decisions about what may run, and anything that only Kubernetes has.
+//! **Never in this crate**: the rules of the lease, decisions about what may run, and anything that
+//! only Kubernetes has.
 
 mod agent;
 mod anchors;

@@ -49,7 +49,10 @@ impl Monitor {
 
         let counts = &self.shared.counts;
         AgentStatus {
-            lease: self.shared.lease_until().map(|until| Duration::from_millis(until.saturating_sub(now))),
+            lease: self
+                .shared
+                .lease_until()
+                .map(|until| Duration::from_millis(until.saturating_sub(now))),
             index: desired.map(|desired| desired.index),
             looked: since(counts.looked.get()),
             copies,

@@ -1,5 +1,6 @@
-//! Pauses between repeated writes of an object. An object is written repeatedly if the cluster rejects it, or if another program
-//! keeps changing its fields. Neither may overload the API server.
+//! Pauses between repeated writes of an object. An object is written repeatedly if the cluster
+//! rejects it, or if another program keeps changing its fields. Neither may overload the API
+//! server.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -38,16 +39,18 @@ pub(crate) struct Pauses(Mutex<BTreeMap<(WorkloadName, ObjectKey), Pause>>);
 impl Pauses {
     pub(crate) fn may_write(&self, workload: &WorkloadName, object: &Object) -> MayWrite {
         match self.lock().get(&(workload.clone(), object.key.clone())) {
-            Some(pause) if pause.digest == object.digest && Instant::now() < pause.until => match &pause.refused {
-                Some(reason) => MayWrite::Refused(reason.clone()),
-                None => MayWrite::Later,
-            },
+            Some(pause) if pause.digest == object.digest && Instant::now() < pause.until => {
+                match &pause.refused {
+                    Some(reason) => MayWrite::Refused(reason.clone()),
+                    None => MayWrite::Later,
+                }
+            }
             _ => MayWrite::Yes,
         }
     }
 
-    /// Starts a pause after a repair, and returns its length in seconds. It shows roughly how often the object was repaired in a
-    /// row.
+    /// Starts a pause after a repair, and returns its length in seconds. It shows roughly how often
+    /// the object was repaired in a row.
     pub(crate) fn repaired(&self, workload: &WorkloadName, object: &Object) -> u64 {
         self.pause(workload, object, None, MAX_AFTER_REPAIR).as_secs()
     }
@@ -71,11 +74,19 @@ impl Pauses {
         self.lock().retain(|(name, _), _| names.contains(name));
     }
 
-    fn pause(&self, workload: &WorkloadName, object: &Object, refused: Option<String>, most: Duration) -> Duration {
+    fn pause(
+        &self,
+        workload: &WorkloadName,
+        object: &Object,
+        refused: Option<String>,
+        most: Duration,
+    ) -> Duration {
         let (mut all, now) = (self.lock(), Instant::now());
         let key = (workload.clone(), object.key.clone());
         // After ten pauses without a write, pauses are short again.
-        let before = all.get(&key).filter(|pause| pause.digest == object.digest && now < pause.until + 10 * pause.long);
+        let before = all
+            .get(&key)
+            .filter(|pause| pause.digest == object.digest && now < pause.until + 10 * pause.long);
         let long = before.map_or(FIRST_PAUSE, |pause| (pause.long * 2).min(most));
         all.insert(key, Pause { digest: object.digest.clone(), refused, long, until: now + long });
         long

@@ -12,8 +12,9 @@ use tokio::time::Instant;
 use verbund_agent_core::postgres::{self, Database};
 use verbund_agent_core::reconcile::has_stopped;
 use verbund_agent_core::{
-    Act, Action, Cluster, Context, DesiredCopy, DesiredRole, Driver, Given, ImageNeeds, Images, Mirror, MirrorNeeds,
-    NamespaceState, Object, ObjectKey, ObservedCopy, Right, Why, keys, names, pods, reconcile,
+    Act, Action, Cluster, Context, DesiredCopy, DesiredRole, Driver, Given, ImageNeeds, Images,
+    Mirror, MirrorNeeds, NamespaceState, Object, ObjectKey, ObservedCopy, Right, Why, keys, names,
+    pods, reconcile,
 };
 use verbund_lease::{Gone, Tick};
 use verbund_model::WorkloadName;
@@ -25,8 +26,8 @@ use crate::reporting::Outbox;
 use crate::state::{ReconcileTarget, Shared};
 
 const MAX_OBSERVATIONS: usize = 4;
-/// How long the agent waits for a namespace to close before it stops the pods anyway. Until the namespace is closed, it stops
-/// new pods at this interval.
+/// How long the agent waits for a namespace to close before it stops the pods anyway. Until the
+/// namespace is closed, it stops new pods at this interval.
 const HEAD_START: Duration = Duration::from_secs(1);
 
 /// Checks workloads and carries out the decisions of the agent's core.
@@ -41,8 +42,8 @@ pub(crate) struct Reconciler<D> {
     unobserved: Repeats,
 }
 
-/// Limits the load on the API server. Workloads that must stop have separate limits, so that they never wait for others whose
-/// applies hang.
+/// Limits the load on the API server. Workloads that must stop have separate limits, so that they
+/// never wait for others whose applies hang.
 struct Turns {
     observing: Semaphore,
     acting: Semaphore,
@@ -139,7 +140,8 @@ impl<D: Driver> Reconciler<D> {
     /// Returns all workloads that are wanted or present.
     async fn everything(&self) -> BTreeSet<WorkloadName> {
         let desired = self.shared.desired();
-        let mut names: BTreeSet<_> = desired.iter().flat_map(|desired| desired.workloads.keys()).cloned().collect();
+        let mut names: BTreeSet<_> =
+            desired.iter().flat_map(|desired| desired.workloads.keys()).cloned().collect();
         match self.driver.present().await {
             Ok(mut present) => {
                 names.append(&mut present);
@@ -155,7 +157,10 @@ impl<D: Driver> Reconciler<D> {
 
     /// Forgets workloads that are neither wanted nor present.
     fn forget_all_but(&self, names: &BTreeSet<WorkloadName>) {
-        self.quiet.lock().unwrap_or_else(PoisonError::into_inner).retain(|name, _| names.contains(name));
+        self.quiet
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .retain(|name, _| names.contains(name));
         self.pauses.keep(names);
         self.outbox.keep(names);
     }
@@ -163,7 +168,8 @@ impl<D: Driver> Reconciler<D> {
     /// Returns true if the workload's pods in this cluster must stop now.
     fn must_stop(&self, name: &WorkloadName) -> bool {
         let right = self.shared.right();
-        // Before the first desired state, only the namespace shows whether the workload is exclusive.
+        // Before the first desired state, only the namespace shows whether the workload is
+        // exclusive.
         let Some(copy) = self.shared.target(name).copy else { return right == Right::None };
         match copy.role {
             DesiredRole::Active => {
@@ -207,10 +213,18 @@ impl<D: Driver> Reconciler<D> {
         }
     }
 
-    fn context<'a>(&'a self, desired: &'a verbund_agent_core::Desired, target: &'a ReconcileTarget) -> Context<'a> {
+    fn context<'a>(
+        &'a self,
+        desired: &'a verbund_agent_core::Desired,
+        target: &'a ReconcileTarget,
+    ) -> Context<'a> {
         let config = &self.shared.config;
         Context {
-            cluster: Cluster { name: &config.cluster, listed: &desired.cluster_kinds, scopes: &target.scopes },
+            cluster: Cluster {
+                name: &config.cluster,
+                listed: &desired.cluster_kinds,
+                scopes: &target.scopes,
+            },
             settings: &config.settings,
             images: None,
             mirror: None,
@@ -218,8 +232,14 @@ impl<D: Driver> Reconciler<D> {
         }
     }
 
-    /// Returns what is known about the images of a copy. The driver finds out the rest in the background.
-    fn images(&self, copy: &DesiredCopy, observed: &ObservedCopy, cluster: Cluster<'_>) -> (Images, Mirror) {
+    /// Returns what is known about the images of a copy. The driver finds out the rest in the
+    /// background.
+    fn images(
+        &self,
+        copy: &DesiredCopy,
+        observed: &ObservedCopy,
+        cluster: Cluster<'_>,
+    ) -> (Images, Mirror) {
         let needs = ImageNeeds::of(copy, observed, cluster);
         let answers = self.driver.images(&copy.workload, &needs.questions());
         let images = needs.answered(&answers);
@@ -229,23 +249,36 @@ impl<D: Driver> Reconciler<D> {
     }
 
     /// Acts on an observed workload. Returns true if there is nothing left to do.
-    async fn act_on(&self, name: &WorkloadName, target: &ReconcileTarget, observed: &ObservedCopy) -> bool {
+    async fn act_on(
+        &self,
+        name: &WorkloadName,
+        target: &ReconcileTarget,
+        observed: &ObservedCopy,
+    ) -> bool {
         if observed.namespace == NamespaceState::Absent {
             self.pauses.forget(name);
         }
 
         let right = self.shared.right();
         let here = &self.shared.config.cluster;
-        let database =
-            target.copy.as_deref().and_then(|copy| Database::of(copy, observed, here, self.shared.seen_database(copy)));
+        let database = target
+            .copy
+            .as_deref()
+            .and_then(|copy| Database::of(copy, observed, here, self.shared.seen_database(copy)));
         let quiet = self.quiet_for(name, has_stopped(observed, database.as_ref()));
         let given = Given { right, quiet, floor: target.floor };
 
         let nothing = verbund_agent_core::Desired::nothing(self.shared.config.cluster.clone());
         let context = self.context(target.desired.as_deref().unwrap_or(&nothing), target);
-        let images = target.copy.as_deref().map(|copy| self.images(copy, observed, context.cluster));
+        let images =
+            target.copy.as_deref().map(|copy| self.images(copy, observed, context.cluster));
         let (images, mirror) = images.unwrap_or_default();
-        let context = Context { images: Some(&images), mirror: Some(&mirror), database: database.as_ref(), ..context };
+        let context = Context {
+            images: Some(&images),
+            mirror: Some(&mirror),
+            database: database.as_ref(),
+            ..context
+        };
         let actions = reconcile(name, target.copy.as_deref(), observed, given, &context);
 
         // The owner's request to delete a database holds only for the one that exists now.
@@ -258,7 +291,8 @@ impl<D: Driver> Reconciler<D> {
         let mut rests = !waits && right != Right::Starting;
         let mut refused = None;
 
-        let (fencing, others) = actions.split_at(actions.iter().take_while(|action| action.act.is_fencing()).count());
+        let (fencing, others) =
+            actions.split_at(actions.iter().take_while(|action| action.act.is_fencing()).count());
         if !fencing.is_empty() {
             rests = false;
             if !self.fence(fencing, target).await {
@@ -302,9 +336,11 @@ impl<D: Driver> Reconciler<D> {
 
     /// Carries out the steps of fencing. Returns true if all succeeded.
     ///
-    /// Pods must be stopped even if an earlier step fails or hangs, for example in an admission webhook.
+    /// Pods must be stopped even if an earlier step fails or hangs, for example in an admission
+    /// webhook.
     async fn fence(&self, steps: &[Action], target: &ReconcileTarget) -> bool {
-        let (ending, closing): (Vec<&Action>, Vec<&Action>) = steps.iter().partition(|step| step.act.stops_pods());
+        let (ending, closing): (Vec<&Action>, Vec<&Action>) =
+            steps.iter().partition(|step| step.act.stops_pods());
         let mut closed = std::pin::pin!(self.each(&closing, target));
         loop {
             let closed = tokio::time::timeout(HEAD_START, &mut closed).await;
@@ -352,13 +388,16 @@ impl<D: Driver> Reconciler<D> {
 
     async fn carry_out(&self, action: &Action, target: &ReconcileTarget) -> Result<Done, String> {
         let Action { workload, act, why } = action;
-        if !matches!(act, Act::Report { .. } | Act::ReportDatabase { .. } | Act::SignReceipt { .. }) {
+        if !matches!(act, Act::Report { .. } | Act::ReportDatabase { .. } | Act::SignReceipt { .. })
+        {
             tracing::debug!(%workload, act = act_name(act), ?why, "acting in the cluster");
         }
         let failed = |error: D::Error| error.to_string();
 
         match act {
-            Act::EnsureNamespace { objects } | Act::ForbidPods { objects } | Act::CutTraffic { objects } => {
+            Act::EnsureNamespace { objects }
+            | Act::ForbidPods { objects }
+            | Act::CutTraffic { objects } => {
                 if matches!(act, Act::EnsureNamespace { .. }) {
                     self.note_epoch(workload, target);
                 }
@@ -367,7 +406,9 @@ impl<D: Driver> Reconciler<D> {
                 }
             }
             Act::Apply { object } => return self.apply(workload, object, why, target).await,
-            Act::MarkStopped { object } => self.driver.apply(workload, object).await.map_err(failed)?,
+            Act::MarkStopped { object } => {
+                self.driver.apply(workload, object).await.map_err(failed)?
+            }
             Act::Prune { objects } => {
                 if *why == Why::CannotFollow {
                     tracing::warn!(%workload, "the standby's database cannot follow the primary; deleting it to copy it again");
@@ -376,7 +417,9 @@ impl<D: Driver> Reconciler<D> {
                     self.driver.delete(workload, key).await.map_err(failed)?;
                 }
             }
-            Act::DeletePods { grace } => self.driver.delete_pods(workload, *grace).await.map_err(failed)?,
+            Act::DeletePods { grace } => {
+                self.driver.delete_pods(workload, *grace).await.map_err(failed)?
+            }
             Act::StopPods { pods, grace } | Act::RestartPods { pods, grace } => {
                 self.driver.restart_pods(workload, pods, *grace).await.map_err(failed)?;
             }
@@ -437,11 +480,16 @@ impl<D: Driver> Reconciler<D> {
         // A database would lose its volumes, at both sites.
         if self.driver.is_fixed(&error) && !postgres::is_replicated(&object.body) {
             if pods::may_be_made_anew(object) {
-                self.driver.make_way(workload, &object.key).await.map_err(|error| error.to_string())?;
+                self.driver
+                    .make_way(workload, &object.key)
+                    .await
+                    .map_err(|error| error.to_string())?;
                 return Ok(Done::Changed);
             }
             let annotation = names::REPLACE;
-            reason = format!("{reason}. To replace the object, set the annotation {annotation}: \"true\"");
+            reason = format!(
+                "{reason}. To replace the object, set the annotation {annotation}: \"true\""
+            );
         }
 
         tracing::warn!(%workload, object = %object.key, reason = tellable(&reason, target),
@@ -467,7 +515,8 @@ impl<D: Driver> Reconciler<D> {
         self.outbox.receipt(workload, epoch);
     }
 
-    /// Signs receipts for workloads whose guards have stopped them, even while the cluster does not answer. Never returns.
+    /// Signs receipts for workloads whose guards have stopped them, even while the cluster does not
+    /// answer. Never returns.
     async fn sign_expired(&self) {
         loop {
             tokio::time::sleep(self.shared.config.again).await;
@@ -475,7 +524,8 @@ impl<D: Driver> Reconciler<D> {
         }
     }
 
-    /// At level `guard` a receipt does not need an answer of the cluster, because guards stop their programs themselves.
+    /// At level `guard` a receipt does not need an answer of the cluster, because guards stop their
+    /// programs themselves.
     fn expired_receipts(&self) {
         let Some(desired) = self.shared.desired() else { return };
         let guarded = |copy: &&Arc<verbund_agent_core::DesiredCopy>| {
@@ -494,7 +544,10 @@ impl<D: Driver> Reconciler<D> {
 
 /// Removes secrets from a message.
 fn tellable(reason: &str, target: &ReconcileTarget) -> String {
-    target.copy.as_ref().map_or_else(|| reason.to_owned(), |copy| verbund_agent_core::secret::tellable(reason, copy))
+    target.copy.as_ref().map_or_else(
+        || reason.to_owned(),
+        |copy| verbund_agent_core::secret::tellable(reason, copy),
+    )
 }
 
 enum Done {

@@ -15,11 +15,13 @@ use crate::author::{Author, AuthorError};
 use crate::state::Shared;
 use crate::uplink::Uplink;
 
-/// Maximum number of copies in one envelope. With the longest reasons it stays below its size limit.
+/// Maximum number of copies in one envelope. With the longest reasons it stays below its size
+/// limit.
 const MAX_COPIES: usize = 64;
 /// Delay before a report, so that changes that happen together are reported together.
 const BATCH_DELAY: Duration = Duration::from_millis(50);
-/// Time after which an equal report about a database is submitted again, if the state still lacks it.
+/// Time after which an equal report about a database is submitted again, if the state still lacks
+/// it.
 const REPEAT_DELAY: Duration = Duration::from_secs(5);
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 const MEASURE_TIMEOUT: Duration = Duration::from_secs(10);
@@ -71,8 +73,15 @@ impl Outbox {
     }
 
     /// Reports a failed action for an active copy or a standby.
-    pub(crate) fn trouble(&self, workload: &WorkloadName, copy: Option<&DesiredCopy>, reason: &str) {
-        if let Some(copy) = copy.filter(|copy| matches!(copy.role, DesiredRole::Active | DesiredRole::Standby)) {
+    pub(crate) fn trouble(
+        &self,
+        workload: &WorkloadName,
+        copy: Option<&DesiredCopy>,
+        reason: &str,
+    ) {
+        if let Some(copy) =
+            copy.filter(|copy| matches!(copy.role, DesiredRole::Active | DesiredRole::Standby))
+        {
             let reason = reason.chars().take(500).collect();
             self.phase(workload, copy.epoch, CopyPhase::Starting { reason });
         }
@@ -87,11 +96,13 @@ impl Outbox {
         }
     }
 
-    /// Queues a report about a database, unless it was just submitted. It replaces an earlier report of the same variant.
+    /// Queues a report about a database, unless it was just submitted. It replaces an earlier
+    /// report of the same variant.
     pub(crate) fn database(&self, workload: &WorkloadName, report: DatabaseReport) {
         let mut inner = self.inner();
         inner.databases.retain(|(name, other, submitted)| {
-            let is_replaced = name == workload && is_same_variant(other, &report) && *other != report;
+            let is_replaced =
+                name == workload && is_same_variant(other, &report) && *other != report;
             !is_replaced && submitted.is_none_or(|submitted| submitted.elapsed() < REPEAT_DELAY)
         });
         if !inner.databases.iter().any(|(name, other, _)| name == workload && *other == report) {
@@ -129,12 +140,16 @@ impl Outbox {
         if let Some((workload, epoch)) = inner.receipts.iter().next() {
             return Some(Report::Receipt(workload.clone(), *epoch));
         }
-        if let Some((workload, report, _)) = inner.databases.iter().find(|(_, _, submitted)| submitted.is_none()) {
+        if let Some((workload, report, _)) =
+            inner.databases.iter().find(|(_, _, submitted)| submitted.is_none())
+        {
             return Some(Report::Database(workload.clone(), report.clone()));
         }
         if !inner.phases.is_empty() {
             let phases = inner.phases.iter().take(MAX_COPIES);
-            return Some(Report::Phases(phases.map(|(name, reported)| (name.clone(), reported.clone())).collect()));
+            return Some(Report::Phases(
+                phases.map(|(name, reported)| (name.clone(), reported.clone())).collect(),
+            ));
         }
         inner.observation.clone().map(Report::Observation)
     }
@@ -158,7 +173,10 @@ impl Outbox {
                 }
             }
             Report::Database(workload, report) => {
-                let same = inner.databases.iter_mut().filter(|(name, other, _)| *name == workload && *other == report);
+                let same = inner
+                    .databases
+                    .iter_mut()
+                    .filter(|(name, other, _)| *name == workload && *other == report);
                 same.for_each(|(_, _, submitted)| *submitted = Some(Instant::now()));
             }
             Report::Observation(observation) => {
@@ -208,14 +226,20 @@ impl Report {
                 let report = |(workload, (epoch, phase))| CopyReport { workload, epoch, phase };
                 Command::ReportCopies { cluster, copies: phases.into_iter().map(report).collect() }
             }
-            Self::Database(workload, report) => Command::ReportDatabase { cluster, workload, report },
+            Self::Database(workload, report) => {
+                Command::ReportDatabase { cluster, workload, report }
+            }
             Self::Observation(observation) => Command::Observe { cluster, observation },
         }
     }
 }
 
 /// Submits reports whenever there are any. Never returns.
-pub(crate) async fn report<U: Uplink>(shared: Arc<Shared>, outbox: Arc<Outbox>, mut author: Author<U>) {
+pub(crate) async fn report<U: Uplink>(
+    shared: Arc<Shared>,
+    outbox: Arc<Outbox>,
+    mut author: Author<U>,
+) {
     let repeats = Repeats::default();
     loop {
         let Some(report) = outbox.next() else {
@@ -244,8 +268,8 @@ pub(crate) async fn report<U: Uplink>(shared: Arc<Shared>, outbox: Arc<Outbox>, 
     }
 }
 
-/// Measures the cluster at an interval. Reports a measurement if it differs from the last one, or if that one is old. Never
-/// returns.
+/// Measures the cluster at an interval. Reports a measurement if it differs from the last one, or
+/// if that one is old. Never returns.
 pub(crate) async fn measure<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outbox: Arc<Outbox>) {
     let mut reported: Option<(Observation, Instant)> = None;
     loop {
@@ -262,7 +286,8 @@ pub(crate) async fn measure<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outb
         if let Some(observation) = observation {
             let plain = Observation { measured: 0, ..observation };
             let age = shared.config.measurement_age;
-            if reported.as_ref().is_none_or(|(last, when)| *last != plain || when.elapsed() >= age) {
+            if reported.as_ref().is_none_or(|(last, when)| *last != plain || when.elapsed() >= age)
+            {
                 outbox.observe(Observation { measured: shared.clock.wall(), ..plain.clone() });
                 reported = Some((plain, Instant::now()));
             }
@@ -272,7 +297,8 @@ pub(crate) async fn measure<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outb
         let wait = match &reported {
             // Measure again soon, because nothing can be applied before the first measurement.
             None => again,
-            // Measure more often, because no workload is placed here before the cluster is ready again.
+            // Measure more often, because no workload is placed here before the cluster is ready
+            // again.
             Some((last, _)) if !last.ready => measure.min(4 * again),
             Some(_) => measure,
         };
@@ -282,14 +308,19 @@ pub(crate) async fn measure<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outb
 
 /// Returns the last measurement with the current problem, or `None` before the first measurement.
 fn impaired(reported: Option<&(Observation, Instant)>, reason: &str) -> Option<Observation> {
-    tracing::warn!(reason, "cannot measure the cluster; no new workloads are placed here until it succeeds");
+    tracing::warn!(
+        reason,
+        "cannot measure the cluster; no new workloads are placed here until it succeeds"
+    );
     let impairment = reason.chars().take(500).collect();
     reported.map(|(last, _)| Observation { ready: false, impairment, ..last.clone() })
 }
 
 fn is_same_variant(one: &DatabaseReport, other: &DatabaseReport) -> bool {
     match (one, other) {
-        (DatabaseReport::Measured(one), DatabaseReport::Measured(other)) => discriminant(one) == discriminant(other),
+        (DatabaseReport::Measured(one), DatabaseReport::Measured(other)) => {
+            discriminant(one) == discriminant(other)
+        }
         _ => discriminant(one) == discriminant(other),
     }
 }

@@ -1,5 +1,5 @@
-//! Registers the start of this agent. The log assigns a number to the start, and voters renew the lease only for the newest one
-//! (lease.md 2).
+//! Registers the start of this agent. The log assigns a number to the start, and voters renew the
+//! lease only for the newest one (lease.md 2).
 
 use std::time::Duration;
 
@@ -13,8 +13,8 @@ use crate::uplink::Uplink;
 const FIRST_DELAY: Duration = Duration::from_millis(200);
 const MAX_DELAY: Duration = Duration::from_secs(2);
 
-/// Registers this start, and retries until that succeeds. Exclusive workloads only start after that. Returns the federation
-/// generation whose log contains the registration.
+/// Registers this start, and retries until that succeeds. Exclusive workloads only start after
+/// that. Returns the federation generation whose log contains the registration.
 pub(crate) async fn register<U: Uplink>(shared: &Shared, author: &mut Author<U>) -> u32 {
     let command = Command::RegisterStart { cluster: shared.config.cluster.clone() };
     let mut wait = FIRST_DELAY;
@@ -22,7 +22,11 @@ pub(crate) async fn register<U: Uplink>(shared: &Shared, author: &mut Author<U>)
         match author.submit_once(&command).await {
             Ok(Outcome::Accepted(Accepted::Changed { version })) => {
                 let generation = author.keep_generation();
-                tracing::info!(incarnation = version, generation, "registered this start of the agent");
+                tracing::info!(
+                    incarnation = version,
+                    generation,
+                    "registered this start of the agent"
+                );
                 shared.registered(Incarnation(version), generation);
                 return generation;
             }

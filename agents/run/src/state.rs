@@ -1,4 +1,5 @@
-//! The state that the agent's tasks share: lease, guard grants, desired state, and workloads to check.
+//! The state that the agent's tasks share: lease, guard grants, desired state, and workloads to
+//! check.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -9,8 +10,8 @@ use verbund_agent_core::postgres::{Sample, Seen, waits_for_operator};
 use verbund_agent_core::{Desired, DesiredCopy, DesiredRole, Right, Scopes};
 use verbund_agent_link::{RenewalMessage, Update};
 use verbund_lease::{
-    AdoptError, Denied, Epoch, Generation, Gone, Grant, Granted, GuardGrants, Holder, Incarnation, NotYet, Question,
-    Read, Terms, Tick,
+    AdoptError, Denied, Epoch, Generation, Gone, Grant, Granted, GuardGrants, Holder, Incarnation,
+    NotYet, Question, Read, Terms, Tick,
 };
 use verbund_model::WorkloadName;
 use verbund_model::resource::FenceLevel;
@@ -66,13 +67,15 @@ struct Inner {
     scopes: Arc<Scopes>,
     dirty: BTreeSet<WorkloadName>,
     floors: BTreeMap<WorkloadName, u64>,
-    /// Workloads whose owner requested to remove everything that a copy left here when it moved away.
+    /// Workloads whose owner requested to remove everything that a copy left here when it moved
+    /// away.
     cleared: BTreeSet<WorkloadName>,
     /// The last look at each database, with the role and epoch that its copy had.
     databases: BTreeMap<WorkloadName, ((DesiredRole, u64), Seen)>,
     /// Standbys whose owner requested to delete their database, each with the lineage at that time.
     released: BTreeMap<WorkloadName, u64>,
-    /// Workloads whose namespace exists only for a dry run. The agent does not act on them until it ends.
+    /// Workloads whose namespace exists only for a dry run. The agent does not act on them until it
+    /// ends.
     set_aside: BTreeSet<WorkloadName>,
     /// True if the lease was held at the last check. A change affects every exclusive workload.
     held: bool,
@@ -105,15 +108,24 @@ impl Shared {
         let inner = Inner::new(started);
         let counts = Counts::default();
         counts.looked.set(started);
-        Arc::new(Self { config, clock, inner: Mutex::new(inner), work: Notify::new(), news: Notify::new(), counts })
+        Arc::new(Self {
+            config,
+            clock,
+            inner: Mutex::new(inner),
+            work: Notify::new(),
+            news: Notify::new(),
+            counts,
+        })
     }
 
     fn inner(&self) -> MutexGuard<'_, Inner> {
-        // No code panics while the lock is held, because the state machines of the lease do not panic.
+        // No code panics while the lock is held, because the state machines of the lease do not
+        // panic.
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Stores the incarnation that the log gave this run of the agent. From now on the agent can ask for a lease.
+    /// Stores the incarnation that the log gave this run of the agent. From now on the agent can
+    /// ask for a lease.
     pub(crate) fn registered(&self, incarnation: Incarnation, generation: u32) {
         let now = self.clock.tick();
         let mut inner = self.inner();
@@ -121,7 +133,8 @@ impl Shared {
         inner.generation = generation;
     }
 
-    /// Forgets the lease and everything else that came from the log (lease.md 9). Exclusive copies get no new time of grace.
+    /// Forgets the lease and everything else that came from the log (lease.md 9). Exclusive copies
+    /// get no new time of grace.
     pub(crate) fn forget_log(&self) {
         let mut inner = self.inner();
         let (scopes, set_aside) = (inner.scopes.clone(), std::mem::take(&mut inner.set_aside));
@@ -138,26 +151,32 @@ impl Shared {
 
         let before = inner.desired.take();
         let gone = before.iter().flat_map(|before| before.workloads.keys());
-        let gone: Vec<_> = gone.filter(|name| !update.desired.workloads.contains_key(*name)).cloned().collect();
+        let gone: Vec<_> =
+            gone.filter(|name| !update.desired.workloads.contains_key(*name)).cloned().collect();
         inner.dirty.extend(update.changed);
         inner.dirty.extend(gone);
         let lease = |desired: &Desired| desired.lease.map(|lease| lease.generation);
         if before.as_ref().is_none_or(|before| {
-            lease(before) != lease(&update.desired) || before.cluster_kinds != update.desired.cluster_kinds
+            lease(before) != lease(&update.desired)
+                || before.cluster_kinds != update.desired.cluster_kinds
         }) {
             inner.dirty.extend(update.desired.workloads.keys().cloned());
         }
 
         // A workload that comes back later, even under the same name, has a higher epoch.
         inner.floors.retain(|name, _| update.desired.workloads.contains_key(name));
-        // Forget a request to clear up once the copy is back, so that its next move leaves its objects in place.
-        inner.cleared.retain(|name| update.desired.workloads.get(name).is_some_and(|copy| is_gone(copy)));
-        let has_database =
-            |name: &WorkloadName| update.desired.workloads.get(name).is_some_and(|copy| copy.database.is_some());
-        inner.databases.retain(|name, _| has_database(name));
+        // Forget a request to clear up once the copy is back, so that its next move leaves its
+        // objects in place.
         inner
-            .released
-            .retain(|name, _| update.desired.workloads.get(name).is_some_and(|copy| detached(copy).is_some()));
+            .cleared
+            .retain(|name| update.desired.workloads.get(name).is_some_and(|copy| is_gone(copy)));
+        let has_database = |name: &WorkloadName| {
+            update.desired.workloads.get(name).is_some_and(|copy| copy.database.is_some())
+        };
+        inner.databases.retain(|name, _| has_database(name));
+        inner.released.retain(|name, _| {
+            update.desired.workloads.get(name).is_some_and(|copy| detached(copy).is_some())
+        });
 
         inner.desired = Some(Arc::new(update.desired));
         drop(inner);
@@ -174,8 +193,11 @@ impl Shared {
         let Some(holder) = &mut inner.holder else { return };
 
         match message {
-            RenewalMessage::Membership(membership) => holder.know(membership.id, membership.voters, now),
-            // After a recovery, the same lease may be open, but the desired state here may come from lost entries (lease.md 8).
+            RenewalMessage::Membership(membership) => {
+                holder.know(membership.id, membership.voters, now)
+            }
+            // After a recovery, the same lease may be open, but the desired state here may come
+            // from lost entries (lease.md 8).
             RenewalMessage::Answer(answer) if answer.voter.generation() != generation => {
                 tracing::debug!(voter = %answer.voter, "ignoring an answer from another federation generation");
             }
@@ -196,7 +218,12 @@ impl Shared {
     /// Returns a renewal to send now, unless there is no lease to renew.
     pub(crate) fn renewal(&self) -> Option<verbund_lease::Renewal> {
         let now = self.clock.tick();
-        self.inner().holder.as_mut()?.renew(now).map_err(|error| tracing::trace!(%error, "no lease to renew")).ok()
+        self.inner()
+            .holder
+            .as_mut()?
+            .renew(now)
+            .map_err(|error| tracing::trace!(%error, "no lease to renew"))
+            .ok()
     }
 
     /// Checks whether the lease was acquired or lost, and if so marks every exclusive workload.
@@ -243,7 +270,11 @@ impl Shared {
         let grace = u64::try_from(self.config.start_grace.as_millis()).unwrap_or(u64::MAX);
         let grace = holder.and_then(Holder::terms).map_or(grace, |terms| terms.length);
         let never = holder.and_then(Holder::lease_until).is_none();
-        if never && now < inner.started.saturating_add(grace) { Right::Starting } else { Right::None }
+        if never && now < inner.started.saturating_add(grace) {
+            Right::Starting
+        } else {
+            Right::None
+        }
     }
 
     /// Marks workloads for a check.
@@ -265,7 +296,12 @@ impl Shared {
         let mut inner = self.inner();
         if *inner.scopes != scopes {
             inner.scopes = Arc::new(scopes);
-            let names: Vec<_> = inner.desired.iter().flat_map(|desired| desired.workloads.keys()).cloned().collect();
+            let names: Vec<_> = inner
+                .desired
+                .iter()
+                .flat_map(|desired| desired.workloads.keys())
+                .cloned()
+                .collect();
             inner.dirty.extend(names);
             drop(inner);
             self.work.notify_one();
@@ -275,7 +311,8 @@ impl Shared {
     pub(crate) fn target(&self, workload: &WorkloadName) -> ReconcileTarget {
         let now = self.clock.tick();
         let inner = self.inner();
-        let copy = inner.desired.as_ref().and_then(|desired| desired.workloads.get(workload).cloned());
+        let copy =
+            inner.desired.as_ref().and_then(|desired| desired.workloads.get(workload).cloned());
         let copy = copy.map(|copy| match copy.role {
             // Without an epoch, this also deletes data of epochs that a recovery has lost.
             DesiredRole::Gone { .. } if inner.cleared.contains(workload) => {
@@ -287,7 +324,9 @@ impl Shared {
 
         let is_over = |holder| inner.grants.nothing_runs(workload, holder, now);
         let guarded = copy.as_ref().filter(|copy| copy.fence() == Some(FenceLevel::Guard));
-        let over = guarded.filter(|_| inner.holder.as_ref().is_some_and(is_over)).map_or(0, |copy| copy.epoch);
+        let over = guarded
+            .filter(|_| inner.holder.as_ref().is_some_and(is_over))
+            .map_or(0, |copy| copy.epoch);
 
         ReconcileTarget {
             copy,
@@ -300,17 +339,23 @@ impl Shared {
     /// Returns what is known about the database of a copy.
     pub(crate) fn seen_database(&self, copy: &DesiredCopy) -> Seen {
         let inner = self.inner();
-        let seen = inner.databases.get(&copy.workload).filter(|(of, _)| *of == (copy.role, copy.epoch));
+        let seen =
+            inner.databases.get(&copy.workload).filter(|(of, _)| *of == (copy.role, copy.epoch));
         let released = inner.released.get(&copy.workload).copied();
         Seen { released, ..seen.map(|(_, seen)| seen.clone()).unwrap_or_default() }
     }
 
-    /// Stores a look at a database. Marks the workload for a check if a decision may depend on the change.
+    /// Stores a look at a database. Marks the workload for a check if a decision may depend on the
+    /// change.
     pub(crate) fn see_database(&self, copy: &DesiredCopy, seen: Seen) {
         // The position matters only before a promotion.
-        let position = |sample: Sample| (!sample.writable && waits_for_operator(copy)).then_some(sample.position);
+        let position = |sample: Sample| {
+            (!sample.writable && waits_for_operator(copy)).then_some(sample.position)
+        };
         let decisive = |seen: &Seen| {
-            let sample = seen.sample.map(|sample| (sample.writable, sample.local_replicas, position(sample)));
+            let sample = seen
+                .sample
+                .map(|sample| (sample.writable, sample.local_replicas, position(sample)));
             let delays = (seen.needs_restart, seen.is_demotion_late);
             (sample, seen.claims, seen.hopeless, seen.stuck_at(), delays, seen.has_sidecar)
         };
@@ -325,8 +370,9 @@ impl Shared {
         self.inner().released.remove(workload);
     }
 
-    /// Removes all objects of a workload whose copy has moved away, or the database of a standby that does not follow the
-    /// primary. Fails if another copy is wanted here, or before the first desired state.
+    /// Removes all objects of a workload whose copy has moved away, or the database of a standby
+    /// that does not follow the primary. Fails if another copy is wanted here, or before the first
+    /// desired state.
     pub(crate) fn clear(&self, workload: &WorkloadName) -> Result<(), String> {
         let mut inner = self.inner();
         let copy = inner.desired.as_ref().map(|desired| desired.workloads.get(workload));
@@ -338,9 +384,14 @@ impl Shared {
         }
 
         match copy {
-            None => return Err("this agent has not read the desired state yet; try again in a moment".to_owned()),
+            None => {
+                return Err("this agent has not read the desired state yet; try again in a moment"
+                    .to_owned());
+            }
             Some(Some(copy)) if !is_gone(copy) => {
-                return Err("the workload has a copy at this cluster; move it away first".to_owned());
+                return Err(
+                    "the workload has a copy at this cluster; move it away first".to_owned()
+                );
             }
             // The desired state does not contain workloads that have no objects here.
             Some(_) => {}
@@ -353,16 +404,21 @@ impl Shared {
         Ok(())
     }
 
-    /// Prevents the agent from acting on a workload until the result is dropped. Fails if a copy is wanted here, because its
-    /// namespace may just be created, or if the workload is already set aside.
+    /// Prevents the agent from acting on a workload until the result is dropped. Fails if a copy is
+    /// wanted here, because its namespace may just be created, or if the workload is already set
+    /// aside.
     pub(crate) fn set_aside(self: &Arc<Self>, workload: &WorkloadName) -> Result<SetAside, String> {
         let mut inner = self.inner();
         let copy = inner.desired.as_ref().and_then(|desired| desired.workloads.get(workload));
         if copy.is_some_and(|copy| !is_gone(copy)) {
-            return Err("a copy of the workload is about to start here; try again in a moment".to_owned());
+            return Err(
+                "a copy of the workload is about to start here; try again in a moment".to_owned()
+            );
         }
         if !inner.set_aside.insert(workload.clone()) {
-            return Err("another dry run of this workload is in progress; try again in a moment".to_owned());
+            return Err(
+                "another dry run of this workload is in progress; try again in a moment".to_owned()
+            );
         }
         drop(inner);
         Ok(SetAside { shared: self.clone(), workload: workload.clone() })
@@ -379,7 +435,8 @@ impl Shared {
         *known = floor.max(*known);
     }
 
-    /// Returns true if containers of the workload may run in this cluster. That is also true before the first desired state.
+    /// Returns true if containers of the workload may run in this cluster. That is also true before
+    /// the first desired state.
     pub(crate) fn may_have_guards(&self, workload: &WorkloadName) -> bool {
         self.inner().desired.as_ref().is_none_or(|desired| desired.workloads.contains_key(workload))
     }
@@ -391,8 +448,14 @@ impl Shared {
         inner.grants.answer(question, holder, now)
     }
 
-    /// Checks whether a receipt may be signed. If so, that epoch never runs here again (lease.md 11).
-    pub(crate) fn may_sign(&self, workload: &WorkloadName, epoch: u64, gone: Gone) -> Result<(), NotYet> {
+    /// Checks whether a receipt may be signed. If so, that epoch never runs here again (lease.md
+    /// 11).
+    pub(crate) fn may_sign(
+        &self,
+        workload: &WorkloadName,
+        epoch: u64,
+        gone: Gone,
+    ) -> Result<(), NotYet> {
         let now = self.clock.tick();
         let inner = &mut *self.inner();
         let holder = inner.holder.as_ref().ok_or(NotYet::NotRead)?;

@@ -11,8 +11,8 @@ use verbund_model::{ClusterName, Outcome, WorkloadName};
 
 /// A watch on the desired state.
 pub trait Updates: Send {
-    /// Waits for the next state. The first one is complete. No state is lost if the future is dropped. Fails if the watch has
-    /// ended.
+    /// Waits for the next state. The first one is complete. No state is lost if the future is
+    /// dropped. Fails if the watch has ended.
     fn next(&mut self) -> impl Future<Output = Result<Update, LinkError>> + Send;
 }
 
@@ -31,12 +31,15 @@ pub trait Uplink: Clone + Send + Sync + 'static {
     fn renew(
         &self,
         renewal: &Renewal,
-    ) -> impl Future<Output = Result<BoxStream<'static, Result<RenewalMessage, LinkError>>, LinkError>> + Send;
+    ) -> impl Future<
+        Output = Result<BoxStream<'static, Result<RenewalMessage, LinkError>>, LinkError>,
+    > + Send;
 
     /// Submits an envelope (see [`Link::submit`]).
     fn submit(&self, envelope: Vec<u8>) -> impl Future<Output = Result<Outcome, LinkError>> + Send;
 
-    /// Returns the sessions of the agent's key, which the agent needs to sign (see [`Link::sessions`]).
+    /// Returns the sessions of the agent's key, which the agent needs to sign (see
+    /// [`Link::sessions`]).
     fn sessions(&self) -> impl Future<Output = Result<Sessions, LinkError>> + Send;
 }
 
@@ -49,7 +52,11 @@ impl Updates for Watch {
 impl Uplink for Link {
     type Watch = Watch;
 
-    async fn watch(&self, cluster: ClusterName, have: &BTreeSet<WorkloadName>) -> Result<Watch, LinkError> {
+    async fn watch(
+        &self,
+        cluster: ClusterName,
+        have: &BTreeSet<WorkloadName>,
+    ) -> Result<Watch, LinkError> {
         Self::watch(self, cluster, have).await
     }
 

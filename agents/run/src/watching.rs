@@ -19,17 +19,20 @@ const MAX_DELAY: Duration = Duration::from_secs(2);
 /// The reason why an agent exits by itself.
 #[derive(Debug, thiserror::Error)]
 pub enum AgentError {
-    #[error("a newer agent of this cluster has started; this one (incarnation {0}) exits, because only one may run")]
+    #[error(
+        "a newer agent of this cluster has started; this one (incarnation {0}) exits, because only one may run"
+    )]
     Superseded(Incarnation),
 }
 
-/// The federation has continued in a later generation, whose log may lack entries that the agent knows.
+/// The federation has continued in a later generation, whose log may lack entries that the agent
+/// knows.
 pub(crate) struct Recovered {
     pub(crate) generation: u32,
 }
 
-/// Watches the desired state, and starts again whenever the watch ends. Returns after a recovery has ended the federation
-/// generation `own`. Fails if a newer agent of this cluster has started.
+/// Watches the desired state, and starts again whenever the watch ends. Returns after a recovery
+/// has ended the federation generation `own`. Fails if a newer agent of this cluster has started.
 pub(crate) async fn watch<D: Driver, U: Uplink>(
     shared: Arc<Shared>,
     driver: Arc<D>,
@@ -47,7 +50,9 @@ pub(crate) async fn watch<D: Driver, U: Uplink>(
 
         match ended {
             Ended::Superseded(own) => return Err(AgentError::Superseded(own)),
-            Ended::Generation(generation) if generation > own => return Ok(Recovered { generation }),
+            Ended::Generation(generation) if generation > own => {
+                return Ok(Recovered { generation });
+            }
             Ended::Generation(generation) => tracing::warn!(
                 generation,
                 "the site's daemon belongs to a federation generation that has ended; ignoring it, stop that daemon"
@@ -80,7 +85,8 @@ async fn once<U: Uplink>(
     have: &BTreeSet<WorkloadName>,
     wait: &mut Duration,
 ) -> Ended {
-    // The daemon cannot begin to read before it is asked, so its read begins after this tick (lease.md 9).
+    // The daemon cannot begin to read before it is asked, so its read begins after this tick
+    // (lease.md 9).
     let begun = shared.clock.tick();
     let mut watch = match uplink.watch(shared.config.cluster.clone(), have).await {
         Ok(watch) => watch,
@@ -93,11 +99,13 @@ async fn once<U: Uplink>(
         };
         let (first, index) = (update.first, update.desired.index);
 
-        // Indexes and incarnations of two federation generations cannot be compared. A recovery ends every watch, so it is enough
-        // to ask after the first state.
+        // Indexes and incarnations of two federation generations cannot be compared. A recovery
+        // ends every watch, so it is enough to ask after the first state.
         if first {
             match uplink.sessions().await {
-                Ok(sessions) if sessions.generation != own => return Ended::Generation(sessions.generation),
+                Ok(sessions) if sessions.generation != own => {
+                    return Ended::Generation(sessions.generation);
+                }
                 Ok(_) => {}
                 Err(error) => return Ended::Link(error),
             }
@@ -117,15 +125,21 @@ async fn once<U: Uplink>(
     }
 }
 
-/// Returns the workloads that have objects in the cluster, and true. If the cluster does not answer, returns the wanted ones, and
-/// false.
+/// Returns the workloads that have objects in the cluster, and true. If the cluster does not
+/// answer, returns the wanted ones, and false.
 async fn have<D: Driver>(shared: &Shared, driver: &D) -> (BTreeSet<WorkloadName>, bool) {
     match driver.present().await {
         Ok(present) => (present, true),
         Err(error) => {
             tracing::warn!(%error,
                 "cannot list the workloads in the cluster; assuming those that the federation wants here");
-            (shared.desired().map(|desired| desired.workloads.keys().cloned().collect()).unwrap_or_default(), false)
+            (
+                shared
+                    .desired()
+                    .map(|desired| desired.workloads.keys().cloned().collect())
+                    .unwrap_or_default(),
+                false,
+            )
         }
     }
 }

@@ -1,4 +1,5 @@
-//! Acts as the controllers, the scheduler and the kubelets of a cluster: starts and ends pods, and writes statuses.
+//! Acts as the controllers, the scheduler and the kubelets of a cluster: starts and ends pods, and
+//! writes statuses.
 
 use std::sync::Arc;
 
@@ -10,14 +11,18 @@ use verbund_model::WorkloadName;
 use crate::pod::{Pod, Stage};
 use crate::world::{Happening, World};
 
-/// How long pods may take to stop if no grace period was given, in milliseconds (the default of Kubernetes).
+/// How long pods may take to stop if no grace period was given, in milliseconds (the default of
+/// Kubernetes).
 const GRACE: u64 = 30_000;
 
 impl World {
-    /// Starts and ends pods of a workload until they match its objects, as far as quota and capacity allow.
+    /// Starts and ends pods of a workload until they match its objects, as far as quota and
+    /// capacity allow.
     pub(crate) fn control(&mut self, workload: &WorkloadName) {
         let Some(space) = self.spaces.get(workload) else { return };
-        let is_maker = |key: &&ObjectKey| pods::template_path(&key.kind).is_some() && key.kind.kind != "CronJob";
+        let is_maker = |key: &&ObjectKey| {
+            pods::template_path(&key.kind).is_some() && key.kind.kind != "CronJob"
+        };
         let makers: Vec<ObjectKey> = space.objects.keys().filter(is_maker).cloned().collect();
         let orphans = |pod: &Pod| !makers.contains(&pod.maker);
         self.end_pods(workload, GRACE, orphans);
@@ -40,19 +45,29 @@ impl World {
     }
 
     fn make(&mut self, workload: &WorkloadName, maker: &ObjectKey) {
-        let Some(live) = self.spaces.get(workload).and_then(|space| space.objects.get(maker)).cloned() else { return };
+        let Some(live) =
+            self.spaces.get(workload).and_then(|space| space.objects.get(maker)).cloned()
+        else {
+            return;
+        };
         let revision = revision(maker, &live);
         let wanted = self.wanted(maker, &live);
 
         let of_maker = |pod: &&Pod| pod.maker == *maker && !pod.terminating;
         let space = self.spaces.get(workload);
-        let current: Vec<&Pod> = space.into_iter().flat_map(|space| space.pods.values()).filter(of_maker).collect();
+        let current: Vec<&Pod> =
+            space.into_iter().flat_map(|space| space.pods.values()).filter(of_maker).collect();
         let new = current.iter().filter(|pod| pod.revision == revision).count() as u64;
-        let good = |pod: &&&Pod| pod.revision == revision && matches!(pod.stage, Stage::Ready | Stage::Done);
+        let good = |pod: &&&Pod| {
+            pod.revision == revision && matches!(pod.stage, Stage::Ready | Stage::Done)
+        };
         let ready = current.iter().filter(good).count() as u64;
         let unscheduled = current.iter().filter(|pod| pod.stage == Stage::Unscheduled).count();
-        let names: Vec<String> =
-            current.iter().filter(|pod| pod.revision == revision).map(|pod| pod.name.clone()).collect();
+        let names: Vec<String> = current
+            .iter()
+            .filter(|pod| pod.revision == revision)
+            .map(|pod| pod.name.clone())
+            .collect();
 
         if new < wanted {
             for _ in new..wanted {
@@ -61,7 +76,8 @@ impl World {
                 }
             }
         } else if new > wanted {
-            let surplus: Vec<String> = names.into_iter().skip(usize::try_from(wanted).unwrap_or(usize::MAX)).collect();
+            let surplus: Vec<String> =
+                names.into_iter().skip(usize::try_from(wanted).unwrap_or(usize::MAX)).collect();
             self.end_pods(workload, GRACE, |pod| surplus.contains(&pod.name));
         }
 
@@ -83,7 +99,13 @@ impl World {
     }
 
     /// Creates one pod. Returns false if the quota or the admission policy forbids it.
-    fn start(&mut self, workload: &WorkloadName, maker: &ObjectKey, live: &Value, revision: &str) -> bool {
+    fn start(
+        &mut self,
+        workload: &WorkloadName,
+        maker: &ObjectKey,
+        live: &Value,
+        revision: &str,
+    ) -> bool {
         let Some(space) = self.spaces.get_mut(workload) else { return false };
         let counted = space.pods.values().filter(|pod| pod.stage != Stage::Done).count() as u64;
         if space.quota(workload.as_str()).is_some_and(|quota| counted >= quota) {
@@ -103,14 +125,18 @@ impl World {
         space.made += 1;
         let name = format!("{}-{}", maker.name, space.made);
         let annotations = &template["metadata"]["annotations"];
-        // An invalid script is reported as an event. The pod then uses the defaults of the cluster's shape.
+        // An invalid script is reported as an event. The pod then uses the defaults of the
+        // cluster's shape.
         let script = annotations[names::SIMULATE].as_str().map(str::parse).transpose();
         let (cpu, memory) = requests(&template);
         let pod = Pod {
             name: name.clone(),
             maker: maker.clone(),
             revision: revision.to_owned(),
-            epoch: annotations[names::EPOCH].as_str().and_then(|epoch| epoch.parse().ok()).unwrap_or(0),
+            epoch: annotations[names::EPOCH]
+                .as_str()
+                .and_then(|epoch| epoch.parse().ok())
+                .unwrap_or(0),
             is_replica,
             is_standby_only,
             script: script.as_ref().ok().copied().flatten().unwrap_or_default(),
@@ -131,10 +157,15 @@ impl World {
     }
 
     fn schedule(&mut self, workload: &WorkloadName, maker: &ObjectKey) {
-        let waits = |pod: &&Pod| pod.maker == *maker && pod.stage == Stage::Unscheduled && !pod.terminating;
+        let waits =
+            |pod: &&Pod| pod.maker == *maker && pod.stage == Stage::Unscheduled && !pod.terminating;
         let space = self.spaces.get(workload);
-        let names: Vec<String> =
-            space.into_iter().flat_map(|space| space.pods.values()).filter(waits).map(|pod| pod.name.clone()).collect();
+        let names: Vec<String> = space
+            .into_iter()
+            .flat_map(|space| space.pods.values())
+            .filter(waits)
+            .map(|pod| pod.name.clone())
+            .collect();
         for name in names {
             self.place(workload, &name);
         }
@@ -147,10 +178,19 @@ impl World {
         let has_place = has.pods > self.pods;
         let (start, now) = (self.shape.start, self.now);
 
-        let Some(pod) = self.spaces.get_mut(workload).and_then(|space| space.pods.get_mut(name)) else { return };
+        let Some(pod) = self.spaces.get_mut(workload).and_then(|space| space.pods.get_mut(name))
+        else {
+            return;
+        };
         if pod.cpu > cpu_left || pod.memory > memory_left || !has_place {
             self.starved.insert(workload.clone());
-            self.note(workload, true, format!("Pod/{name}"), "FailedScheduling", "no node has enough capacity");
+            self.note(
+                workload,
+                true,
+                format!("Pod/{name}"),
+                "FailedScheduling",
+                "no node has enough capacity",
+            );
             return;
         }
 
@@ -177,9 +217,13 @@ impl World {
         let seen = &live["metadata"]["generation"];
 
         let status = match maker.kind.kind.as_str() {
-            "DaemonSet" => json!({ "observedGeneration": seen, "desiredNumberScheduled": self.shape.nodes,
-                                   "updatedNumberScheduled": updated, "numberAvailable": ready }),
-            "Job" if done > 0 => json!({ "succeeded": done, "conditions": [{ "type": "Complete", "status": "True" }] }),
+            "DaemonSet" => {
+                json!({ "observedGeneration": seen, "desiredNumberScheduled": self.shape.nodes,
+                                   "updatedNumberScheduled": updated, "numberAvailable": ready })
+            }
+            "Job" if done > 0 => {
+                json!({ "succeeded": done, "conditions": [{ "type": "Complete", "status": "True" }] })
+            }
             "Job" => json!({ "ready": ready, "active": all }),
             "Pod" => {
                 let condition = if ready > 0 { "True" } else { "False" };
@@ -206,7 +250,8 @@ impl World {
             matches!(key.kind.kind.as_str(), "CustomResourceDefinition" | "PersistentVolumeClaim")
                 && live["status"].is_null()
         };
-        let keys: Vec<ObjectKey> = space.objects.iter().filter(waits).map(|(key, _)| key.clone()).collect();
+        let keys: Vec<ObjectKey> =
+            space.objects.iter().filter(waits).map(|(key, _)| key.clone()).collect();
         for key in keys {
             let status = match key.kind.kind.as_str() {
                 "PersistentVolumeClaim" => json!({ "phase": "Bound" }),
@@ -218,7 +263,10 @@ impl World {
 
     fn set_status(&mut self, workload: &WorkloadName, key: &ObjectKey, status: Value) {
         let number = self.number();
-        let Some(live) = self.spaces.get_mut(workload).and_then(|space| space.objects.get_mut(key)) else { return };
+        let Some(live) = self.spaces.get_mut(workload).and_then(|space| space.objects.get_mut(key))
+        else {
+            return;
+        };
         if live["status"] == status {
             return;
         }
@@ -229,12 +277,15 @@ impl World {
     }
 }
 
-/// Returns a text that identifies the pod template. Pods are replaced if the template changes, but not if, for example, only the
-/// number of replicas does.
+/// Returns a text that identifies the pod template. Pods are replaced if the template changes, but
+/// not if, for example, only the number of replicas does.
 fn revision(maker: &ObjectKey, live: &Value) -> String {
     if maker.kind.kind == "Pod" {
         // The template of a pod is the pod itself, without its status.
-        return live["metadata"]["annotations"][names::APPLIED].as_str().unwrap_or_default().to_owned();
+        return live["metadata"]["annotations"][names::APPLIED]
+            .as_str()
+            .unwrap_or_default()
+            .to_owned();
     }
     pods::template(&maker.kind, live).map(Value::to_string).unwrap_or_default()
 }
@@ -248,7 +299,8 @@ fn requests(template: &Value) -> (u64, u64) {
             Value::Number(number) => number.to_string(),
             _ => return 0,
         };
-        verbund_agent_core::quantity::Quantity::parse(&text).map_or(0, verbund_agent_core::quantity::Quantity::millis)
+        verbund_agent_core::quantity::Quantity::parse(&text)
+            .map_or(0, verbund_agent_core::quantity::Quantity::millis)
     };
     containers.fold((0, 0), |(cpu, memory), container| {
         (cpu + amount(container, "cpu"), memory + amount(container, "memory") / 1000)

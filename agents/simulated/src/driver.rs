@@ -9,8 +9,8 @@ use tokio::sync::Notify;
 use tokio::time::Instant;
 use verbund_agent_core::driver::nothing;
 use verbund_agent_core::{
-    ClusterEvent, Driver, ImageAnswers, ImageConfig, ImageQuestion, LogLine, LogQuery, Measured, Object, ObjectKey,
-    Observed, ObservedPod, TryOutcome,
+    ClusterEvent, Driver, ImageAnswers, ImageConfig, ImageQuestion, LogLine, LogQuery, Measured,
+    Object, ObjectKey, Observed, ObservedPod, TryOutcome,
 };
 use verbund_model::WorkloadName;
 
@@ -53,7 +53,8 @@ impl Simulated {
         Self { world, changed: Arc::default(), webhook: Arc::default() }
     }
 
-    /// Simulates everything that is due until `now`, in milliseconds of virtual time. `now` must never decrease.
+    /// Simulates everything that is due until `now`, in milliseconds of virtual time. `now` must
+    /// never decrease.
     pub fn advance(&self, now: u64) {
         self.world().advance(now);
         self.tell();
@@ -71,7 +72,8 @@ impl Simulated {
         self.world().now
     }
 
-    /// Advances the cluster with tokio's clock as long as the future is polled. Virtual time continues from its current value.
+    /// Advances the cluster with tokio's clock as long as the future is polled. Virtual time
+    /// continues from its current value.
     pub async fn follow_clock(self) {
         let (began, from) = (Instant::now(), self.now());
         loop {
@@ -87,7 +89,8 @@ impl Simulated {
         self.tell();
     }
 
-    /// Installs an admission webhook that never answers. From now on, applying an object of one of these kinds hangs.
+    /// Installs an admission webhook that never answers. From now on, applying an object of one of
+    /// these kinds hangs.
     pub fn hang_applies_of<const N: usize>(&self, kinds: [&str; N]) {
         self.webhook().kinds = kinds.map(str::to_owned).into();
     }
@@ -109,7 +112,11 @@ impl Simulated {
     pub fn pods(&self, workload: &WorkloadName) -> Vec<ObservedPod> {
         let world = self.world();
         let space = world.spaces.get(workload);
-        space.into_iter().flat_map(|space| space.pods.values()).map(crate::pod::Pod::observed).collect()
+        space
+            .into_iter()
+            .flat_map(|space| space.pods.values())
+            .map(crate::pod::Pod::observed)
+            .collect()
     }
 
     /// Returns true if any object of a workload exists, even if the API does not answer.
@@ -118,12 +125,14 @@ impl Simulated {
         self.world().spaces.contains_key(workload)
     }
 
-    /// Returns the workloads that serve because a pod is ready, each with the highest epoch of its ready pods.
+    /// Returns the workloads that serve because a pod is ready, each with the highest epoch of its
+    /// ready pods.
     #[must_use]
     pub fn serving(&self) -> BTreeMap<WorkloadName, u64> {
         let world = self.world();
         let serves = |(name, space): (&WorkloadName, &crate::space::Space)| {
-            let ready = space.pods.values().filter(|pod| pod.stage == Stage::Ready && !pod.terminating);
+            let ready =
+                space.pods.values().filter(|pod| pod.stage == Stage::Ready && !pod.terminating);
             ready.map(|pod| pod.epoch).max().map(|epoch| (name.clone(), epoch))
         };
         world.spaces.iter().filter_map(serves).collect()
@@ -205,11 +214,17 @@ impl Driver for Simulated {
         Ok(self.reached()?.spaces.keys().cloned().collect())
     }
 
-    async fn observe(&self, wanted: &BTreeMap<WorkloadName, BTreeSet<ObjectKey>>) -> Result<Observed, ApiError> {
+    async fn observe(
+        &self,
+        wanted: &BTreeMap<WorkloadName, BTreeSet<ObjectKey>>,
+    ) -> Result<Observed, ApiError> {
         let mut world = self.reached()?;
         let mut observed = Observed::new();
         for name in wanted.keys() {
-            let copy = world.spaces.get_mut(name).map_or_else(nothing, |space| space.observe(name.as_str()));
+            let copy = world
+                .spaces
+                .get_mut(name)
+                .map_or_else(nothing, |space| space.observe(name.as_str()));
             observed.insert(name.clone(), copy);
         }
         Ok(observed)
@@ -236,7 +251,11 @@ impl Driver for Simulated {
         done
     }
 
-    async fn dry_run(&self, workload: &WorkloadName, object: &Object) -> Result<(TryOutcome, Vec<String>), ApiError> {
+    async fn dry_run(
+        &self,
+        workload: &WorkloadName,
+        object: &Object,
+    ) -> Result<(TryOutcome, Vec<String>), ApiError> {
         let outcome = match self.reached()?.judge(workload, object) {
             Err(reason) => TryOutcome::Refused { reason },
             Ok((None, _)) => TryOutcome::Created,
@@ -269,7 +288,12 @@ impl Driver for Simulated {
         Ok(claims.map(|(_, live)| Value::clone(live)).collect())
     }
 
-    async fn restart_pods(&self, workload: &WorkloadName, pods: &BTreeSet<String>, grace: u32) -> Result<(), ApiError> {
+    async fn restart_pods(
+        &self,
+        workload: &WorkloadName,
+        pods: &BTreeSet<String>,
+        grace: u32,
+    ) -> Result<(), ApiError> {
         self.reached()?.end_pods(workload, u64::from(grace), |pod| pods.contains(&pod.name));
         self.tell();
         Ok(())
@@ -277,7 +301,8 @@ impl Driver for Simulated {
 
     /// Images never run here, so all of them have the same configuration.
     fn images(&self, _: &WorkloadName, questions: &BTreeSet<ImageQuestion>) -> ImageAnswers {
-        let config = || ImageConfig { entrypoint: vec![CONTAINER.to_owned()], ..ImageConfig::default() };
+        let config =
+            || ImageConfig { entrypoint: vec![CONTAINER.to_owned()], ..ImageConfig::default() };
         questions.iter().map(|question| (question.clone(), Ok(config()))).collect()
     }
 
@@ -286,14 +311,16 @@ impl Driver for Simulated {
         let space = world.spaces.get(&query.workload);
         let pods = space.into_iter().flat_map(|space| space.pods.values());
         let pods = pods.filter(|pod| query.pod.as_ref().is_none_or(|wanted| *wanted == pod.name));
-        let pods = pods.filter(|_| query.container.as_ref().is_none_or(|wanted| wanted == CONTAINER));
+        let pods =
+            pods.filter(|_| query.container.as_ref().is_none_or(|wanted| wanted == CONTAINER));
         let line = |pod: &crate::pod::Pod| LogLine {
             pod: pod.name.clone(),
             container: CONTAINER.to_owned(),
             time: Some(pod.since),
             text: format!("epoch {}: {:?}", pod.epoch, pod.stage),
         };
-        let lines = pods.map(line).filter(|line| query.since.is_none_or(|since| line.time >= Some(since)));
+        let lines =
+            pods.map(line).filter(|line| query.since.is_none_or(|since| line.time >= Some(since)));
         // Each pod has one log line, which describes its current stage.
         Ok(if query.tail == 0 || query.previous { Vec::new() } else { lines.collect() })
     }

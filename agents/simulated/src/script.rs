@@ -3,10 +3,11 @@
 use std::fmt;
 use std::str::FromStr;
 
-/// The content of the annotation `verbund.de/simulate`: words with commas between them. `start=MS` is the time until the pod is
-/// ready, and `stop=MS` the time that it takes to stop, limited by its grace period. With `crash` the pod never becomes ready,
-/// with `fail` its image cannot be pulled, and with `done=MS` it ends successfully after that time. The cluster's
-/// [`crate::Shape`] has the defaults.
+/// The content of the annotation `verbund.de/simulate`: words with commas between them. `start=MS`
+/// is the time until the pod is ready, and `stop=MS` the time that it takes to stop, limited by its
+/// grace period. With `crash` the pod never becomes ready, with `fail` its image cannot be pulled,
+/// and with `done=MS` it ends successfully after that time. The cluster's [`crate::Shape`] has the
+/// defaults.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Script {
     /// Milliseconds until the pod is ready.
@@ -26,7 +27,11 @@ pub struct ScriptError(String);
 
 impl fmt::Display for ScriptError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?} is not a valid script; use start=MS, stop=MS, done=MS, crash or fail", self.0)
+        write!(
+            f,
+            "{:?} is not a valid script; use start=MS, stop=MS, done=MS, crash or fail",
+            self.0
+        )
     }
 }
 
@@ -39,7 +44,8 @@ impl FromStr for Script {
         let mut script = Self::default();
         for word in text.split(',').map(str::trim).filter(|word| !word.is_empty()) {
             let error = || ScriptError(word.to_owned());
-            let (name, value) = word.split_once('=').map_or((word, None), |(name, value)| (name, Some(value)));
+            let (name, value) =
+                word.split_once('=').map_or((word, None), |(name, value)| (name, Some(value)));
             let millis = || value.and_then(|value| value.parse().ok()).ok_or_else(error);
             match name {
                 "start" => script.start = Some(millis()?),

@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde_json::Value;
-use verbund_agent_core::{NamespaceState, ObjectKey, ObservedCopy, ObservedObject, Since, base, names};
+use verbund_agent_core::{
+    NamespaceState, ObjectKey, ObservedCopy, ObservedObject, Since, base, names,
+};
 
 use crate::pod::Pod;
 
@@ -39,17 +41,22 @@ impl Space {
 
         let namespace = match &self.namespace {
             None => NamespaceState::Absent,
-            Some(_) if self.terminating => NamespaceState::Terminating { waits_for: "pods end".to_owned() },
+            Some(_) if self.terminating => {
+                NamespaceState::Terminating { waits_for: "pods end".to_owned() }
+            }
             Some(live) if live["metadata"]["labels"][names::WORKLOAD] == workload => {
                 NamespaceState::Ours(ObservedObject { live: live.clone(), since: Since::Kept })
             }
             Some(_) => NamespaceState::Foreign,
         };
-        let (ours, foreign): (Vec<_>, Vec<_>) =
-            self.objects.iter().partition(|(_, live)| live["metadata"]["labels"][names::WORKLOAD] == workload);
+        let (ours, foreign): (Vec<_>, Vec<_>) = self
+            .objects
+            .iter()
+            .partition(|(_, live)| live["metadata"]["labels"][names::WORKLOAD] == workload);
         let observed = |(key, live): (&ObjectKey, &Arc<Value>)| {
             let tampered = self.tampered.contains(key);
-            let since = if tampered { Since::Changed { field: "spec".to_owned() } } else { Since::Kept };
+            let since =
+                if tampered { Since::Changed { field: "spec".to_owned() } } else { Since::Kept };
             (key.clone(), ObservedObject { live: live.clone(), since })
         };
 

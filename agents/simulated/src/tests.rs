@@ -23,7 +23,11 @@ fn deployment(workload: &str, replicas: u64, script: &str) -> Object {
         "metadata": { "annotations": { names::SIMULATE: script, names::EPOCH: "3" } },
         "spec": { "containers": [{ "resources": { "requests": { "cpu": "500m" } } }] },
     });
-    object(workload, ("apps/v1", "Deployment"), json!({ "spec": { "replicas": replicas, "template": template } }))
+    object(
+        workload,
+        ("apps/v1", "Deployment"),
+        json!({ "spec": { "replicas": replicas, "template": template } }),
+    )
 }
 
 async fn prepare(cluster: &Simulated, workload: &str) {
@@ -45,7 +49,10 @@ async fn prepare(cluster: &Simulated, workload: &str) {
     cluster.apply(&workload, &base::namespace(&facts)).await.unwrap();
 }
 
-async fn observe(cluster: &Simulated, workload: &str) -> std::sync::Arc<verbund_agent_core::ObservedCopy> {
+async fn observe(
+    cluster: &Simulated,
+    workload: &str,
+) -> std::sync::Arc<verbund_agent_core::ObservedCopy> {
     let workload = name(workload);
     let wanted = BTreeMap::from([(workload.clone(), BTreeSet::new())]);
     cluster.observe(&wanted).await.unwrap().remove(&workload).unwrap()
@@ -83,7 +90,10 @@ async fn crashes_and_missing_images_are_reported() {
 async fn quota_limits_the_number_of_pods() {
     let cluster = Simulated::new(Shape::default());
     prepare(&cluster, "a").await;
-    cluster.apply(&name("a"), &base::quota("a", Some(&Amounts { pods: 1, ..Amounts::default() }))).await.unwrap();
+    cluster
+        .apply(&name("a"), &base::quota("a", Some(&Amounts { pods: 1, ..Amounts::default() })))
+        .await
+        .unwrap();
     cluster.apply(&name("a"), &deployment("a", 5, "start=1,stop=50")).await.unwrap();
     cluster.advance(10);
     assert_eq!(cluster.pods(&name("a")).len(), 2, "the quota must allow two pods");
@@ -91,7 +101,10 @@ async fn quota_limits_the_number_of_pods() {
     cluster.advance(59);
     assert!(cluster.pods(&name("a")).iter().all(|pod| pod.terminating));
     cluster.advance(100);
-    assert!(cluster.pods(&name("a")).iter().all(|pod| !pod.terminating), "new pods must replace the stopped ones");
+    assert!(
+        cluster.pods(&name("a")).iter().all(|pod| !pod.terminating),
+        "new pods must replace the stopped ones"
+    );
     cluster.apply(&name("a"), &base::quota("a", None)).await.unwrap();
     cluster.delete_pods(&name("a"), 1_000).await.unwrap();
     cluster.advance(1_000);
@@ -173,7 +186,10 @@ async fn same_calls_produce_the_same_cluster() {
 fn scripts_are_parsed() {
     assert_eq!("".parse(), Ok(Script::default()));
     let script: Script = "start=5, stop=6,done=7,crash".parse().unwrap();
-    assert_eq!(script, Script { start: Some(5), stop: Some(6), done: Some(7), crash: true, fail: false });
+    assert_eq!(
+        script,
+        Script { start: Some(5), stop: Some(6), done: Some(7), crash: true, fail: false }
+    );
     for bad in ["start", "start=x", "crash=1", "explode"] {
         assert!(bad.parse::<Script>().is_err(), "{bad}");
     }
@@ -197,7 +213,10 @@ async fn each_pod_logs_its_stage() {
     let said = async |query: verbund_agent_core::LogQuery| cluster.logs(&query).await.unwrap();
 
     let lines = said(query.clone()).await;
-    assert_eq!((lines.len(), lines[0].time, lines[0].text.as_str()), (1, Some(100), "epoch 3: Ready"));
+    assert_eq!(
+        (lines.len(), lines[0].time, lines[0].text.as_str()),
+        (1, Some(100), "epoch 3: Ready")
+    );
 
     let with = |change: fn(&mut verbund_agent_core::LogQuery)| {
         let mut query = query.clone();

@@ -112,7 +112,8 @@ pub(crate) struct World {
     pub(crate) starved: BTreeSet<WorkloadName>,
     events: BTreeMap<WorkloadName, Vec<ClusterEvent>>,
     count: u64,
-    /// Number of writes that the agent has sent, including those that were refused or had no effect.
+    /// Number of writes that the agent has sent, including those that were refused or had no
+    /// effect.
     pub(crate) writes: u64,
 }
 
@@ -155,9 +156,18 @@ impl World {
         self.changed.insert(workload.clone());
     }
 
-    pub(crate) fn later(&mut self, after: u64, workload: &WorkloadName, pod: &str, what: Happening) {
+    pub(crate) fn later(
+        &mut self,
+        after: u64,
+        workload: &WorkloadName,
+        pod: &str,
+        what: Happening,
+    ) {
         let number = self.number();
-        self.queue.insert((self.now.saturating_add(after), number), (workload.clone(), pod.to_owned(), what));
+        self.queue.insert(
+            (self.now.saturating_add(after), number),
+            (workload.clone(), pod.to_owned(), what),
+        );
     }
 
     pub(crate) fn next_due(&self) -> Option<u64> {
@@ -180,7 +190,10 @@ impl World {
 
     fn happen(&mut self, workload: &WorkloadName, name: &str, what: Happening) {
         let now = self.now;
-        let Some(pod) = self.spaces.get_mut(workload).and_then(|space| space.pods.get_mut(name)) else { return };
+        let Some(pod) = self.spaces.get_mut(workload).and_then(|space| space.pods.get_mut(name))
+        else {
+            return;
+        };
 
         match what {
             Happening::Started if pod.stage == Stage::Starting => {
@@ -191,7 +204,13 @@ impl World {
                     self.later(done, workload, name, Happening::Finished);
                 }
                 let reason = if crashed { "BackOff" } else { "Started" };
-                self.note(workload, crashed, format!("Pod/{name}"), reason, "the container was started");
+                self.note(
+                    workload,
+                    crashed,
+                    format!("Pod/{name}"),
+                    reason,
+                    "the container was started",
+                );
             }
             Happening::Finished if pod.stage == Stage::Ready && !pod.terminating => {
                 (pod.stage, pod.since) = (Stage::Done, now);
@@ -227,9 +246,13 @@ impl World {
         self.pods = self.pods.saturating_sub(1);
     }
 
-    /// Returns the existing object, and true if applying the new one would not change it. Fails with the reason if the API server
-    /// would refuse the object.
-    pub(crate) fn judge(&self, workload: &WorkloadName, object: &Object) -> Result<(Option<Arc<Value>>, bool), String> {
+    /// Returns the existing object, and true if applying the new one would not change it. Fails
+    /// with the reason if the API server would refuse the object.
+    pub(crate) fn judge(
+        &self,
+        workload: &WorkloadName,
+        object: &Object,
+    ) -> Result<(Option<Arc<Value>>, bool), String> {
         let (absent, is_namespace) = (Space::default(), object.key.is_namespace());
         let space = self.spaces.get(workload).unwrap_or(&absent);
         if space.terminating {
@@ -239,13 +262,23 @@ impl World {
             return Err(format!("the namespace {workload} does not exist"));
         }
 
-        let before = if is_namespace { space.namespace.clone() } else { space.objects.get(&object.key).cloned() };
-        let version = before.as_ref().and_then(|before| before["metadata"]["resourceVersion"].as_str());
+        let before = if is_namespace {
+            space.namespace.clone()
+        } else {
+            space.objects.get(&object.key).cloned()
+        };
+        let version =
+            before.as_ref().and_then(|before| before["metadata"]["resourceVersion"].as_str());
         if object.expect.is_some() && object.expect.as_deref() != version {
-            return Err(format!("{} has changed: expected version {:?}, found {version:?}", object.key, object.expect));
+            return Err(format!(
+                "{} has changed: expected version {:?}, found {version:?}",
+                object.key, object.expect
+            ));
         }
 
-        let same = |before: &Arc<Value>| before["metadata"]["annotations"][names::APPLIED] == object.digest.as_str();
+        let same = |before: &Arc<Value>| {
+            before["metadata"]["annotations"][names::APPLIED] == object.digest.as_str()
+        };
         if before.as_ref().is_some_and(same) && !space.tampered.contains(&object.key) {
             return Ok((before, true));
         }
@@ -265,7 +298,8 @@ impl World {
         self.writes += 1;
         let (before, same) = self.judge(workload, object)?;
         if same {
-            // Applying an unchanged object is not a write, and is not reported by a watch. A real API server does the same.
+            // Applying an unchanged object is not a write, and is not reported by a watch. A real
+            // API server does the same.
             return Ok(());
         }
 
@@ -280,12 +314,20 @@ impl World {
         let spec = body["spec"].clone();
         let metadata = &mut body["metadata"];
         metadata["resourceVersion"] = number.to_string().into();
-        metadata["uid"] = before.as_ref().map_or_else(|| number.into(), |before| before["metadata"]["uid"].clone());
-        let generation = before.as_ref().and_then(|before| before["metadata"]["generation"].as_u64()).unwrap_or(0);
+        metadata["uid"] = before
+            .as_ref()
+            .map_or_else(|| number.into(), |before| before["metadata"]["uid"].clone());
+        let generation = before
+            .as_ref()
+            .and_then(|before| before["metadata"]["generation"].as_u64())
+            .unwrap_or(0);
         let changed = before.as_ref().is_none_or(|before| before["spec"] != spec);
         metadata["generation"] = (generation + u64::from(changed)).into();
         metadata["creationTimestamp"] = now.into();
-        if let Some(status) = before.as_ref().map(|before| before["status"].clone()).filter(|status| !status.is_null())
+        if let Some(status) = before
+            .as_ref()
+            .map(|before| before["status"].clone())
+            .filter(|status| !status.is_null())
         {
             body["status"] = status;
         }
@@ -304,7 +346,11 @@ impl World {
         Ok(())
     }
 
-    pub(crate) fn delete(&mut self, workload: &WorkloadName, key: &ObjectKey) -> Result<(), String> {
+    pub(crate) fn delete(
+        &mut self,
+        workload: &WorkloadName,
+        key: &ObjectKey,
+    ) -> Result<(), String> {
         self.writes += 1;
         let Some(space) = self.spaces.get_mut(workload) else { return Ok(()) };
         let owned = |live: &Value| live["metadata"]["labels"][names::WORKLOAD] == workload.as_str();
@@ -315,7 +361,9 @@ impl World {
             }
             space.terminating = space.namespace.is_some();
             space.objects.retain(|key, _| key.namespace.is_none());
-        } else if let Some(found) = space.objects.keys().find(|other| other.identity() == key.identity()).cloned() {
+        } else if let Some(found) =
+            space.objects.keys().find(|other| other.identity() == key.identity()).cloned()
+        {
             if space.objects.get(&found).is_some_and(|live| !owned(live)) {
                 return Err(format!("{key} does not belong to workload {workload}"));
             }
@@ -328,7 +376,12 @@ impl World {
     }
 
     /// Stops the pods that `which` selects, within `grace` milliseconds.
-    pub(crate) fn end_pods(&mut self, workload: &WorkloadName, grace: u64, which: impl Fn(&crate::pod::Pod) -> bool) {
+    pub(crate) fn end_pods(
+        &mut self,
+        workload: &WorkloadName,
+        grace: u64,
+        which: impl Fn(&crate::pod::Pod) -> bool,
+    ) {
         let stop = self.shape.stop;
         let Some(space) = self.spaces.get_mut(workload) else { return };
         let mut ending = Vec::new();
@@ -347,7 +400,14 @@ impl World {
         }
     }
 
-    pub(crate) fn note(&mut self, workload: &WorkloadName, warning: bool, object: String, reason: &str, message: &str) {
+    pub(crate) fn note(
+        &mut self,
+        workload: &WorkloadName,
+        warning: bool,
+        object: String,
+        reason: &str,
+        message: &str,
+    ) {
         let time = self.now;
         let events = self.events.entry(workload.clone()).or_default();
         let same = |event: &&mut ClusterEvent| event.object == object && event.reason == reason;
@@ -367,12 +427,14 @@ impl World {
     }
 
     pub(crate) fn scopes(&self) -> Scopes {
-        let kind = |(api, kind): (&str, &str)| -> ApiKind { ObjectKey::new(api, kind, None, "").kind };
+        let kind =
+            |(api, kind): (&str, &str)| -> ApiKind { ObjectKey::new(api, kind, None, "").kind };
         let namespaced = NAMESPACED.into_iter().map(|one| (kind(one), Scope::Namespaced));
         let of_cluster = OF_CLUSTER.into_iter().map(|one| (kind(one), Scope::Cluster));
         let defined = self.spaces.values().flat_map(|space| space.objects.iter());
-        let defined =
-            defined.filter(|(key, _)| key.kind.kind == "CustomResourceDefinition").flat_map(|(_, live)| defines(live));
+        let defined = defined
+            .filter(|(key, _)| key.kind.kind == "CustomResourceDefinition")
+            .flat_map(|(_, live)| defines(live));
         namespaced.chain(of_cluster).chain(self.shape.kinds.clone()).chain(defined).collect()
     }
 
@@ -394,8 +456,18 @@ impl World {
 fn defines(live: &Value) -> Vec<(ApiKind, Scope)> {
     let spec = &live["spec"];
     let scope = if spec["scope"] == "Cluster" { Scope::Cluster } else { Scope::Namespaced };
-    let (Some(group), Some(kind)) = (spec["group"].as_str(), spec["names"]["kind"].as_str()) else { return Vec::new() };
-    let versions = spec["versions"].as_array().into_iter().flatten().filter_map(|version| version["name"].as_str());
-    let named = |version: &str| ApiKind { group: group.to_owned(), version: version.to_owned(), kind: kind.to_owned() };
+    let (Some(group), Some(kind)) = (spec["group"].as_str(), spec["names"]["kind"].as_str()) else {
+        return Vec::new();
+    };
+    let versions = spec["versions"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .filter_map(|version| version["name"].as_str());
+    let named = |version: &str| ApiKind {
+        group: group.to_owned(),
+        version: version.to_owned(),
+        kind: kind.to_owned(),
+    };
     versions.map(|version| (named(version), scope)).collect()
 }

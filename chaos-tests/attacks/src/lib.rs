@@ -1,8 +1,8 @@
 //! Thirty attacks on a federation, the defence against each, and its tests.
 //!
-//! Each attack has its own file under `tests/attacks`. It starts with the expected result and with what is not covered, and names
-//! other tests of the same attack, for example with a tampered leader or a real cluster. Attack 25 is tested only in
-//! `ui/src/html/tests.rs`.
+//! Each attack has its own file under `tests/attacks`. It starts with the expected result and with
+//! what is not covered, and names other tests of the same attack, for example with a tampered
+//! leader or a real cluster. Attack 25 is tested only in `ui/src/html/tests.rs`.
 //!
 //! | # | attack | defence |
 //! |---|---|---|

@@ -1,11 +1,14 @@
-//! A federation in memory, with real keys, certificates and signatures, and the state machine of the replicas.
+//! A federation in memory, with real keys, certificates and signatures, and the state machine of
+//! the replicas.
 
 use time::OffsetDateTime;
 use verbund_identity::{Envelope, sha256};
 use verbund_keys::AwsVerifier;
 use verbund_machine::{Applied, Entry, LogEntry, LogId, State};
 use verbund_model::resource::{Millis, OrgRole, UserRole};
-use verbund_model::{Accepted, Algorithm, Command, FederationId, NodeId, Outcome, Refusal, SiteName};
+use verbund_model::{
+    Accepted, Algorithm, Command, FederationId, NodeId, Outcome, Refusal, SiteName,
+};
 pub use verbund_samples::{Failed, Person, Site};
 
 /// 2026-06-01T00:00:00Z, in seconds.
@@ -19,7 +22,8 @@ pub fn start() -> Result<OffsetDateTime, Failed> {
     Ok(OffsetDateTime::from_unix_timestamp(START)?)
 }
 
-/// A federation with three coordinators, two of whom must agree, and one organisation `kost` with one site `nord`.
+/// A federation with three coordinators, two of whom must agree, and one organisation `kost` with
+/// one site `nord`.
 pub struct World {
     pub federation: FederationId,
     /// With open sessions.
@@ -37,20 +41,30 @@ impl World {
     /// Creates the state of a new federation.
     pub fn new() -> Result<Self, Failed> {
         let site = Site::new("nord", "kost", BEGINNING)?;
-        let coordinators = (0..3).map(|_| Person::new(Algorithm::P384)).collect::<Result<Vec<_>, _>>()?;
+        let coordinators =
+            (0..3).map(|_| Person::new(Algorithm::P384)).collect::<Result<Vec<_>, _>>()?;
         let administrator = Person::new(Algorithm::P256)?;
         let keys = coordinators.iter().map(Person::public).collect();
         let genesis = site.genesis(BEGINNING, keys, administrator.public())?.to_bytes();
 
         let state = State::from_genesis(&genesis)?;
         let federation = FederationId(sha256(&genesis));
-        let mut world = Self { federation, coordinators, administrator, site, state, now: BEGINNING + 1000 };
+        let mut world =
+            Self { federation, coordinators, administrator, site, state, now: BEGINNING + 1000 };
 
-        let first = verbund_machine::Membership { configs: vec![[NodeId::mint(0, 1)].into()], ..Default::default() };
+        let first = verbund_machine::Membership {
+            configs: vec![[NodeId::mint(0, 1)].into()],
+            ..Default::default()
+        };
         let at = world.next();
         world.state.apply(at, LogEntry::Membership { membership: &first, basis: 0 }, &AwsVerifier);
 
-        for opened in [&world.coordinators[0], &world.coordinators[1], &world.coordinators[2], &world.administrator] {
+        for opened in [
+            &world.coordinators[0],
+            &world.coordinators[1],
+            &world.coordinators[2],
+            &world.administrator,
+        ] {
             let open = world.says(opened, Command::OpenSession {})?;
             let at = LogId { index: world.state.applied().index + 1, ..at };
             let entry = Entry { stamp: world.now, envelope: open.to_bytes() }.to_bytes();
@@ -58,8 +72,10 @@ impl World {
         }
 
         for role in [UserRole::Softwarebetreiber, UserRole::CloudServiceAnbieter] {
-            let (organisation, user, sites) = ("kost".parse()?, "admin".parse()?, Default::default());
-            let bind = world.administrator_says(Command::BindRole { organisation, user, role, sites })?;
+            let (organisation, user, sites) =
+                ("kost".parse()?, "admin".parse()?, Default::default());
+            let bind =
+                world.administrator_says(Command::BindRole { organisation, user, role, sites })?;
             must(Some(world.apply(&bind)))?;
         }
         Ok(world)
@@ -85,9 +101,9 @@ impl World {
     pub fn apply(&mut self, envelope: &Envelope) -> Outcome {
         // A command always has an outcome.
         let applied = self.apply_bytes(&envelope.to_bytes());
-        applied
-            .outcome
-            .unwrap_or(Outcome::Refused(Refusal::Malformed { reason: verbund_model::Phrase::Text(String::new()) }))
+        applied.outcome.unwrap_or(Outcome::Refused(Refusal::Malformed {
+            reason: verbund_model::Phrase::Text(String::new()),
+        }))
     }
 
     /// Applies any bytes that a leader could put into an entry instead of an envelope.
@@ -102,13 +118,17 @@ impl World {
     }
 
     /// Applies a coordinator's command. Fails if it is refused.
-    pub fn coordinator_does(&mut self, number: usize, command: Command) -> Result<Accepted, Failed> {
+    pub fn coordinator_does(
+        &mut self,
+        number: usize,
+        command: Command,
+    ) -> Result<Accepted, Failed> {
         let envelope = self.says(&self.coordinators[number], command)?;
         self.accepts(&envelope)
     }
 
-    /// Creates an organisation and invites one of its sites for an hour, as the first coordinator. Returns the site and its
-    /// invitation.
+    /// Creates an organisation and invites one of its sites for an hour, as the first coordinator.
+    /// Returns the site and its invitation.
     pub fn invite(&mut self, site: &str, organisation: &str) -> Result<(Site, Person), Failed> {
         let create = Command::CreateOrganisation {
             name: organisation.parse()?,
@@ -121,7 +141,10 @@ impl World {
         let (site, invited) = (Site::new(site, organisation, BEGINNING)?, Person::invited()?);
         let (name, organisation) = (site.domain.site.clone(), site.organisation.clone());
         let expires = self.now + 60 * 60 * 1000;
-        self.coordinator_does(0, Command::Invite { key: invited.public(), site: name, organisation, expires })?;
+        self.coordinator_does(
+            0,
+            Command::Invite { key: invited.public(), site: name, organisation, expires },
+        )?;
         Ok((site, invited))
     }
 

@@ -24,14 +24,18 @@ use crate::world::{World, organisation};
 const CUT_OFF: Duration = Duration::from_secs(5);
 
 pub fn carry_out(world: &mut World, act: Act) -> Result<()> {
-    let as_coordinator = |line: String| world.desk.insist(COORDINATOR, world.any_node()?, &line).map(drop);
-    let as_operator =
-        |site, line: String| world.desk.insist(&organisation(site), world.first_node(site)?, &line).map(drop);
+    let as_coordinator =
+        |line: String| world.desk.insist(COORDINATOR, world.any_node()?, &line).map(drop);
+    let as_operator = |site, line: String| {
+        world.desk.insist(&organisation(site), world.first_node(site)?, &line).map(drop)
+    };
 
     match act {
         Act::Suspend(site) => as_coordinator(format!("suspend site s{site} --reason chaos --yes")),
         Act::Resume(site) => as_coordinator(format!("resume site s{site}")),
-        Act::Timings(millis) => as_coordinator(format!("federation set-timings --returned-after {millis}ms --yes")),
+        Act::Timings(millis) => {
+            as_coordinator(format!("federation set-timings --returned-after {millis}ms --yes"))
+        }
         Act::Drain(site) => drain(world, site),
         Act::Uncordon(site) => as_operator(site, format!("cluster uncordon s{site}-1")),
         Act::Move(site) => move_to(world, site),
@@ -51,12 +55,20 @@ pub fn carry_out(world: &mut World, act: Act) -> Result<()> {
 }
 
 fn drain(world: &World, site: SiteNumber) -> Result<()> {
-    world.desk.insist(&organisation(site), world.first_node(site)?, &format!("cluster cordon s{site}-1"))?;
+    world.desk.insist(
+        &organisation(site),
+        world.first_node(site)?,
+        &format!("cluster cordon s{site}-1"),
+    )?;
 
-    // Two parallel copies and their standby need three sites. With fewer, the standby stays and the exit code is 6.
+    // Two parallel copies and their standby need three sites. With fewer, the standby stays and the
+    // exit code is 6.
     let others = world.sites.values().filter(|other| other.member).count() - 1;
     let codes: &[i32] = if others < 3 { &[0, 6] } else { &[0] };
-    world.desk.insist_on(codes, OWNER, world.first_node(1)?, &format!("cluster drain s{site}-1 --yes")).map(drop)
+    world
+        .desk
+        .insist_on(codes, OWNER, world.first_node(1)?, &format!("cluster drain s{site}-1 --yes"))
+        .map(drop)
 }
 
 /// Begins to move an exclusive workload. The next fault hits while it moves.
@@ -69,7 +81,12 @@ fn move_to(world: &World, site: SiteNumber) -> Result<()> {
         if name.starts_with("exclusive") && Placed::read(placement)?.serving() != Some(&cluster) {
             return world
                 .desk
-                .insist_on(&[0, 8], OWNER, at, &format!("move {name} --to {cluster} --yes --no-wait"))
+                .insist_on(
+                    &[0, 8],
+                    OWNER,
+                    at,
+                    &format!("move {name} --to {cluster} --yes --no-wait"),
+                )
                 .map(drop);
         }
     }
@@ -99,30 +116,44 @@ fn rotate_ca(world: &World, site: SiteNumber) -> Result<()> {
 }
 
 fn leave(world: &mut World, site: SiteNumber) -> Result<()> {
-    let line = format!("leave site s{site} --yes --out {}", world.desk.path(&format!("s{site}.export.json")));
+    let line = format!(
+        "leave site s{site} --yes --out {}",
+        world.desk.path(&format!("s{site}.export.json"))
+    );
     world.desk.insist(&organisation(site), world.first_node(1)?, &line)?;
 
     forget_site(world, site)
 }
 
-/// Excludes a site. Fails if somebody with its certificate can still watch or read at another site (I7).
+/// Excludes a site. Fails if somebody with its certificate can still watch or read at another site
+/// (I7).
 fn exclude(world: &mut World, site: SiteNumber) -> Result<()> {
     let (theirs, at) = (world.desk.endpoint(world.first_node(site)?)?, world.first_node(1)?);
     let ours = world.desk.endpoint(at)?;
     let (identity, mut watch) = world.runtime.block_on(async {
         let identity = log_in(&theirs, &world.author).await?;
-        ensure!(reads(&ours, &identity).await, "a certificate of s{site} does not read before the exclusion");
+        ensure!(
+            reads(&ours, &identity).await,
+            "a certificate of s{site} does not read before the exclusion"
+        );
         let watch = Watch::open(&mut ours.connect(Some(&identity)).await?, &["catalogue"]).await?;
         anyhow::Ok((identity, watch))
     })?;
 
     let file = world.desk.path(&format!("exclude-s{site}.json"));
-    world.desk.insist(COORDINATOR, at, &format!("exclude site s{site} --reason chaos --yes --out {file}"))?;
+    world.desk.insist(
+        COORDINATOR,
+        at,
+        &format!("exclude site s{site} --reason chaos --yes --out {file}"),
+    )?;
     world.desk.insist_on(&[0, 4], COORDINATOR, at, &format!("submit {file}"))?;
 
     world.runtime.block_on(async {
         let ended = timeout(CUT_OFF, async { while watch.next().await.is_ok() {} }).await;
-        ensure!(ended.is_ok(), "I7: a stream with a certificate of s{site} is still open after its exclusion");
+        ensure!(
+            ended.is_ok(),
+            "I7: a stream with a certificate of s{site} is still open after its exclusion"
+        );
 
         ensure!(!reads(&ours, &identity).await, "I7: a certificate of s{site} still reads");
         Ok(())
@@ -132,7 +163,9 @@ fn exclude(world: &mut World, site: SiteNumber) -> Result<()> {
 
 async fn reads(at: &ApiEndpoint, identity: &Arc<LiveIdentity>) -> bool {
     let read = async { at.connect(Some(identity)).await?.get("/v1/sites?consistency=stale").await };
-    timeout(CUT_OFF, read).await.is_ok_and(|answer| answer.is_ok_and(|answer| answer.status.is_success()))
+    timeout(CUT_OFF, read)
+        .await
+        .is_ok_and(|answer| answer.is_ok_and(|answer| answer.status.is_success()))
 }
 
 fn forget_site(world: &mut World, site: SiteNumber) -> Result<()> {
@@ -146,7 +179,8 @@ fn forget_site(world: &mut World, site: SiteNumber) -> Result<()> {
 fn replace_node(world: &mut World, site: SiteNumber) -> Result<()> {
     let at = world.nodes_of(site)[0];
     let via = world.positions(|machine| machine.site != site)[0];
-    let status: Status = serde_json::from_value(world.get(&mut world.connect(&world.machines[at])?, "/v1/status")?)?;
+    let status: Status =
+        serde_json::from_value(world.get(&mut world.connect(&world.machines[at])?, "/v1/status")?)?;
     let node = status.node.context("the node has no id")?;
 
     let old = world.machines[at].lose_data()?;
@@ -172,7 +206,8 @@ fn order(world: &mut World) -> Result<()> {
 fn open_market(world: &mut World) -> Result<()> {
     let (desk, at) = (&world.desk, world.any_node()?);
     let (key, role) = (desk.new_key(CUSTOMER, KeyLabel::User)?, "cloud-service-kunde");
-    let (entry, template) = (desk.file("entry.yaml", ENTRY)?, desk.file("template.yaml", TEMPLATE)?);
+    let (entry, template) =
+        (desk.file("entry.yaml", ENTRY)?, desk.file("template.yaml", TEMPLATE)?);
     let value = desk.file("value", "app")?;
     desk.file("delivery.yaml", DELIVERY)?;
 

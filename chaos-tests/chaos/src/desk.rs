@@ -44,10 +44,14 @@ impl Desk {
         self.cli.run(&line.split_whitespace().collect::<Vec<_>>())
     }
 
-    /// Creates a person's key, and returns the public key. Its passphrase is cheap to check, because every command does that.
+    /// Creates a person's key, and returns the public key. Its passphrase is cheap to check,
+    /// because every command does that.
     pub fn new_key(&self, person: &str, label: KeyLabel) -> Result<String> {
-        let (passphrase, cheap) = (Passphrase::new(PASSPHRASE)?, KdfParameters { memory_kib: 8, passes: 1, lanes: 1 });
-        Ok(KeyFile::create(&self.cli.path(person), label, &passphrase, cheap)?.public_key().to_string())
+        let (passphrase, cheap) =
+            (Passphrase::new(PASSPHRASE)?, KdfParameters { memory_kib: 8, passes: 1, lanes: 1 });
+        Ok(KeyFile::create(&self.cli.path(person), label, &passphrase, cheap)?
+            .public_key()
+            .to_string())
     }
 
     /// Writes a file, and returns its path.
@@ -60,7 +64,8 @@ impl Desk {
         self.cli.path(name).display().to_string()
     }
 
-    /// Returns the context in which a person asks a machine. `person` is also the name of the key file.
+    /// Returns the context in which a person asks a machine. `person` is also the name of the key
+    /// file.
     pub fn context(&self, person: &str, at: &Machine) -> Result<String> {
         let name = format!("{person}-at-{}", at.name());
 
@@ -93,7 +98,8 @@ impl Desk {
     /// Runs a command once. Accepts any exit code.
     pub fn say(&self, person: &str, at: &Machine, line: &str) -> Result<Said> {
         let context = self.context(person, at)?;
-        let arguments: Vec<&str> = ["--context", &context].into_iter().chain(line.split_whitespace()).collect();
+        let arguments: Vec<&str> =
+            ["--context", &context].into_iter().chain(line.split_whitespace()).collect();
 
         // A command that hangs is a finding. It ends with the exit code 124.
         self.cli.say_in(&["timeout".to_owned(), RETRY_TIMEOUT.as_secs().to_string()], &arguments)
@@ -130,7 +136,8 @@ impl Desk {
                 );
             }
 
-            // After an unknown outcome, the error names the command that sends the same change again.
+            // After an unknown outcome, the error names the command that sends the same change
+            // again.
             let retry = said.err.split_once("verbund retry ").filter(|_| said.code == UNKNOWN);
             if let Some(change) = retry.and_then(|(_, rest)| rest.split_whitespace().next()) {
                 line = format!("retry {change}");
@@ -142,6 +149,7 @@ impl Desk {
     /// Returns the JSON output of a command that may warn.
     pub fn json(&self, person: &str, at: &Machine, line: &str) -> Result<Value> {
         let said = self.insist_on(&[0, 4], person, at, &format!("{line} -o json"))?;
-        serde_json::from_str(&said.out).with_context(|| format!("verbund {line} printed no JSON: {said:?}"))
+        serde_json::from_str(&said.out)
+            .with_context(|| format!("verbund {line} printed no JSON: {said:?}"))
     }
 }

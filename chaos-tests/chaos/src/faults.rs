@@ -37,7 +37,8 @@ pub struct Faults {
     hit: BTreeSet<usize>,
     /// Nodes that run on an old copy of their disk.
     on_old_disk: BTreeSet<usize>,
-    /// Nodes whose daemon has a reason to end by itself, until the federation has healed. A service manager would start it again.
+    /// Nodes whose daemon has a reason to end by itself, until the federation has healed. A service
+    /// manager would start it again.
     may_end: BTreeSet<usize>,
 }
 
@@ -56,7 +57,9 @@ impl Faults {
 
             Fault::Isolate(target) => self.lose_packets(world, target, None, (100, 100))?,
             Fault::Deaf(target) => self.lose_packets(world, target, None, (0, 100))?,
-            Fault::Loss(target, percent) => self.lose_packets(world, target, None, (percent, percent))?,
+            Fault::Loss(target, percent) => {
+                self.lose_packets(world, target, None, (percent, percent))?
+            }
             Fault::Cut(one, other) => self.lose_packets(world, one, Some(other), (100, 100))?,
             Fault::OneWay(from, to) => self.lose_packets(world, from, Some(to), (100, 0))?,
 
@@ -116,7 +119,8 @@ impl Faults {
         Ok(())
     }
 
-    /// Starts the daemons that faults have ended. Fails if a daemon or an agent has ended without a reason.
+    /// Starts the daemons that faults have ended. Fails if a daemon or an agent has ended without a
+    /// reason.
     pub fn revive(&mut self, world: &mut World) -> Result<()> {
         self.expect_no_crash(world)?;
 
@@ -158,7 +162,9 @@ impl Faults {
             Target::Node(number) => number,
             Target::Leader => happen("a leader", || {
                 let leads = |at: &usize| {
-                    ["raft_leader", "quorum_held"].iter().all(|name| world.reports(&world.machines[*at], name))
+                    ["raft_leader", "quorum_held"]
+                        .iter()
+                        .all(|name| world.reports(&world.machines[*at], name))
                 };
                 nodes.iter().position(leads).context("no node leads")
             })?,
@@ -176,7 +182,8 @@ impl Faults {
         Ok(&mut world.machines[at])
     }
 
-    /// Drops percentages of the packets from and to a node: on its link to `other`, or on all its links to nodes.
+    /// Drops percentages of the packets from and to a node: on its link to `other`, or on all its
+    /// links to nodes.
     fn lose_packets(
         &mut self,
         world: &World,
@@ -192,7 +199,9 @@ impl Faults {
 
         let here = &world.machines[at].space;
         for there in others.iter().map(|other| &world.machines[*other].space) {
-            for (from, to, percent) in [(here, there, out), (there, here, back)].into_iter().filter(|link| link.2 > 0) {
+            for (from, to, percent) in
+                [(here, there, out), (there, here, back)].into_iter().filter(|link| link.2 > 0)
+            {
                 world.testbed.lose(from.name(), to.name(), percent.into())?;
             }
         }
@@ -252,8 +261,9 @@ impl Faults {
     }
 
     fn kill_majority(&mut self, world: &mut World) -> Result<()> {
-        let silent =
-            world.positions(|machine| world.metric(machine.address(crate::machine::METRICS), "raft_voter").is_err());
+        let silent = world.positions(|machine| {
+            world.metric(machine.address(crate::machine::METRICS), "raft_voter").is_err()
+        });
         let voters = world.positions(|machine| world.reports(machine, "raft_voter"));
         ensure!(!voters.is_empty(), Void("no voter answers".to_owned()));
 
@@ -267,9 +277,13 @@ impl Faults {
 
     /// Provokes a moment, kills the leader when it logs that moment, and ends the provocation.
     fn ambush(&mut self, world: &mut World, moment: Moment, site: SiteNumber) -> Result<()> {
-        let sprung = |world: &World| world.positions(|machine| machine.shim.happened(Field::Sprung).unwrap_or(false));
+        let sprung = |world: &World| {
+            world.positions(|machine| machine.shim.happened(Field::Sprung).unwrap_or(false))
+        };
         let happened = provoke(world, moment, site).and_then(|()| {
-            happen("the moment of the ambush", || sprung(world).first().copied().context("no leader has logged it"))
+            happen("the moment of the ambush", || {
+                sprung(world).first().copied().context("no leader has logged it")
+            })
         });
 
         // Also disarm if the moment did not come, because a void run must still heal.
@@ -290,7 +304,8 @@ impl Faults {
 
 /// Causes a moment at a site. The shim kills each daemon that logs this moment.
 fn provoke(world: &mut World, moment: Moment, site: SiteNumber) -> Result<()> {
-    let arm = |world: &World, text: &str| world.nodes().try_for_each(|machine| machine.shim.arm(text));
+    let arm =
+        |world: &World, text: &str| world.nodes().try_for_each(|machine| machine.shim.arm(text));
 
     match moment {
         Moment::Refusal => {
@@ -379,16 +394,22 @@ fn expect_loss(from: &Space, to: &Space) -> Result<()> {
     receiver.set_read_timeout(Some(Duration::from_millis(20)))?;
 
     let address = (to.address(), receiver.local_addr()?.port());
-    let all_arrive = (0..PROBES).all(|_| sender.send_to(&[0], address).is_ok() && receiver.recv(&mut [0]).is_ok());
+    let all_arrive = (0..PROBES)
+        .all(|_| sender.send_to(&[0], address).is_ok() && receiver.recv(&mut [0]).is_ok());
     ensure!(!all_arrive, Void(format!("no packet from {} to {} was lost", from.name(), to.name())));
     Ok(())
 }
 
 fn note_dead_sites(world: &mut World) {
-    let is_dead = |site: &SiteNumber| world.nodes_of(*site).iter().all(|at| !world.machines[*at].runs());
+    let is_dead =
+        |site: &SiteNumber| world.nodes_of(*site).iter().all(|at| !world.machines[*at].runs());
     let dead: Vec<SiteNumber> = world.members().map(|(site, _)| site).filter(is_dead).collect();
 
-    world.record.dead_sites.extend(dead.into_iter().map(|site| Outage { site, from: now(), until: Millis::MAX }));
+    world.record.dead_sites.extend(dead.into_iter().map(|site| Outage {
+        site,
+        from: now(),
+        until: Millis::MAX,
+    }));
 }
 
 fn end_outages(outages: &mut [Outage]) {

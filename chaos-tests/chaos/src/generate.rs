@@ -1,4 +1,5 @@
-//! Makes a schedule from a seed. Each seed uses only some kinds of faults and acts, so that the same kinds meet more often.
+//! Makes a schedule from a seed. Each seed uses only some kinds of faults and acts, so that the
+//! same kinds meet more often.
 
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom as _, SliceRandom as _};
@@ -77,7 +78,8 @@ pub fn schedule(seed: u64) -> Schedule {
 
     let count = rng.random_range(3..=8);
     let faults: Vec<MakeFault> = FAULTS.sample(&mut rng, count).copied().collect();
-    let mut acts: Vec<Option<MakeAct>> = ALL_ACTS.sample(&mut rng, ACTS).copied().map(Some).collect();
+    let mut acts: Vec<Option<MakeAct>> =
+        ALL_ACTS.sample(&mut rng, ACTS).copied().map(Some).collect();
     acts.resize(ROUNDS, None);
     acts.shuffle(&mut rng);
 
@@ -94,7 +96,8 @@ pub fn schedule(seed: u64) -> Schedule {
 }
 
 impl Generator {
-    /// Adds an act, faults right after it, their repair, and a rest that is often too short to heal.
+    /// Adds an act, faults right after it, their repair, and a rest that is often too short to
+    /// heal.
     fn round(&mut self, act: Option<Act>, kinds: &[MakeFault], timings: Profile) {
         let faults = self.faults(kinds);
         let longest = if timings == Profile::Standard { 24_000 } else { 14_000 };
@@ -114,7 +117,9 @@ impl Generator {
 
         self.steps.extend(faults.iter().copied().map(Step::Fault));
         self.steps.push(Step::Wait(lasts));
-        if matches!(faults[..], [Fault::Kill(_) | Fault::PowerOff(_) | Fault::LoseSite(_)]) && undo.is_none() {
+        if matches!(faults[..], [Fault::Kill(_) | Fault::PowerOff(_) | Fault::LoseSite(_)])
+            && undo.is_none()
+        {
             let returned_after = self.rng.random_range(1_500..3_000);
             if !self.voters_may_be_missing() {
                 self.steps.extend([Step::Act(Act::Timings(returned_after)), Step::Wait(2_000)]);
@@ -125,13 +130,17 @@ impl Generator {
         self.steps.extend(undo.filter(|_| !needs_calm));
     }
 
-    /// Returns true if an act has changed the voters since the federation last healed. Then one lost site can end the quorum.
+    /// Returns true if an act has changed the voters since the federation last healed. Then one
+    /// lost site can end the quorum.
     fn voters_may_be_missing(&self) -> bool {
         use Act::{Exclude, Leave, Recover, Replace, Restore, Resume};
 
         let mut since = self.steps.iter().rev().take_while(|step| **step != Step::Heal);
         since.any(|step| {
-            matches!(step, Step::Act(Leave(_) | Exclude(_) | Resume(_) | Replace(_) | Recover(_) | Restore(_)))
+            matches!(
+                step,
+                Step::Act(Leave(_) | Exclude(_) | Resume(_) | Replace(_) | Recover(_) | Restore(_))
+            )
         })
     }
 
@@ -146,7 +155,8 @@ impl Generator {
             (_, second) if needs_calm(&second) => false,
             // Nothing is left to hit, or nothing is written any longer.
             (Fault::LoseQuorum | Fault::Blackout | Fault::Ambush(..), _) => false,
-            // Two wrong clocks can be the majority. Then the federation's time follows them, as it must.
+            // Two wrong clocks can be the majority. Then the federation's time follows them, as it
+            // must.
             (Fault::Clock(..), Fault::Clock(..)) => false,
             _ => agent_of(&first).is_none() || agent_of(&first) != agent_of(&second),
         };
@@ -200,7 +210,10 @@ const fn needs_calm(fault: &Fault) -> bool {
 
 const fn agent_of(fault: &Fault) -> Option<SiteNumber> {
     match fault {
-        Fault::KillAgent(site) | Fault::PauseAgent(site) | Fault::CutAgent(site) | Fault::LoseSite(site) => Some(*site),
+        Fault::KillAgent(site)
+        | Fault::PauseAgent(site)
+        | Fault::CutAgent(site)
+        | Fault::LoseSite(site) => Some(*site),
         _ => None,
     }
 }
@@ -222,8 +235,10 @@ mod tests {
     #[test]
     fn hundred_seeds_use_every_size_fault_and_act() {
         let schedules: Vec<Schedule> = (0..100).map(schedule).collect();
-        let sizes: BTreeSet<usize> = schedules.iter().map(|schedule| schedule.nodes.len()).collect();
-        let kinds: BTreeSet<String> = schedules.iter().flat_map(|one| &one.steps).filter_map(Step::kind).collect();
+        let sizes: BTreeSet<usize> =
+            schedules.iter().map(|schedule| schedule.nodes.len()).collect();
+        let kinds: BTreeSet<String> =
+            schedules.iter().flat_map(|one| &one.steps).filter_map(Step::kind).collect();
 
         assert_eq!(sizes, (FEWEST_SITES..=MOST_SITES).collect());
         // Three ambushes are one kind. Resume, uncordon, timings and blip are not in the tables.

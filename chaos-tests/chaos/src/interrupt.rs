@@ -1,4 +1,5 @@
-//! Lets Ctrl-C and `SIGTERM` end a run in order, so that no daemon, mount or namespace stays behind.
+//! Lets Ctrl-C and `SIGTERM` end a run in order, so that no daemon, mount or namespace stays
+//! behind.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 

@@ -1,5 +1,5 @@
-//! The clients of one federation generation: a writer and a reader at each node, and a watcher that changes its node
-//! after every failure.
+//! The clients of one federation generation: a writer and a reader at each node, and a watcher that
+//! changes its node after every failure.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -64,11 +64,17 @@ pub async fn connect(endpoint: &ApiEndpoint, author: &Author) -> Result<Connecti
 }
 
 impl Load {
-    /// Opens a session at `first`, and starts the watcher. [`Load::add_clients`] adds the other clients.
+    /// Opens a session at `first`, and starts the watcher. [`Load::add_clients`] adds the other
+    /// clients.
     pub async fn start(author: Author, generation: u32, first: &ApiEndpoint) -> Result<Self> {
         let session = Session::opened(u64::from(generation) + 1, 0);
-        let shared =
-            Arc::new(Shared { author, generation, session, endpoints: Mutex::default(), history: Mutex::default() });
+        let shared = Arc::new(Shared {
+            author,
+            generation,
+            session,
+            endpoints: Mutex::default(),
+            history: Mutex::default(),
+        });
 
         let envelope = shared.sign((shared.session.number, 0), Command::OpenSession {})?;
         let open = || async {
@@ -78,25 +84,31 @@ impl Load {
                 other => anyhow::bail!("{other:?}"),
             }
         };
-        let (opened, _) = until_async("the writer's session", Duration::from_secs(60), open).await?;
+        let (opened, _) =
+            until_async("the writer's session", Duration::from_secs(60), open).await?;
 
         let mut tasks = JoinSet::new();
         tasks.spawn(Arc::clone(&shared).watch(opened));
         Ok(Self { shared, tasks })
     }
 
-    /// Starts a writer and a reader at a node. Must be called within the runtime. They are separate, so that a node which is cut
-    /// off gets both kinds of requests.
+    /// Starts a writer and a reader at a node. Must be called within the runtime. They are
+    /// separate, so that a node which is cut off gets both kinds of requests.
     pub fn add_clients(&mut self, name: &str, endpoint: ApiEndpoint) {
         lock(&self.shared.endpoints).push(endpoint.clone());
 
         for writes in [true, false] {
-            let (shared, name, endpoint) = (Arc::clone(&self.shared), name.to_owned(), endpoint.clone());
+            let (shared, name, endpoint) =
+                (Arc::clone(&self.shared), name.to_owned(), endpoint.clone());
             self.tasks.spawn(async move {
                 loop {
-                    // Faults make requests fail. A write without an answer may or may not be in the log.
-                    let _ =
-                        if writes { shared.write(&name, &endpoint).await } else { shared.read(&name, &endpoint).await };
+                    // Faults make requests fail. A write without an answer may or may not be in the
+                    // log.
+                    let _ = if writes {
+                        shared.write(&name, &endpoint).await
+                    } else {
+                        shared.read(&name, &endpoint).await
+                    };
                     sleep(RETRY).await;
                 }
             });
@@ -116,7 +128,10 @@ impl Load {
 
 impl Shared {
     fn sign(&self, at: (u64, u64), command: Command) -> Result<Envelope> {
-        self.author.sign(&Statement { generation: self.generation, ..self.author.statement(at, None, command) })
+        self.author.sign(&Statement {
+            generation: self.generation,
+            ..self.author.statement(at, None, command)
+        })
     }
 
     /// Writes until a request fails.
@@ -126,13 +141,25 @@ impl Shared {
 
         loop {
             let at = self.session.take();
-            let document = Document::from_value(&json!({ "number": at.1 })).context("not a document")?;
+            let document =
+                Document::from_value(&json!({ "number": at.1 })).context("not a document")?;
             let (entry, organisation) = (name.parse()?, crate::desk::OWNER.parse()?);
-            let envelope =
-                self.sign(at, Command::ApplyCatalogueEntry { name: entry, organisation, schema_version: 1, document })?;
+            let envelope = self.sign(
+                at,
+                Command::ApplyCatalogueEntry {
+                    name: entry,
+                    organisation,
+                    schema_version: 1,
+                    document,
+                },
+            )?;
 
             let answer = timeout(TRY, stream.submit(&envelope)).await??;
-            let StreamAnswer::Outcome { outcome: Outcome::Accepted(Accepted::Changed { version }), .. } = answer else {
+            let StreamAnswer::Outcome {
+                outcome: Outcome::Accepted(Accepted::Changed { version }),
+                ..
+            } = answer
+            else {
                 anyhow::bail!("{answer:?}");
             };
             {
@@ -145,27 +172,33 @@ impl Shared {
         }
     }
 
-    /// Reads the entry that was written last, at any node, until a request fails. Each answer must contain that write (I1).
+    /// Reads the entry that was written last, at any node, until a request fails. Each answer must
+    /// contain that write (I1).
     async fn read(&self, reader: &str, endpoint: &ApiEndpoint) -> Result<()> {
         let mut connection = connect(endpoint, &self.author).await?;
 
         loop {
             sleep(PACE).await;
             let newest = lock(&self.history).newest.clone();
-            let Some((name, acknowledged)) = newest.into_iter().max_by_key(|(_, version)| *version) else { continue };
+            let Some((name, acknowledged)) = newest.into_iter().max_by_key(|(_, version)| *version)
+            else {
+                continue;
+            };
 
             let answer = timeout(TRY, connection.get(&format!("/v1/catalogue/{name}"))).await??;
             let found = match answer.status.as_u16() {
                 404 => 0,
-                _ => answer.json::<Value>()?["metadata"]["resourceVersion"].as_u64().context("no version")?,
+                _ => answer.json::<Value>()?["metadata"]["resourceVersion"]
+                    .as_u64()
+                    .context("no version")?,
             };
 
             let mut history = lock(&self.history);
             history.answers.entry(reader.to_owned()).or_default().1 += 1;
             if found < acknowledged {
-                history
-                    .stale_reads
-                    .push(format!("{reader} read {name} at {found}, after {acknowledged} was acknowledged"));
+                history.stale_reads.push(format!(
+                    "{reader} read {name} at {found}, after {acknowledged} was acknowledged"
+                ));
             }
         }
     }
@@ -186,7 +219,8 @@ impl Shared {
     /// Follows the changes after `position` until the node fails or sends none.
     async fn watch_at(&self, endpoint: &ApiEndpoint, position: &mut u64) -> Result<()> {
         let mut connection = connect(endpoint, &self.author).await?;
-        let mut watch = timeout(TRY, Watch::resume(&mut connection, &["catalogue"], *position)).await??;
+        let mut watch =
+            timeout(TRY, Watch::resume(&mut connection, &["catalogue"], *position)).await??;
 
         let mut last_change = std::time::Instant::now();
         loop {

@@ -82,7 +82,8 @@ impl Machine {
     pub fn start(&mut self, cli: &UserCli) -> Result<()> {
         if self.daemon.is_none() {
             let enter = [self.space.entering()?, self.shim.loading().into()].concat();
-            let mut command = cli.command_in(&enter, &["serve", "--config", &self.config().display().to_string()]);
+            let mut command = cli
+                .command_in(&enter, &["serve", "--config", &self.config().display().to_string()]);
             self.daemon = Some(Process::spawn(self.name(), &mut command, &self.log())?);
         }
         Ok(())
@@ -125,7 +126,8 @@ impl Machine {
         Ok(())
     }
 
-    /// Kills the daemon, and moves its data directory aside. Returns the new path, where only the keys are used from now on.
+    /// Kills the daemon, and moves its data directory aside. Returns the new path, where only the
+    /// keys are used from now on.
     pub fn lose_data(&mut self) -> Result<PathBuf> {
         self.kill()?;
 

@@ -1,13 +1,15 @@
-//! Runs real daemons and agents in network namespaces under random faults and acts of operators. Checks the invariants, and that
-//! the federation heals by itself.
+//! Runs real daemons and agents in network namespaces under random faults and acts of operators.
+//! Checks the invariants, and that the federation heals by itself.
 //!
 //! ```text
 //! seed ── generate ──▶ schedule ── run ──▶ faults, acts ──▶ world: machines, agents, desk, load ──▶ check
 //! ```
 //!
-//! A seed fixes the schedule, but not the timing of the processes. So a finding may need several runs to show again.
+//! A seed fixes the schedule, but not the timing of the processes. So a finding may need several
+//! runs to show again.
 //!
-//! **Never in this crate**: anything that a daemon needs to run. It knows Verbund only from outside.
+//! **Never in this crate**: anything that a daemon needs to run. It knows Verbund only from
+//! outside.
 
 mod acts;
 mod check;
@@ -67,7 +69,10 @@ struct Summary {
 fn main() -> Result<ExitCode> {
     let options = Options::parse();
     if options.print {
-        options.runs.iter().try_for_each(|name| read(name).map(|schedule| println!("{schedule}")))?;
+        options
+            .runs
+            .iter()
+            .try_for_each(|name| read(name).map(|schedule| println!("{schedule}")))?;
         return Ok(ExitCode::SUCCESS);
     }
     if !verbund_testbed::may_run("random faults")? {
@@ -77,7 +82,8 @@ fn main() -> Result<ExitCode> {
     let (runtime, start) = (Runtime::new()?, Instant::now());
     interrupt::listen(&runtime)?;
     let time = Duration::from_secs(60 * options.minutes.unwrap_or(0));
-    let new_seeds = std::iter::from_fn(|| (start.elapsed() < time).then(|| rand::random::<u32>().to_string()));
+    let new_seeds =
+        std::iter::from_fn(|| (start.elapsed() < time).then(|| rand::random::<u32>().to_string()));
 
     let mut summary = Summary::default();
     for name in options.runs.iter().cloned().chain(new_seeds) {
@@ -93,7 +99,8 @@ fn main() -> Result<ExitCode> {
 
     summary.print(start.elapsed());
     // A new seed may ask for something impossible. A run that was named must happen.
-    let is_void = summary.passed.is_empty() || summary.void.iter().any(|name| options.runs.contains(name));
+    let is_void =
+        summary.passed.is_empty() || summary.void.iter().any(|name| options.runs.contains(name));
     Ok(if summary.failed.is_empty() && !is_void { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
@@ -103,9 +110,10 @@ fn read(name: &str) -> Result<Schedule> {
         return Ok(generate::schedule(seed));
     }
 
-    let text =
-        fs::read_to_string(name).with_context(|| format!("{name} is neither a seed nor a file that can be read"))?;
-    serde_json::from_str(&text).with_context(|| format!("{name} is not a schedule; --print 1 shows an example"))
+    let text = fs::read_to_string(name)
+        .with_context(|| format!("{name} is neither a seed nor a file that can be read"))?;
+    serde_json::from_str(&text)
+        .with_context(|| format!("{name} is not a schedule; --print 1 shows an example"))
 }
 
 impl Summary {
@@ -130,7 +138,9 @@ impl Summary {
                     self.passed.push(name);
                     return Ok(fs::remove_dir_all(directory)?);
                 }
-                Err(error) if error.is::<Void>() => println!("{error:#}\nlogs: {}", directory.display()),
+                Err(error) if error.is::<Void>() => {
+                    println!("{error:#}\nlogs: {}", directory.display())
+                }
                 Err(error) => {
                     println!("FAILED: {error:#}\n\n{schedule}\n\nlogs:  {}", directory.display());
                     println!(
@@ -157,7 +167,8 @@ impl Summary {
             );
         }
 
-        let kinds: Vec<String> = counts.kinds.iter().map(|(kind, count)| format!("{kind} {count}")).collect();
+        let kinds: Vec<String> =
+            counts.kinds.iter().map(|(kind, count)| format!("{kind} {count}")).collect();
         println!("in the runs that passed:\n  faults and acts: {}", kinds.join(", "));
         println!(
             "  acknowledged writes: {}\n  longest time to heal: {:.1?}",

@@ -15,7 +15,8 @@ use crate::faults::{Faults, Void};
 use crate::schedule::{Fault, Schedule, Step};
 use crate::world::World;
 
-/// The length of a fault that the standard timings ride out, and how long to look for its consequences afterwards.
+/// The length of a fault that the standard timings ride out, and how long to look for its
+/// consequences afterwards.
 const BLIP: Duration = Duration::from_secs(6);
 const AFTER_BLIP: Duration = Duration::from_secs(12);
 
@@ -49,10 +50,16 @@ struct Run {
 /// Runs a schedule in an empty directory, and prints each step. Fails with the first finding.
 pub fn run(runtime: Handle, directory: &Path, schedule: &Schedule) -> Result<Counts> {
     let world = World::found(runtime, directory, schedule).context("setting the federation up")?;
-    let mut run = Run { world, faults: Faults::default(), counts: Counts::default(), calm_since: Instant::now() };
+    let mut run = Run {
+        world,
+        faults: Faults::default(),
+        counts: Counts::default(),
+        calm_since: Instant::now(),
+    };
     run.counts.kinds.extend(schedule.delay.then(|| ("delay".to_owned(), 1)));
 
-    // A fault may fail to happen because the federation is stuck. So a void run must heal and be safe, too.
+    // A fault may fail to happen because the federation is stuck. So a void run must heal and be
+    // safe, too.
     let planned = match run.steps(&[Step::Heal]).and_then(|()| run.steps(&schedule.steps)) {
         Err(error) if !error.is::<Void>() => return Err(error),
         planned => planned,
@@ -63,7 +70,8 @@ pub fn run(runtime: Handle, directory: &Path, schedule: &Schedule) -> Result<Cou
     safety::check(&run.world)?;
     planned?;
 
-    run.counts.acknowledged = run.world.record.histories.iter().map(|(history, _)| history.acknowledged.len()).sum();
+    run.counts.acknowledged =
+        run.world.record.histories.iter().map(|(history, _)| history.acknowledged.len()).sum();
     Ok(run.counts)
 }
 
@@ -73,7 +81,9 @@ impl Run {
             crate::interrupt::check()?;
 
             let began = jiff::Timestamp::now();
-            let remark = self.step(*step).with_context(|| format!("in the step {step}, which began at {began:.3}"))?;
+            let remark = self
+                .step(*step)
+                .with_context(|| format!("in the step {step}, which began at {began:.3}"))?;
             println!("  {} {step} {remark}", began.strftime("%T%.3f"));
         }
         Ok(())
@@ -126,7 +136,10 @@ impl Run {
         sleep(AFTER_BLIP);
 
         let after = self.traces()?;
-        ensure!(before == after, "a fault of {BLIP:?} had consequences. Before: {before:?}. After: {after:?}");
+        ensure!(
+            before == after,
+            "a fault of {BLIP:?} had consequences. Before: {before:?}. After: {after:?}"
+        );
         Ok(hit.join(" "))
     }
 

@@ -1,4 +1,5 @@
-//! The plan of one run: the size of the federation, and its faults and acts in order. It is saved as JSON.
+//! The plan of one run: the size of the federation, and its faults and acts in order. It is saved
+//! as JSON.
 
 use std::fmt;
 
@@ -37,11 +38,13 @@ pub enum Step {
     /// Repairs the faults that still last, and waits until the federation has healed.
     Heal,
     Act(Act),
-    /// A fault of 6 s in a healed federation, which must not move or stop anything, or open an incident.
+    /// A fault of 6 s in a healed federation, which must not move or stop anything, or open an
+    /// incident.
     Blip(Fault),
 }
 
-/// The node that a fault hits. If another fault has hit it since the last repair, the next node takes its place.
+/// The node that a fault hits. If another fault has hit it since the last repair, the next node
+/// takes its place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Target {
@@ -74,7 +77,8 @@ pub enum Fault {
     /// The next fsync of the Raft log fails.
     FailingDisk(Target),
     FullDisk(Target),
-    /// The node starts on a copy of its disk that is some seconds old. The repair puts the newer one back.
+    /// The node starts on a copy of its disk that is some seconds old. The repair puts the newer
+    /// one back.
     OldDisk(Target),
     Starve(Target),
     /// The node's clock jumps by this many seconds.
@@ -124,7 +128,8 @@ pub enum Act {
     Replace(SiteNumber),
     /// A customer orders a service.
     Order,
-    /// All other sites lose their nodes, and the federation is founded again from this site's shorter log.
+    /// All other sites lose their nodes, and the federation is founded again from this site's
+    /// shorter log.
     Recover(SiteNumber),
     /// All sites lose their nodes, and the federation is founded again from this site's backup.
     Restore(SiteNumber),
@@ -158,7 +163,10 @@ impl fmt::Display for Schedule {
         let timings = serde_json::to_string(timings).map_err(|_| fmt::Error)?;
         let steps: Vec<String> = steps.iter().map(|step| format!("  {step}")).collect();
 
-        writeln!(f, "{{\"nodes\": {nodes:?}, \"timings\": {timings}, \"delay\": {delay}, \"steps\": [")?;
+        writeln!(
+            f,
+            "{{\"nodes\": {nodes:?}, \"timings\": {timings}, \"delay\": {delay}, \"steps\": ["
+        )?;
         write!(f, "{}\n]}}", steps.join(",\n"))
     }
 }

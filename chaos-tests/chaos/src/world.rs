@@ -42,7 +42,8 @@ pub struct Outage {
 /// What the harness has done and seen, for the checks at the end.
 #[derive(Default)]
 pub struct Record {
-    /// The clients' history of each federation generation that has ended, with the last index that the next one kept.
+    /// The clients' history of each federation generation that has ended, with the last index that
+    /// the next one kept.
     pub histories: Vec<(History, u64)>,
     /// When no daemon of a site ran.
     pub dead_sites: Vec<Outage>,
@@ -83,11 +84,15 @@ impl World {
 
     /// Returns the positions of the members' nodes that meet a condition.
     pub fn positions(&self, condition: impl Fn(&Machine) -> bool) -> Vec<usize> {
-        (0..self.machines.len()).filter(|at| self.machines[*at].member && condition(&self.machines[*at])).collect()
+        (0..self.machines.len())
+            .filter(|at| self.machines[*at].member && condition(&self.machines[*at]))
+            .collect()
     }
 
     pub fn first_node(&self, site: SiteNumber) -> Result<&Machine> {
-        self.nodes().find(|machine| machine.site == site).with_context(|| format!("s{site} is not a member"))
+        self.nodes()
+            .find(|machine| machine.site == site)
+            .with_context(|| format!("s{site} is not a member"))
     }
 
     /// Returns a running node, at which people work.
@@ -105,10 +110,11 @@ impl World {
 
     /// Returns a metric of a daemon or an agent. Fails if the process does not answer.
     pub fn metric(&self, at: SocketAddr, name: &str) -> Result<f64> {
-        let page = self
-            .runtime
-            .block_on(async { tokio::time::timeout(Duration::from_secs(1), metrics::read_at(at)).await })??;
-        metrics::value(&page, &format!("verbund_{name}")).with_context(|| format!("no metric {name} at {at}"))
+        let page = self.runtime.block_on(async {
+            tokio::time::timeout(Duration::from_secs(1), metrics::read_at(at)).await
+        })??;
+        metrics::value(&page, &format!("verbund_{name}"))
+            .with_context(|| format!("no metric {name} at {at}"))
     }
 
     /// Returns true if a daemon answers, and this metric is 1.
@@ -124,14 +130,16 @@ impl World {
     }
 
     pub fn get(&self, connection: &mut Connection, path: &str) -> Result<Value> {
-        self.runtime.block_on(async { tokio::time::timeout(TRY, connection.get_json(path)).await })?
+        self.runtime
+            .block_on(async { tokio::time::timeout(TRY, connection.get_json(path)).await })?
     }
 
     /// Starts the clients of the current federation generation.
     pub fn start_load(&mut self) -> Result<()> {
         let generation = u32::try_from(self.record.histories.len())?;
         let first = self.desk.endpoint(self.any_node()?)?;
-        self.load = Some(self.runtime.block_on(Load::start(self.author.clone(), generation, &first))?);
+        self.load =
+            Some(self.runtime.block_on(Load::start(self.author.clone(), generation, &first))?);
 
         self.positions(|_| true).into_iter().try_for_each(|at| self.start_clients(at))
     }
@@ -151,16 +159,22 @@ impl World {
         }
     }
 
-    /// Starts `order serve` if there are orders and it does not run. It ends when it loses its site or the quorum.
+    /// Starts `order serve` if there are orders and it does not run. It ends when it loses its site
+    /// or the quorum.
     pub fn revive_provider(&mut self) -> Result<()> {
         if self.orders.is_empty() || self.provider.as_ref().is_some_and(Process::is_alive) {
             return Ok(());
         }
 
-        let (context, delivery) = (self.desk.context(OWNER, self.first_node(1)?)?, self.desk.path("delivery.yaml"));
-        let mut command = self.desk.cli.command(&["--context", &context, "order", "serve", "-f", &delivery]);
-        self.provider =
-            Some(Process::spawn("order serve", &mut command, &self.testbed.directory().join("provider.log"))?);
+        let (context, delivery) =
+            (self.desk.context(OWNER, self.first_node(1)?)?, self.desk.path("delivery.yaml"));
+        let mut command =
+            self.desk.cli.command(&["--context", &context, "order", "serve", "-f", &delivery]);
+        self.provider = Some(Process::spawn(
+            "order serve",
+            &mut command,
+            &self.testbed.directory().join("provider.log"),
+        )?);
         Ok(())
     }
 }

@@ -1,6 +1,8 @@
-//! Runs the target that `VERBUND_FUZZ` names with libFuzzer. `.ci/fuzz` builds and starts this program.
+//! Runs the target that `VERBUND_FUZZ` names with libFuzzer. `.ci/fuzz` builds and starts this
+//! program.
 //!
-//! With `VERBUND_FUZZ_SEEDS`, it only writes the seeds of each target into a directory of that name below this path.
+//! With `VERBUND_FUZZ_SEEDS`, it only writes the seeds of each target into a directory of that name
+//! below this path.
 
 #![no_main]
 #![allow(unsafe_code, reason = "libFuzzer finds its entry points by their names")]
@@ -13,7 +15,8 @@ use verbund_fuzz::{TARGETS, Target};
 
 static TARGET: LazyLock<Target> = LazyLock::new(|| {
     let wanted = env::var("VERBUND_FUZZ").unwrap_or_default();
-    let (_, create) = TARGETS.iter().find(|(name, _)| *name == wanted).expect("VERBUND_FUZZ must name a target");
+    let (_, create) =
+        TARGETS.iter().find(|(name, _)| *name == wanted).expect("VERBUND_FUZZ must name a target");
     create()
 });
 

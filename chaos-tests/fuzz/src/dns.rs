@@ -56,16 +56,24 @@ pub fn target() -> Target {
         ("dvc.example.", RecordType::NS),
         ("dvc.example.", RecordType::SOA),
     ];
-    let seeds =
-        questions.into_iter().flat_map(|(host, kind)| [None, Some(Edns::new())].map(|edns| query(host, kind, edns)));
+    let seeds = questions
+        .into_iter()
+        .flat_map(|(host, kind)| [None, Some(Edns::new())].map(|edns| query(host, kind, edns)));
 
     Target::new(seeds, move |input| {
-        let limits = [(Transport::UdpAboveRate, input.len()), (Transport::Udp, 1232), (Transport::Tcp, 65_535)];
+        let limits = [
+            (Transport::UdpAboveRate, input.len()),
+            (Transport::Udp, 1232),
+            (Transport::Tcp, 65_535),
+        ];
         let [.., code] = limits.map(|(transport, limit)| {
             let (bytes, code) = respond(&zone, input, transport)?;
             let response = Message::from_vec(&bytes).unwrap();
             assert!(bytes.len() <= limit && bytes[..2] == input[..2], "{response:?}");
-            assert!(response.message_type == MessageType::Response && !response.recursion_available, "{response:?}");
+            assert!(
+                response.message_type == MessageType::Response && !response.recursion_available,
+                "{response:?}"
+            );
             assert!(respond(&zone, &bytes, transport).is_none(), "a response got a response");
             Some(code)
         });

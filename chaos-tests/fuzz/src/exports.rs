@@ -23,8 +23,10 @@ struct History {
 impl History {
     fn new() -> Self {
         let mut f = Federation::new();
-        let (mut first, membership) = (State::from_genesis(f.state.genesis()).unwrap(), f.state.membership().0);
-        let record = first.apply(at(0), LogEntry::Membership { membership, basis: 0 }, &f.verifier).record;
+        let (mut first, membership) =
+            (State::from_genesis(f.state.genesis()).unwrap(), f.state.membership().0);
+        let record =
+            first.apply(at(0), LogEntry::Membership { membership, basis: 0 }, &f.verifier).record;
         let mut steps = vec![(record, first)];
 
         let (organisation, user, role) = (name("kost"), name("ada"), UserRole::Plattformbetreiber);
@@ -32,7 +34,8 @@ impl History {
         let refused = Command::DeleteWorkload { name: name("unknown") };
         for (sequence, command) in (0..).zip([Command::OpenSession {}, bind, refused]) {
             let statement = f.statements().statement(&f.ada().id, 1, sequence, f.clock, command);
-            let record = f.apply_bytes(&entry(f.clock, &signed(&f.ada(), statement.to_payload()))).record;
+            let record =
+                f.apply_bytes(&entry(f.clock, &signed(&f.ada(), statement.to_payload()))).record;
             steps.push((record, f.state.clone()));
         }
         Self { federation: f, steps }
@@ -42,36 +45,53 @@ impl History {
     fn writers(&self) -> [ExportWriter<Vec<u8>>; 2] {
         let (genesis, start) = (self.federation.state.genesis(), &self.steps[1].1);
         let whole = ExportWriter::from_genesis(Vec::new(), genesis).unwrap();
-        let later = ExportWriter::from_snapshot(Vec::new(), genesis, &start.head(), start.records()).unwrap();
+        let later =
+            ExportWriter::from_snapshot(Vec::new(), genesis, &start.head(), start.records())
+                .unwrap();
         [(whole, 0), (later, 2)].map(|(mut writer, first)| {
             for (record, state) in &self.steps[first..] {
                 writer.record(&record.to_bytes()).unwrap();
-                writer.head(&signed_head(state, NodeId(1), &self.federation.founders.node)).unwrap();
+                writer
+                    .head(&signed_head(state, NodeId(1), &self.federation.founders.node))
+                    .unwrap();
             }
             writer
         })
     }
 
-    /// A file that verifies contains only real records, ends at a real state, and has no other manifest.
+    /// A file that verifies contains only real records, ends at a real state, and has no other
+    /// manifest.
     fn target(self, files: [Vec<u8>; 2], manifests: Vec<BackupManifest>) -> Target {
         // A forger can compute the last frame, so the input ends before it.
         let seeds = files.map(|file| file[..file.len() - END].to_vec());
         Target::new(seeds, move |input| {
             let file = [input, b"E", &32_u32.to_be_bytes(), &sha256(input).0].concat();
             let is_readable = each(&file[..], &mut |_| Ok(())).is_ok();
-            let options = Options { federation: Some(self.federation.state.federation().value.id), at_least: None };
+            let options = Options {
+                federation: Some(self.federation.state.federation().value.id),
+                at_least: None,
+            };
             let mut records = Vec::new();
-            let verified = verify_state(&file[..], &options, &self.federation.verifier, &mut |_, record| {
-                records.push(record.clone())
-            });
-            let Ok((report, state)) = verified.inspect_err(|bad| assert!(!bad.to_string().is_empty())) else {
+            let verified =
+                verify_state(&file[..], &options, &self.federation.verifier, &mut |_, record| {
+                    records.push(record.clone())
+                });
+            let Ok((report, state)) =
+                verified.inspect_err(|bad| assert!(!bad.to_string().is_empty()))
+            else {
                 return false;
             };
 
             assert!(is_readable);
             assert!(self.steps.iter().any(|(_, real)| real.head() == state.head()), "{report:?}");
-            assert!(records.iter().all(|record| self.steps.iter().any(|(real, _)| real == record)), "{report:?}");
-            assert!(report.manifest.iter().all(|manifest| manifests.contains(manifest)), "{report:?}");
+            assert!(
+                records.iter().all(|record| self.steps.iter().any(|(real, _)| real == record)),
+                "{report:?}"
+            );
+            assert!(
+                report.manifest.iter().all(|manifest| manifests.contains(manifest)),
+                "{report:?}"
+            );
             true
         })
     }
@@ -100,7 +120,10 @@ pub fn backup() -> Target {
             sha256,
         };
         manifests.push(manifest.clone());
-        Ok(SignedManifest { signature: Der(history.federation.founders.node.sign(&manifest.message())), manifest })
+        Ok(SignedManifest {
+            signature: Der(history.federation.founders.node.sign(&manifest.message())),
+            manifest,
+        })
     };
 
     let files = history.writers().map(|mut writer| {

@@ -23,7 +23,9 @@ pub fn target() -> Target {
 
     // A changed text never gives another invitation.
     let text = Target::new([real.to_text().into_bytes()], move |input| {
-        InvitationToken::from_text(&String::from_utf8_lossy(input)).inspect(|token| assert_eq!(*token, real)).is_ok()
+        InvitationToken::from_text(&String::from_utf8_lossy(input))
+            .inspect(|token| assert_eq!(*token, real))
+            .is_ok()
     });
     Target::one_of(vec![text, content])
 }
@@ -32,5 +34,9 @@ pub fn target() -> Target {
 fn with_checksum(content: &[u8]) -> bool {
     let encoded = BASE64URL_NOPAD.encode(&[content, &sha256(content).0[..8]].concat());
     let token = InvitationToken::from_text(&format!("verbund-invitation-1.{encoded}"));
-    token.inspect(|token| assert_eq!(InvitationToken::from_text(&token.to_text()).as_ref(), Ok(token))).is_ok()
+    token
+        .inspect(|token| {
+            assert_eq!(InvitationToken::from_text(&token.to_text()).as_ref(), Ok(token))
+        })
+        .is_ok()
 }

@@ -1,7 +1,8 @@
 //! Fuzz targets for the parsers that we wrote and that a stranger can reach.
 //!
-//! `tests/mutations.rs` runs each target on its seeds and on random changes of them. `.ci/fuzz` runs them with libFuzzer.
-//! Seeds, keys and signatures are the same in each process, so an input that fails once fails again.
+//! `tests/mutations.rs` runs each target on its seeds and on random changes of them. `.ci/fuzz`
+//! runs them with libFuzzer. Seeds, keys and signatures are the same in each process, so an input
+//! that fails once fails again.
 //!
 //! **Never in this crate**: a socket, a clock, randomness, or a copy of a parser.
 
@@ -54,18 +55,23 @@ pub const TARGETS: &[(&str, Create)] = &[
 ];
 
 impl Target {
-    fn new(seeds: impl IntoIterator<Item = Vec<u8>>, run: impl Fn(&[u8]) -> bool + Send + Sync + 'static) -> Self {
+    fn new(
+        seeds: impl IntoIterator<Item = Vec<u8>>,
+        run: impl Fn(&[u8]) -> bool + Send + Sync + 'static,
+    ) -> Self {
         Self { seeds: seeds.into_iter().collect(), run: Box::new(run) }
     }
 
     /// Joins targets. The first byte of an input chooses one.
     fn one_of(targets: Vec<Self>) -> Self {
-        let numbered = (0..)
-            .zip(&targets)
-            .flat_map(|(number, one)| one.seeds.iter().map(move |seed| [&[number], &seed[..]].concat()));
+        let numbered = (0..).zip(&targets).flat_map(|(number, one)| {
+            one.seeds.iter().map(move |seed| [&[number], &seed[..]].concat())
+        });
         let seeds: Vec<Vec<u8>> = numbered.collect();
         Self::new(seeds, move |input| {
-            input.split_first().is_some_and(|(number, rest)| (targets[usize::from(*number) % targets.len()].run)(rest))
+            input.split_first().is_some_and(|(number, rest)| {
+                (targets[usize::from(*number) % targets.len()].run)(rest)
+            })
         })
     }
 }
@@ -75,7 +81,9 @@ fn json(value: &impl serde::Serialize) -> Vec<u8> {
 }
 
 /// Parses JSON. Checks that the value is the same after it was written and parsed again.
-fn parsed<T: serde::Serialize + serde::de::DeserializeOwned + PartialEq + std::fmt::Debug>(input: &[u8]) -> Option<T> {
+fn parsed<T: serde::Serialize + serde::de::DeserializeOwned + PartialEq + std::fmt::Debug>(
+    input: &[u8],
+) -> Option<T> {
     let value: T = serde_json::from_slice(input).ok()?;
     assert_eq!(serde_json::from_slice::<T>(&json(&value)).unwrap(), value);
     Some(value)

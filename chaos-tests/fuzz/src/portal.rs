@@ -10,12 +10,14 @@ use verbund_portal::fuzzing;
 
 use crate::Target;
 
-/// The most bytes of a response for each byte of its request. An unknown field of 7 bytes gets a line of its own.
+/// The most bytes of a response for each byte of its request. An unknown field of 7 bytes gets a
+/// line of its own.
 const MAX_GROWTH: usize = 40;
 
 pub fn target() -> Target {
     let request = json!({"parameters": {"instances": 2}, "leitwegId": "04011000-12345-03", "reference": "AZ 1"});
-    let queries = ["limit=5&continue=a%20b&role=provider&month=2027-04", "resourceVersion=7", "review=done"];
+    let queries =
+        ["limit=5&continue=a%20b&role=provider&month=2027-04", "resourceVersion=7", "review=done"];
     let bodies = [
         json!({"name": "db", "entry": "postgresql", "version": "17.1", "plan": "s", "consent": ["nord"], "request": request}),
         json!({"plan": "m", "request": request}),
@@ -26,26 +28,39 @@ pub fn target() -> Target {
         json!({"service_id": "a", "plan_id": "b", "parameters": {"instances": 2}}),
     ];
     let queries = queries.map(|query| format!("/v1/orders?{query}\n\n\n"));
-    let bodies =
-        bodies.map(|body| format!("/v1/orders\nde-DE;q=0.9, en;q=0.8\napplication/json; charset=utf-8\n{body}"));
+    let bodies = bodies.map(|body| {
+        format!("/v1/orders\nde-DE;q=0.9, en;q=0.8\napplication/json; charset=utf-8\n{body}")
+    });
 
-    let of_type = |(number, seed): (u8, String)| Target::new([seed.into_bytes()], move |input| read(number, input));
-    let login = Target::new([format!("Basic {}", BASE64.encode(b"shop:secret")).into_bytes()], login);
-    Target::one_of((0..).zip(queries.into_iter().chain(bodies)).map(of_type).chain([login]).collect())
+    let of_type = |(number, seed): (u8, String)| {
+        Target::new([seed.into_bytes()], move |input| read(number, input))
+    };
+    let login =
+        Target::new([format!("Basic {}", BASE64.encode(b"shop:secret")).into_bytes()], login);
+    Target::one_of(
+        (0..).zip(queries.into_iter().chain(bodies)).map(of_type).chain([login]).collect(),
+    )
 }
 
-/// A rejection blames the client, is JSON, and is bounded. The input has a line each for path, languages and media type.
-/// The body follows.
+/// A rejection blames the client, is JSON, and is bounded. The input has a line each for path,
+/// languages and media type. The body follows.
 fn read(number: u8, input: &[u8]) -> bool {
     let parts: Vec<&[u8]> = input.splitn(4, |byte| *byte == b'\n').collect();
     let [path, languages, media_type, body] = parts[..] else { return false };
-    let request = Request::builder().uri(path).header(ACCEPT_LANGUAGE, languages).header(CONTENT_TYPE, media_type);
+    let request = Request::builder()
+        .uri(path)
+        .header(ACCEPT_LANGUAGE, languages)
+        .header(CONTENT_TYPE, media_type);
     let Ok((head, ())) = request.body(()).map(Request::into_parts) else { return false };
     let Some(response) = fuzzing::rejection(number, &head, body) else { return true };
 
     assert!(response.status().is_client_error(), "{response:?}");
     let bytes = response.into_body().collect().now_or_never().unwrap().unwrap().to_bytes();
-    assert!(bytes.len() <= 1024 + MAX_GROWTH * input.len(), "the response has {} bytes", bytes.len());
+    assert!(
+        bytes.len() <= 1024 + MAX_GROWTH * input.len(),
+        "the response has {} bytes",
+        bytes.len()
+    );
     assert!(serde_json::from_slice::<Value>(&bytes).unwrap().is_object());
     false
 }
@@ -53,10 +68,16 @@ fn read(number: u8, input: &[u8]) -> bool {
 /// Name and password are exactly those that the header contains.
 fn login(input: &[u8]) -> bool {
     let Ok(value) = HeaderValue::from_bytes(input) else { return false };
-    let Some((name, password)) = fuzzing::login(&HeaderMap::from_iter([(AUTHORIZATION, value)])) else { return false };
+    let Some((name, password)) = fuzzing::login(&HeaderMap::from_iter([(AUTHORIZATION, value)]))
+    else {
+        return false;
+    };
 
     let (scheme, encoded) = input.split_at(6);
     assert!(scheme.eq_ignore_ascii_case(b"basic ") && !name.contains(':'));
-    assert_eq!(BASE64.decode(encoded.trim_ascii()).unwrap(), format!("{name}:{password}").into_bytes());
+    assert_eq!(
+        BASE64.decode(encoded.trim_ascii()).unwrap(),
+        format!("{name}:{password}").into_bytes()
+    );
     true
 }

@@ -22,7 +22,8 @@ pub fn stream() -> Target {
     })
 }
 
-/// A sender can replace a record and correct the hashes. The first byte of the input chooses the record.
+/// A sender can replace a record and correct the hashes. The first byte of the input chooses the
+/// record.
 pub fn row() -> Target {
     let mut market = Market::new();
     market.activate(&[]);
@@ -31,13 +32,16 @@ pub fn row() -> Target {
     // One record of each table is enough.
     records.dedup_by_key(|record| record[0]);
 
-    let seeds: Vec<Vec<u8>> = (0..).zip(&records).map(|(number, record)| [&[number], &record[..]].concat()).collect();
+    let seeds: Vec<Vec<u8>> =
+        (0..).zip(&records).map(|(number, record)| [&[number], &record[..]].concat()).collect();
     Target::new(seeds, move |input| {
         let Some((number, record)) = input.split_first() else { return false };
         let mut forged: Vec<&[u8]> = records.iter().map(Vec::as_slice).collect();
         forged[usize::from(*number) % records.len()] = record;
 
-        let Err(RestoreError::Damaged { what: "state hash", found, .. }) = restore(&forged, Hash([0; 32])) else {
+        let Err(RestoreError::Damaged { what: "state hash", found, .. }) =
+            restore(&forged, Hash([0; 32]))
+        else {
             return false;
         };
         let Ok(state) = restore(&forged, found.parse().unwrap()) else { return false };
@@ -48,7 +52,9 @@ pub fn row() -> Target {
 
 /// Restores a header and rows, with a trailer that names this hash of the state.
 fn restore(records: &[&[u8]], hash: Hash) -> Result<State, RestoreError> {
-    let trailer = postcard::to_extend(&(records.len() as u64 - 1, hash, sha256(records[0])), vec![0xff]).unwrap();
+    let trailer =
+        postcard::to_extend(&(records.len() as u64 - 1, hash, sha256(records[0])), vec![0xff])
+            .unwrap();
     let mut restore = Restore::new();
     records.iter().try_for_each(|record| restore.push(record))?;
     restore.push(&trailer)?;

@@ -1,4 +1,5 @@
-//! Runs each fuzz target on its seeds, and on random changes of them. `VERBUND_SEED` chooses the changes.
+//! Runs each fuzz target on its seeds, and on random changes of them. `VERBUND_SEED` chooses the
+//! changes.
 
 #![allow(clippy::unwrap_used)] // a panic fails the test
 
@@ -46,9 +47,16 @@ fn targets_accept_their_seeds() {
         let target = create();
         assert!(!target.seeds.is_empty(), "{name} has no seeds");
         for (number, seed) in target.seeds.iter().enumerate() {
-            assert!((target.run)(seed), "{name} rejects seed {number}: {}", String::from_utf8_lossy(seed));
+            assert!(
+                (target.run)(seed),
+                "{name} rejects seed {number}: {}",
+                String::from_utf8_lossy(seed)
+            );
         }
-        assert!(target.seeds == create().seeds, "the seeds of {name} differ each time, so findings cannot be repeated");
+        assert!(
+            target.seeds == create().seeds,
+            "the seeds of {name} differ each time, so findings cannot be repeated"
+        );
     }
 }
 
@@ -73,8 +81,11 @@ fn changed_seeds_pass_all_checks() {
 #[test]
 fn no_entry_follows_the_last_possible_index() {
     let (_, create) = TARGETS.iter().find(|(name, _)| *name == "peer-message").unwrap();
-    // An append with a blank entry at the index 2^64 - 1. The argument is the lowest byte of the previous index.
-    let append = |previous| format!("020a00120b18{previous}ffffffffffffffff011a100a0b18ffffffffffffffffff01120101");
+    // An append with a blank entry at the index 2^64 - 1. The argument is the lowest byte of the
+    // previous index.
+    let append = |previous| {
+        format!("020a00120b18{previous}ffffffffffffffff011a100a0b18ffffffffffffffffff01120101")
+    };
     let accepts = |previous| (create().run)(&HEXLOWER.decode(append(previous).as_bytes()).unwrap());
     assert_eq!((accepts("fe"), accepts("ff")), (true, false));
 }

@@ -1,4 +1,5 @@
-//! A client of a site's API, with persistent HTTP/2 connections over the same transport as the daemons.
+//! A client of a site's API, with persistent HTTP/2 connections over the same transport as the
+//! daemons.
 
 mod connection;
 mod login;

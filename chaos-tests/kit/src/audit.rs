@@ -1,5 +1,5 @@
-//! Reads the applied entries in audit exports, and damages exports on purpose. Only `verbund audit verify` checks whether an
-//! export is *true*.
+//! Reads the applied entries in audit exports, and damages exports on purpose. Only
+//! `verbund audit verify` checks whether an export is *true*.
 //!
 //! ```text
 //! export = "VERBUNDAUDIT1\n", frames; frame = kind (1 byte), length (u32, big-endian), payload
@@ -39,7 +39,8 @@ pub fn frames(export: &[u8]) -> Result<Vec<Frame>> {
     let mut frames = Vec::new();
     let mut at = MAGIC.len();
     while at < export.len() {
-        let header: &[u8; 5] = export[at..].first_chunk().context("the export ends within a frame's header")?;
+        let header: &[u8; 5] =
+            export[at..].first_chunk().context("the export ends within a frame's header")?;
         let length = u32::from_be_bytes([header[1], header[2], header[3], header[4]]) as usize;
         let end = at + header.len() + length;
         ensure!(end <= export.len(), "the export ends within a frame");
@@ -79,8 +80,8 @@ impl Applied {
 
     fn take(&mut self, record: AuditRecord) -> Result<()> {
         self.last = record.at.index;
-        // A repeated envelope has its own record with the first outcome, which contains the first index. Do not count it as a
-        // change.
+        // A repeated envelope has its own record with the first outcome, which contains the first
+        // index. Do not count it as a change.
         if let RecordedEntry::Command(bytes) = &record.entry
             && let Some(Outcome::Accepted(Accepted::Changed { version })) = record.outcome
             && version == record.at.index
@@ -106,7 +107,8 @@ pub struct Part {
 impl Parts {
     /// Splits an export into parts.
     pub fn of(export: &[u8]) -> Result<Self> {
-        let part = |frame: Frame| Part { kind: frame.kind, payload: export[frame.range][5..].to_vec() };
+        let part =
+            |frame: Frame| Part { kind: frame.kind, payload: export[frame.range][5..].to_vec() };
         Ok(Self(frames(export)?.into_iter().map(part).collect()))
     }
 
@@ -136,10 +138,15 @@ impl Parts {
         heads.map(|part| Ok(serde_json::from_slice(&part.payload)?)).collect()
     }
 
-    /// Returns the history without the record at `dropped`. All later entries are applied again, each with an index that is lower
-    /// by one. So hashes, times and outcomes are those of a federation without that entry. `heads` returns the signed heads for a
-    /// head. The result ends at the last index that has signed heads.
-    pub fn without(&self, dropped: u64, heads: impl Fn(&Head) -> Result<Vec<SignedHead>>) -> Result<Self> {
+    /// Returns the history without the record at `dropped`. All later entries are applied again,
+    /// each with an index that is lower by one. So hashes, times and outcomes are those of a
+    /// federation without that entry. `heads` returns the signed heads for a head. The result ends
+    /// at the last index that has signed heads.
+    pub fn without(
+        &self,
+        dropped: u64,
+        heads: impl Fn(&Head) -> Result<Vec<SignedHead>>,
+    ) -> Result<Self> {
         let mut state = State::from_genesis(self.genesis()?)?;
         let mut parts = vec![Part { kind: GENESIS, payload: self.genesis()?.to_vec() }];
         let mut whole = parts.len();
@@ -148,9 +155,13 @@ impl Parts {
             let index = record.at.index - u64::from(record.at.index > dropped);
             let entry = match &record.entry {
                 RecordedEntry::Blank => LogEntry::Blank,
-                RecordedEntry::Membership { membership, basis } => LogEntry::Membership { membership, basis: *basis },
+                RecordedEntry::Membership { membership, basis } => {
+                    LogEntry::Membership { membership, basis: *basis }
+                }
                 RecordedEntry::Command(bytes) => LogEntry::Command(bytes),
-                RecordedEntry::Founding { membership, directive } => LogEntry::Founding { membership, directive },
+                RecordedEntry::Founding { membership, directive } => {
+                    LogEntry::Founding { membership, directive }
+                }
             };
             let applied = state.apply(LogId { index, ..record.at }, entry, &AwsVerifier);
             let payload = [&state.head().chain.0[..], &applied.record.to_bytes()].concat();

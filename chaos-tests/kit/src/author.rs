@@ -11,7 +11,8 @@ use verbund_keys::{KeyFile, Passphrase, Signer, SoftwareKey};
 use verbund_model::resource::Millis;
 use verbund_model::{Algorithm, Command, FederationId, KeyId, PublicKey};
 
-/// The validity of a statement, in milliseconds. It is long enough to send a statement again after a long outage.
+/// The validity of a statement, in milliseconds. It is long enough to send a statement again after
+/// a long outage.
 const VALIDITY: Millis = 10 * 60 * 1000;
 
 /// A key that signs for one federation.
@@ -60,8 +61,16 @@ impl Author {
 
     /// Returns a statement that is valid for ten minutes.
     #[must_use]
-    pub fn statement(&self, at: (u64, u64), precondition: Option<Precondition>, command: Command) -> Statement {
-        Statement { precondition, ..Statement::new((self.federation, 0), self.key(), at, now() + VALIDITY, command) }
+    pub fn statement(
+        &self,
+        at: (u64, u64),
+        precondition: Option<Precondition>,
+        command: Command,
+    ) -> Statement {
+        Statement {
+            precondition,
+            ..Statement::new((self.federation, 0), self.key(), at, now() + VALIDITY, command)
+        }
     }
 
     /// Signs a statement on its own.

@@ -1,6 +1,8 @@
-//! Drives a real browser (Chromium) with WebDriver (W3C), and the page that `verbund ui` serves to it.
+//! Drives a real browser (Chromium) with WebDriver (W3C), and the page that `verbund ui` serves to
+//! it.
 //!
-//! The few calls that the tests need are implemented here, because crates for WebDriver bring about fifty others.
+//! The few calls that the tests need are implemented here, because crates for WebDriver bring about
+//! fifty others.
 
 use std::io::{Read as _, Write as _};
 use std::net::Ipv4Addr;
@@ -22,8 +24,8 @@ const TAB: &str = "\u{e004}";
 const ENTER: &str = "\u{e007}";
 /// Maximum number of Tab presses to reach an element; more than any page needs.
 const TABS: usize = 300;
-/// A script that returns the position of the focus: `there`, `on` the way, or `outside` of the page. For any other position, it
-/// returns the problem.
+/// A script that returns the position of the focus: `there`, `on` the way, or `outside` of the
+/// page. For any other position, it returns the problem.
 const FOCUS: &str = r#"
     const at = document.activeElement, before = window.focused;
     if (at === document.body) { window.focused = null; return "outside"; }
@@ -52,12 +54,15 @@ impl Ui {
     pub async fn start(cli: &UserCli, context: &str) -> Result<Self> {
         let port = Ports::free()?;
         let text = port.to_string();
-        let mut command = cli.command(&["--context", context, "ui", "--no-browser", "--port", &text]);
+        let mut command =
+            cli.command(&["--context", context, "ui", "--no-browser", "--port", &text]);
         command.envs(crate::helm().ok().map(|helm| ("VERBUND_HELM", helm)));
-        let process = Process::spawn("verbund ui", &mut command, &cli.path(&format!("ui-{port}.log")))?;
+        let process =
+            Process::spawn("verbund ui", &mut command, &cli.path(&format!("ui-{port}.log")))?;
         let said = || async {
             let log = process.log_tail();
-            let ticket = log.split_whitespace().find(|word| word.contains("/open/")).map(str::to_owned);
+            let ticket =
+                log.split_whitespace().find(|word| word.contains("/open/")).map(str::to_owned);
             ticket.with_context(|| format!("no address yet: {log}"))
         };
         let (ticket, _) = until_async("the address of the page", TIMEOUT, said).await?;
@@ -91,8 +96,8 @@ impl Ui {
         Ok(format!("{host}Cookie: {}\r\n", cookie.split(';').next().unwrap_or_default()))
     }
 
-    /// Sends a raw request, which no browser would send, and returns the answer. `head` contains header lines that end with `\r
-    /// `.
+    /// Sends a raw request, which no browser would send, and returns the answer. `head` contains
+    /// header lines that end with `\r `.
     pub async fn raw(&self, request: &str, head: &str) -> Result<String> {
         exchange(self.port, request, head, "").await
     }
@@ -129,8 +134,9 @@ impl Browser {
         let port = Ports::free()?;
         let mut command = std::process::Command::new("chromedriver");
         command.arg(format!("--port={port}")).env("HOME", cli.path("browser"));
-        let driver = Process::spawn("chromedriver", &mut command, &cli.path(&format!("browser-{port}.log")))
-            .context("Chromium's driver is missing: .ci/prerequisites installs it")?;
+        let driver =
+            Process::spawn("chromedriver", &mut command, &cli.path(&format!("browser-{port}.log")))
+                .context("Chromium's driver is missing: .ci/prerequisites installs it")?;
         let downloads = cli.path("downloads").display().to_string();
         let wanted = json!({ "capabilities": { "alwaysMatch": { "goog:chromeOptions": {
             "args": ["--headless=new", "--no-sandbox", "--disable-gpu", "--hide-scrollbars", "--window-size=1280,1000"],
@@ -190,7 +196,11 @@ impl Browser {
     pub async fn until(&self, selector: &str, wanted: &str) -> Result<Duration> {
         let seen = || async {
             let text = self.text(selector).await?;
-            if text.contains(wanted) { Ok(()) } else { bail!("no {wanted:?} in {selector}: {text}") }
+            if text.contains(wanted) {
+                Ok(())
+            } else {
+                bail!("no {wanted:?} in {selector}: {text}")
+            }
         };
         Ok(until_async(wanted, TIMEOUT, seen).await?.1)
     }
@@ -206,7 +216,8 @@ impl Browser {
 
     /// Waits until no element matches a selector.
     pub async fn until_gone(&self, selector: &str) -> Result<Duration> {
-        let script = format!("return document.querySelector({})?.outerHTML ?? true", json!(selector));
+        let script =
+            format!("return document.querySelector({})?.outerHTML ?? true", json!(selector));
         self.until_true(&format!("the absence of {selector}"), &script).await
     }
 
@@ -219,7 +230,9 @@ impl Browser {
     /// Types into a field. For a file field, `text` is the path of the file.
     pub async fn fill(&self, selector: &str, text: &str) -> Result<()> {
         let element = self.find(selector).await?;
-        self.command("POST", &format!("/element/{element}/value"), &json!({ "text": text })).await.map(drop)
+        self.command("POST", &format!("/element/{element}/value"), &json!({ "text": text }))
+            .await
+            .map(drop)
     }
 
     /// Presses a key, such as `\u{e004}` for Tab (WebDriver, 17.4.2).
@@ -233,8 +246,8 @@ impl Browser {
         self.keys(&keys.iter().map(String::as_str).collect::<Vec<_>>()).await
     }
 
-    /// Moves the focus to an element with Tab alone. Fails if it cannot be reached, or if the focus is invisible or jumps back on
-    /// the way.
+    /// Moves the focus to an element with Tab alone. Fails if it cannot be reached, or if the focus
+    /// is invisible or jumps back on the way.
     pub async fn tab_to(&self, selector: &str) -> Result<()> {
         let script = FOCUS.replace("SELECTOR", &json!(selector).to_string());
         for _ in 0..TABS {
@@ -255,7 +268,9 @@ impl Browser {
     }
 
     async fn keys(&self, keys: &[&str]) -> Result<()> {
-        let press = |key: &&str| [json!({ "type": "keyDown", "value": key }), json!({ "type": "keyUp", "value": key })];
+        let press = |key: &&str| {
+            [json!({ "type": "keyDown", "value": key }), json!({ "type": "keyUp", "value": key })]
+        };
         let keys: Vec<Value> = keys.iter().flat_map(press).collect();
         let actions = json!({ "actions": [{ "type": "key", "id": "keyboard", "actions": keys }] });
         self.command("POST", "/actions", &actions).await.map(drop)
@@ -276,13 +291,20 @@ impl Browser {
 
     /// Takes a screenshot (PNG) of the whole page, or of its first screen.
     pub async fn picture(&self, is_whole: bool) -> Result<Vec<u8>> {
-        let picture = self.chromium("Page.captureScreenshot", &json!({ "captureBeyondViewport": is_whole })).await?;
+        let picture = self
+            .chromium("Page.captureScreenshot", &json!({ "captureBeyondViewport": is_whole }))
+            .await?;
         Ok(data_encoding::BASE64.decode(picture["data"].as_str().unwrap_or_default().as_bytes())?)
     }
 
     async fn find(&self, selector: &str) -> Result<String> {
-        let found = self.command("POST", "/element", &json!({ "using": "css selector", "value": selector })).await?;
-        found[ELEMENT].as_str().map(str::to_owned).with_context(|| format!("no element for {selector}"))
+        let found = self
+            .command("POST", "/element", &json!({ "using": "css selector", "value": selector }))
+            .await?;
+        found[ELEMENT]
+            .as_str()
+            .map(str::to_owned)
+            .with_context(|| format!("no element for {selector}"))
     }
 }
 
@@ -291,9 +313,13 @@ async fn call(port: u16, method: &str, path: &str, body: &Value) -> Result<Value
     let body = if body.is_null() { String::new() } else { body.to_string() };
     let answer = exchange(port, &format!("{method} {path}"), "Host: localhost\r\n", &body).await?;
     let (_, content) = answer.split_once("\r\n\r\n").context("incomplete answer")?;
-    let value = serde_json::from_str::<Value>(content).with_context(|| format!("no JSON: {answer}"))?["value"].take();
+    let value = serde_json::from_str::<Value>(content)
+        .with_context(|| format!("no JSON: {answer}"))?["value"]
+        .take();
     match value["error"].as_str() {
-        Some(error) => bail!("{method} {path}: {error}: {}", value["message"].as_str().unwrap_or_default()),
+        Some(error) => {
+            bail!("{method} {path}: {error}: {}", value["message"].as_str().unwrap_or_default())
+        }
         None => Ok(value),
     }
 }
@@ -301,10 +327,12 @@ async fn call(port: u16, method: &str, path: &str, body: &Value) -> Result<Value
 async fn exchange(port: u16, request: &str, head: &str, body: &str) -> Result<String> {
     let mut stream = TcpStream::connect(("127.0.0.1", port)).await?;
     let length = body.len();
-    let whole = format!("{request} HTTP/1.1\r\n{head}Content-Length: {length}\r\nConnection: close\r\n\r\n{body}");
+    let whole = format!(
+        "{request} HTTP/1.1\r\n{head}Content-Length: {length}\r\nConnection: close\r\n\r\n{body}"
+    );
     stream.write_all(whole.as_bytes()).await?;
-    // The driver keeps connections open, even if the request asks to close them. So use the length in the header to find the end
-    // of the answer.
+    // The driver keeps connections open, even if the request asks to close them. So use the length
+    // in the header to find the end of the answer.
     let (mut answer, mut end) = (Vec::new(), usize::MAX);
     while answer.len() < end && stream.read_buf(&mut answer).await? > 0 {
         if end == usize::MAX {
@@ -317,7 +345,8 @@ async fn exchange(port: u16, request: &str, head: &str, body: &str) -> Result<St
 /// Returns the length of an answer including its header, once the header is complete.
 fn whole_length(answer: &[u8]) -> Option<usize> {
     let head = std::str::from_utf8(&answer[..memchr::memmem::find(answer, b"\r\n\r\n")?]).ok()?;
-    let length =
-        head.lines().find_map(|line| line.to_ascii_lowercase().strip_prefix("content-length:")?.trim().parse().ok());
+    let length = head.lines().find_map(|line| {
+        line.to_ascii_lowercase().strip_prefix("content-length:")?.trim().parse().ok()
+    });
     length.map(|length: usize| head.len() + 4 + length)
 }

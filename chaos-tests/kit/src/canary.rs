@@ -1,4 +1,5 @@
-//! Canaries: unique random values, and a search for them in every byte of directories and of processes' memory (I9).
+//! Canaries: unique random values, and a search for them in every byte of directories and of
+//! processes' memory (I9).
 
 use std::fs::{self, File};
 use std::os::unix::fs::FileExt as _;
@@ -38,8 +39,8 @@ impl Canary {
             bytes.iter().rev().copied().collect(),
         ];
 
-        // Inside a longer text, the value may start at each of three positions of a base64 group. Characters that also depend on
-        // neighbouring bytes are left out at both ends.
+        // Inside a longer text, the value may start at each of three positions of a base64 group.
+        // Characters that also depend on neighbouring bytes are left out at both ends.
         for (before, cut) in [(0, 0), (1, 2), (2, 3)] {
             let padded = [&vec![0; before], bytes].concat();
             for encoding in [BASE64, BASE64URL] {
@@ -95,10 +96,12 @@ impl Canary {
         Ok((found, read))
     }
 
-    /// Returns in how many chunks of a process's memory the canary was found, and how many bytes were read. Unless run by root,
-    /// this fails for processes that are not children of this one (ptrace(2)).
+    /// Returns in how many chunks of a process's memory the canary was found, and how many bytes
+    /// were read. Unless run by root, this fails for processes that are not children of this one
+    /// (ptrace(2)).
     pub fn in_memory_of(&self, pid: u32) -> Result<(usize, u64)> {
-        let maps = fs::read_to_string(format!("/proc/{pid}/maps")).context("reading the memory map")?;
+        let maps =
+            fs::read_to_string(format!("/proc/{pid}/maps")).context("reading the memory map")?;
         let memory = File::open(format!("/proc/{pid}/mem")).context("opening the memory")?;
         let (mut found, mut read) = (0, 0);
         let mut buffer = vec![0; CHUNK];
@@ -152,9 +155,16 @@ mod tests {
         for before in 0..4 {
             let text = [&vec![b'x'; before], value, b"yz"].concat();
             assert!(canary.occurs_in(&text) && canary.occurs_in(BASE64.encode(&text)), "{before}");
-            assert!(canary.occurs_in(BASE64URL.encode(&text)) && canary.occurs_in(HEXLOWER.encode(&text)));
+            assert!(
+                canary.occurs_in(BASE64URL.encode(&text))
+                    && canary.occurs_in(HEXLOWER.encode(&text))
+            );
         }
-        assert!(!canary.occurs_in(Canary::new().value) && !canary.occurs_in("") && !canary.occurs_in(&value[1..]));
+        assert!(
+            !canary.occurs_in(Canary::new().value)
+                && !canary.occurs_in("")
+                && !canary.occurs_in(&value[1..])
+        );
     }
 
     #[test]

@@ -15,10 +15,12 @@ use crate::canary::Canary;
 const ALL: i32 = 0x0003_u16.to_be() as i32;
 /// Maximum size of a packet on loopback, with its header.
 const PACKET: usize = 65_536 + 64;
-/// Size of the receive buffer. It must hold a burst, because a lost packet cannot be captured again.
+/// Size of the receive buffer. It must hold a burst, because a lost packet cannot be captured
+/// again.
 const WAITING: usize = 64 << 20;
 
-/// A running capture. It keeps all packets in memory, because writing to disk would also slow down the daemons.
+/// A running capture. It keeps all packets in memory, because writing to disk would also slow down
+/// the daemons.
 pub struct Capture {
     ends: Arc<AtomicBool>,
     running: JoinHandle<io::Result<Vec<u8>>>,

@@ -28,18 +28,23 @@ pub struct Said {
     pub err: String,
 }
 
-/// Returns the tested binary: `$VERBUND_BIN`, or `verbund` in the directory of this program's build.
+/// Returns the tested binary: `$VERBUND_BIN`, or `verbund` in the directory of this program's
+/// build.
 pub fn binary() -> Result<PathBuf> {
     let path = match std::env::var_os("VERBUND_BIN") {
         Some(path) => PathBuf::from(path),
         None => {
             let own = std::env::current_exe()?;
-            let directory = own.parent().filter(|d| !d.ends_with("deps")).or_else(|| own.parent()?.parent());
+            let directory =
+                own.parent().filter(|d| !d.ends_with("deps")).or_else(|| own.parent()?.parent());
             directory.context("this program has no directory")?.join("verbund")
         }
     };
     if !path.is_file() {
-        bail!("{} is missing: build it (cargo build --package verbund) or name another in VERBUND_BIN", path.display());
+        bail!(
+            "{} is missing: build it (cargo build --package verbund) or name another in VERBUND_BIN",
+            path.display()
+        );
     }
     Ok(path)
 }
@@ -78,20 +83,30 @@ impl UserCli {
         self.command_in(&[], arguments)
     }
 
-    /// Like [`UserCli::command`], with `enter` before the command, which moves it into another network.
+    /// Like [`UserCli::command`], with `enter` before the command, which moves it into another
+    /// network.
     #[must_use]
     pub fn command_in(&self, enter: &[String], arguments: &[&str]) -> Command {
         let mut words = enter.iter().map(std::ffi::OsStr::new).chain([self.binary.as_os_str()]);
         // There is always at least one word, which is the binary.
         let mut command = Command::new(words.next().unwrap_or(self.binary.as_os_str()));
-        command.args(words).args(arguments).current_dir(&self.home).stdin(Stdio::null()).env_clear();
+        command
+            .args(words)
+            .args(arguments)
+            .current_dir(&self.home)
+            .stdin(Stdio::null())
+            .env_clear();
         for name in ["PATH", "TMPDIR", "RUST_BACKTRACE"] {
             if let Some(value) = std::env::var_os(name) {
                 command.env(name, value);
             }
         }
-        command.env("HOME", &self.home).env("LANG", "en_US.UTF-8").env("VERBUND_TEST_WEAK_KEY_FILES", "1");
-        command.env("VERBUND_PASSPHRASE_SOURCE", format!("file:{}", self.passphrase_file().display()));
+        command
+            .env("HOME", &self.home)
+            .env("LANG", "en_US.UTF-8")
+            .env("VERBUND_TEST_WEAK_KEY_FILES", "1");
+        command
+            .env("VERBUND_PASSPHRASE_SOURCE", format!("file:{}", self.passphrase_file().display()));
         command
     }
 
@@ -102,10 +117,16 @@ impl UserCli {
 
     /// Like [`UserCli::say`], with `enter` before the command.
     pub fn say_in(&self, enter: &[String], arguments: &[&str]) -> Result<Said> {
-        let output =
-            self.command_in(enter, arguments).output().with_context(|| format!("running verbund {arguments:?}"))?;
+        let output = self
+            .command_in(enter, arguments)
+            .output()
+            .with_context(|| format!("running verbund {arguments:?}"))?;
         let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
-        Ok(Said { code: output.status.code().unwrap_or(-1), out: text(output.stdout), err: text(output.stderr) })
+        Ok(Said {
+            code: output.status.code().unwrap_or(-1),
+            out: text(output.stdout),
+            err: text(output.stderr),
+        })
     }
 
     /// Runs a command that must succeed, and returns its standard output.
@@ -117,7 +138,13 @@ impl UserCli {
     pub fn run_to(&self, arguments: &[&str], codes: &[i32]) -> Result<String> {
         let said = self.say(arguments)?;
         if !codes.contains(&said.code) {
-            bail!("verbund {}: exit code {}\n{}{}", arguments.join(" "), said.code, said.out, said.err);
+            bail!(
+                "verbund {}: exit code {}\n{}{}",
+                arguments.join(" "),
+                said.code,
+                said.out,
+                said.err
+            );
         }
         Ok(said.out)
     }
@@ -125,7 +152,8 @@ impl UserCli {
     /// Runs a command with `-o json`, and returns its output.
     pub fn json(&self, arguments: &[&str]) -> Result<Value> {
         let out = self.run(&[arguments, &["-o", "json"]].concat())?;
-        serde_json::from_str(&out).with_context(|| format!("verbund {arguments:?} printed no JSON: {out}"))
+        serde_json::from_str(&out)
+            .with_context(|| format!("verbund {arguments:?} printed no JSON: {out}"))
     }
 
     /// Creates a key, and returns the public key.

@@ -25,8 +25,8 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// Returns a cluster of the site in the directory `site`. Its agent is not started yet, and will run behind the command
-    /// `enter`.
+    /// Returns a cluster of the site in the directory `site`. Its agent is not started yet, and
+    /// will run behind the command `enter`.
     #[must_use]
     pub fn new(name: String, site: &Path, enter: Vec<String>, driver: &[&str]) -> Self {
         let driver = driver.iter().map(|word| (*word).to_owned()).collect();
@@ -38,7 +38,8 @@ impl Cluster {
         self.directory.clone()
     }
 
-    /// Returns the log of all runs of the agent. For a simulated cluster, it also lists which workloads serve there.
+    /// Returns the log of all runs of the agent. For a simulated cluster, it also lists which
+    /// workloads serve there.
     #[must_use]
     pub fn log(&self) -> PathBuf {
         self.directory.with_extension("log")
@@ -51,9 +52,11 @@ impl Cluster {
         }
         let folder = self.agent_dir().display().to_string();
         let arguments = ["agent", "run", "--data-dir", &folder].into_iter();
-        let arguments: Vec<&str> = arguments.chain(self.driver.iter().map(String::as_str)).collect();
+        let arguments: Vec<&str> =
+            arguments.chain(self.driver.iter().map(String::as_str)).collect();
         let name = format!("the agent of {}", self.name);
-        self.process = Some(Process::spawn(&name, &mut cli.command_in(&self.enter, &arguments), &self.log())?);
+        self.process =
+            Some(Process::spawn(&name, &mut cli.command_in(&self.enter, &arguments), &self.log())?);
         Ok(())
     }
 
@@ -89,12 +92,18 @@ impl Cluster {
         note_killed(&self.log())
     }
 
-    /// Sends `SIGTERM` to the agent. Fails if it does not end successfully in time. A simulated cluster ends with it.
+    /// Sends `SIGTERM` to the agent. Fails if it does not end successfully in time. A simulated
+    /// cluster ends with it.
     pub fn terminate(&mut self) -> Result<()> {
         self.process()?;
         if let Some(process) = self.process.take() {
             let status = process.terminate(STOP).with_context(|| self.log_tail())?;
-            ensure!(status.success(), "the agent of {} ended with {status}\n{}", self.name, self.log_tail());
+            ensure!(
+                status.success(),
+                "the agent of {} ended with {status}\n{}",
+                self.name,
+                self.log_tail()
+            );
         }
         note_killed(&self.log())
     }

@@ -25,7 +25,8 @@ pub struct Delayed {
 impl Delayed {
     /// Opens the link to `target` on loopback. Must be called within a tokio runtime.
     pub fn open(target: u16, delay: Duration) -> Result<Self> {
-        let listener = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, crate::ports::Ports::free()?))?;
+        let listener =
+            std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, crate::ports::Ports::free()?))?;
         listener.set_nonblocking(true)?;
         let port = listener.local_addr()?.port();
         let listener = TcpListener::from_std(listener)?;
@@ -51,8 +52,8 @@ impl Drop for Delayed {
     }
 }
 
-/// Copies bytes in both directions. Waits for one round trip before it connects to `target`, because a TCP handshake over the
-/// delayed link would take that long.
+/// Copies bytes in both directions. Waits for one round trip before it connects to `target`,
+/// because a TCP handshake over the delayed link would take that long.
 async fn forward(stream: TcpStream, target: SocketAddr, delay: Duration) {
     sleep(delay * 2).await;
     let Ok(other) = TcpStream::connect(target).await else { return };

@@ -1,4 +1,5 @@
-//! A federation of real processes. It is founded and extended with the command line, as users do it.
+//! A federation of real processes. It is founded and extended with the command line, as users do
+//! it.
 
 pub mod clusters;
 pub mod directives;
@@ -62,14 +63,24 @@ impl Settings {
 }
 
 impl Default for Settings {
-    /// Returns settings with one coordinator, which is the fastest option for tests about other topics.
+    /// Returns settings with one coordinator, which is the fastest option for tests about other
+    /// topics.
     fn default() -> Self {
         let (networks, delayed) = (Vec::new(), BTreeMap::new());
-        Self { coordinators: 1, threshold: 1, extra: String::new(), networks, delayed, binary: None, timings: "quick" }
+        Self {
+            coordinators: 1,
+            threshold: 1,
+            extra: String::new(),
+            networks,
+            delayed,
+            binary: None,
+            timings: "quick",
+        }
     }
 }
 
-/// A federation. All processes end on drop. If a test panics, the ends of all logs are printed first.
+/// A federation. All processes end on drop. If a test panics, the ends of all logs are printed
+/// first.
 #[derive(Debug)]
 pub struct Federation {
     /// The sites, in the order of their admission.
@@ -84,11 +95,12 @@ pub struct Federation {
 }
 
 impl Federation {
-    /// Founds a federation below `parent`, and starts its first site. The default for `parent` is the system's directory for
-    /// temporary files.
+    /// Founds a federation below `parent`, and starts its first site. The default for `parent` is
+    /// the system's directory for temporary files.
     pub async fn found(settings: Settings, parent: Option<&Path>) -> Result<Self> {
         let builder = tempfile::Builder::new().prefix("verbund-kit-").to_owned();
-        let directory = parent.map_or_else(|| builder.tempdir(), |parent| builder.tempdir_in(parent))?;
+        let directory =
+            parent.map_or_else(|| builder.tempdir(), |parent| builder.tempdir_in(parent))?;
         let mut cli = UserCli::at(&directory.path().join("desk"))?;
         if let Some(binary) = &settings.binary {
             cli = cli.with_binary(binary.clone());
@@ -160,25 +172,45 @@ impl Federation {
         Ok(site)
     }
 
-    /// Invites a prepared site. The invitation is valid for `expires`. Fails if there is an invitation file already.
+    /// Invites a prepared site. The invitation is valid for `expires`. Fails if there is an
+    /// invitation file already.
     pub fn invite_for(&self, site: usize, expires: &str) -> Result<()> {
-        let (name, organisation) = (self.sites[site].name.as_str(), self.sites[site].organisation.as_str());
+        let (name, organisation) =
+            (self.sites[site].name.as_str(), self.sites[site].organisation.as_str());
         let (contact, out) = (self.sites[0].peer_address(), self.invitation(site));
-        let arguments = ["--context", COORDINATOR, "invite", name, "--org", organisation, "--expires", expires];
+        let arguments =
+            ["--context", COORDINATOR, "invite", name, "--org", organisation, "--expires", expires];
         self.cli.run(&[&arguments[..], &["--contact", &contact, "--out", &out]].concat())?;
         Ok(())
     }
 
-    /// Prepares another site with keys and its own organisation, without an invitation. Returns its position.
+    /// Prepares another site with keys and its own organisation, without an invitation. Returns its
+    /// position.
     pub fn prepare(&mut self) -> Result<usize> {
         let number = self.sites.len() + 1;
         let network = self.settings.network(number - 1);
-        let mut site = Site::new(self.directory.path(), number, network, &self.cli, &self.settings.extra)?;
+        let mut site =
+            Site::new(self.directory.path(), number, network, &self.cli, &self.settings.extra)?;
         self.links.extend(self.settings.link(number - 1, &mut site, &self.cli)?);
         let key = self.cli.new_key("user", &administrator(&site))?;
         let organisation = site.organisation.as_str();
-        let create = ["--context", COORDINATOR, "org", "create", organisation, "--display-name", organisation];
-        let whose = ["--role", "plattformbetreiber", "--administrator", "admin", "--administrator-key", &key];
+        let create = [
+            "--context",
+            COORDINATOR,
+            "org",
+            "create",
+            organisation,
+            "--display-name",
+            organisation,
+        ];
+        let whose = [
+            "--role",
+            "plattformbetreiber",
+            "--administrator",
+            "admin",
+            "--administrator-key",
+            &key,
+        ];
         self.cli.run(&[&create[..], &whose[..]].concat())?;
         let data = site.data_dir().display().to_string();
         self.cli.run(&["init", "--site", &site.name, "--federation", NAME, "--data-dir", &data])?;
@@ -198,7 +230,8 @@ impl Federation {
         let site = &self.sites[site];
         let data = site.data_dir().display().to_string();
         let address = site.peer_address();
-        let arguments = ["join", invitation, "--data-dir", &data, "--land", site.land, "--address", &address];
+        let arguments =
+            ["join", invitation, "--data-dir", &data, "--land", site.land, "--address", &address];
         arguments.map(String::from).into()
     }
 
@@ -207,7 +240,8 @@ impl Federation {
         let arguments = self.join_arguments(site, &self.invitation(site));
         let log = self.cli.path(&format!("{}.join.log", self.sites[site].name));
         let enter = self.sites[site].network.enter.clone();
-        let mut command = self.cli.command_in(&enter, &arguments.iter().map(String::as_str).collect::<Vec<_>>());
+        let mut command =
+            self.cli.command_in(&enter, &arguments.iter().map(String::as_str).collect::<Vec<_>>());
         let mut joining = Process::spawn("verbund join", &mut command, &log)?;
         for number in 1..=self.settings.threshold {
             self.approve(site, number).await.with_context(|| joining.log_tail())?;
@@ -257,32 +291,48 @@ impl Federation {
         self.sites[site].configure(&self.cli, extra)
     }
 
-    /// Creates the context of a site's administrator, which has the site's name. Returns the federation's id.
+    /// Creates the context of a site's administrator, which has the site's name. Returns the
+    /// federation's id.
     fn open(&mut self, site: usize) -> Result<String> {
         let (name, key) = (self.sites[site].name.clone(), administrator(&self.sites[site]));
         self.add_context(&name, site, &key)?;
         let shown = self.cli.json(&["context", "show", &name])?;
-        let text = |field: &str| find(&shown, field).with_context(|| format!("no {field} in the context {shown}"));
+        let text = |field: &str| {
+            find(&shown, field).with_context(|| format!("no {field} in the context {shown}"))
+        };
         self.sites[site].set_pin(&text("pin")?)?;
         text("federation")
     }
 
     /// Creates a context that uses a site, and the key file with this name.
     pub fn add_context(&self, name: &str, site: usize, key: &str) -> Result<()> {
-        let (address, data) = (self.sites[site].admin_address(), self.sites[site].data_dir().display().to_string());
+        let (address, data) =
+            (self.sites[site].admin_address(), self.sites[site].data_dir().display().to_string());
         let key = format!("file:{}", self.cli.path(key).display());
-        let arguments = ["context", "add", name, "--address", &address, "--data-dir", &data, "--key", &key];
+        let arguments =
+            ["context", "add", name, "--address", &address, "--data-dir", &data, "--key", &key];
         self.cli.run(&arguments).map(drop)
     }
 
-    /// Creates a user of the first organisation who may write catalogue entries. The key is only in this process's memory.
+    /// Creates a user of the first organisation who may write catalogue entries. The key is only in
+    /// this process's memory.
     pub fn new_provider(&self, user: &str) -> Result<Author> {
         let author = self.new_user(user)?;
-        self.cli.run(&["--context", "s1", "role", "bind", user, "cloud-service-anbieter", "--org", "o1"])?;
+        self.cli.run(&[
+            "--context",
+            "s1",
+            "role",
+            "bind",
+            user,
+            "cloud-service-anbieter",
+            "--org",
+            "o1",
+        ])?;
         Ok(author)
     }
 
-    /// Creates a user of the first organisation without a role. The key is only in this process's memory.
+    /// Creates a user of the first organisation without a role. The key is only in this process's
+    /// memory.
     pub fn new_user(&self, user: &str) -> Result<Author> {
         let author = Author::new(self.id)?;
         let key = author.public_key().to_string();
@@ -316,7 +366,9 @@ impl Federation {
                 ensure!(!status["leader"].is_null(), "no leader");
                 Ok(())
             };
-            let settled = until_async(&format!("{wanted} voters at {}", self.sites[site].name), SETTLE, look).await;
+            let settled =
+                until_async(&format!("{wanted} voters at {}", self.sites[site].name), SETTLE, look)
+                    .await;
             settled.with_context(|| self.logs())?;
         }
         Ok(())
@@ -335,7 +387,10 @@ impl Federation {
             for number in 2..=self.settings.threshold {
                 let proposal = proposal.as_str().context("no proposal")?;
                 let context = coordinator(number);
-                self.cli.run_to(&["--context", &context, "proposal", "approve", proposal, "--yes"], &[0, 8])?;
+                self.cli.run_to(
+                    &["--context", &context, "proposal", "approve", proposal, "--yes"],
+                    &[0, 8],
+                )?;
             }
         }
     }
@@ -346,10 +401,18 @@ impl Federation {
         let leader = status["leader"].clone();
         ensure!(!leader.is_null(), "{} knows no leader", self.sites[site].name);
         let sites = status["sites"].as_array().cloned().unwrap_or_default();
-        let leads = |site: &&Value| site["nodes"].as_array().is_some_and(|n| n.iter().any(|n| n["node"] == leader));
-        let name =
-            sites.iter().find(leads).and_then(|site| site["site"].as_str()).context("the leader belongs to no site")?;
-        self.sites.iter().position(|site| site.name == name).context("the leader's site does not belong to this test")
+        let leads = |site: &&Value| {
+            site["nodes"].as_array().is_some_and(|n| n.iter().any(|n| n["node"] == leader))
+        };
+        let name = sites
+            .iter()
+            .find(leads)
+            .and_then(|site| site["site"].as_str())
+            .context("the leader belongs to no site")?;
+        self.sites
+            .iter()
+            .position(|site| site.name == name)
+            .context("the leader's site does not belong to this test")
     }
 
     /// Returns the ends of all logs.

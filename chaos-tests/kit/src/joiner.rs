@@ -65,12 +65,18 @@ impl Joiner {
     }
 
     /// Returns the request with valid proofs, signed by `signer` in the name of the invitation.
-    pub fn sign(&self, request: AdmissionRequest, node: &SoftwareKey, signer: SoftwareKey) -> Result<Envelope> {
+    pub fn sign(
+        &self,
+        request: AdmissionRequest,
+        node: &SoftwareKey,
+        signer: SoftwareKey,
+    ) -> Result<Envelope> {
         let binding = admission_binding(&self.token.federation, &self.invitation(), &request);
         let issuing = self.keys.ca().signer().sign(&binding)?;
         let proofs = Proofs { node: Der(node.sign(&binding)?), issuing: Der(issuing) };
         let author = Author::with_signer(std::sync::Arc::new(signer), self.token.federation);
-        let mut statement = author.statement((0, 0), None, Command::RequestAdmission { request, proofs });
+        let mut statement =
+            author.statement((0, 0), None, Command::RequestAdmission { request, proofs });
         statement.key = self.invitation();
         author.sign(&statement)
     }
@@ -89,8 +95,14 @@ impl Joiner {
         let id: Hash = serde_json::from_value(given.body["id"].clone())?;
         let sealed: Der = serde_json::from_value(given.body["sealed"].clone())?;
         let opened = opener.open(CHALLENGE, &id.0, &sealed.0)?;
-        let answer = Hash(opened.as_slice().try_into().context("the challenge does not have 32 bytes")?);
-        contact.post("/join/v1/request", &json!({ "challenge": id, "answer": answer, "envelope": envelope })).await
+        let answer =
+            Hash(opened.as_slice().try_into().context("the challenge does not have 32 bytes")?);
+        contact
+            .post(
+                "/join/v1/request",
+                &json!({ "challenge": id, "answer": answer, "envelope": envelope }),
+            )
+            .await
     }
 }
 
@@ -103,23 +115,33 @@ impl Contact {
         Ok(Self(Connection::over(line).await?))
     }
 
-    /// Returns an answer of any status. Fails if the connection is closed or the answer is not JSON.
+    /// Returns an answer of any status. Fails if the connection is closed or the answer is not
+    /// JSON.
     pub async fn get(&mut self, path: &str) -> Result<Answered> {
         let answer = self.0.get(path).await?;
         let text = || format!("{} {path}: {}", Method::GET, answer.status);
-        Ok(Answered { status: answer.status, body: serde_json::from_slice(&answer.body).with_context(text)? })
+        Ok(Answered {
+            status: answer.status,
+            body: serde_json::from_slice(&answer.body).with_context(text)?,
+        })
     }
 
-    /// Posts any JSON. Returns answers of any status. Fails if the connection is closed or the answer is not JSON.
+    /// Posts any JSON. Returns answers of any status. Fails if the connection is closed or the
+    /// answer is not JSON.
     pub async fn post(&mut self, path: &str, body: &Value) -> Result<Answered> {
-        let answer = self.0.post(path, "application/json", Bytes::from(serde_json::to_vec(body)?)).await?;
+        let answer =
+            self.0.post(path, "application/json", Bytes::from(serde_json::to_vec(body)?)).await?;
         let text = || format!("{} {path}: {}", Method::POST, String::from_utf8_lossy(&answer.body));
-        Ok(Answered { status: answer.status, body: serde_json::from_slice(&answer.body).with_context(text)? })
+        Ok(Answered {
+            status: answer.status,
+            body: serde_json::from_slice(&answer.body).with_context(text)?,
+        })
     }
 }
 
 impl Answered {
-    /// Returns the name of the federation's refusal, such as `invitationSpent`. Fails if the request was not refused.
+    /// Returns the name of the federation's refusal, such as `invitationSpent`. Fails if the
+    /// request was not refused.
     pub fn refusal(&self) -> Result<String> {
         let refusal = &self.body["refused"]["refusal"];
         match refusal {

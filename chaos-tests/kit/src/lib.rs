@@ -1,12 +1,13 @@
-//! Builds federations of real processes, puts load on them, injects faults, and checks the results. Shared by the chaos tests and
-//! the benchmarks.
+//! Builds federations of real processes, puts load on them, injects faults, and checks the results.
+//! Shared by the chaos tests and the benchmarks.
 //!
-//! - [`Process`]: a child process with its log; its memory and processor time are read from `/proc`.
+//! - [`Process`]: a child process with its log; its memory and processor time are read from
+//!   `/proc`.
 //! - [`Ports`]: loopback ports that stay free while a process is down.
 //! - [`until_async`]: waits for a condition, with a limit. Tests must not just sleep instead.
 //!
-//! **Never in this crate**: anything that a daemon needs to run. It knows Verbund only from outside, as a user does: by its
-//! command line, its API, and its public formats.
+//! **Never in this crate**: anything that a daemon needs to run. It knows Verbund only from
+//! outside, as a user does: by its command line, its API, and its public formats.
 
 pub mod api;
 pub mod audit;

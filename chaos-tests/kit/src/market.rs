@@ -1,4 +1,5 @@
-//! A federation whose first organisation offers the demo's service, and the customer `kiel`, which has no site, orders it.
+//! A federation whose first organisation offers the demo's service, and the customer `kiel`, which
+//! has no site, orders it.
 
 pub mod crowd;
 
@@ -42,13 +43,17 @@ impl Market<'_> {
         let key = self.0.cli.new_key("user", "kiel.key")?;
         let (provider, own) = (self.provider(), self.organisation());
         let role = "--role cloud-service-kunde --administrator admin";
-        self.run(COORDINATOR, &format!("create org kiel --display-name Kiel {role} --administrator-key {key}"))?;
+        self.run(
+            COORDINATOR,
+            &format!("create org kiel --display-name Kiel {role} --administrator-key {key}"),
+        )?;
         self.0.add_context(CUSTOMER, 0, "kiel.key")?;
         self.run(CUSTOMER, "create role admin cloud-service-kunde --org kiel")?;
         self.run(provider, &format!("create role admin cloud-service-anbieter --org {own}"))?;
         self.run(provider, &format!("create role admin softwarebetreiber --org {own}"))?;
         self.run(provider, "create order-key")?;
-        self.run(provider, &format!("apply --org {own} -f {}", self.file("entry.yaml", ENTRY)?)).map(drop)
+        self.run(provider, &format!("apply --org {own} -f {}", self.file("entry.yaml", ENTRY)?))
+            .map(drop)
     }
 
     /// Writes a file into the user's home, and returns its path.
@@ -60,7 +65,9 @@ impl Market<'_> {
 
     /// Runs a command whose words have no spaces. Accepts any exit code.
     pub fn say(&self, context: &str, line: &str) -> Result<Said> {
-        self.0.cli.say(&["--context", context].into_iter().chain(line.split(' ')).collect::<Vec<_>>())
+        self.0
+            .cli
+            .say(&["--context", context].into_iter().chain(line.split(' ')).collect::<Vec<_>>())
     }
 
     /// Like [`Self::say`], for a command that must succeed. Returns its standard output.
@@ -82,17 +89,27 @@ impl Market<'_> {
     /// Starts the template, and starts `order serve`. Its log is `serve.log` in the user's home.
     pub fn serve(&self, template: &str, delivery: &str) -> Result<Process> {
         let (provider, own) = (self.provider(), self.organisation());
-        self.run(provider, &format!("apply --org {own} -f {}", self.file("template.yaml", template)?))?;
+        self.run(
+            provider,
+            &format!("apply --org {own} -f {}", self.file("template.yaml", template)?),
+        )?;
         let value = self.file("username", "app")?;
-        let values =
-            format!("--from-file username={value} --from-file password={}", self.0.cli.passphrase_file().display());
-        self.run(provider, &format!("secret set zugang --workload postgresql-muster --yes {values}"))?;
+        let values = format!(
+            "--from-file username={value} --from-file password={}",
+            self.0.cli.passphrase_file().display()
+        );
+        self.run(
+            provider,
+            &format!("secret set zugang --workload postgresql-muster --yes {values}"),
+        )?;
         let file = self.file("delivery.yaml", delivery)?;
-        let mut command = self.0.cli.command(&["--context", provider, "order", "serve", "-f", &file]);
+        let mut command =
+            self.0.cli.command(&["--context", provider, "order", "serve", "-f", &file]);
         Process::spawn("order serve", &mut command, &self.0.cli.path("serve.log"))
     }
 
-    /// Waits until a resource has a value at a JSON Pointer. Returns the resource as the customer sees it.
+    /// Waits until a resource has a value at a JSON Pointer. Returns the resource as the customer
+    /// sees it.
     pub fn until(&self, what: &str, at: &str, wanted: impl Into<Value>) -> Result<Value> {
         let wanted = wanted.into();
         until_blocking(&format!("{wanted} at {at} of {what}"), PATIENCE, || {

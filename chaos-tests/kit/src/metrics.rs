@@ -12,7 +12,9 @@ pub async fn read(port: u16) -> Result<String> {
 /// Like [`read`], for any address.
 pub async fn read_at(address: std::net::SocketAddr) -> Result<String> {
     let mut stream = TcpStream::connect(address).await.context("connecting to the metrics")?;
-    stream.write_all(b"GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n").await?;
+    stream
+        .write_all(b"GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
+        .await?;
     let mut page = String::new();
     stream.read_to_string(&mut page).await?;
     Ok(page)

@@ -28,7 +28,8 @@ pub struct Workload {
 }
 
 impl Workload {
-    /// Returns a small workload that any cluster can run, with a standby at least 200 km away and automatic failover.
+    /// Returns a small workload that any cluster can run, with a standby at least 200 km away and
+    /// automatic failover.
     pub fn new(name: &str, mode: Mode) -> Result<Self> {
         let spec = serde_json::from_value(json!({
             "requirements": {
@@ -39,7 +40,10 @@ impl Workload {
             "mode": mode, "standby": { "distance": "georedundant" }, "stopBudget": 1000, "failover": "automatic",
             "manifests": [deployment()],
         }));
-        Ok(Self { name: WorkloadName::new(name)?, spec: spec.context("a workload's specification")? })
+        Ok(Self {
+            name: WorkloadName::new(name)?,
+            spec: spec.context("a workload's specification")?,
+        })
     }
 
     /// Sets the authority for a failover, and how much data may be lost in one, in seconds.
@@ -51,13 +55,15 @@ impl Workload {
 
     /// Allows only these sites (by name). An empty list allows any.
     pub fn only_at(mut self, sites: &[&str]) -> Result<Self> {
-        let sites = sites.iter().map(|site| site.parse()).collect::<Result<BTreeSet<SiteName>, _>>();
+        let sites =
+            sites.iter().map(|site| site.parse()).collect::<Result<BTreeSet<SiteName>, _>>();
         self.spec.requirements.sites = sites.context("a site's name")?;
         Ok(self)
     }
 }
 
-/// Returns a Deployment with one sleeping pod that complies with the Pod Security level `restricted`.
+/// Returns a Deployment with one sleeping pod that complies with the Pod Security level
+/// `restricted`.
 fn deployment() -> Value {
     json!({
         "apiVersion": "apps/v1", "kind": "Deployment", "metadata": { "name": "web" },
@@ -104,7 +110,8 @@ impl Operator {
         let operator = Self { author, session: Session::opened(1, 0) };
         let open = operator.author.statement((1, 0), None, Command::OpenSession {});
         let stream = operator.stream(federation, site).await?;
-        accepted(stream.submit(&operator.author.sign(&open)?).await?).context("opening a session")?;
+        accepted(stream.submit(&operator.author.sign(&open)?).await?)
+            .context("opening a session")?;
         Ok(operator)
     }
 
@@ -113,7 +120,12 @@ impl Operator {
     }
 
     /// Applies workloads through a site. Fails if one is refused.
-    pub async fn apply(&self, federation: &Federation, site: usize, workloads: &[Workload]) -> Result<()> {
+    pub async fn apply(
+        &self,
+        federation: &Federation,
+        site: usize,
+        workloads: &[Workload],
+    ) -> Result<()> {
         let owner = OrgName::new("o1")?;
         let command = |Workload { name, spec }: Workload| {
             let (organisation, customer, expect, emergency) = (owner.clone(), None, None, None);
@@ -123,24 +135,45 @@ impl Operator {
     }
 
     /// Submits commands through a site, many with one signature. Fails if one is refused.
-    pub async fn submit(&self, federation: &Federation, site: usize, commands: Vec<Command>) -> Result<()> {
+    pub async fn submit(
+        &self,
+        federation: &Federation,
+        site: usize,
+        commands: Vec<Command>,
+    ) -> Result<()> {
         let stream = self.stream(federation, site).await?;
         for batch in commands.chunks(BATCH) {
-            let statement = |command: &Command| self.author.statement(self.session.take(), None, command.clone());
-            let envelopes = self.author.sign_batch(&batch.iter().map(statement).collect::<Vec<_>>())?;
-            let sent = envelopes.iter().map(|envelope| stream.send(envelope)).collect::<Result<Vec<_>, _>>()?;
+            let statement = |command: &Command| {
+                self.author.statement(self.session.take(), None, command.clone())
+            };
+            let envelopes =
+                self.author.sign_batch(&batch.iter().map(statement).collect::<Vec<_>>())?;
+            let sent = envelopes
+                .iter()
+                .map(|envelope| stream.send(envelope))
+                .collect::<Result<Vec<_>, _>>()?;
             for (pending, command) in sent.into_iter().zip(batch) {
-                accepted(pending.answer().await?).with_context(|| format!("{:.120}", format!("{command:?}")))?;
+                accepted(pending.answer().await?)
+                    .with_context(|| format!("{:.120}", format!("{command:?}")))?;
             }
         }
         Ok(())
     }
 
     /// Runs workloads at one site, each with a standby at another, then lets them move anywhere.
-    pub async fn settle_at(&self, federation: &Federation, site: usize, workloads: &[Workload]) -> Result<()> {
+    pub async fn settle_at(
+        &self,
+        federation: &Federation,
+        site: usize,
+        workloads: &[Workload],
+    ) -> Result<()> {
         let via = federation.another(site)?;
-        let (at, cluster) = (&federation.sites[site].name, &federation.sites[site].clusters[0].name);
-        let bound = workloads.iter().map(|workload| workload.clone().only_at(&[at])).collect::<Result<Vec<_>>>()?;
+        let (at, cluster) =
+            (&federation.sites[site].name, &federation.sites[site].clusters[0].name);
+        let bound = workloads
+            .iter()
+            .map(|workload| workload.clone().only_at(&[at]))
+            .collect::<Result<Vec<_>>>()?;
         let mut placements = Placements::follow(federation, via, &self.author).await?;
         let each = |now: &All, holds: &dyn Fn(&Placed) -> bool| {
             workloads.iter().try_for_each(|Workload { name, .. }| {
@@ -151,13 +184,15 @@ impl Operator {
         };
 
         self.apply(federation, via, &bound).await?;
-        // Wait until the cluster has a lease, because an exclusive workload may not start there before. Without the restriction,
-        // it would start elsewhere.
+        // Wait until the cluster has a lease, because an exclusive workload may not start there
+        // before. Without the restriction, it would start elsewhere.
         let there = |now: &All| each(now, &|placed| placed.is_at(cluster, CopyRole::Active));
         placements.until("workloads where they are bound to", SETTLE, there).await?;
 
         self.apply(federation, via, workloads).await?;
-        let settled = |now: &All| each(now, &|placed| placed.is_settled() && placed.serving() == Some(cluster));
+        let settled = |now: &All| {
+            each(now, &|placed| placed.is_settled() && placed.serving() == Some(cluster))
+        };
         placements.until("workloads at rest where they are wanted", SETTLE, settled).await?;
         Ok(())
     }
@@ -176,7 +211,8 @@ mod tests {
 
     #[test]
     fn workload_specification_is_valid() {
-        let workload = Workload::new("w", Mode::Parallel { copies: 1 }).unwrap().only_at(&["s1"]).unwrap();
+        let workload =
+            Workload::new("w", Mode::Parallel { copies: 1 }).unwrap().only_at(&["s1"]).unwrap();
         assert_eq!(workload.spec.requirements.sites.len(), 1);
         assert_eq!(workload.spec.manifests.len(), 1);
         assert!(workload.only_at(&["No Site"]).is_err());

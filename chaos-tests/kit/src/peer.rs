@@ -10,7 +10,9 @@ use tonic::Status;
 use verbund_identity::Subject;
 use verbund_keys::{Passphrase, SiteKeys};
 use verbund_model::{FederationId, NodeId};
-use verbund_tls::{Alpn, Bundle, Dialer, Domain, Expected, LiveIdentity, PeerConnection, TlsCredentials, Trust};
+use verbund_tls::{
+    Alpn, Bundle, Dialer, Domain, Expected, LiveIdentity, PeerConnection, TlsCredentials, Trust,
+};
 
 use crate::cli::PASSPHRASE;
 use crate::rpc::Rpc;
@@ -56,18 +58,28 @@ pub struct Says {
 
 /// Opens a site's keys.
 pub fn site_keys(site: &Site) -> Result<SiteKeys> {
-    Ok(SiteKeys::open(&site.data_dir().join("keys"), &Passphrase::new(PASSPHRASE.as_bytes().to_vec())?)?)
+    Ok(SiteKeys::open(
+        &site.data_dir().join("keys"),
+        &Passphrase::new(PASSPHRASE.as_bytes().to_vec())?,
+    )?)
 }
 
-/// Returns an identity that the site's own CA issues for a node. A thief of the site's keys could create it, too.
+/// Returns an identity that the site's own CA issues for a node. A thief of the site's keys could
+/// create it, too.
 pub fn node_identity(site: &Site, node: NodeId) -> Result<Arc<LiveIdentity>> {
     identity(site, Subject::Node(node), SystemTime::now(), Duration::from_secs(3600))
 }
 
 /// Returns an identity that the site's own CA issues for any subject, by a clock that shows `now`.
-pub fn identity(site: &Site, subject: Subject, now: SystemTime, lifetime: Duration) -> Result<Arc<LiveIdentity>> {
+pub fn identity(
+    site: &Site,
+    subject: Subject,
+    now: SystemTime,
+    lifetime: Duration,
+) -> Result<Arc<LiveIdentity>> {
     let keys = site_keys(site)?;
-    let identity = keys.ca().issue_identity(subject, Vec::new(), Vec::new(), lifetime, now.into())?;
+    let identity =
+        keys.ca().issue_identity(subject, Vec::new(), Vec::new(), lifetime, now.into())?;
     let chain = identity.chain.into_iter().map(|c| CertificateDer::from(c.into_der())).collect();
     let anchor = CertificateDer::from(keys.anchor_certificate().der().to_vec());
     let key = PrivatePkcs8KeyDer::from(identity.key.to_pkcs8()?.to_vec());
@@ -91,8 +103,8 @@ pub async fn peer_line(site: &Site, identity: &Arc<LiveIdentity>) -> Result<Peer
     Ok(Dialer::default().dial(&credentials, &addresses, &expected, Alpn::Peer).await?)
 }
 
-/// Requests a vote from a site's peer listener, with `identity`. Fails if there was no connection. If the call was refused, the
-/// inner result fails.
+/// Requests a vote from a site's peer listener, with `identity`. Fails if there was no connection.
+/// If the call was refused, the inner result fails.
 pub async fn ask_for_vote(
     site: &Site,
     identity: &Arc<LiveIdentity>,

@@ -30,21 +30,25 @@ pub struct Placed {
 impl Placed {
     /// Parses the output of `verbund get placements NAME -o json`.
     pub fn read(document: &serde_json::Value) -> Result<Self> {
-        serde_json::from_value(document["status"].clone()).with_context(|| format!("no placement: {document}"))
+        serde_json::from_value(document["status"].clone())
+            .with_context(|| format!("no placement: {document}"))
     }
 
     /// Returns the cluster of the active copy, if there is only one and it is ready.
     #[must_use]
     pub fn serving(&self) -> Option<&str> {
         let mut active = self.of(CopyRole::Active);
-        let only = active.next().filter(|copy| copy.phase == CopyPhase::Ready && active.next().is_none());
+        let only =
+            active.next().filter(|copy| copy.phase == CopyPhase::Ready && active.next().is_none());
         only.map(|copy| copy.cluster.as_str())
     }
 
     /// Returns true if one copy serves, one stands by, and there are no others.
     #[must_use]
     pub fn is_settled(&self) -> bool {
-        self.serving().is_some() && self.copies.len() == 2 && self.of(CopyRole::Standby).count() == 1
+        self.serving().is_some()
+            && self.copies.len() == 2
+            && self.of(CopyRole::Standby).count() == 1
     }
 
     /// Returns the copies with a role.
@@ -109,8 +113,8 @@ impl Placements {
         Ok(())
     }
 
-    /// Waits until `condition` is true, and returns the time at which that happened. Fails after `bound`. The message then
-    /// contains `what` and the last error.
+    /// Waits until `condition` is true, and returns the time at which that happened. Fails after
+    /// `bound`. The message then contains `what` and the last error.
     pub async fn until(
         &mut self,
         what: &str,
@@ -135,15 +139,29 @@ impl Placements {
     }
 }
 
-/// Checks that each of these workloads still runs at the simulated cluster where it ran `before`, and was not restarted.
-pub fn expect_untouched(federation: &Federation, before: &All, now: &All, names: &[String]) -> Result<()> {
+/// Checks that each of these workloads still runs at the simulated cluster where it ran `before`,
+/// and was not restarted.
+pub fn expect_untouched(
+    federation: &Federation,
+    before: &All,
+    now: &All,
+    names: &[String],
+) -> Result<()> {
     let serving = Serving::read(federation.sites.iter().flat_map(|site| &site.clusters))?;
     for name in names {
-        let placed = |all: &All| all.get(&name.parse()?).cloned().with_context(|| format!("{name} has no placement"));
+        let placed = |all: &All| {
+            all.get(&name.parse()?).cloned().with_context(|| format!("{name} has no placement"))
+        };
         let (was, is) = (placed(before)?, placed(now)?);
-        ensure!((was.epoch, was.serving()) == (is.epoch, is.serving()), "{name} was moved: {was:?}, now {is:?}");
+        ensure!(
+            (was.epoch, was.serving()) == (is.epoch, is.serving()),
+            "{name} was moved: {was:?}, now {is:?}"
+        );
         let spans = serving.of(name);
-        ensure!(spans.last().is_some_and(|span| span.until.is_none() && span.epoch == is.epoch), "{name}: {spans:?}");
+        ensure!(
+            spans.last().is_some_and(|span| span.until.is_none() && span.epoch == is.epoch),
+            "{name}: {spans:?}"
+        );
         let same = spans.iter().filter(|span| span.epoch == is.epoch).count();
         ensure!(same == 1, "{name} was restarted: {spans:?}");
     }

@@ -5,8 +5,8 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use anyhow::{Result, bail};
 
-/// First port. All ports are below Linux' ephemeral range (32768 and above), so that no outgoing connection takes a port while
-/// its process is down.
+/// First port. All ports are below Linux' ephemeral range (32768 and above), so that no outgoing
+/// connection takes a port while its process is down.
 const FIRST: u32 = 10_000;
 /// Number of ports.
 const COUNT: u32 = 22_000;

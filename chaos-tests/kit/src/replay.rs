@@ -1,5 +1,5 @@
-//! Applies an audit export again. This shows which entry moved which workload, and whether each move had a recorded cause. Only
-//! `verbund audit verify` checks whether the export is *true*.
+//! Applies an audit export again. This shows which entry moved which workload, and whether each
+//! move had a recorded cause. Only `verbund audit verify` checks whether the export is *true*.
 
 use std::collections::BTreeMap;
 
@@ -38,34 +38,45 @@ pub struct Replay {
 }
 
 impl Replay {
-    /// Applies an export from the start. Fails if an outcome differs from the recorded one, if an exclusive workload has two
-    /// active copies, or if an epoch decreases.
+    /// Applies an export from the start. Fails if an outcome differs from the recorded one, if an
+    /// exclusive workload has two active copies, or if an epoch decreases.
     pub fn of(export: &[u8]) -> Result<Self> {
         let parts = Parts::of(export)?;
         let state = State::from_genesis(parts.genesis()?)?;
-        let mut replay = Self { state, moves: Vec::new(), of: BTreeMap::new(), verdicts: BTreeMap::new() };
+        let mut replay =
+            Self { state, moves: Vec::new(), of: BTreeMap::new(), verdicts: BTreeMap::new() };
         let mut epochs: BTreeMap<WorkloadName, u64> = BTreeMap::new();
 
         for record in parts.records()? {
             let entry = match &record.entry {
                 RecordedEntry::Blank => LogEntry::Blank,
-                RecordedEntry::Membership { membership, basis } => LogEntry::Membership { membership, basis: *basis },
+                RecordedEntry::Membership { membership, basis } => {
+                    LogEntry::Membership { membership, basis: *basis }
+                }
                 RecordedEntry::Command(bytes) => LogEntry::Command(bytes),
-                RecordedEntry::Founding { membership, directive } => LogEntry::Founding { membership, directive },
+                RecordedEntry::Founding { membership, directive } => {
+                    LogEntry::Founding { membership, directive }
+                }
             };
 
             let applied = replay.state.apply(record.at, entry, &AwsVerifier);
             let index = record.at.index;
             // Records do not contain the text of a refusal.
-            let outcomes = [&applied.outcome, &record.outcome].map(|one| one.as_ref().map(Outcome::without_words));
+            let outcomes = [&applied.outcome, &record.outcome]
+                .map(|one| one.as_ref().map(Outcome::without_words));
             ensure!(outcomes[0] == outcomes[1], "entry {index} comes to {:?} now", applied.outcome);
 
             for event in applied.events {
                 match event.object {
-                    Object::Placement(held) => replay.note((index, record.time), &held.value, &mut epochs)?,
+                    Object::Placement(held) => {
+                        replay.note((index, record.time), &held.value, &mut epochs)?
+                    }
                     Object::Verdict(held) => {
                         // Later changes only reduce the verdict.
-                        replay.verdicts.entry(held.value.index).or_insert_with(|| held.value.clone());
+                        replay
+                            .verdicts
+                            .entry(held.value.index)
+                            .or_insert_with(|| held.value.clone());
                     }
                     _ => {}
                 }
@@ -82,10 +93,19 @@ impl Replay {
     ) -> Result<()> {
         let name = &placement.workload;
         let before = epochs.insert(name.clone(), placement.epoch).unwrap_or(0);
-        ensure!(placement.epoch >= before, "the epoch of {name} fell from {before} at entry {index}");
+        ensure!(
+            placement.epoch >= before,
+            "the epoch of {name} fell from {before} at entry {index}"
+        );
         let active = placement.copies.iter().filter(|copy| copy.role == CopyRole::Active);
-        let exclusive = self.state.workload(name).is_some_and(|w| matches!(w.value.spec.mode, Mode::Exclusive { .. }));
-        ensure!(!exclusive || active.clone().count() <= 1, "two active copies of {name} at entry {index}");
+        let exclusive = self
+            .state
+            .workload(name)
+            .is_some_and(|w| matches!(w.value.spec.mode, Mode::Exclusive { .. }));
+        ensure!(
+            !exclusive || active.clone().count() <= 1,
+            "two active copies of {name} at entry {index}"
+        );
 
         for copy in active.filter(|copy| copy.epoch > before) {
             self.of.entry(name.clone()).or_default().push(self.moves.len());
@@ -108,8 +128,8 @@ impl Replay {
         places.iter().map(|at| &self.moves[*at])
     }
 
-    /// Returns the finding on which a move is based, if its cause is a verdict. Fails if the verdict is not recorded, or if too
-    /// few distinct voters stated it.
+    /// Returns the finding on which a move is based, if its cause is a verdict. Fails if the
+    /// verdict is not recorded, or if too few distinct voters stated it.
     pub fn finding(&self, moved: &Move, voters: usize) -> Result<Option<&VoterFinding>> {
         let Cause::Verdict { index } = moved.cause else { return Ok(None) };
         let verdict = self

@@ -28,14 +28,25 @@ impl Rpc {
         let line = Arc::new(Mutex::new(Some(TokioIo::new(line))));
         let once = tower::service_fn(move |_: http::Uri| {
             let line = line.clone();
-            async move { line.lock().await.take().ok_or_else(|| std::io::Error::other("the connection was used up")) }
+            async move {
+                line.lock()
+                    .await
+                    .take()
+                    .ok_or_else(|| std::io::Error::other("the connection was used up"))
+            }
         });
         Ok(Self(Endpoint::from_static("http://peer").connect_with_connector(once).await?))
     }
 
-    /// Calls `path`, such as `/verbund.peer.v1.Raft/Vote`, with one message. Returns only the first answer of a stream. Fails if
-    /// the connection is closed. If the call was refused, the inner result fails.
-    pub async fn call(&self, path: &str, says: Option<Says>, message: Bytes) -> Result<Result<Bytes, Status>> {
+    /// Calls `path`, such as `/verbund.peer.v1.Raft/Vote`, with one message. Returns only the first
+    /// answer of a stream. Fails if the connection is closed. If the call was refused, the inner
+    /// result fails.
+    pub async fn call(
+        &self,
+        path: &str,
+        says: Option<Says>,
+        message: Bytes,
+    ) -> Result<Result<Bytes, Status>> {
         let mut grpc = Grpc::new(self.0.clone()).max_decoding_message_size(MAX_ANSWER);
         grpc.ready().await.map_err(|error| anyhow!(error)).context("the connection was closed")?;
         let mut request = Request::new(message);

@@ -3,7 +3,8 @@
 use rand::rngs::StdRng;
 use rand::{RngExt as _, SeedableRng as _};
 
-/// Returns the generator for the test `name` of the test file `file`. The seed is `$VERBUND_SEED` or a new one, and is printed.
+/// Returns the generator for the test `name` of the test file `file`. The seed is `$VERBUND_SEED`
+/// or a new one, and is printed.
 #[must_use]
 pub fn seeded(file: &str, name: &str) -> StdRng {
     let given = std::env::var("VERBUND_SEED").ok().and_then(|text| text.parse().ok());

@@ -9,7 +9,8 @@ use verbund_model::instant::rfc3339;
 use crate::author::now;
 use crate::cluster::Cluster;
 
-/// Written by an agent when a workload starts to serve in its simulated cluster. Earlier releases wrote only these words.
+/// Written by an agent when a workload starts to serve in its simulated cluster. Earlier releases
+/// wrote only these words.
 const SERVES: &str = "serves in the simulated cluster";
 /// Written when it no longer serves.
 const ENDED: &str = "workload stopped serving in the simulated cluster";
@@ -18,7 +19,8 @@ const ENDED_EARLIER: &str = "serves no more in the simulated cluster";
 /// Written by the kit when it kills an agent, which also ends its simulated cluster.
 const KILLED: &str = "killed, and the simulated cluster with it";
 
-/// A period in which a workload served on a cluster. Times are RFC 3339 in UTC, so they sort as text.
+/// A period in which a workload served on a cluster. Times are RFC 3339 in UTC, so they sort as
+/// text.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Span {
     pub from: String,
@@ -48,14 +50,24 @@ impl Serving {
         for line in log.lines() {
             let Some((time, said)) = line.split_once(' ') else { continue };
             if said.contains(KILLED) {
-                self.0.values_mut().flatten().filter(|span| span.cluster == cluster).for_each(|span| end(span, time));
+                self.0
+                    .values_mut()
+                    .flatten()
+                    .filter(|span| span.cluster == cluster)
+                    .for_each(|span| end(span, time));
             } else if said.contains(ENDED) || said.contains(ENDED_EARLIER) {
                 let spans = self.0.entry(field(said, "workload")?.to_owned()).or_default();
-                spans.iter_mut().filter(|span| span.cluster == cluster).for_each(|span| end(span, time));
+                spans
+                    .iter_mut()
+                    .filter(|span| span.cluster == cluster)
+                    .for_each(|span| end(span, time));
             } else if said.contains(SERVES) {
                 let (epoch, from) = (field(said, "epoch")?.parse()?, time.to_owned());
                 let spans = self.0.entry(field(said, "workload")?.to_owned()).or_default();
-                spans.iter_mut().filter(|span| span.cluster == cluster).for_each(|span| end(span, time));
+                spans
+                    .iter_mut()
+                    .filter(|span| span.cluster == cluster)
+                    .for_each(|span| end(span, time));
                 spans.push(Span { from, until: None, cluster: cluster.to_owned(), epoch });
             }
         }
@@ -70,15 +82,23 @@ impl Serving {
 
     /// Returns the clusters where a workload serves now.
     pub fn now(&self, workload: &str) -> Vec<&str> {
-        self.of(workload).iter().filter(|span| span.until.is_none()).map(|span| span.cluster.as_str()).collect()
+        self.of(workload)
+            .iter()
+            .filter(|span| span.until.is_none())
+            .map(|span| span.cluster.as_str())
+            .collect()
     }
 
-    /// Checks that no two copies of a workload ever served at the same time, and that epochs never decreased (I5, I6).
+    /// Checks that no two copies of a workload ever served at the same time, and that epochs never
+    /// decreased (I5, I6).
     pub fn expect_one_at_a_time(&self, workload: &str) -> Result<()> {
         for (before, after) in self.of(workload).iter().zip(self.of(workload).iter().skip(1)) {
             let ended = before.until.as_ref().is_some_and(|until| *until <= after.from);
             ensure!(ended, "{workload} served twice at the same time: {before:?} and {after:?}");
-            ensure!(before.epoch <= after.epoch, "an older epoch of {workload} came back: {before:?}, then {after:?}");
+            ensure!(
+                before.epoch <= after.epoch,
+                "an older epoch of {workload} came back: {before:?}, then {after:?}"
+            );
         }
         Ok(())
     }
@@ -96,7 +116,8 @@ fn field<'a>(said: &'a str, name: &str) -> Result<&'a str> {
 /// Notes in an agent's log that it was just killed.
 pub(crate) fn note_killed(log: &Path) -> Result<()> {
     use std::io::Write as _;
-    let mut file = std::fs::OpenOptions::new().append(true).open(log).context("opening the agent's log")?;
+    let mut file =
+        std::fs::OpenOptions::new().append(true).open(log).context("opening the agent's log")?;
     // The agent may have been killed in the middle of a line.
     writeln!(file, "\n{} {KILLED}", rfc3339(now()))?;
     Ok(())
@@ -144,8 +165,9 @@ mod tests {
 
     #[test]
     fn killed_cluster_serves_nothing() {
-        let log =
-            line(1, SERVES, "w", 1) + &line(1, SERVES, "v", 1) + &format!("\n2026-11-28T10:00:05.000Z {KILLED}\n");
+        let log = line(1, SERVES, "w", 1)
+            + &line(1, SERVES, "v", 1)
+            + &format!("\n2026-11-28T10:00:05.000Z {KILLED}\n");
         let serving = serving(&(log + &line(7, SERVES, "v", 1)), "");
         assert!(serving.now("w").is_empty());
         assert_eq!(serving.now("v"), ["a"]);

@@ -17,8 +17,8 @@ use crate::ports::Ports;
 const START: Duration = Duration::from_secs(60);
 /// How long a daemon may take to stop.
 const STOP: Duration = Duration::from_secs(30);
-/// Land, latitude and longitude of the sites. The first seven are at least 200 km apart, so that each is a georedundant fallback
-/// for the others.
+/// Land, latitude and longitude of the sites. The first seven are at least 200 km apart, so that
+/// each is a georedundant fallback for the others.
 pub const LAENDER: [(&str, f64, f64); 8] = [
     ("DE-HE", 50.1109, 8.6821),
     ("DE-SH", 54.3233, 10.1228),
@@ -71,8 +71,15 @@ pub struct Site {
 }
 
 impl Site {
-    /// Creates the `number`-th site (from 1) below `root`, with `extra` lines of YAML in its configuration. Does not start it.
-    pub fn new(root: &Path, number: usize, network: SiteNetwork, cli: &UserCli, extra: &str) -> Result<Self> {
+    /// Creates the `number`-th site (from 1) below `root`, with `extra` lines of YAML in its
+    /// configuration. Does not start it.
+    pub fn new(
+        root: &Path,
+        number: usize,
+        network: SiteNetwork,
+        cli: &UserCli,
+        extra: &str,
+    ) -> Result<Self> {
         let name = network.name.clone().unwrap_or_else(|| format!("s{number}"));
         let (land, latitude, longitude) = LAENDER[(number - 1) % LAENDER.len()];
         let site = Self {
@@ -99,7 +106,8 @@ impl Site {
 
     /// Writes the configuration, for the next start.
     pub fn configure(&self, cli: &UserCli, extra: &str) -> Result<()> {
-        let (peer, admin, agents) = (self.peer_address(), self.admin_address(), self.agents_address());
+        let (peer, admin, agents) =
+            (self.peer_address(), self.admin_address(), self.agents_address());
         let listen = format!("{}:{}", self.network.host, self.peer_port);
         // The kit reads metrics from loopback only.
         let metrics = self.metrics_port;
@@ -182,12 +190,19 @@ impl Site {
         let process = &mut self.process;
         let name = &self.name;
         let look = || {
-            let alive = process.as_mut().context("the daemon does not run").and_then(Process::expect_running);
+            let alive = process
+                .as_mut()
+                .context("the daemon does not run")
+                .and_then(Process::expect_running);
             let endpoint = endpoint.clone();
             async move {
                 alive?;
                 let answer = endpoint.connect(None).await?.get("/readyz").await?;
-                if answer.status.is_success() { Ok(()) } else { bail!("/readyz: {}", answer.status) }
+                if answer.status.is_success() {
+                    Ok(())
+                } else {
+                    bail!("/readyz: {}", answer.status)
+                }
             }
         };
         let ready = until_async(&format!("{name} being ready"), START, look).await;
@@ -229,7 +244,8 @@ impl Site {
         Ok(())
     }
 
-    /// Starts the daemon and the agents if they do not run, and resumes them if they are stopped. Does not wait.
+    /// Starts the daemon and the agents if they do not run, and resumes them if they are stopped.
+    /// Does not wait.
     pub fn revive(&mut self, cli: &UserCli) -> Result<()> {
         if self.process.as_ref().is_none_or(|process| process.signal(Signal::CONT).is_err()) {
             self.process = None;
@@ -258,6 +274,9 @@ impl Site {
     #[must_use]
     pub fn log_tail(&self) -> String {
         let own = format!("--- end of {}'s log\n{}", self.name, tail(&self.log()));
-        std::iter::once(own).chain(self.clusters.iter().map(Cluster::log_tail)).collect::<Vec<_>>().join("\n")
+        std::iter::once(own)
+            .chain(self.clusters.iter().map(Cluster::log_tail))
+            .collect::<Vec<_>>()
+            .join("\n")
     }
 }

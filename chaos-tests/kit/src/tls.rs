@@ -68,8 +68,11 @@ pub fn client_as(
     form: impl Fn(&[u8]) -> Result<Vec<u8>>,
     alpn: &str,
 ) -> Result<Arc<ClientConfig>> {
-    let mut chain: Vec<_> =
-        identity.chain.iter().map(|certificate| CertificateDer::from(certificate.der().to_vec())).collect();
+    let mut chain: Vec<_> = identity
+        .chain
+        .iter()
+        .map(|certificate| CertificateDer::from(certificate.der().to_vec()))
+        .collect();
     let leaf = chain.first_mut().context("the identity has no certificate")?;
     *leaf = form(leaf)?.into();
     let key = PrivateKeyDer::from(PrivatePkcs8KeyDer::from(identity.key.to_pkcs8()?.to_vec()));
@@ -82,10 +85,14 @@ pub fn client_as(
     Ok(Arc::new(config))
 }
 
-/// Connects and reads the server's first byte, because only that shows that the server has accepted the client. In TLS 1.3, it
-/// refuses a client after the client's side of the handshake. Returns the kind of the handshake. Fails if the server did not
-/// answer. If the server refused the client, the inner result fails.
-pub async fn handshake(config: &Arc<ClientConfig>, address: SocketAddr) -> Result<io::Result<HandshakeKind>> {
+/// Connects and reads the server's first byte, because only that shows that the server has accepted
+/// the client. In TLS 1.3, it refuses a client after the client's side of the handshake. Returns
+/// the kind of the handshake. Fails if the server did not answer. If the server refused the client,
+/// the inner result fails.
+pub async fn handshake(
+    config: &Arc<ClientConfig>,
+    address: SocketAddr,
+) -> Result<io::Result<HandshakeKind>> {
     let whole = async {
         let stream = TcpStream::connect(address).await?;
         let name = ServerName::try_from("verbund.invalid").map_err(io::Error::other)?;
@@ -93,5 +100,7 @@ pub async fn handshake(config: &Arc<ClientConfig>, address: SocketAddr) -> Resul
         tls.read_u8().await?;
         tls.get_ref().1.handshake_kind().ok_or_else(|| io::Error::other("no handshake"))
     };
-    tokio::time::timeout(TIMEOUT, whole).await.context("the server neither accepted nor refused the connection in time")
+    tokio::time::timeout(TIMEOUT, whole)
+        .await
+        .context("the server neither accepted nor refused the connection in time")
 }

@@ -1,5 +1,5 @@
-//! A steady load of writes that survives the loss of sites. Writes with an unknown outcome are sent again in the same envelope,
-//! and all results are recorded.
+//! A steady load of writes that survives the loss of sites. Writes with an unknown outcome are sent
+//! again in the same envelope, and all results are recorded.
 
 mod history;
 mod lines;
@@ -43,7 +43,8 @@ pub struct Load {
     pub writers: usize,
     /// Target rate of all writers together, in writes per second.
     pub rate: u32,
-    /// The number of catalogue entries for each writer. It overwrites them repeatedly, and no other writer uses them.
+    /// The number of catalogue entries for each writer. It overwrites them repeatedly, and no other
+    /// writer uses them.
     pub names: usize,
 }
 
@@ -67,10 +68,14 @@ impl Traffic {
         let lines = Arc::new(Lines::open(federation, author).await?);
         let mut sessions = Vec::new();
         for number in 1..=SESSIONS {
-            let envelope = author.sign(&author.statement((number, 0), None, Command::OpenSession {}))?;
+            let envelope =
+                author.sign(&author.statement((number, 0), None, Command::OpenSession {}))?;
             let mut at = 0;
             let fate = resolve(&lines, &mut at, &envelope, &mut Tries::default()).await?;
-            anyhow::ensure!(matches!(fate, Fate::Applied { .. }), "session {number} was not opened: {fate:?}");
+            anyhow::ensure!(
+                matches!(fate, Fate::Applied { .. }),
+                "session {number} was not opened: {fate:?}"
+            );
             sessions.push(Arc::new(Session::opened(number, 0)));
         }
 
@@ -111,13 +116,18 @@ impl Traffic {
         until_async("acknowledged writes", MORE, look).await.map(drop)
     }
 
-    /// Kills a site while at least one write waits for its answer, so that the outcome is unknown. Freezes the site first, and
-    /// waits until its last answers have been read. Fails if no writer uses the site.
+    /// Kills a site while at least one write waits for its answer, so that the outcome is unknown.
+    /// Freezes the site first, and waits until its last answers have been read. Fails if no writer
+    /// uses the site.
     pub async fn kill_in_a_write(&self, site: &mut Site, position: usize) -> Result<()> {
         site.freeze()?;
         let look = || async {
             tokio::time::sleep(READ).await;
-            anyhow::ensure!(self.lines.unanswered(position) > 0, "no write waits for an answer of {}", site.name);
+            anyhow::ensure!(
+                self.lines.unanswered(position) > 0,
+                "no write waits for an answer of {}",
+                site.name
+            );
             Ok(())
         };
         until_async("a write at the site to be killed", TRY, look).await?;
@@ -130,7 +140,9 @@ impl Traffic {
         let writes = self.writes.lock().unwrap_or_else(PoisonError::into_inner);
         writes
             .iter()
-            .filter_map(|write| if let Fate::Applied { version, .. } = write.fate { Some(version) } else { None })
+            .filter_map(|write| {
+                if let Fate::Applied { version, .. } = write.fate { Some(version) } else { None }
+            })
             .max()
             .unwrap_or(0)
     }
@@ -142,7 +154,8 @@ impl Traffic {
         for task in self.tasks {
             task.await??;
         }
-        let writes = std::mem::take(&mut *self.writes.lock().unwrap_or_else(PoisonError::into_inner));
+        let writes =
+            std::mem::take(&mut *self.writes.lock().unwrap_or_else(PoisonError::into_inner));
         Ok(History { writes, since: self.since, until })
     }
 }
@@ -181,11 +194,20 @@ impl Writer {
             schema_version: 1,
             document: Document::from_value(&document).context("an object is a document")?,
         };
-        let envelope = self.author.sign(&self.author.statement(self.session.take(), None, command))?;
+        let envelope =
+            self.author.sign(&self.author.statement(self.session.take(), None, command))?;
         let (sent, mut tries) = (Instant::now(), Tries::default());
         let fate = resolve(&self.lines, &mut self.at, &envelope, &mut tries).await?;
         let payload = envelope.payload_hash();
-        let write = Write { name, number, payload, sent, fate, tries: tries.count, was_unknown: tries.unknown };
+        let write = Write {
+            name,
+            number,
+            payload,
+            sent,
+            fate,
+            tries: tries.count,
+            was_unknown: tries.unknown,
+        };
         self.writes.lock().unwrap_or_else(PoisonError::into_inner).push(write);
         Ok(())
     }
@@ -198,8 +220,14 @@ struct Tries {
     unknown: bool,
 }
 
-/// Sends the envelope until it has an outcome: first to the site `at`, then to the next one if that fails.
-async fn resolve(lines: &Lines, at: &mut usize, envelope: &Envelope, tries: &mut Tries) -> Result<Fate> {
+/// Sends the envelope until it has an outcome: first to the site `at`, then to the next one if that
+/// fails.
+async fn resolve(
+    lines: &Lines,
+    at: &mut usize,
+    envelope: &Envelope,
+    tries: &mut Tries,
+) -> Result<Fate> {
     let start = Instant::now();
     loop {
         tries.count += 1;
@@ -246,8 +274,12 @@ async fn submit(
 
 fn fate(outcome: Outcome) -> Fate {
     match outcome {
-        Outcome::Accepted(Accepted::Changed { version }) => Fate::Applied { version, at: Instant::now() },
-        Outcome::Accepted(Accepted::SessionOpened { .. }) => Fate::Applied { version: 0, at: Instant::now() },
+        Outcome::Accepted(Accepted::Changed { version }) => {
+            Fate::Applied { version, at: Instant::now() }
+        }
+        Outcome::Accepted(Accepted::SessionOpened { .. }) => {
+            Fate::Applied { version: 0, at: Instant::now() }
+        }
         other => Fate::Refused { why: format!("{other:?}") },
     }
 }

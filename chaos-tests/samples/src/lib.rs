@@ -1,4 +1,5 @@
-//! Sample data for tests: persons and sites with real keys, the genesis of a federation, clusters, workloads and an offer.
+//! Sample data for tests: persons and sites with real keys, the genesis of a federation, clusters,
+//! workloads and an offer.
 //!
 //! **Never in this crate**: a runtime, sockets or files.
 

@@ -5,9 +5,15 @@ use serde_json::{Value, json};
 /// Returns the document of an offer. Plan `s` needs no approval; plan `m` does.
 #[must_use]
 pub fn offer() -> Value {
-    let parameters = json!({"properties": {"instances": {"type": "integer", "minimum": 1, "maximum": 3}}});
-    let prices =
-        [("once", "10"), ("month", "80"), ("cpu-hour", "0.02"), ("storage-gib-hour", "0.0002"), ("backup", "0.5")];
+    let parameters =
+        json!({"properties": {"instances": {"type": "integer", "minimum": 1, "maximum": 3}}});
+    let prices = [
+        ("once", "10"),
+        ("month", "80"),
+        ("cpu-hour", "0.02"),
+        ("storage-gib-hour", "0.0002"),
+        ("backup", "0.5"),
+    ];
     let prices = prices.map(|(unit, euros)| json!({"unit": unit, "euros": euros}));
 
     json!({

@@ -21,7 +21,11 @@ pub struct Person {
 impl Person {
     /// Returns a person with a new key, who uses session 1.
     pub fn new(algorithm: Algorithm) -> Result<Self, KeyError> {
-        Ok(Self { key: Arc::new(SoftwareKey::generate(algorithm)?), session: 1, sequence: AtomicU64::new(0) })
+        Ok(Self {
+            key: Arc::new(SoftwareKey::generate(algorithm)?),
+            session: 1,
+            sequence: AtomicU64::new(0),
+        })
     }
 
     /// Returns a person with an invitation, who has no session.
@@ -46,9 +50,20 @@ impl Person {
     }
 
     /// Signs a command for the first generation of a federation.
-    pub fn says(&self, federation: FederationId, now: Millis, command: Command) -> Result<Envelope, SignError> {
+    pub fn says(
+        &self,
+        federation: FederationId,
+        now: Millis,
+        command: Command,
+    ) -> Result<Envelope, SignError> {
         let sequence = self.sequence.fetch_add(u64::from(self.session > 0), Ordering::Relaxed);
-        self.sign(&Statement::new((federation, 0), self.id(), (self.session, sequence), now + VALIDITY, command))
+        self.sign(&Statement::new(
+            (federation, 0),
+            self.id(),
+            (self.session, sequence),
+            now + VALIDITY,
+            command,
+        ))
     }
 
     pub fn sign(&self, statement: &Statement) -> Result<Envelope, SignError> {

@@ -2,8 +2,8 @@
 
 use serde_json::json;
 use verbund_model::resource::{
-    ClusterSpec, Coordinates, FailoverAuthority, Mode, Observation, Operator, Requirements, SiteFacts, Standby,
-    WorkloadSpec,
+    ClusterSpec, Coordinates, FailoverAuthority, Mode, Observation, Operator, Requirements,
+    SiteFacts, Standby, WorkloadSpec,
 };
 
 /// Returns the facts of a public site. Latitude and longitude are in millionths of a degree.

@@ -6,15 +6,20 @@ use std::time::Duration;
 use time::OffsetDateTime;
 use verbund_identity::genesis::{FirstOrganisation, FirstSite};
 use verbund_identity::{Genesis, TrustDomain, admission_binding, sha256};
-use verbund_keys::{Certificate, IssuingCa, SignError, Signer as _, SoftwareKey, issue_ca, make_root};
-use verbund_model::resource::{Address, AdmissionRequest, CoordinatorSet, Der, Land, Millis, OrgRole, Proofs};
+use verbund_keys::{
+    Certificate, IssuingCa, SignError, Signer as _, SoftwareKey, issue_ca, make_root,
+};
+use verbund_model::resource::{
+    Address, AdmissionRequest, CoordinatorSet, Der, Land, Millis, OrgRole, Proofs,
+};
 use verbund_model::{Algorithm, Command, Document, FederationId, KeyId, OrgName, PublicKey};
 
 use crate::Failed;
 
 const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 
-/// The keys and certificates of a site: a root, an issuing CA, and keys for sealing and for its node.
+/// The keys and certificates of a site: a root, an issuing CA, and keys for sealing and for its
+/// node.
 pub struct Site {
     pub domain: TrustDomain,
     pub organisation: OrgName,
@@ -35,7 +40,8 @@ impl Site {
         let p384 = || SoftwareKey::generate(Algorithm::P384);
         let (root_key, ca_key) = (p384()?, Arc::new(p384()?));
         let root = make_root(&root_key, &domain, 2000 * DAY, now)?;
-        let certificate = issue_ca(&root_key, &root, ca_key.public_key(), &domain, 1000 * DAY, now)?;
+        let certificate =
+            issue_ca(&root_key, &root, ca_key.public_key(), &domain, 1000 * DAY, now)?;
         Ok(Self {
             organisation: organisation.parse()?,
             land: "DE-NI".parse()?,
@@ -71,7 +77,10 @@ impl Site {
         request: &AdmissionRequest,
     ) -> Result<Proofs, SignError> {
         let binding = admission_binding(federation, invitation, request);
-        Ok(Proofs { node: Der(self.node_key.sign(&binding)?), issuing: Der(self.ca.signer().sign(&binding)?) })
+        Ok(Proofs {
+            node: Der(self.node_key.sign(&binding)?),
+            issuing: Der(self.ca.signer().sign(&binding)?),
+        })
     }
 
     /// Returns the command that requests its admission. The key of the invitation must sign it.
@@ -81,9 +90,14 @@ impl Site {
         Ok(Command::RequestAdmission { request, proofs })
     }
 
-    /// Returns the genesis of a federation that begins with this site and the administrator `admin` of its organisation. More
-    /// than half of the coordinators must agree.
-    pub fn genesis(&self, time: Millis, keys: Vec<PublicKey>, administrator: PublicKey) -> Result<Genesis, Failed> {
+    /// Returns the genesis of a federation that begins with this site and the administrator `admin`
+    /// of its organisation. More than half of the coordinators must agree.
+    pub fn genesis(
+        &self,
+        time: Millis,
+        keys: Vec<PublicKey>,
+        administrator: PublicKey,
+    ) -> Result<Genesis, Failed> {
         let threshold = u32::try_from(keys.len() / 2 + 1)?;
         let request = self.request();
 
@@ -99,7 +113,11 @@ impl Site {
             organisation: FirstOrganisation {
                 name: self.organisation.clone(),
                 display_name: self.organisation.to_string(),
-                roles: vec![OrgRole::Koordinierungsstelle, OrgRole::Plattformbetreiber, OrgRole::Softwarebetreiber],
+                roles: vec![
+                    OrgRole::Koordinierungsstelle,
+                    OrgRole::Plattformbetreiber,
+                    OrgRole::Softwarebetreiber,
+                ],
                 administrator: "admin".parse()?,
                 administrator_keys: vec![administrator],
             },

@@ -1,5 +1,5 @@
-//! Applications as administrations run them, from the first day until they return after the loss of their site, with their
-//! volumes.
+//! Applications as administrations run them, from the first day until they return after the loss of
+//! their site, with their volumes.
 
 mod application;
 mod images;

@@ -1,5 +1,5 @@
-//! A workload with PostgreSQL under faults. A client writes numbered rows all the time. After each case, the checker looks for
-//! every acknowledged row in the databases of both sites.
+//! A workload with PostgreSQL under faults. A client writes numbered rows all the time. After each
+//! case, the checker looks for every acknowledged row in the databases of both sites.
 
 mod asynchronous;
 mod backups;

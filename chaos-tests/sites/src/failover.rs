@@ -57,23 +57,33 @@ impl Loss {
     }
 }
 
-/// Loses the site of `workload`, and returns the time from the loss to the first write of a container at the fallback. `led`
-/// decides whether the lost site leads at that time. Repairs everything afterwards.
-pub async fn measure(federation: &mut Federation, workload: &str, loss: Loss, led: bool) -> Result<Duration> {
+/// Loses the site of `workload`, and returns the time from the loss to the first write of a
+/// container at the fallback. `led` decides whether the lost site leads at that time. Repairs
+/// everything afterwards.
+pub async fn measure(
+    federation: &mut Federation,
+    workload: &str,
+    loss: Loss,
+    led: bool,
+) -> Result<Duration> {
     federation.kit.forget_losses()?;
     let (victim, other) = ready(federation, workload, led).await?;
     let to = federation.cluster_name(other)?;
     let begin = federation.sink.now();
     loss.strike(federation, victim).await?;
-    let first = federation.first_write(workload, &to, begin).await.with_context(|| format!("after {loss}"))?;
+    let first = federation
+        .first_write(workload, &to, begin)
+        .await
+        .with_context(|| format!("after {loss}"))?;
     loss.mend(federation, victim).await?;
     federation.settled(workload).await.with_context(|| format!("after {loss} was mended"))?;
     Ok(first - begin)
 }
 
-/// Waits until the workload is settled, and the member where it runs leads or not, as wanted. Returns that member and the
-/// fallback. A change of the leader may itself move the workload. If its site must not lead, a member without a cluster gets the
-/// lead, because otherwise the workload might keep moving between the sites.
+/// Waits until the workload is settled, and the member where it runs leads or not, as wanted.
+/// Returns that member and the fallback. A change of the leader may itself move the workload. If
+/// its site must not lead, a member without a cluster gets the lead, because otherwise the workload
+/// might keep moving between the sites.
 async fn ready(federation: &mut Federation, workload: &str, led: bool) -> Result<(usize, usize)> {
     for _ in 0..MOST_TURNS {
         let victim = federation.settled(workload).await.context("before the loss")?;
@@ -84,5 +94,8 @@ async fn ready(federation: &mut Federation, workload: &str, led: bool) -> Result
         let leader = if led { victim } else { federation.without_cluster().unwrap_or(other) };
         federation.let_lead(leader).await?;
     }
-    bail!("the site of {workload} {}", if led { "does not become the leader" } else { "remains the leader" })
+    bail!(
+        "the site of {workload} {}",
+        if led { "does not become the leader" } else { "remains the leader" }
+    )
 }

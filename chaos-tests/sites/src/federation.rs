@@ -41,8 +41,8 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// Returns a plan with two sites with clusters, `mitte` and `nord`, and further members without, so that `voters` (at most
-    /// five) vote in total.
+    /// Returns a plan with two sites with clusters, `mitte` and `nord`, and further members
+    /// without, so that `voters` (at most five) vote in total.
     #[must_use]
     pub fn of(voters: usize, guards: Guards) -> Self {
         let all = [
@@ -52,11 +52,17 @@ impl Plan {
             ("ost", Where::Voter),
             ("west", Where::Voter),
         ];
-        Self { members: all.into_iter().take(voters).collect(), guards, timings: "quick", delay: Duration::ZERO }
+        Self {
+            members: all.into_iter().take(voters).collect(),
+            guards,
+            timings: "quick",
+            delay: Duration::ZERO,
+        }
     }
 }
 
-/// A federation of whole sites. Everything in it ends on drop. Members are identified by their position.
+/// A federation of whole sites. Everything in it ends on drop. Members are identified by their
+/// position.
 #[derive(Debug)]
 pub struct Federation {
     /// Daemons, agents, and the command line of all users, which runs on the machine itself.
@@ -69,11 +75,13 @@ pub struct Federation {
 }
 
 impl Federation {
-    /// Starts clusters, founds the federation, lets all other members join, registers the clusters, and starts their agents. Data
-    /// and logs are below `directory`, whose path must be short, and which must not contain another federation. Needs root.
+    /// Starts clusters, founds the federation, lets all other members join, registers the clusters,
+    /// and starts their agents. Data and logs are below `directory`, whose path must be short, and
+    /// which must not contain another federation. Needs root.
     pub async fn up(directory: &Path, plan: &Plan) -> Result<Self> {
         let testbed = Testbed::new(directory).await?;
-        let names = plan.members.iter().filter(|member| member.1 == Where::Site).map(|member| member.0);
+        let names =
+            plan.members.iter().filter(|member| member.1 == Where::Site).map(|member| member.0);
         let sites = testbed.sites(&names.collect::<Vec<_>>()).await?;
 
         // Each member has a network of its own, so all can use the same port.
@@ -91,24 +99,41 @@ impl Federation {
         }
 
         for site in &sites {
-            kubernetes::prepare(site, plan.guards).await.with_context(|| format!("preparing {}", site.name()))?;
+            kubernetes::prepare(site, plan.guards)
+                .await
+                .with_context(|| format!("preparing {}", site.name()))?;
         }
         for (at, (one, _)) in plan.members.iter().enumerate().filter(|_| !plan.delay.is_zero()) {
-            plan.members[..at].iter().try_for_each(|(other, _)| testbed.delay(one, other, plan.delay))?;
+            plan.members[..at]
+                .iter()
+                .try_for_each(|(other, _)| testbed.delay(one, other, plan.delay))?;
         }
 
         let sink = Sink::listen(testbed.host()).await?;
-        let mut kit = verbund_kit::Federation::found(settings, Some(directory)).await.context("founding")?;
+        let mut kit =
+            verbund_kit::Federation::found(settings, Some(directory)).await.context("founding")?;
         kit.grow(plan.members.len()).await?;
         let mut federation = Self { kit, sink, testbed, clusters };
         for member in 0..federation.clusters.len() {
             if federation.has_cluster(member) {
-                federation.register(member).await.with_context(|| format!("the cluster of member {member}"))?;
+                federation
+                    .register(member)
+                    .await
+                    .with_context(|| format!("the cluster of member {member}"))?;
             }
         }
 
         let (name, organisation) = (federation.name(0), federation.organisation());
-        let bind = ["--context", name, "role", "bind", "admin", "softwarebetreiber", "--org", organisation];
+        let bind = [
+            "--context",
+            name,
+            "role",
+            "bind",
+            "admin",
+            "softwarebetreiber",
+            "--org",
+            organisation,
+        ];
         federation.cli().run(&bind)?;
         Ok(federation)
     }
@@ -120,7 +145,8 @@ impl Federation {
         let guards = format!("{}:{GUARD_DESK}", site.network.host);
         kubernetes::agent_kubeconfig(self.cluster(member)?, &kubeconfig).await?;
         let kubeconfig = kubeconfig.display().to_string();
-        let driver = ["--kubeconfig", &kubeconfig, "--guard-listen", &guards, "--guard-desk", &guards];
+        let driver =
+            ["--kubeconfig", &kubeconfig, "--guard-listen", &guards, "--guard-desk", &guards];
         let guard = ["--guard-image", GUARD_IMAGE, "--guard-image-present"];
         self.kit.add_cluster(member, &[&driver[..], &guard].concat())?;
         self.revive(member)
@@ -157,7 +183,9 @@ impl Federation {
 
     /// Returns a member's cluster. Fails if it only votes.
     pub fn cluster(&self, member: usize) -> Result<&Site> {
-        self.clusters[member].as_ref().with_context(|| format!("{} has no cluster", self.name(member)))
+        self.clusters[member]
+            .as_ref()
+            .with_context(|| format!("{} has no cluster", self.name(member)))
     }
 
     /// Returns the registered name of a member's cluster. Fails if it only votes.
@@ -176,7 +204,8 @@ impl Federation {
         self.kit.sites[member].clusters.first_mut().context("the member only votes")?.kill()
     }
 
-    /// Starts a member's daemon and agent if they do not run, and resumes them if they are stopped. Does not wait.
+    /// Starts a member's daemon and agent if they do not run, and resumes them if they are stopped.
+    /// Does not wait.
     pub fn revive(&mut self, member: usize) -> Result<()> {
         let cli = self.kit.cli.clone();
         self.kit.sites[member].revive(&cli)
@@ -189,7 +218,8 @@ impl Federation {
         Ok(())
     }
 
-    /// Waits until exactly one copy of a workload serves and writes, and a fallback stands by. Returns the serving member.
+    /// Waits until exactly one copy of a workload serves and writes, and a fallback stands by.
+    /// Returns the serving member.
     pub async fn settled(&mut self, workload: &str) -> Result<usize> {
         let what = format!("{workload} serving at one site, with the other standing by");
         let start = Instant::now();
@@ -198,7 +228,10 @@ impl Federation {
             match self.is_settled(workload) {
                 Ok(member) => return Ok(member),
                 Err(last) if start.elapsed() > WAIT_TIMEOUT => {
-                    return Err(last.context(format!("{what}: not within {WAIT_TIMEOUT:?}\n{}", self.kit.logs())));
+                    return Err(last.context(format!(
+                        "{what}: not within {WAIT_TIMEOUT:?}\n{}",
+                        self.kit.logs()
+                    )));
                 }
                 Err(_) => tokio::time::sleep(Duration::from_millis(20)).await,
             }
@@ -215,7 +248,8 @@ impl Federation {
         self.kit.site_of(serving)
     }
 
-    /// Returns the first member with a cluster other than `victim`, to which its workloads fail over.
+    /// Returns the first member with a cluster other than `victim`, to which its workloads fail
+    /// over.
     pub fn fallback_of(&self, victim: usize) -> Result<usize> {
         let mut others = (0..self.clusters.len()).filter(|member| *member != victim);
         others.find(|member| self.has_cluster(*member)).context("a fallback needs a second cluster")
@@ -227,12 +261,19 @@ impl Federation {
         self.sink.of(workload).into_iter().filter(|writing| writing.ended.is_none()).collect()
     }
 
-    /// Waits for the first write of a workload on a cluster after `since` (the sink's time). Returns its time.
-    pub async fn first_write(&self, workload: &str, cluster: &str, since: Duration) -> Result<Duration> {
+    /// Waits for the first write of a workload on a cluster after `since` (the sink's time).
+    /// Returns its time.
+    pub async fn first_write(
+        &self,
+        workload: &str,
+        cluster: &str,
+        since: Duration,
+    ) -> Result<Duration> {
         let what = format!("a write of {workload} at {cluster}");
         let first = until_async(&what, WAIT_TIMEOUT, || async {
             let all = self.sink.of(workload);
-            let seen = all.iter().filter(|writing| writing.cluster == cluster && writing.first >= since);
+            let seen =
+                all.iter().filter(|writing| writing.cluster == cluster && writing.first >= since);
             seen.map(|writing| writing.first).min().context("no write from this cluster")
         });
         Ok(first.await.with_context(|| self.kit.logs())?.0)
@@ -273,7 +314,11 @@ impl Federation {
             if leader == wanted {
                 return Ok(());
             }
-            ensure!(start.elapsed() < WAIT_TIMEOUT, "{} does not become the leader", self.name(wanted));
+            ensure!(
+                start.elapsed() < WAIT_TIMEOUT,
+                "{} does not become the leader",
+                self.name(wanted)
+            );
             self.kit.sites[leader].kill()?;
             self.another_leader(wanted, leader).await?;
             self.revive(leader)?;
@@ -281,7 +326,8 @@ impl Federation {
         }
     }
 
-    /// Returns shell commands that define the aliases `verbund`, `testbed`, and `kubectl-SITE` for each cluster.
+    /// Returns shell commands that define the aliases `verbund`, `testbed`, and `kubectl-SITE` for
+    /// each cluster.
     pub fn access(&self) -> Result<String> {
         let (cli, directory) = (self.cli(), self.testbed.directory());
         let mut lines = format!(
@@ -294,7 +340,11 @@ impl Federation {
         );
         for site in self.clusters.iter().flatten() {
             let (name, kubectl, kubeconfig) = (site.name(), site.kubectl_path(), site.kubeconfig());
-            lines += &format!("  alias kubectl-{name}='{} --kubeconfig {}'\n", kubectl.display(), kubeconfig.display());
+            lines += &format!(
+                "  alias kubectl-{name}='{} --kubeconfig {}'\n",
+                kubectl.display(),
+                kubeconfig.display()
+            );
         }
         Ok(lines)
     }
@@ -302,7 +352,9 @@ impl Federation {
     /// Returns the current lease and margin, in milliseconds.
     pub fn timings(&self) -> Result<(u64, u64)> {
         let shown = self.cli().json(&["--context", COORDINATOR, "timings", "show"])?;
-        let number = |field: &str| shown["timings"][field].as_u64().with_context(|| format!("no {field} in {shown}"));
+        let number = |field: &str| {
+            shown["timings"][field].as_u64().with_context(|| format!("no {field} in {shown}"))
+        };
         Ok((number("lease")?, number("margin")?))
     }
 }

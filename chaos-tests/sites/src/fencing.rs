@@ -1,5 +1,5 @@
-//! An exclusive workload must never run twice. This injects faults, and checks with the sink whether two copies ever wrote at the
-//! same time.
+//! An exclusive workload must never run twice. This injects faults, and checks with the sink
+//! whether two copies ever wrote at the same time.
 
 mod fault;
 mod report;

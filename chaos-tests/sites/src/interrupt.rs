@@ -2,7 +2,8 @@
 
 use anyhow::{Context as _, Result, bail};
 
-/// Runs `work` until it ends or Ctrl-C is pressed. Ctrl-C drops it, which stops all sites that it started, and returns an error.
+/// Runs `work` until it ends or Ctrl-C is pressed. Ctrl-C drops it, which stops all sites that it
+/// started, and returns an error.
 pub async fn or_interrupted<T>(work: impl Future<Output = Result<T>>) -> Result<T> {
     tokio::select! {
         ended = work => ended,

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-/// The writing of one container, from its first write until its connection ended. Times count from the start of the sink.
+/// The writing of one container, from its first write until its connection ended. Times count from
+/// the start of the sink.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Writing {
     pub workload: String,
@@ -23,18 +24,20 @@ pub struct Writing {
     pub pauses: Vec<(Duration, Duration)>,
 }
 
-/// Minimum length of a pause. Samples write four times a second, so a longer gap means a missed write.
+/// Minimum length of a pause. Samples write four times a second, so a longer gap means a missed
+/// write.
 pub const PAUSE: Duration = Duration::from_millis(300);
 
 impl Writing {
-    /// Returns the time until which it may have had an effect. That is the end of its connection, or `now` if the connection is
-    /// open.
+    /// Returns the time until which it may have had an effect. That is the end of its connection,
+    /// or `now` if the connection is open.
     #[must_use]
     pub fn until(&self, now: Duration) -> Duration {
         self.ended.unwrap_or(now).max(self.last)
     }
 
-    /// Returns its longest pause that began after `since` and has ended, or `None` if it did not miss a write.
+    /// Returns its longest pause that began after `since` and has ended, or `None` if it did not
+    /// miss a write.
     #[must_use]
     pub fn longest_pause(&self, since: Duration) -> Option<Duration> {
         self.pauses.iter().filter(|(from, _)| *from >= since).map(|(_, length)| *length).max()
@@ -56,7 +59,8 @@ pub struct Overlap {
     pub length: Duration,
 }
 
-/// Returns all pairs of writings of the same workload by different copies (cluster and epoch) that overlap in time.
+/// Returns all pairs of writings of the same workload by different copies (cluster and epoch) that
+/// overlap in time.
 #[must_use]
 pub fn overlaps(writings: &[Writing], now: Duration) -> Vec<Overlap> {
     let mut sorted: Vec<&Writing> = writings.iter().collect();
@@ -69,7 +73,11 @@ pub fn overlaps(writings: &[Writing], now: Duration) -> Vec<Overlap> {
             }
             let until = old.until(now).min(new.until(now));
             if until > new.first {
-                found.push(Overlap { old: (*old).clone(), new: (*new).clone(), length: until - new.first });
+                found.push(Overlap {
+                    old: (*old).clone(),
+                    new: (*new).clone(),
+                    length: until - new.first,
+                });
             }
         }
     }
@@ -107,18 +115,27 @@ mod tests {
         let writings = [writing("b", 2, 950, 5000, None), writing("a", 1, 0, 900, Some(1000))];
         let found = overlaps(&writings, NOW);
         assert_eq!(found.len(), 1);
-        assert_eq!((found[0].old.cluster.as_str(), found[0].length), ("a", Duration::from_millis(50)));
+        assert_eq!(
+            (found[0].old.cluster.as_str(), found[0].length),
+            ("a", Duration::from_millis(50))
+        );
     }
 
     #[test]
     fn unfinished_period_overlaps_until_now() {
-        let found = overlaps(&[writing("a", 1, 0, 900, None), writing("b", 2, 4000, 4500, Some(6000))], NOW);
+        let found = overlaps(
+            &[writing("a", 1, 0, 900, None), writing("b", 2, 4000, 4500, Some(6000))],
+            NOW,
+        );
         assert_eq!(found[0].length, Duration::from_millis(2000));
     }
 
     #[test]
     fn new_epoch_at_the_same_cluster_is_another_copy() {
-        assert_eq!(overlaps(&[writing("a", 1, 0, 900, None), writing("a", 2, 500, 900, None)], NOW).len(), 1);
+        assert_eq!(
+            overlaps(&[writing("a", 1, 0, 900, None), writing("a", 2, 500, 900, None)], NOW).len(),
+            1
+        );
     }
 
     #[test]

@@ -13,8 +13,10 @@ pub(crate) const GUARD_IMAGE: &str = "verbund.de/testbed/guard:1";
 /// Path of the guard in that image.
 const GUARD_PATH: &str = "/usr/bin/verbund-guard";
 /// Manifests that are applied, the same files as in the manual.
-const DEPLOYED: [&str; 2] =
-    [include_str!("../../../deploy/kubernetes/rbac.yaml"), include_str!("../../../deploy/kubernetes/admission.yaml")];
+const DEPLOYED: [&str; 2] = [
+    include_str!("../../../deploy/kubernetes/rbac.yaml"),
+    include_str!("../../../deploy/kubernetes/admission.yaml"),
+];
 /// A guard without any effect: it copies itself like the real one, but then only runs the program.
 const WITHOUT: &str = "#!/bin/sh\nif [ \"$1\" = copy ]; then exec cp \"$0\" \"$2\"; fi\n\
                        if [ \"$1\" = wait ]; then trap 'exit 0' TERM; sleep 999999 & wait; exit 0; fi\n\
@@ -29,7 +31,8 @@ pub enum Guards {
     LeftOut,
 }
 
-/// Prepares a cluster for an agent: its rights, the policies that limit them, and the image with the guard.
+/// Prepares a cluster for an agent: its rights, the policies that limit them, and the image with
+/// the guard.
 pub(crate) async fn prepare(site: &Site, guards: Guards) -> Result<()> {
     for manifest in DEPLOYED {
         site.apply(manifest).await?;
@@ -40,7 +43,8 @@ pub(crate) async fn prepare(site: &Site, guards: Guards) -> Result<()> {
             Image::with_files(GUARD_IMAGE, [ImageFile::copy(&file, GUARD_PATH, 0o755)])?
         }
         Guards::LeftOut => {
-            Image::with_files(GUARD_IMAGE, [ImageFile::text(GUARD_PATH, WITHOUT, 0o755)])?.and_busybox()?
+            Image::with_files(GUARD_IMAGE, [ImageFile::text(GUARD_PATH, WITHOUT, 0o755)])?
+                .and_busybox()?
         }
     };
     site.load(&image).await
@@ -61,12 +65,23 @@ spec:
       - {name: probe, image: 'verbund.de/testbed/busybox:1', imagePullPolicy: Never, command: [sleep, '3600']}
 ";
 
-/// Waits until a cluster starts containers again after its API server was down. Controllers, scheduler and kubelet reconnect
-/// after pauses of up to half a minute, which would distort measurements.
+/// Waits until a cluster starts containers again after its API server was down. Controllers,
+/// scheduler and kubelet reconnect after pauses of up to half a minute, which would distort
+/// measurements.
 pub(crate) async fn recovered(site: &Site) -> Result<()> {
     until_async("the cluster takes a deployment", WAIT_TIMEOUT, || site.apply(PROBE)).await?;
-    site.kubectl(&["rollout", "status", "deployment/probe", "--namespace", "default", "--timeout", "2m"]).await?;
-    site.kubectl(&["delete", "deployment", "probe", "--namespace", "default", "--wait=false"]).await?;
+    site.kubectl(&[
+        "rollout",
+        "status",
+        "deployment/probe",
+        "--namespace",
+        "default",
+        "--timeout",
+        "2m",
+    ])
+    .await?;
+    site.kubectl(&["delete", "deployment", "probe", "--namespace", "default", "--wait=false"])
+        .await?;
     Ok(())
 }
 
@@ -74,7 +89,11 @@ pub(crate) async fn recovered(site: &Site) -> Result<()> {
 fn build_guard() -> Result<PathBuf> {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../agents/guard/static");
     let built = Command::new(script).output().with_context(|| format!("running {script}"))?;
-    ensure!(built.status.success(), "building the guard: {}", String::from_utf8_lossy(&built.stderr));
+    ensure!(
+        built.status.success(),
+        "building the guard: {}",
+        String::from_utf8_lossy(&built.stderr)
+    );
     Ok(PathBuf::from(String::from_utf8(built.stdout)?.trim()))
 }
 

@@ -1,5 +1,6 @@
-//! Federations of whole sites: a daemon and an agent of Verbund for each site of the testbed, next to its real Kubernetes
-//! cluster, and workloads whose containers write to a sink that no cut affects.
+//! Federations of whole sites: a daemon and an agent of Verbund for each site of the testbed, next
+//! to its real Kubernetes cluster, and workloads whose containers write to a sink that no cut
+//! affects.
 //!
 //! ```text
 //!   network namespace of mitte         of nord                  of sued (votes only)     the machine itself
@@ -10,12 +11,13 @@
 //!  └───────────────────────────┘  └─────────────────────────┘                         └──────────────────┘
 //! ```
 //!
-//! Daemons, agents and command line come from the kit. [`Federation::up`] starts a federation. [`Sink`] accepts every write, and
-//! records who wrote for how long. [`overlaps`] finds copies of a workload that wrote at the same time. The tests of fencing,
-//! charts and [`data`], the failover benchmark and the demo on real clusters are programs of this crate.
+//! Daemons, agents and command line come from the kit. [`Federation::up`] starts a federation.
+//! [`Sink`] accepts every write, and records who wrote for how long. [`overlaps`] finds copies of a
+//! workload that wrote at the same time. The tests of fencing, charts and [`data`], the failover
+//! benchmark and the demo on real clusters are programs of this crate.
 //!
-//! **Never in this crate**: anything that a daemon or an agent needs to run, or a sink that refuses a write. If something
-//! forbidden happens, the sink must see it.
+//! **Never in this crate**: anything that a daemon or an agent needs to run, or a sink that refuses
+//! a write. If something forbidden happens, the sink must see it.
 
 pub mod charts;
 pub mod data;

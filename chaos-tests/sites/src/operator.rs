@@ -1,4 +1,5 @@
-//! The operator of a workload with data, who acts through the site without a cluster. That site is never lost.
+//! The operator of a workload with data, who acts through the site without a cluster. That site is
+//! never lost.
 
 use std::time::{Duration, Instant};
 
@@ -13,14 +14,28 @@ const STEP_TIMEOUT: Duration = Duration::from_secs(240);
 
 /// Creates the operator's context.
 pub fn add_context(federation: &Federation) -> Result<()> {
-    let witness = federation.without_cluster().context("the test needs a third site, which only votes")?;
+    let witness =
+        federation.without_cluster().context("the test needs a third site, which only votes")?;
     let (cli, site) = (federation.cli(), &federation.kit.sites[witness]);
     let (address, data) = (site.admin_address(), site.data_dir().display().to_string());
-    let key = format!("file:{}", cli.path(&format!("admin-{}", federation.organisation())).display());
-    cli.run(&["context", "add", OPERATOR, "--address", &address, "--data-dir", &data, "--key", &key]).map(drop)
+    let key =
+        format!("file:{}", cli.path(&format!("admin-{}", federation.organisation())).display());
+    cli.run(&[
+        "context",
+        "add",
+        OPERATOR,
+        "--address",
+        &address,
+        "--data-dir",
+        &data,
+        "--key",
+        &key,
+    ])
+    .map(drop)
 }
 
-/// Waits until `look` succeeds. Checks only once a second, because each check starts programs, which would slow the sites down.
+/// Waits until `look` succeeds. Checks only once a second, because each check starts programs,
+/// which would slow the sites down.
 pub async fn until<T>(what: &str, mut look: impl AsyncFnMut() -> Result<T>) -> Result<T> {
     let start = Instant::now();
     loop {

@@ -1,5 +1,5 @@
-//! Measures the effect of an orderly restart on a site's workloads. The sink, which receives the workloads' writes, must not
-//! see a gap.
+//! Measures the effect of an orderly restart on a site's workloads. The sink, which receives the
+//! workloads' writes, must not see a gap.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -12,12 +12,13 @@ use verbund_testbed::{Component, WAIT_TIMEOUT};
 use crate::Federation;
 use crate::interval::{PAUSE, Writing};
 
-/// How long a daemon is away, as during an update: longer than the two seconds after which an unresponsive site is
-/// lost.
+/// How long a daemon is away, as during an update: longer than the two seconds after which an
+/// unresponsive site is lost.
 pub const AWAY: Duration = Duration::from_secs(4);
 /// Maximum time without a write of a workload.
 const LONGEST: Duration = Duration::from_millis(500);
-/// How long workloads are observed after a restart. By then, an affected workload has paused or moved.
+/// How long workloads are observed after a restart. By then, an affected workload has paused or
+/// moved.
 const LOOK_ON: Duration = Duration::from_secs(8);
 
 /// The restarted part of a site.
@@ -51,9 +52,9 @@ pub async fn members(federation: &mut Federation, workloads: &[&str]) -> Result<
     Ok(members)
 }
 
-/// Restarts a part of a member's site, and observes the workloads. Returns how long the part took to stop, and the longest pause
-/// of any workload, or `None` if no write was late. Fails if a workload was moved or restarted, or paused for longer than half a
-/// second.
+/// Restarts a part of a member's site, and observes the workloads. Returns how long the part took
+/// to stop, and the longest pause of any workload, or `None` if no write was late. Fails if a
+/// workload was moved or restarted, or paused for longer than half a second.
 pub async fn restart(
     federation: &mut Federation,
     workloads: &[&str],
@@ -95,20 +96,29 @@ pub async fn restart(
     for (before, after) in before.iter().zip(&after) {
         let same = |writing: &Writing| (writing.pod.clone(), writing.epoch, writing.first);
         if same(before) != same(after) {
-            let (pods, logs) = (pods(federation, member, &before.workload).await, federation.kit.logs());
+            let (pods, logs) =
+                (pods(federation, member, &before.workload).await, federation.kit.logs());
             bail!("{part}: {before:?} was replaced by {after:?}\n{pods}\n{logs}");
         }
         longest = longest.max(after.longest_pause(begin));
     }
-    ensure!(longest <= Some(LONGEST), "{part}: a pause of {longest:?}: {after:#?}\n{}", federation.kit.logs());
+    ensure!(
+        longest <= Some(LONGEST),
+        "{part}: a pause of {longest:?}: {after:#?}\n{}",
+        federation.kit.logs()
+    );
     Ok((stopped, longest))
 }
 
 /// Returns the state of a workload's pods, and the logs of their previous containers.
 async fn pods(federation: &Federation, member: usize, workload: &str) -> String {
-    let Ok(cluster) = federation.cluster(member) else { return "the member has no cluster".to_owned() };
+    let Ok(cluster) = federation.cluster(member) else {
+        return "the member has no cluster".to_owned();
+    };
     let mut said = String::new();
-    for what in [&["describe", "pods"][..], &["logs", "--all-pods", "--previous", "deployment/writer"]] {
+    for what in
+        [&["describe", "pods"][..], &["logs", "--all-pods", "--previous", "deployment/writer"]]
+    {
         let asked = [&["--namespace", workload], what].concat();
         said += &cluster.kubectl(&asked).await.unwrap_or_else(|error| format!("{error:#}\n"));
     }

@@ -1,4 +1,5 @@
-//! The server to which containers write. It runs on the machine itself, so that isolated sites still reach it.
+//! The server to which containers write. It runs on the machine itself, so that isolated sites
+//! still reach it.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -16,8 +17,9 @@ const LONGEST: u64 = 1024;
 
 /// Accepts every write from any client, and records which container wrote at which time.
 ///
-/// A container keeps one connection, and sends lines `workload epoch cluster pod uptime`. The kernel closes the connection when
-/// the container's last process ends, so the end of a connection is the end of the container.
+/// A container keeps one connection, and sends lines `workload epoch cluster pod uptime`. The
+/// kernel closes the connection when the container's last process ends, so the end of a connection
+/// is the end of the container.
 #[derive(Debug)]
 pub struct Sink {
     address: SocketAddr,
@@ -30,7 +32,8 @@ pub struct Sink {
 impl Sink {
     /// Listens at an address of this machine, on a free port.
     pub async fn listen(host: Ipv4Addr) -> Result<Self> {
-        let listener = TcpListener::bind((host, 0)).await.with_context(|| format!("listening at {host}"))?;
+        let listener =
+            TcpListener::bind((host, 0)).await.with_context(|| format!("listening at {host}"))?;
         let address = listener.local_addr()?;
         let (start, writings) = (Instant::now(), Arc::<Mutex<Vec<Writing>>>::default());
         let mut tasks = JoinSet::new();
@@ -148,7 +151,10 @@ mod tests {
         })
         .await?;
         let seen = sink.of("register");
-        assert_eq!((seen.len(), seen[0].epoch, seen[0].cluster.as_str(), seen[0].ended), (1, 7, "nord", None));
+        assert_eq!(
+            (seen.len(), seen[0].epoch, seen[0].cluster.as_str(), seen[0].ended),
+            (1, 7, "nord", None)
+        );
         drop(stream);
         until("its end", || async {
             anyhow::ensure!(sink.of("register")[0].ended.is_some());

@@ -25,7 +25,8 @@ pub struct Sample {
 }
 
 impl Sample {
-    /// Returns the document for `verbund apply`: an active copy, and a fallback at least 200 km away.
+    /// Returns the document for `verbund apply`: an active copy, and a fallback at least 200 km
+    /// away.
     #[must_use]
     pub fn document(&self) -> Value {
         let mode = match self.mode {

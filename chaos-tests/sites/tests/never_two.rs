@@ -1,6 +1,6 @@
-//! Two real clusters with Fachverfahren. Restarts of daemon, agent or API server do not affect them. After the loss of its site,
-//! a Fachverfahren runs at the other site, and never at both. Without the guard, it does run at both, so the test would detect
-//! that. Needs root.
+//! Two real clusters with Fachverfahren. Restarts of daemon, agent or API server do not affect
+//! them. After the loss of its site, a Fachverfahren runs at the other site, and never at both.
+//! Without the guard, it does run at both, so the test would detect that. Needs root.
 
 use anyhow::{Context as _, Result, ensure};
 use rand::SeedableRng as _;
@@ -25,7 +25,8 @@ async fn up(directory: &TempDir, name: &str, guards: Guards) -> Result<Federatio
         stop_budget: 1_000,
         sink,
     };
-    let (register, portal) = (sample("register", Mode::Exclusive("guard")), sample("portal", Mode::Parallel));
+    let (register, portal) =
+        (sample("register", Mode::Exclusive("guard")), sample("portal", Mode::Parallel));
     federation.deploy(&register).await?;
     if guards == Guards::Real {
         federation.deploy(&portal).await?;
@@ -48,14 +49,25 @@ async fn exclusive_workload_never_runs_twice() -> Result<()> {
     for part in Part::ALL {
         for member in members(&mut federation, &workloads).await? {
             let (stopped, longest) = restart(&mut federation, &workloads, (member, part)).await?;
-            println!("{part} restarted: stopped after {stopped:?}, longest pause {}", pause(longest));
+            println!(
+                "{part} restarted: stopped after {stopped:?}, longest pause {}",
+                pause(longest)
+            );
         }
     }
-    // The second fault moves the workload back to the site where the first one left a pod with an unknown end.
+    // The second fault moves the workload back to the site where the first one left a pod with an
+    // unknown end.
     for fault in [Fault::PodsForced, Fault::AgentKilled] {
         let seen = run(&mut federation, "register", fault, &mut random).await?;
-        println!("{fault}: elsewhere after {:?}, the old copy ended after {:?}", seen.elsewhere, seen.ended);
-        ensure!(seen.overlaps.is_empty(), "{fault}: two copies wrote at the same time: {:#?}", seen.overlaps);
+        println!(
+            "{fault}: elsewhere after {:?}, the old copy ended after {:?}",
+            seen.elsewhere, seen.ended
+        );
+        ensure!(
+            seen.overlaps.is_empty(),
+            "{fault}: two copies wrote at the same time: {:#?}",
+            seen.overlaps
+        );
         ensure!(seen.elsewhere.is_some(), "{fault}: the workload did not move");
     }
     let took = measure(&mut federation, "portal", Loss::PowerOff, false).await?;

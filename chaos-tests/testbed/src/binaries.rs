@@ -9,7 +9,8 @@ use sha2::{Digest as _, Sha256};
 /// Directory of Debian's package containernetworking-plugins.
 pub(crate) const CNI: &str = "/usr/lib/cni";
 /// Programs that must be on the path.
-const TOOLS: [&str; 7] = ["containerd", "containerd-shim-runc-v2", "ctr", "runc", "nft", "ip", "nsenter"];
+const TOOLS: [&str; 7] =
+    ["containerd", "containerd-shim-runc-v2", "ctr", "runc", "nft", "ip", "nsenter"];
 /// The sources from which `.ci/postgres` builds, in the order in which it hashes them.
 const ADDITIONS: [&str; 6] = [
     include_str!("../postgres/go.mod"),
@@ -34,29 +35,44 @@ impl Kubernetes {
     /// Returns the version, such as `v1.37.3`.
     pub(crate) fn version(self) -> &'static str {
         let [module, _] = self.module();
-        let required = module.lines().find_map(|line| line.trim().strip_prefix("k8s.io/kubernetes "));
+        let required =
+            module.lines().find_map(|line| line.trim().strip_prefix("k8s.io/kubernetes "));
         required.and_then(|version| version.split(' ').next()).unwrap_or_default()
     }
 
     /// Returns `go.mod` and `go.sum` of the Go module that the programs are built from.
     const fn module(self) -> [&'static str; 2] {
         match self {
-            Self::Newest => [include_str!("../kubernetes/newest/go.mod"), include_str!("../kubernetes/newest/go.sum")],
-            Self::Oldest => [include_str!("../kubernetes/oldest/go.mod"), include_str!("../kubernetes/oldest/go.sum")],
+            Self::Newest => [
+                include_str!("../kubernetes/newest/go.mod"),
+                include_str!("../kubernetes/newest/go.sum"),
+            ],
+            Self::Oldest => [
+                include_str!("../kubernetes/oldest/go.mod"),
+                include_str!("../kubernetes/oldest/go.sum"),
+            ],
         }
     }
 
     /// Returns the programs that are built. All sites use the newest kubectl and etcd.
     const fn programs(self) -> &'static [&'static str] {
         match self {
-            Self::Newest => {
-                &["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kubectl", "etcd"]
+            Self::Newest => &[
+                "kube-apiserver",
+                "kube-controller-manager",
+                "kube-scheduler",
+                "kubelet",
+                "kubectl",
+                "etcd",
+            ],
+            Self::Oldest => {
+                &["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet"]
             }
-            Self::Oldest => &["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet"],
         }
     }
 
-    /// Returns the directory of the programs. As in `.ci/kubernetes`, the hash of the Go module names it.
+    /// Returns the directory of the programs. As in `.ci/kubernetes`, the hash of the Go module
+    /// names it.
     fn directory(self) -> Result<PathBuf> {
         Ok(cached("kubernetes", &self.module())?.join("bin"))
     }
@@ -67,7 +83,9 @@ fn cached(kind: &str, sources: &[&str]) -> Result<PathBuf> {
     let cache = match (std::env::var_os("VERBUND_CACHE"), std::env::var_os("HOME")) {
         (Some(cache), _) => PathBuf::from(cache),
         (None, Some(home)) => PathBuf::from(home).join(".cache/verbund"),
-        (None, None) => bail!("neither VERBUND_CACHE nor HOME is set, so the testbed cannot find its programs"),
+        (None, None) => {
+            bail!("neither VERBUND_CACHE nor HOME is set, so the testbed cannot find its programs")
+        }
     };
     let key = HEXLOWER.encode(&Sha256::digest(sources.concat()));
     Ok(cache.join(kind).join(&key[..16]))
@@ -88,21 +106,31 @@ pub(crate) struct Binaries {
 }
 
 impl Binaries {
-    /// Finds all programs. Fails if one is missing; the message names it and the command that installs it.
+    /// Finds all programs. Fails if one is missing; the message names it and the command that
+    /// installs it.
     pub(crate) fn find() -> Result<Self> {
-        let found = Self { newest: Kubernetes::Newest.directory()?, oldest: Kubernetes::Oldest.directory()? };
+        let found = Self {
+            newest: Kubernetes::Newest.directory()?,
+            oldest: Kubernetes::Oldest.directory()?,
+        };
         let mut missing: Vec<String> =
             TOOLS.iter().filter(|tool| on_path(tool).is_none()).map(ToString::to_string).collect();
         if !Path::new(CNI).join("bridge").exists() {
             missing.push(format!("{CNI}/bridge"));
         }
         for kubernetes in Kubernetes::ALL {
-            let programs = kubernetes.programs().iter().map(|program| found.path(kubernetes, program));
+            let programs =
+                kubernetes.programs().iter().map(|program| found.path(kubernetes, program));
             // A program appears here only when it is complete.
-            missing.extend(programs.filter(|path| !path.exists()).map(|path| path.display().to_string()));
+            missing.extend(
+                programs.filter(|path| !path.exists()).map(|path| path.display().to_string()),
+            );
         }
         if !missing.is_empty() {
-            bail!("the testbed lacks {}; `.ci/kubernetes` (or `make testbed`) installs it", missing.join(", "));
+            bail!(
+                "the testbed lacks {}; `.ci/kubernetes` (or `make testbed`) installs it",
+                missing.join(", ")
+            );
         }
         Ok(found)
     }
@@ -115,11 +143,15 @@ impl Binaries {
     }
 }
 
-/// Returns the first program of this name on the path, or in the administrator's directories, which root's path may lack.
+/// Returns the first program of this name on the path, or in the administrator's directories, which
+/// root's path may lack.
 pub(crate) fn on_path(name: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let extra = ["/usr/sbin", "/sbin"].map(PathBuf::from);
-    std::env::split_paths(&path).chain(extra).map(|directory| directory.join(name)).find(|file| file.is_file())
+    std::env::split_paths(&path)
+        .chain(extra)
+        .map(|directory| directory.join(name))
+        .find(|file| file.is_file())
 }
 
 #[cfg(test)]
@@ -148,8 +180,13 @@ mod tests {
 
     #[test]
     fn kube_proxy_has_the_version_of_its_cluster() {
-        for (kubernetes, module) in [(Kubernetes::Newest, ADDITIONS[0]), (Kubernetes::Oldest, ADDITIONS[4])] {
-            assert!(module.contains(&format!("k8s.io/kubernetes {}", kubernetes.version())), "{kubernetes:?}");
+        for (kubernetes, module) in
+            [(Kubernetes::Newest, ADDITIONS[0]), (Kubernetes::Oldest, ADDITIONS[4])]
+        {
+            assert!(
+                module.contains(&format!("k8s.io/kubernetes {}", kubernetes.version())),
+                "{kubernetes:?}"
+            );
         }
     }
 

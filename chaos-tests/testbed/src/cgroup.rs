@@ -1,4 +1,5 @@
-//! A control group for each space. It contains all processes of the space, also those of containers and their shims.
+//! A control group for each space. It contains all processes of the space, also those of containers
+//! and their shims.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -12,15 +13,18 @@ use crate::wait::until_blocking;
 
 /// Parent group of all testbeds, in each hierarchy.
 const ROOT: &str = "verbund-testbed";
-/// Group in a space for all processes except pods. In version 2, only leaf groups may contain processes.
+/// Group in a space for all processes except pods. In version 2, only leaf groups may contain
+/// processes.
 const HOST: &str = "host";
-/// Weight of all containers together in version 1. With the default of 1024, they would get as much of a busy processor as a
-/// single process of the machine.
+/// Weight of all containers together in version 1. With the default of 1024, they would get as much
+/// of a busy processor as a single process of the machine.
 const SHARES: &str = "4096";
-/// How long processes may take to end after `SIGKILL`, and how long a group may take until it can be removed.
+/// How long processes may take to end after `SIGKILL`, and how long a group may take until it can
+/// be removed.
 const BOUND: Duration = Duration::from_secs(30);
 
-/// A control group, with the same path in each hierarchy of the machine (version 1, version 2 or both).
+/// A control group, with the same path in each hierarchy of the machine (version 1, version 2 or
+/// both).
 #[derive(Clone, Debug)]
 pub(crate) struct Cgroup {
     /// Relative to the hierarchies, without a leading slash.
@@ -66,7 +70,8 @@ impl Cgroup {
                 }
                 fs::create_dir(&directory)
                     .with_context(|| format!("making the control group {}", directory.display()))?;
-                if hierarchy.options.split(',').any(|option| option == "cpuset") && !hierarchy.is_v2 {
+                if hierarchy.options.split(',').any(|option| option == "cpuset") && !hierarchy.is_v2
+                {
                     inherit(&above, &directory)?;
                 }
             }
@@ -85,17 +90,22 @@ impl Cgroup {
         Ok(())
     }
 
-    /// Returns the file to which a process writes its pid to enter the group. Fails if no hierarchy is mounted.
+    /// Returns the file to which a process writes its pid to enter the group. Fails if no hierarchy
+    /// is mounted.
     pub(crate) fn entrance(&self) -> Result<PathBuf> {
         let all = hierarchies()?;
-        // In version 1, containers move to their own groups below this one. In version 2 beside version 1, they stay.
+        // In version 1, containers move to their own groups below this one. In version 2 beside
+        // version 1, they stay.
         let best = all.iter().find(|hierarchy| hierarchy.is_v2);
-        let best = best.or_else(|| all.iter().find(|hierarchy| hierarchy.options.contains("pids"))).or(all.first());
+        let best = best
+            .or_else(|| all.iter().find(|hierarchy| hierarchy.options.contains("pids")))
+            .or(all.first());
         let best = best.context("no control groups are mounted on this machine")?;
         Ok(best.mount.join(&self.path).join(HOST).join("cgroup.procs"))
     }
 
-    /// Limits the processes of the space to a percentage of one processor. `None` removes the limit.
+    /// Limits the processes of the space to a percentage of one processor. `None` removes the
+    /// limit.
     pub(crate) fn limit_processor(&self, percent: Option<u32>) -> Result<()> {
         let (group, is_v2) = self.processor_group()?;
         // The period is 100,000 microseconds.
@@ -104,7 +114,8 @@ impl Cgroup {
             return Ok(fs::write(group.join("cpu.max"), quota.as_deref().unwrap_or("max"))?);
         }
 
-        // In version 1, the processes have entered only one hierarchy. Those that have ended cannot move.
+        // In version 1, the processes have entered only one hierarchy. Those that have ended cannot
+        // move.
         for process in self.processes()? {
             let _ = fs::write(group.join("cgroup.procs"), process.pid.to_string());
         }
@@ -120,8 +131,12 @@ impl Cgroup {
 
     /// Returns the directory that limits processor time, and whether it is of version 2.
     fn processor_group(&self) -> Result<(PathBuf, bool)> {
-        let mut groups = hierarchies()?.into_iter().map(|one| (one.mount.join(&self.path).join(HOST), one.is_v2));
-        let limits = |group: &Path| group.join("cpu.max").exists() || group.join("cpu.cfs_quota_us").exists();
+        let mut groups = hierarchies()?
+            .into_iter()
+            .map(|one| (one.mount.join(&self.path).join(HOST), one.is_v2));
+        let limits = |group: &Path| {
+            group.join("cpu.max").exists() || group.join("cpu.cfs_quota_us").exists()
+        };
         groups
             .find(|(group, _)| limits(group))
             .context("the control groups of this machine cannot limit processor time")
@@ -139,7 +154,8 @@ impl Cgroup {
     /// Sends `SIGKILL` to all processes in the group and below, until none is left.
     pub(crate) fn kill(&self) -> Result<()> {
         for directory in self.directories()? {
-            // Kills all processes in one step, but only in version 2 since Linux 5.14. The loop below works everywhere.
+            // Kills all processes in one step, but only in version 2 since Linux 5.14. The loop
+            // below works everywhere.
             let _ = fs::write(directory.join("cgroup.kill"), "1");
         }
         until_blocking(&format!("end of the processes in {}", self.name()), BOUND, || {
@@ -151,14 +167,17 @@ impl Cgroup {
         })
     }
 
-    /// Removes the group and all groups below from every hierarchy. They must not contain processes. Succeeds if there is no
-    /// group.
+    /// Removes the group and all groups below from every hierarchy. They must not contain
+    /// processes. Succeeds if there is no group.
     pub(crate) fn remove(&self) -> Result<()> {
         for directory in self.directories()? {
             // A process that has just ended may still keep its group busy for a moment.
-            until_blocking(&format!("removal of {}", directory.display()), BOUND, || Ok(remove(&directory)?))?;
+            until_blocking(&format!("removal of {}", directory.display()), BOUND, || {
+                Ok(remove(&directory)?)
+            })?;
         }
-        // The parent of all testbeds is removed with the last one. This fails while there is another.
+        // The parent of all testbeds is removed with the last one. This fails while there is
+        // another.
         for hierarchy in hierarchies()? {
             let _ = fs::remove_dir(hierarchy.mount.join(ROOT));
         }
@@ -190,7 +209,8 @@ fn below(directory: &Path) -> Vec<PathBuf> {
     entries.map(|entry| entry.path()).filter(|path| path.is_dir()).collect()
 }
 
-/// Copies processors and memory nodes from the parent. Without them, no process can enter a new group of the controller cpuset.
+/// Copies processors and memory nodes from the parent. Without them, no process can enter a new
+/// group of the controller cpuset.
 fn inherit(above: &Path, group: &Path) -> Result<()> {
     for file in ["cpuset.cpus", "cpuset.mems"] {
         fs::write(group.join(file), fs::read_to_string(above.join(file))?)?;
@@ -200,12 +220,14 @@ fn inherit(above: &Path, group: &Path) -> Result<()> {
 
 fn delegate(group: &Path) -> Result<()> {
     let controllers = fs::read_to_string(group.join("cgroup.controllers"))?;
-    let all: Vec<String> = controllers.split_whitespace().map(|controller| format!("+{controller}")).collect();
+    let all: Vec<String> =
+        controllers.split_whitespace().map(|controller| format!("+{controller}")).collect();
     if all.is_empty() {
         return Ok(());
     }
     let file = group.join("cgroup.subtree_control");
-    fs::write(&file, all.join(" ")).with_context(|| format!("passing controllers on in {}", file.display()))
+    fs::write(&file, all.join(" "))
+        .with_context(|| format!("passing controllers on in {}", file.display()))
 }
 
 fn hierarchies() -> Result<Vec<Hierarchy>> {
@@ -216,10 +238,16 @@ fn parse(mounts: &str) -> Vec<Hierarchy> {
     let mut found = Vec::new();
     for line in mounts.lines() {
         let fields: Vec<&str> = line.split(' ').collect();
-        let [_, mount, kind @ ("cgroup" | "cgroup2"), options, ..] = fields.as_slice() else { continue };
+        let [_, mount, kind @ ("cgroup" | "cgroup2"), options, ..] = fields.as_slice() else {
+            continue;
+        };
         let mount = PathBuf::from(mount);
         if mount.starts_with("/sys/fs/cgroup") {
-            found.push(Hierarchy { mount, is_v2: *kind == "cgroup2", options: (*options).to_owned() });
+            found.push(Hierarchy {
+                mount,
+                is_v2: *kind == "cgroup2",
+                options: (*options).to_owned(),
+            });
         }
     }
     found

@@ -5,8 +5,8 @@ use std::process::{Command, Stdio};
 
 use anyhow::{Context as _, Result, bail};
 
-/// Runs `command` and returns its standard output. Fails if it cannot be started or returns an error; the message contains the
-/// command and its standard error.
+/// Runs `command` and returns its standard output. Fails if it cannot be started or returns an
+/// error; the message contains the command and its standard error.
 pub fn run(command: &mut Command) -> Result<String> {
     finish(command, None)
 }
@@ -44,7 +44,9 @@ mod tests {
     #[test]
     fn returns_output_or_error() {
         assert_eq!(run_with(&mut Command::new("cat"), "words").unwrap(), "words");
-        let message = run(Command::new("sh").args(["-c", "echo the reason >&2; exit 4"])).unwrap_err().to_string();
+        let message = run(Command::new("sh").args(["-c", "echo the reason >&2; exit 4"]))
+            .unwrap_err()
+            .to_string();
         assert!(message.contains("the reason") && message.contains('4'), "{message}");
     }
 }

@@ -30,8 +30,9 @@ pub struct Image {
 }
 
 impl Image {
-    /// Returns `verbund.de/testbed/busybox:1`: a shell and the usual tools, from Debian's busybox-static. As process 1, `sh`
-    /// ignores SIGTERM, so scripts must begin with `trap 'exit 0' TERM`. Fails if busybox is missing or not static.
+    /// Returns `verbund.de/testbed/busybox:1`: a shell and the usual tools, from Debian's
+    /// busybox-static. As process 1, `sh` ignores SIGTERM, so scripts must begin with
+    /// `trap 'exit 0' TERM`. Fails if busybox is missing or not static.
     pub fn busybox() -> Result<Self> {
         let image = Self::with_files("verbund.de/testbed/busybox:1", [])?.and_busybox()?;
         Ok(image.runs(["/bin/sh"]))
@@ -43,8 +44,9 @@ impl Image {
         Ok(image.runs(["/bin/busybox", "sleep", "2147483647"]))
     }
 
-    /// Returns an image with just these files. `reference` is its full name with a tag, such as `verbund.de/testbed/guard:1`.
-    /// Fails if two different files have the same path, or if the reference is not full.
+    /// Returns an image with just these files. `reference` is its full name with a tag, such as
+    /// `verbund.de/testbed/guard:1`. Fails if two different files have the same path, or if the
+    /// reference is not full.
     pub fn with_files(reference: &str, files: impl IntoIterator<Item = ImageFile>) -> Result<Self> {
         let (repository, tag) = reference.rsplit_once(':').unwrap_or_default();
         let full = repository.split_once('/').is_some_and(|(host, _)| host.contains('.'));
@@ -54,7 +56,8 @@ impl Image {
         );
 
         let (entries, command) = (BTreeMap::new(), Vec::new());
-        let mut image = Self { reference: reference.to_owned(), entries, command, stop_signal: None };
+        let mut image =
+            Self { reference: reference.to_owned(), entries, command, stop_signal: None };
         for directory in ["etc", "proc", "sys", "dev", "run", "tmp"] {
             let mode = if directory == "tmp" { 0o1777 } else { 0o755 };
             image.entries.insert(directory.into(), Entry::Directory { mode });
@@ -71,11 +74,18 @@ impl Image {
 
     /// Adds busybox and a link for each of its tools. Fails if busybox is missing or not static.
     pub fn and_busybox(mut self) -> Result<Self> {
-        let busybox = on_path("busybox").context("busybox is not on the path; `.ci/kubernetes packages` brings it")?;
+        let busybox = on_path("busybox")
+            .context("busybox is not on the path; `.ci/kubernetes packages` brings it")?;
         let files = ImageFile::program(&busybox, &format!("/{BUSYBOX}"))?;
-        ensure!(files.len() == 1, "{} is not static; `.ci/kubernetes packages` brings one that is", busybox.display());
+        ensure!(
+            files.len() == 1,
+            "{} is not static; `.ci/kubernetes packages` brings one that is",
+            busybox.display()
+        );
         files.into_iter().try_for_each(|file| self.add(file))?;
-        for tool in run(Command::new(&busybox).arg("--list"))?.lines().filter(|tool| *tool != "busybox") {
+        for tool in
+            run(Command::new(&busybox).arg("--list"))?.lines().filter(|tool| *tool != "busybox")
+        {
             // A file with the same name that was added earlier takes precedence.
             let link = Entry::Link { target: "busybox".into() };
             self.entries.entry(Path::new("bin").join(tool)).or_insert(link);
@@ -112,17 +122,24 @@ impl Image {
         &self.reference
     }
 
-    /// Writes the image to a tar archive for `ctr images import`, as an OCI image layout (image-spec 1.1, image-layout.md).
+    /// Writes the image to a tar archive for `ctr images import`, as an OCI image layout
+    /// (image-spec 1.1, image-layout.md).
     pub fn write_to(&self, file: &Path) -> Result<()> {
-        layout::write(self, file).with_context(|| format!("writing the image {} to {}", self.reference, file.display()))
+        layout::write(self, file)
+            .with_context(|| format!("writing the image {} to {}", self.reference, file.display()))
     }
 
-    /// Adds a file. The same file may be added twice, because two programs may need the same library.
+    /// Adds a file. The same file may be added twice, because two programs may need the same
+    /// library.
     fn add(&mut self, file: ImageFile) -> Result<()> {
         let (path, entry) = (file.path().to_owned(), file.into_entry());
         match self.entries.get(&path) {
             Some(there) if *there == entry => {}
-            Some(_) => bail!("the image {} would have two different files at /{}", self.reference, path.display()),
+            Some(_) => bail!(
+                "the image {} would have two different files at /{}",
+                self.reference,
+                path.display()
+            ),
             None => drop(self.entries.insert(path, entry)),
         }
         Ok(())
@@ -141,6 +158,9 @@ mod tests {
         let message = Image::with_files("verbund.de/x:1", twice).unwrap_err().to_string();
         assert!(message.contains("two different files at /a"), "{message}");
         let same = [ImageFile::text("/a", "1", 0o644), ImageFile::text("/a", "1", 0o644)];
-        assert!(Image::with_files("verbund.de/x:1", same).is_ok(), "two programs may need the same library");
+        assert!(
+            Image::with_files("verbund.de/x:1", same).is_ok(),
+            "two programs may need the same library"
+        );
     }
 }

@@ -1,6 +1,7 @@
-//! Whole sites on one machine. Each site has its own network namespace and a real Kubernetes cluster with one node (etcd,
-//! kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, containerd, runc), which runs real containers. Links between
-//! sites can be cut, delayed, or made to lose packets in one direction.
+//! Whole sites on one machine. Each site has its own network namespace and a real Kubernetes
+//! cluster with one node (etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet,
+//! containerd, runc), which runs real containers. Links between sites can be cut, delayed, or made
+//! to lose packets in one direction.
 //!
 //! ```no_run
 //! # use std::{path::Path, process::Command, time::Duration};
@@ -20,21 +21,22 @@
 //! # }
 //! ```
 //!
-//! **The machine itself is out of band.** It has an address on the bridge between the sites ([`Testbed::host`]), which no cut
-//! affects. A test on the machine reaches every site's API server, and a recorder there also receives data from containers of
-//! isolated sites.
+//! **The machine itself is out of band.** It has an address on the bridge between the sites
+//! ([`Testbed::host`]), which no cut affects. A test on the machine reaches every site's API
+//! server, and a recorder there also receives data from containers of isolated sites.
 //!
-//! **Nothing outlives its testbed.** All processes of a site, also those of containers, are in the site's control group.
-//! `/run/verbund-testbed` lists everything that was created. It is removed by [`Testbed::stop`], on drop, and by the next
-//! [`Testbed::new`] after a crash.
+//! **Nothing outlives its testbed.** All processes of a site, also those of containers, are in the
+//! site's control group. `/run/verbund-testbed` lists everything that was created. It is removed by
+//! [`Testbed::stop`], on drop, and by the next [`Testbed::new`] after a crash.
 //!
-//! **Sites alternate between two versions of Kubernetes.** The first site runs the newest, the second the oldest that is supported,
-//! and so on.
+//! **Sites alternate between two versions of Kubernetes.** The first site runs the newest, the
+//! second the oldest that is supported, and so on.
 //!
-//! It needs root, Linux with nftables, and the programs that `.ci/kubernetes` installs and builds. [`Site::start_services`] and
-//! [`Site::install_postgres`] also need those of `.ci/postgres`.
+//! It needs root, Linux with nftables, and the programs that `.ci/kubernetes` installs and builds.
+//! [`Site::start_services`] and [`Site::install_postgres`] also need those of `.ci/postgres`.
 //!
-//! **Never in this crate**: knowledge of Verbund. Only the tests know daemons, agents and workloads.
+//! **Never in this crate**: knowledge of Verbund. Only the tests know daemons, agents and
+//! workloads.
 
 mod binaries;
 mod cgroup;

@@ -33,7 +33,9 @@ async fn main() -> ExitCode {
 async fn act(options: Options) -> Result<()> {
     let directory = &options.directory;
     match &options.action {
-        Action::Up { sites, names, services, postgres } => up(&options, *sites, names, *services, *postgres).await,
+        Action::Up { sites, names, services, postgres } => {
+            up(&options, *sites, names, *services, *postgres).await
+        }
         Action::Down { all } => down(&options, *all).await,
         Action::Status => show::status(directory),
         Action::Shell { site } => shell(&options, site),
@@ -50,7 +52,13 @@ async fn act(options: Options) -> Result<()> {
     }
 }
 
-async fn up(options: &Options, sites: u8, names: &[String], services: bool, postgres: bool) -> Result<()> {
+async fn up(
+    options: &Options,
+    sites: u8,
+    names: &[String],
+    services: bool,
+    postgres: bool,
+) -> Result<()> {
     let names: Vec<&str> = match names {
         [] => NAMES.into_iter().take(sites.into()).collect(),
         names => names.iter().map(String::as_str).collect(),
@@ -109,6 +117,8 @@ fn shell(options: &Options, name: &str) -> Result<()> {
     let shell = std::env::var("SHELL").unwrap_or_else(|_| "/bin/sh".into());
     let mut command = Command::new("nsenter");
     command.arg(format!("--net=/run/netns/{}", space.namespace())).arg("--").arg(shell);
-    command.env("KUBECONFIG", site.kubeconfig()).env("PATH", format!("{}:{path}", programs.display()));
+    command
+        .env("KUBECONFIG", site.kubeconfig())
+        .env("PATH", format!("{}:{path}", programs.display()));
     Err(command.exec()).context("starting the shell")
 }

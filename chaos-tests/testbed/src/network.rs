@@ -1,7 +1,8 @@
 //! Network namespaces, the bridge between them, and packet loss.
 //!
-//! Addresses of testbed `s`, space `n`: the bridge `10.(160+s).0.0/24` with the machine at `.1` and the space at `.(10+n)`,
-//! its pods in `10.(160+s).n.0/24`, its Services in `10.(160+s).(100+n).0/24`.
+//! Addresses of testbed `s`, space `n`: the bridge `10.(160+s).0.0/24` with the machine at `.1` and
+//! the space at `.(10+n)`, its pods in `10.(160+s).n.0/24`, its Services in
+//! `10.(160+s).(100+n).0/24`.
 
 use std::net::Ipv4Addr;
 use std::path::PathBuf;
@@ -63,7 +64,8 @@ pub(crate) fn name_server(slot: u8, number: u8) -> Ipv4Addr {
 pub(crate) fn is_taken(slot: u8) -> Result<bool> {
     let routes = ip(&format!("-4 route show root 10.{}.0.0/16", 160 + slot))?;
     let links = ip("-brief link show")?;
-    Ok(!routes.trim().is_empty() || links.lines().any(|line| line.split([' ', '@']).next() == Some(&bridge(slot))))
+    Ok(!routes.trim().is_empty()
+        || links.lines().any(|line| line.split([' ', '@']).next() == Some(&bridge(slot))))
 }
 
 pub(crate) fn create_bridge(slot: u8) -> Result<()> {
@@ -74,10 +76,12 @@ pub(crate) fn create_bridge(slot: u8) -> Result<()> {
     Ok(())
 }
 
-/// Creates the namespace of a space, connects it to the bridge, and creates the rules for pods, even if there will be none.
+/// Creates the namespace of a space, connects it to the bridge, and creates the rules for pods,
+/// even if there will be none.
 pub(crate) fn create_space(slot: u8, name: &str, number: u8) -> Result<()> {
     let (bridge, namespace) = (bridge(slot), namespace(slot, name));
-    ip(&format!("netns add {namespace}")).with_context(|| format!("making the network namespace of {name}"))?;
+    ip(&format!("netns add {namespace}"))
+        .with_context(|| format!("making the network namespace of {name}"))?;
     ip(&format!("link add {bridge}-{number} type veth peer name eth0 netns {namespace}"))?;
     ip(&format!("link set {bridge}-{number} master {bridge} up"))?;
     ip(&format!("-n {namespace} addr add {}/24 dev eth0", address(slot, number)))?;
@@ -91,10 +95,11 @@ pub(crate) fn create_space(slot: u8, name: &str, number: u8) -> Result<()> {
     Ok(())
 }
 
-/// Pods use the address of their site. Only the API server's Service is redirected, because programs in pods look for it by
-/// themselves. Other Services need kube-proxy.
+/// Pods use the address of their site. Only the API server's Service is redirected, because
+/// programs in pods look for it by themselves. Other Services need kube-proxy.
 fn pod_rules(slot: u8, number: u8) -> String {
-    let (pods, service, address) = (pods(slot, number), first_service(slot, number), address(slot, number));
+    let (pods, service, address) =
+        (pods(slot, number), first_service(slot, number), address(slot, number));
     let lead = format!("ip daddr {service} tcp dport 443 dnat to {address}:6443");
 
     format!(
@@ -116,7 +121,8 @@ fn pod_rules(slot: u8, number: u8) -> String {
     )
 }
 
-/// Drops or passes the packets that a space forwards between its pods and other spaces. The machine itself still reaches the pods.
+/// Drops or passes the packets that a space forwards between its pods and other spaces. The machine
+/// itself still reaches the pods.
 pub(crate) fn set_pods_cut_off(slot: u8, space: &str, cut_off: bool) -> Result<()> {
     let mut rules = String::from("table ip cut\ndelete table ip cut\n");
     if cut_off {
@@ -132,12 +138,13 @@ pub(crate) fn set_pods_cut_off(slot: u8, space: &str, cut_off: bool) -> Result<(
 "
         );
     }
-    run_with(inside(slot, space).args(["nft", "-f", "-"]), &rules).context("changing the links of pods")?;
+    run_with(inside(slot, space).args(["nft", "-f", "-"]), &rules)
+        .context("changing the links of pods")?;
     Ok(())
 }
 
-/// Returns a command that runs inside a space. The caller adds program and arguments. `ip netns exec` would mount a new `/sys`,
-/// which hides the control groups.
+/// Returns a command that runs inside a space. The caller adds program and arguments.
+/// `ip netns exec` would mount a new `/sys`, which hides the control groups.
 pub(crate) fn inside(slot: u8, space: &str) -> Command {
     let mut command = Command::new("nsenter");
     command.arg(format!("--net={}", namespace_file(slot, space).display())).arg("--");
@@ -147,9 +154,12 @@ pub(crate) fn inside(slot: u8, space: &str) -> Command {
 /// Applies all packet losses of the state in one step.
 pub(crate) fn apply_losses(state: &State) -> Result<()> {
     let table = format!("bridge {}", bridge(state.slot));
-    // Declaring the table first makes its deletion valid the first time, too. nft applies the whole file or nothing.
-    let rules = format!("table {table}\ndelete table {table}\ntable {table} {{\n{}}}\n", losses(state));
-    run_with(Command::new("nft").args(["-f", "-"]), &rules).context("changing the links between sites")?;
+    // Declaring the table first makes its deletion valid the first time, too. nft applies the whole
+    // file or nothing.
+    let rules =
+        format!("table {table}\ndelete table {table}\ntable {table} {{\n{}}}\n", losses(state));
+    run_with(Command::new("nft").args(["-f", "-"]), &rules)
+        .context("changing the links between sites")?;
     Ok(())
 }
 
@@ -161,8 +171,11 @@ fn losses(state: &State) -> String {
     }
     for loss in &state.losses {
         let (Some(from), Some(to)) = (at(&loss.from), at(&loss.to)) else { continue };
-        let chance =
-            if loss.permille >= 1000 { String::new() } else { format!("numgen random mod 1000 < {} ", loss.permille) };
+        let chance = if loss.permille >= 1000 {
+            String::new()
+        } else {
+            format!("numgen random mod 1000 < {} ", loss.permille)
+        };
         rules += &format!("  ip saddr {from} ip daddr {to} {chance}drop\n");
     }
     rules + " }\n"
@@ -183,7 +196,10 @@ pub(crate) fn remove(state: &State) -> Result<()> {
         ip(&format!("link del {bridge}"))?;
     }
     let table = format!("bridge {bridge}");
-    run_with(Command::new("nft").args(["-f", "-"]), &format!("table {table}\ndelete table {table}\n"))?;
+    run_with(
+        Command::new("nft").args(["-f", "-"]),
+        &format!("table {table}\ndelete table {table}\n"),
+    )?;
     Ok(())
 }
 
@@ -205,7 +221,11 @@ mod tests {
             slot: 3,
             directory: "/nowhere".into(),
             owner: None,
-            spaces: BTreeMap::from([("a".into(), space(1)), ("b".into(), space(2)), ("c".into(), space(3))]),
+            spaces: BTreeMap::from([
+                ("a".into(), space(1)),
+                ("b".into(), space(2)),
+                ("c".into(), space(3)),
+            ]),
             losses: vec![
                 Loss { from: "a".into(), to: "b".into(), permille: 200 },
                 Loss { from: "b".into(), to: "a".into(), permille: 1000 },
@@ -216,10 +236,16 @@ mod tests {
 
         let rules = losses(&state);
         assert!(
-            rules.contains("ip saddr 10.163.0.11 ip daddr 10.163.0.12 numgen random mod 1000 < 200 drop"),
+            rules.contains(
+                "ip saddr 10.163.0.11 ip daddr 10.163.0.12 numgen random mod 1000 < 200 drop"
+            ),
             "{rules}"
         );
         assert!(rules.contains("ip saddr 10.163.0.12 ip daddr 10.163.0.11 drop"), "{rules}");
-        assert!(rules.contains("ip saddr 10.163.0.13 drop") && rules.contains("ip daddr 10.163.0.13 drop"), "{rules}");
+        assert!(
+            rules.contains("ip saddr 10.163.0.13 drop")
+                && rules.contains("ip daddr 10.163.0.13 drop"),
+            "{rules}"
+        );
     }
 }

@@ -9,7 +9,12 @@ use clap::{Parser, Subcommand};
 #[command(name = "verbund-testbed")]
 pub(crate) struct Options {
     /// Directory for the sites' data and logs.
-    #[arg(long, global = true, env = "VERBUND_TESTBED_DIR", default_value = "/var/lib/verbund-testbed")]
+    #[arg(
+        long,
+        global = true,
+        env = "VERBUND_TESTBED_DIR",
+        default_value = "/var/lib/verbund-testbed"
+    )]
     pub(crate) directory: PathBuf,
     #[command(subcommand)]
     pub(crate) action: Action,

@@ -1,4 +1,5 @@
-//! Processes by pid and start time, so that a signal never reaches another process to which the system gave the same pid.
+//! Processes by pid and start time, so that a signal never reaches another process to which the
+//! system gave the same pid.
 
 use std::fs::{OpenOptions, read_to_string};
 use std::path::{Path, PathBuf};
@@ -30,8 +31,10 @@ impl ProcessId {
     /// Returns the process that has this pid now. `None` if there is none, or only a zombie.
     #[must_use]
     pub fn of(pid: u32) -> Option<Self> {
-        let Stat { state, threads, started, .. } = Stat::parse(&read_to_string(format!("/proc/{pid}/stat")).ok()?)?;
-        // The main thread of a killed program is a zombie while other threads still end. Its ports stay in use until they have.
+        let Stat { state, threads, started, .. } =
+            Stat::parse(&read_to_string(format!("/proc/{pid}/stat")).ok()?)?;
+        // The main thread of a killed program is a zombie while other threads still end. Its ports
+        // stay in use until they have.
         let ended = state == 'X' || (state == 'Z' && threads <= 1);
         (!ended).then_some(Self { pid, started })
     }
@@ -57,7 +60,8 @@ impl ProcessId {
         if !self.is_alive() {
             bail!(gone());
         }
-        pidfd_send_signal(handle, signal).with_context(|| format!("signalling process {}", self.pid))
+        pidfd_send_signal(handle, signal)
+            .with_context(|| format!("signalling process {}", self.pid))
     }
 }
 
@@ -72,7 +76,8 @@ struct Stat {
 
 impl Stat {
     fn parse(stat: &str) -> Option<Self> {
-        // Field 2 is the name in parentheses, which may contain any characters, including spaces and parentheses.
+        // Field 2 is the name in parentheses, which may contain any characters, including spaces
+        // and parentheses.
         let fields: Vec<&str> = stat.rsplit_once(')')?.1.split_whitespace().collect();
         let number = |field: usize| fields.get(field - 3)?.parse::<u64>().ok();
         Some(Self {
@@ -99,7 +104,10 @@ impl Usage {
     fn parse(status: &str, stat: &str, ticks_per_second: u64) -> Result<Self> {
         let bytes = |field: &str| -> Result<u64> {
             let line = status.lines().find_map(|line| line.strip_prefix(field));
-            let kib = line.with_context(|| format!("no {field} in status"))?.trim().trim_end_matches("kB");
+            let kib = line
+                .with_context(|| format!("no {field} in status"))?
+                .trim()
+                .trim_end_matches("kB");
             Ok(kib.trim().parse::<u64>()? * 1024)
         };
         let ticks = Stat::parse(stat).context("unexpected format of stat")?.cpu_ticks;
@@ -131,10 +139,13 @@ impl Process {
         let file = OpenOptions::new().create(true).append(true).open(log);
         let file = file.with_context(|| format!("opening the log {}", log.display()))?;
         command.stdin(Stdio::null()).stdout(file.try_clone()?).stderr(file);
-        let child = command.spawn().with_context(|| format!("starting {name} ({:?})", command.get_program()))?;
+        let child = command
+            .spawn()
+            .with_context(|| format!("starting {name} ({:?})", command.get_program()))?;
         // The pid belongs to the child until it is waited for, even if it has ended already.
         let stat = read_to_string(format!("/proc/{}/stat", child.id()))?;
-        let started = Stat::parse(&stat).with_context(|| format!("reading when {name} started"))?.started;
+        let started =
+            Stat::parse(&stat).with_context(|| format!("reading when {name} started"))?.started;
         let id = ProcessId { pid: child.id(), started };
         Ok(Self { name: name.to_owned(), id, child: Some(child), log: log.to_owned(), kept: false })
     }
@@ -173,7 +184,12 @@ impl Process {
             return Ok(());
         }
         let status = status.map(|status| format!(" ({status})")).unwrap_or_default();
-        bail!("{} ended{status}; its log {} ends with:\n{}", self.name, self.log.display(), self.log_tail())
+        bail!(
+            "{} ended{status}; its log {} ends with:\n{}",
+            self.name,
+            self.log.display(),
+            self.log_tail()
+        )
     }
 
     /// Reads memory and processor time. Fails if the process has ended.
@@ -191,16 +207,23 @@ impl Process {
         self.end()
     }
 
-    /// Sends `SIGTERM`, and waits for the end. Fails, and kills the process, if it still runs after `bound`.
+    /// Sends `SIGTERM`, and waits for the end. Fails, and kills the process, if it still runs after
+    /// `bound`.
     pub fn terminate(mut self, bound: Duration) -> Result<ExitStatus> {
         self.signal(Signal::TERM)?;
         self.wait(bound)
     }
 
-    /// Waits until the process ends by itself. Fails if it still runs after `bound`, or if another process started it.
+    /// Waits until the process ends by itself. Fails if it still runs after `bound`, or if another
+    /// process started it.
     pub fn wait(&mut self, bound: Duration) -> Result<ExitStatus> {
-        let child = self.child.as_mut().with_context(|| format!("{} is not a child of this process", self.name))?;
-        until_blocking(&format!("end of {}", self.name), bound, || child.try_wait()?.context("the process still runs"))
+        let child = self
+            .child
+            .as_mut()
+            .with_context(|| format!("{} is not a child of this process", self.name))?;
+        until_blocking(&format!("end of {}", self.name), bound, || {
+            child.try_wait()?.context("the process still runs")
+        })
     }
 
     /// Lets the process keep running on drop.
@@ -242,7 +265,10 @@ mod tests {
 
     #[test]
     fn parses_stat_of_a_name_with_parentheses() {
-        assert_eq!(Stat::parse(STAT), Some(Stat { state: 'S', cpu_ticks: 200, threads: 1, started: 4711 }));
+        assert_eq!(
+            Stat::parse(STAT),
+            Some(Stat { state: 'S', cpu_ticks: 200, threads: 1, started: 4711 })
+        );
         assert!(ProcessId::own().unwrap().is_alive());
     }
 
@@ -286,7 +312,8 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let log = directory.path().join("log");
         let mut command = Command::new("sh");
-        let mut process = Process::spawn("shell", command.args(["-c", "echo last words; exit 3"]), &log).unwrap();
+        let mut process =
+            Process::spawn("shell", command.args(["-c", "echo last words; exit 3"]), &log).unwrap();
         assert_eq!(process.wait(Duration::from_secs(30)).unwrap().code(), Some(3));
         let message = process.expect_running().unwrap_err().to_string();
         assert!(message.contains("last words") && message.contains("status: 3"), "{message}");

@@ -5,10 +5,14 @@ use anyhow::{Result, bail};
 /// If this variable is 1, tests that need root are skipped with a message.
 const WITHOUT: &str = "VERBUND_WITHOUT_ROOT";
 
-/// Returns true if a test of the testbed can run. Without root, returns false, with a message on standard error, if
-/// `VERBUND_WITHOUT_ROOT=1` allows that, and fails otherwise.
+/// Returns true if a test of the testbed can run. Without root, returns false, with a message on
+/// standard error, if `VERBUND_WITHOUT_ROOT=1` allows that, and fails otherwise.
 pub fn may_run(what: &str) -> Result<bool> {
-    decide(what, rustix::process::geteuid().is_root(), std::env::var(WITHOUT).is_ok_and(|value| value == "1"))
+    decide(
+        what,
+        rustix::process::geteuid().is_root(),
+        std::env::var(WITHOUT).is_ok_and(|value| value == "1"),
+    )
 }
 
 /// Fails unless this process is root.
@@ -16,7 +20,9 @@ pub(crate) fn demand() -> Result<()> {
     if rustix::process::geteuid().is_root() {
         return Ok(());
     }
-    bail!("a testbed needs root: it makes network namespaces, mounts and control groups; run it with sudo")
+    bail!(
+        "a testbed needs root: it makes network namespaces, mounts and control groups; run it with sudo"
+    )
 }
 
 fn decide(what: &str, root: bool, without: bool) -> Result<bool> {
@@ -27,7 +33,9 @@ fn decide(what: &str, root: bool, without: bool) -> Result<bool> {
             Ok(false)
         }
         (false, false) => {
-            bail!("{what}: needs root. Run it with sudo, or set {WITHOUT}=1 to leave out what needs root")
+            bail!(
+                "{what}: needs root. Run it with sudo, or set {WITHOUT}=1 to leave out what needs root"
+            )
         }
     }
 }

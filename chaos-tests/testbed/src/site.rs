@@ -28,7 +28,8 @@ use crate::wait::until;
 pub use databases::DatabasePrograms;
 pub use postgres::{WEB_IMAGE, postgres_image};
 
-/// A [`Space`] with a real cluster of one node, which has the site's name. Clones refer to the same site.
+/// A [`Space`] with a real cluster of one node, which has the site's name. Clones refer to the same
+/// site.
 #[derive(Clone, Debug)]
 pub struct Site {
     space: Space,
@@ -61,7 +62,11 @@ impl Site {
     pub(crate) fn known(space: Space, binaries: Binaries) -> Self {
         let (layout, components) = {
             let state = lock(&space.shared);
-            let components = state.spaces.get(space.name()).map(|space| space.components.clone()).unwrap_or_default();
+            let components = state
+                .spaces
+                .get(space.name())
+                .map(|space| space.components.clone())
+                .unwrap_or_default();
             (Layout::of(&state, space.name()), components)
         };
         let known = |(component, id): (Component, ProcessId)| {
@@ -83,8 +88,8 @@ impl Site {
         self.layout.api()
     }
 
-    /// Returns the kubeconfig with the rights of `system:masters`. It works in every space and on the machine itself, as far as
-    /// links allow.
+    /// Returns the kubeconfig with the rights of `system:masters`. It works in every space and on
+    /// the machine itself, as far as links allow.
     #[must_use]
     pub fn kubeconfig(&self) -> PathBuf {
         self.layout.kubeconfig("admin")
@@ -95,11 +100,13 @@ impl Site {
         self.layout.log(component.name())
     }
 
-    /// Returns all changes to objects since the first start of the cluster, as logged by the API server (`audit.k8s.io/v1`,
-    /// `Event`), except changes by nodes and by Kubernetes itself. Fails if the cluster was never started.
+    /// Returns all changes to objects since the first start of the cluster, as logged by the API
+    /// server (`audit.k8s.io/v1`, `Event`), except changes by nodes and by Kubernetes itself. Fails
+    /// if the cluster was never started.
     pub fn changes(&self) -> Result<Vec<Value>> {
         let file = self.layout.audit();
-        let text = fs::read_to_string(&file).with_context(|| format!("reading {}", file.display()))?;
+        let text =
+            fs::read_to_string(&file).with_context(|| format!("reading {}", file.display()))?;
         // The last line may be incomplete.
         let whole = text.rsplit_once('\n').map_or("", |(whole, _)| whole);
         whole.lines().map(|line| serde_json::from_str(line).context("the audit log")).collect()
@@ -116,8 +123,9 @@ impl Site {
         cluster::client(&self.kubeconfig()).await
     }
 
-    /// Runs kubectl with the rights of [`Site::kubeconfig`], and returns its output. Only its own `--request-timeout` and
-    /// `--timeout` limit its time. If it fails, the error contains its output.
+    /// Runs kubectl with the rights of [`Site::kubeconfig`], and returns its output. Only its own
+    /// `--request-timeout` and `--timeout` limit its time. If it fails, the error contains its
+    /// output.
     pub async fn kubectl(&self, arguments: &[&str]) -> Result<String> {
         let mut command = self.kubectl_command(arguments);
         tokio::task::spawn_blocking(move || run(&mut command)).await?
@@ -130,12 +138,14 @@ impl Site {
         tokio::task::spawn_blocking(move || run_with(&mut command, &manifest)).await?
     }
 
-    /// Offers `count` persistent volumes of this size. When a claim is deleted, its volume is emptied and offered again.
+    /// Offers `count` persistent volumes of this size. When a claim is deleted, its volume is
+    /// emptied and offered again.
     pub async fn offer_volumes(&self, count: usize, gibibytes: u32) -> Result<()> {
         self.apply(&cluster::offer_volumes(&self.layout, count, gibibytes)?).await.map(drop)
     }
 
-    /// Drops all packets between the site's pods and other sites. Processes that were spawned in the site keep their links.
+    /// Drops all packets between the site's pods and other sites. Processes that were spawned in
+    /// the site keep their links.
     pub fn cut_off_pods(&self) -> Result<()> {
         network::set_pods_cut_off(self.layout.slot(), self.name(), true)
     }
@@ -152,7 +162,8 @@ impl Site {
         Ok(std::fs::copy(authority, folder.join("ca.crt")).map(drop)?)
     }
 
-    /// Loads an image into the site's runtime. Pods use it with `imagePullPolicy: Never`. Fails if the runtime is down.
+    /// Loads an image into the site's runtime. Pods use it with `imagePullPolicy: Never`. Fails if
+    /// the runtime is down.
     pub async fn load(&self, image: &Image) -> Result<()> {
         let name = image.reference().replace(['/', ':'], "_");
         let archive = self.layout.path("images").join(format!("{name}.tar"));
@@ -167,13 +178,16 @@ impl Site {
         .await?
     }
 
-    /// Loads the only image of an archive into the site's runtime under this reference, as if it had been pulled. Fails if the
-    /// runtime is down.
+    /// Loads the only image of an archive into the site's runtime under this reference, as if it
+    /// had been pulled. Fails if the runtime is down.
     pub async fn load_archive(&self, archive: &Path, reference: &str) -> Result<()> {
-        // Without a base name, `ctr` adds a second name with the date, under which Kubernetes may look for the image in vain.
+        // Without a base name, `ctr` adds a second name with the date, under which Kubernetes may
+        // look for the image in vain.
         let base = reference.rsplit_once(':').map_or(reference, |(base, _tag)| base);
         let mut import = self.ctr()?;
-        import.args(["images", "import", "--base-name", base, "--index-name", reference]).arg(archive);
+        import
+            .args(["images", "import", "--base-name", base, "--index-name", reference])
+            .arg(archive);
         tokio::task::spawn_blocking(move || run(&mut import)).await?.map(drop)
     }
 
@@ -195,7 +209,8 @@ impl Site {
         self.processes().get(&component).is_some_and(Process::is_alive)
     }
 
-    /// Sends `SIGKILL` to a component. Containers keep running without the kubelet and without containerd.
+    /// Sends `SIGKILL` to a component. Containers keep running without the kubelet and without
+    /// containerd.
     pub fn kill(&self, component: Component) -> Result<()> {
         let process = self.processes().remove(&component);
         process.with_context(|| format!("{component} of {} was not started", self.name()))?.kill()
@@ -227,8 +242,8 @@ impl Site {
         state.save()
     }
 
-    /// Kills all processes of the site immediately, as in a power failure: cluster, containers, and processes that were spawned
-    /// here. Data on disk stays.
+    /// Kills all processes of the site immediately, as in a power failure: cluster, containers, and
+    /// processes that were spawned here. Data on disk stays.
     pub async fn power_off(&self) -> Result<()> {
         let (state, name) = (lock(&self.space.shared).clone(), self.name().to_owned());
         let processes = std::mem::take(&mut *self.processes());
@@ -240,17 +255,18 @@ impl Site {
         .await?
     }
 
-    /// Starts the cluster with the data on disk, and waits until its node is ready. Does not restart processes that were spawned
-    /// in the site.
+    /// Starts the cluster with the data on disk, and waits until its node is ready. Does not
+    /// restart processes that were spawned in the site.
     pub async fn power_on(&self) -> Result<()> {
         self.boot().await
     }
 
-    /// Starts all components that do not run, and waits until the node is ready. Fails if a component ends or is not ready in
-    /// time; the message ends with its log.
+    /// Starts all components that do not run, and waits until the node is ready. Fails if a
+    /// component ends or is not ready in time; the message ends with its log.
     pub(crate) async fn boot(&self) -> Result<()> {
         fs::create_dir_all(self.layout.run())?;
-        // After a power failure that another process caused, the state still lists the components that have ended.
+        // After a power failure that another process caused, the state still lists the components
+        // that have ended.
         self.processes().retain(|_, process| process.is_alive());
 
         for component in [Component::Etcd, Component::Containerd, Component::ApiServer] {
@@ -271,7 +287,8 @@ impl Site {
         for component in [Component::ControllerManager, Component::Scheduler, Component::Kubelet] {
             self.ensure_started(component)?;
         }
-        self.wait_for(Component::Kubelet, || cluster::node_is_ready(&client, self.name(), began)).await
+        self.wait_for(Component::Kubelet, || cluster::node_is_ready(&client, self.name(), began))
+            .await
     }
 
     /// Lets the cluster keep running on drop.
@@ -289,13 +306,18 @@ impl Site {
     }
 
     /// Waits for a condition. Fails as soon as a started component ends.
-    async fn wait_for<F>(&self, component: Component, mut condition: impl FnMut() -> F) -> Result<()>
+    async fn wait_for<F>(
+        &self,
+        component: Component,
+        mut condition: impl FnMut() -> F,
+    ) -> Result<()>
     where
         F: Future<Output = Result<()>>,
     {
         let what = format!("{component} of {}", self.name());
         let waited = until(&what, || {
-            let dead = self.processes().values_mut().find_map(|process| process.expect_running().err());
+            let dead =
+                self.processes().values_mut().find_map(|process| process.expect_running().err());
             let look = condition();
             async {
                 match dead {
@@ -305,7 +327,10 @@ impl Site {
             }
         });
         let log = self.layout.log(component.name());
-        waited.await.with_context(|| format!("the log {} ends with:\n{}", log.display(), tail(&log)))?.0
+        waited
+            .await
+            .with_context(|| format!("the log {} ends with:\n{}", log.display(), tail(&log)))?
+            .0
     }
 
     fn kubectl_command(&self, arguments: &[&str]) -> Command {
@@ -318,7 +343,9 @@ impl Site {
 
     fn with<T>(&self, component: Component, act: impl FnOnce(&Process) -> Result<T>) -> Result<T> {
         let processes = self.processes();
-        act(processes.get(&component).with_context(|| format!("{component} of {} was not started", self.name()))?)
+        act(processes
+            .get(&component)
+            .with_context(|| format!("{component} of {} was not started", self.name()))?)
     }
 
     fn processes(&self) -> MutexGuard<'_, BTreeMap<Component, Process>> {

@@ -1,5 +1,5 @@
-//! A list of everything that a testbed has created. It is on disk, so that another process or the next run after a crash can
-//! remove it.
+//! A list of everything that a testbed has created. It is on disk, so that another process or the
+//! next run after a crash can remove it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File, OpenOptions};
@@ -14,10 +14,12 @@ use crate::process::ProcessId;
 
 /// Directory that a restart of the machine clears, like namespaces, mounts and groups.
 const ROOT: &str = "/run/verbund-testbed";
-/// Maximum number of testbeds on one machine. Each has its own network, `10.160.0.0/16` and following.
+/// Maximum number of testbeds on one machine. Each has its own network, `10.160.0.0/16` and
+/// following.
 const SLOTS: u8 = 32;
 /// Kernel settings that a kubelet changes for the whole machine.
-const SETTINGS: [&str; 4] = ["vm/overcommit_memory", "vm/panic_on_oom", "kernel/panic", "kernel/panic_on_oops"];
+const SETTINGS: [&str; 4] =
+    ["vm/overcommit_memory", "vm/panic_on_oom", "kernel/panic", "kernel/panic_on_oops"];
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct State {
@@ -52,8 +54,8 @@ pub(crate) struct Loss {
 }
 
 impl State {
-    /// Takes a free slot for a testbed in `directory`, after removing the remains of crashed runs. Fails without root, if there
-    /// is a testbed in this directory, or if no slot is free.
+    /// Takes a free slot for a testbed in `directory`, after removing the remains of crashed runs.
+    /// Fails without root, if there is a testbed in this directory, or if no slot is free.
     pub(crate) fn claim(directory: &Path) -> Result<Self> {
         let _lock = lock()?;
         for state in all()? {
@@ -69,7 +71,8 @@ impl State {
             if others.iter().any(|other| other.slot == slot) || network::is_taken(slot)? {
                 continue;
             }
-            let settings = others.first().map_or_else(read_settings, |other| other.settings.clone());
+            let settings =
+                others.first().map_or_else(read_settings, |other| other.settings.clone());
             let state = Self {
                 slot,
                 directory: directory.to_owned(),
@@ -83,13 +86,16 @@ impl State {
             return Ok(state);
         }
 
-        bail!("all {SLOTS} testbeds of this machine are taken, or 10.160.0.0 and following are in use")
+        bail!(
+            "all {SLOTS} testbeds of this machine are taken, or 10.160.0.0 and following are in use"
+        )
     }
 
     /// Writes the state to disk.
     pub(crate) fn save(&self) -> Result<()> {
         let run = self.run();
-        fs::create_dir_all(&run).with_context(|| format!("making {} (it needs root)", run.display()))?;
+        fs::create_dir_all(&run)
+            .with_context(|| format!("making {} (it needs root)", run.display()))?;
         let new = run.join("state.new");
         fs::write(&new, serde_json::to_vec_pretty(self)?).context("writing the testbed's state")?;
         fs::rename(&new, run.join("state.json")).context("writing the testbed's state")
@@ -98,12 +104,14 @@ impl State {
     /// Removes the state from disk.
     pub(crate) fn forget(&self) -> Result<()> {
         if self.run().exists() {
-            fs::remove_dir_all(self.run()).with_context(|| format!("removing {}", self.run().display()))?;
+            fs::remove_dir_all(self.run())
+                .with_context(|| format!("removing {}", self.run().display()))?;
         }
         Ok(())
     }
 
-    /// Returns the directory for sockets and runtime state. It is short, because the path of a socket may have at most 107 bytes.
+    /// Returns the directory for sockets and runtime state. It is short, because the path of a
+    /// socket may have at most 107 bytes.
     pub(crate) fn run(&self) -> PathBuf {
         Path::new(ROOT).join(self.slot.to_string())
     }
@@ -117,7 +125,11 @@ pub(crate) fn all() -> Result<Vec<State>> {
         if file.exists() {
             let bytes = fs::read(&file).with_context(|| format!("reading {}", file.display()))?;
             let state = serde_json::from_slice(&bytes);
-            found.push(state.with_context(|| format!("{} is damaged; restart the machine", file.display()))?);
+            found.push(
+                state.with_context(|| {
+                    format!("{} is damaged; restart the machine", file.display())
+                })?,
+            );
         }
     }
     Ok(found)
@@ -147,6 +159,8 @@ pub(crate) fn restore_settings(state: &State) -> Result<()> {
 }
 
 fn read_settings() -> BTreeMap<String, String> {
-    let read = |name: &&str| Some(((*name).to_owned(), fs::read_to_string(Path::new("/proc/sys").join(name)).ok()?));
+    let read = |name: &&str| {
+        Some(((*name).to_owned(), fs::read_to_string(Path::new("/proc/sys").join(name)).ok()?))
+    };
     SETTINGS.iter().filter_map(read).collect()
 }

@@ -16,8 +16,9 @@ use crate::state::{self, State};
 const POD_LINKS: &str = "/var/log/containers";
 const NETWORK_RESULTS: &str = "/var/lib/cni/results";
 
-/// Ends all processes, and removes all mounts, namespaces, groups and files of a testbed, except logs. Can be repeated. If
-/// something cannot be removed, this fails and keeps the state for another try.
+/// Ends all processes, and removes all mounts, namespaces, groups and files of a testbed, except
+/// logs. Can be repeated. If something cannot be removed, this fails and keeps the state for
+/// another try.
 pub(crate) fn tear_down(state: &State) -> Result<()> {
     end_processes(state)?;
     for name in state.spaces.keys() {
@@ -30,8 +31,8 @@ pub(crate) fn tear_down(state: &State) -> Result<()> {
     state.forget()
 }
 
-/// Kills all processes in a space immediately, as in a power failure. Clears what a restart of the machine would clear (mounts,
-/// runtime state), and keeps data on disk.
+/// Kills all processes in a space immediately, as in a power failure. Clears what a restart of the
+/// machine would clear (mounts, runtime state), and keeps data on disk.
 pub(crate) fn power_off(state: &State, space: &str) -> Result<()> {
     Cgroup::of_space(state.slot, space).kill()?;
     clear_runtime(state, space)
@@ -63,12 +64,14 @@ fn clear_runtime(state: &State, name: &str) -> Result<()> {
     let layout = Layout::of(state, name);
     remove_shim_sockets(&layout.run());
     for mount in mounts_below(&[layout.run(), layout.directory()])? {
-        unmount(&mount, UnmountFlags::DETACH).with_context(|| format!("unmounting {}", mount.display()))?;
+        unmount(&mount, UnmountFlags::DETACH)
+            .with_context(|| format!("unmounting {}", mount.display()))?;
     }
     remove(&layout.run())
 }
 
-/// Removes the sockets of shims. A shim keeps its socket outside of containerd's state, and writes the path to a file there.
+/// Removes the sockets of shims. A shim keeps its socket outside of containerd's state, and writes
+/// the path to a file there.
 fn remove_shim_sockets(run: &Path) {
     let tasks = run.join("containerd/io.containerd.runtime.v2.task/k8s.io");
     for task in fs::read_dir(tasks).into_iter().flatten().flatten() {
@@ -89,22 +92,25 @@ fn left_elsewhere(state: &State, name: &str, layout: &Layout) -> Result<()> {
 
 /// Returns the kubelet's links to container logs, and the results of the network plugins.
 pub(crate) fn files_elsewhere(state: &State, name: &str, layout: &Layout) -> Vec<PathBuf> {
-    let ours = |link: &PathBuf| fs::read_link(link).is_ok_and(|target| target.starts_with(layout.directory()));
+    let ours = |link: &PathBuf| {
+        fs::read_link(link).is_ok_and(|target| target.starts_with(layout.directory()))
+    };
     let mut found: Vec<_> = entries(Path::new(POD_LINKS)).into_iter().filter(ours).collect();
-    // A pod has one result for our network, `<network>-<sandbox>-eth0`, and one for its loopback, which does not contain the name
-    // of the network.
+    // A pod has one result for our network, `<network>-<sandbox>-eth0`, and one for its loopback,
+    // which does not contain the name of the network.
     let network = format!("{}-", network::namespace(state.slot, name));
     let results = entries(Path::new(NETWORK_RESULTS));
     let names = || results.iter().filter_map(|path| Some((path, path.file_name()?.to_str()?)));
-    let sandboxes: Vec<_> =
-        names().filter_map(|(_, name)| name.strip_prefix(&network)?.strip_suffix("-eth0")).collect();
+    let sandboxes: Vec<_> = names()
+        .filter_map(|(_, name)| name.strip_prefix(&network)?.strip_suffix("-eth0"))
+        .collect();
     let of_sandbox = |name: &str| sandboxes.iter().any(|sandbox| name.contains(sandbox));
     found.extend(names().filter(|(_, name)| of_sandbox(name)).map(|(path, _)| path.clone()));
     found
 }
 
-/// Removes the directory over which each kubelet mounted its own, together with the last testbed. Removing it earlier would also
-/// remove the mounts of other testbeds.
+/// Removes the directory over which each kubelet mounted its own, together with the last testbed.
+/// Removing it earlier would also remove the mounts of other testbeds.
 fn remove_device_directory(state: &State) -> Result<()> {
     if !state::all()?.iter().any(|other| other.slot != state.slot) {
         // Fails on a machine with its own kubelet, because the directories are not empty.
@@ -120,7 +126,8 @@ fn entries(directory: &Path) -> Vec<PathBuf> {
 
 fn remove(directory: &Path) -> Result<()> {
     if directory.exists() {
-        fs::remove_dir_all(directory).with_context(|| format!("removing {}", directory.display()))?;
+        fs::remove_dir_all(directory)
+            .with_context(|| format!("removing {}", directory.display()))?;
     }
     Ok(())
 }
@@ -129,7 +136,8 @@ fn remove(directory: &Path) -> Result<()> {
 pub(crate) fn mounts_below(directories: &[PathBuf]) -> Result<Vec<PathBuf>> {
     let table = fs::read_to_string("/proc/self/mounts").context("reading the mounts")?;
     let mounts = table.lines().filter_map(|line| line.split(' ').nth(1)).map(PathBuf::from);
-    let mut found: Vec<_> = mounts.filter(|mount| directories.iter().any(|above| mount.starts_with(above))).collect();
+    let mut found: Vec<_> =
+        mounts.filter(|mount| directories.iter().any(|above| mount.starts_with(above))).collect();
     // The table is in the order of mounting.
     found.reverse();
     Ok(found)

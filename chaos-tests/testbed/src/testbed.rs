@@ -22,9 +22,11 @@ use crate::state::{self, SpaceState, State};
 use crate::teardown::tear_down;
 pub use remains::Remains;
 
-/// Maximum length of a site's directory. The kubelet creates sockets in it, and the path of a socket may have at most 107 bytes.
+/// Maximum length of a site's directory. The kubelet creates sockets in it, and the path of a
+/// socket may have at most 107 bytes.
 const LONGEST: usize = 107 - "/kubelet/pod-resources/kubelet.sock".len();
-/// Maximum length of a site's name, which is part of the names of its network namespace and its node.
+/// Maximum length of a site's name, which is part of the names of its network namespace and its
+/// node.
 const LONGEST_NAME: usize = 20;
 
 /// Sites on this machine. Everything in them ends on drop.
@@ -38,11 +40,13 @@ pub struct Testbed {
 }
 
 impl Testbed {
-    /// Creates an empty testbed, whose sites keep their data below `directory`. First removes the remains of crashed runs on this
-    /// machine. Fails without root, or if there is a testbed in this directory.
+    /// Creates an empty testbed, whose sites keep their data below `directory`. First removes the
+    /// remains of crashed runs on this machine. Fails without root, or if there is a testbed in
+    /// this directory.
     pub async fn new(directory: &Path) -> Result<Self> {
         root::demand()?;
-        std::fs::create_dir_all(directory).with_context(|| format!("making {}", directory.display()))?;
+        std::fs::create_dir_all(directory)
+            .with_context(|| format!("making {}", directory.display()))?;
         let directory = directory.canonicalize()?;
         let state = tokio::task::spawn_blocking(move || State::claim(&directory)).await??;
         let testbed = Self::over(state, true);
@@ -58,9 +62,14 @@ impl Testbed {
         root::demand()?;
         let wanted = directory.canonicalize().unwrap_or_else(|_| directory.to_owned());
         let found = state::all()?.into_iter().find(|state| state.directory == wanted);
-        let state = found.with_context(|| format!("no testbed is up in {}", directory.display()))?;
-        let clusters: Vec<_> =
-            state.spaces.iter().filter(|(_, space)| space.cluster).map(|(name, _)| name.clone()).collect();
+        let state =
+            found.with_context(|| format!("no testbed is up in {}", directory.display()))?;
+        let clusters: Vec<_> = state
+            .spaces
+            .iter()
+            .filter(|(_, space)| space.cluster)
+            .map(|(name, _)| name.clone())
+            .collect();
         let testbed = Self::over(state, false);
         for name in clusters {
             let site = Site::known(Space::of(&testbed.shared, &name)?, Binaries::find()?);
@@ -74,9 +83,10 @@ impl Testbed {
         Ok(state::all()?.into_iter().map(|state| state.directory).collect())
     }
 
-    /// Starts a site with namespace, link, control plane and one node, and waits until pods can run. This takes about 5 s and 600
-    /// MB of memory. Fails if the name is in use or is not a DNS label of at most 20 characters, if a program is missing, or if a
-    /// component ends or is not ready in time; the message then ends with its log.
+    /// Starts a site with namespace, link, control plane and one node, and waits until pods can
+    /// run. This takes about 5 s and 600 MB of memory. Fails if the name is in use or is not a DNS
+    /// label of at most 20 characters, if a program is missing, or if a component ends or is not
+    /// ready in time; the message then ends with its log.
     pub async fn site(&self, name: &str) -> Result<Site> {
         let binaries = Binaries::find()?;
         let space = self.make_space(name, true)?;
@@ -119,15 +129,15 @@ impl Testbed {
         self.state().directory.clone()
     }
 
-    /// Ends everything in the testbed, and removes everything except logs. If something cannot be removed, this fails, and the
-    /// next [`Testbed::new`] tries again.
+    /// Ends everything in the testbed, and removes everything except logs. If something cannot be
+    /// removed, this fails, and the next [`Testbed::new`] tries again.
     pub async fn stop(mut self) -> Result<()> {
         self.owned = false;
         tokio::task::spawn_blocking(move || self.clear()).await?
     }
 
-    /// Lets the sites keep running after drop and after the end of this process. [`Testbed::attach`] finds them again. Delays
-    /// end.
+    /// Lets the sites keep running after drop and after the end of this process.
+    /// [`Testbed::attach`] finds them again. Delays end.
     pub fn keep(&mut self) -> Result<()> {
         self.lock_sites().iter().for_each(Site::keep);
         let mut state = self.state();
@@ -138,13 +148,19 @@ impl Testbed {
         Ok(())
     }
 
-    /// Returns all traces of the testbed on this machine. Call it before the end, to check afterwards that nothing is left.
+    /// Returns all traces of the testbed on this machine. Call it before the end, to check
+    /// afterwards that nothing is left.
     pub fn remains(&self) -> Result<Remains> {
         Remains::of(&self.state())
     }
 
     fn over(state: State, owned: bool) -> Self {
-        Self { shared: Arc::new(Mutex::new(state)), sites: Mutex::default(), proxies: Mutex::default(), owned }
+        Self {
+            shared: Arc::new(Mutex::new(state)),
+            sites: Mutex::default(),
+            proxies: Mutex::default(),
+            owned,
+        }
     }
 
     fn make_space(&self, name: &str, cluster: bool) -> Result<Space> {
@@ -164,8 +180,11 @@ impl Testbed {
 
             let number = state.spaces.values().map(|space| space.number).max().unwrap_or(0) + 1;
             ensure!(number <= network::SPACES, "a testbed has at most {} sites", network::SPACES);
-            state.spaces.insert(name.to_owned(), SpaceState { number, cluster, ..SpaceState::default() });
-            // Save the state before the space is created, so that the space is found after a crash in between.
+            state
+                .spaces
+                .insert(name.to_owned(), SpaceState { number, cluster, ..SpaceState::default() });
+            // Save the state before the space is created, so that the space is found after a crash
+            // in between.
             state.save()?;
             (state.slot, number)
         };
@@ -212,7 +231,8 @@ impl Drop for Testbed {
 }
 
 fn check_name(name: &str) -> Result<()> {
-    let letters = name.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-');
+    let letters =
+        name.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-');
     let ends = !name.starts_with('-') && !name.ends_with('-') && !name.is_empty();
     ensure!(
         letters && ends && name.len() <= LONGEST_NAME,

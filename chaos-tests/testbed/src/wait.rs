@@ -8,11 +8,12 @@ use anyhow::{Context as _, Result, bail};
 /// Pause between two checks of a condition.
 const STEP: Duration = Duration::from_millis(20);
 
-/// The general time limit for tests. It is generous, because other builds may use the machine at the same time.
+/// The general time limit for tests. It is generous, because other builds may use the machine at
+/// the same time.
 pub const WAIT_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// Waits until `condition` returns a value. Returns it, and the time that this took. Fails after [`WAIT_TIMEOUT`], with `what`
-/// and the last error in the message.
+/// Waits until `condition` returns a value. Returns it, and the time that this took. Fails after
+/// [`WAIT_TIMEOUT`], with `what` and the last error in the message.
 pub async fn until<T, F>(what: &str, mut condition: impl FnMut() -> F) -> Result<(T, Duration)>
 where
     F: Future<Output = Result<T>>,
@@ -26,7 +27,11 @@ where
 }
 
 /// Like [`until`], but fails after `bound`, and does not limit a single check.
-pub async fn until_async<T, F>(what: &str, bound: Duration, mut condition: impl FnMut() -> F) -> Result<(T, Duration)>
+pub async fn until_async<T, F>(
+    what: &str,
+    bound: Duration,
+    mut condition: impl FnMut() -> F,
+) -> Result<(T, Duration)>
 where
     F: Future<Output = Result<T>>,
 {
@@ -34,19 +39,27 @@ where
     loop {
         match condition().await {
             Ok(value) => return Ok((value, start.elapsed())),
-            Err(last) if start.elapsed() >= bound => bail!("{what}: not within {bound:?}; last: {last:#}"),
+            Err(last) if start.elapsed() >= bound => {
+                bail!("{what}: not within {bound:?}; last: {last:#}")
+            }
             Err(_) => tokio::time::sleep(STEP).await,
         }
     }
 }
 
 /// Like [`until_async`], for code without an async runtime. Returns the value only.
-pub fn until_blocking<T>(what: &str, bound: Duration, mut condition: impl FnMut() -> Result<T>) -> Result<T> {
+pub fn until_blocking<T>(
+    what: &str,
+    bound: Duration,
+    mut condition: impl FnMut() -> Result<T>,
+) -> Result<T> {
     let start = Instant::now();
     loop {
         match condition() {
             Ok(value) => return Ok(value),
-            Err(last) if start.elapsed() >= bound => bail!("{what}: not within {bound:?}; last: {last:#}"),
+            Err(last) if start.elapsed() >= bound => {
+                bail!("{what}: not within {bound:?}; last: {last:#}")
+            }
             Err(_) => std::thread::sleep(STEP),
         }
     }
@@ -64,7 +77,9 @@ mod tests {
             if checks == 3 { Ok(checks) } else { bail!("only {checks}") }
         });
         assert_eq!(found.unwrap(), 3);
-        let never = until_blocking("never", Duration::from_millis(1), || -> Result<()> { bail!("the reason") });
+        let never = until_blocking("never", Duration::from_millis(1), || -> Result<()> {
+            bail!("the reason")
+        });
         let message = never.unwrap_err().to_string();
         assert!(message.contains("never") && message.contains("the reason"), "{message}");
     }

@@ -23,18 +23,20 @@ pub fn media_type(headers: &HeaderMap) -> String {
     value.split(';').next().unwrap_or_default().trim().to_ascii_lowercase()
 }
 
-/// Returns which of `wanted` is the type of the body. Fails for other types, and for a `Content-Encoding`, which is not
-/// supported.
+/// Returns which of `wanted` is the type of the body. Fails for other types, and for a
+/// `Content-Encoding`, which is not supported.
 pub fn expect_type(headers: &HeaderMap, wanted: &[&'static str]) -> Result<&'static str, Problem> {
     let got = media_type(headers);
     let coded = headers.get(CONTENT_ENCODING).is_some_and(|v| v != "identity");
     wanted.iter().find(|w| **w == got && !coded).copied().ok_or_else(|| {
         let detail = || t!("problem-media-type", accepted = wanted.join(", "));
-        Problem::with_detail(ProblemKind::UnsupportedMediaType, detail).with("accepted", wanted.to_vec())
+        Problem::with_detail(ProblemKind::UnsupportedMediaType, detail)
+            .with("accepted", wanted.to_vec())
     })
 }
 
-/// Reads the whole body. Fails if it has more than `limit` bytes, or does not arrive within `timeout`.
+/// Reads the whole body. Fails if it has more than `limit` bytes, or does not arrive within
+/// `timeout`.
 pub async fn collect(body: Body, limit: usize, timeout: Duration) -> Result<Bytes, Problem> {
     let read = async {
         let mut chunks = body.into_data_stream();
@@ -51,8 +53,8 @@ pub async fn collect(body: Body, limit: usize, timeout: Duration) -> Result<Byte
     tokio::time::timeout(timeout, read).await.unwrap_or_else(|_| Err(body_timeout()))
 }
 
-/// Reads a JSON body of at most `limit` bytes. Fails if it has another media type, is too large, does not arrive within
-/// `timeout`, or is not a valid `T`.
+/// Reads a JSON body of at most `limit` bytes. Fails if it has another media type, is too large,
+/// does not arrive within `timeout`, or is not a valid `T`.
 pub async fn json<T: DeserializeOwned>(
     headers: &HeaderMap,
     body: Body,
@@ -65,7 +67,8 @@ pub async fn json<T: DeserializeOwned>(
 }
 
 pub fn too_large(limit: usize) -> Problem {
-    Problem::with_detail(ProblemKind::TooLarge, || t!("problem-body-too-large", limit = limit)).with("limit", limit)
+    Problem::with_detail(ProblemKind::TooLarge, || t!("problem-body-too-large", limit = limit))
+        .with("limit", limit)
 }
 
 /// Returns the problem for a body that was cut off.
@@ -82,17 +85,21 @@ pub fn malformed(error: &str) -> Problem {
     malformed_because(|| explained(error))
 }
 
-/// Returns the problem for a body that cannot be read for the reason that `reason` returns in either language.
+/// Returns the problem for a body that cannot be read for the reason that `reason` returns in
+/// either language.
 pub fn malformed_because(reason: impl Fn() -> String) -> Problem {
     Problem::with_detail(ProblemKind::Malformed, || t!("problem-malformed", reason = reason()))
 }
 
-/// Returns the problem for a parameter. `reason` returns what is wrong with it, to be read after its name.
+/// Returns the problem for a parameter. `reason` returns what is wrong with it, to be read after
+/// its name.
 pub fn bad_query(parameter: &str, reason: impl Fn() -> String) -> Problem {
-    Problem::with_detail(ProblemKind::BadQuery, || format!("{parameter}: {}", reason())).with("parameter", parameter)
+    Problem::with_detail(ProblemKind::BadQuery, || format!("{parameter}: {}", reason()))
+        .with("parameter", parameter)
 }
 
-/// Returns a parser's message in the current language. It may contain text of the caller, so its length is limited.
+/// Returns a parser's message in the current language. It may contain text of the caller, so its
+/// length is limited.
 fn explained(error: &str) -> String {
     parse_error(error).chars().take(300).collect()
 }
@@ -103,7 +110,9 @@ pub fn query<T>(parsed: Result<Query<T>, QueryRejection>) -> Result<T, Problem> 
         let text = rejection.body_text();
         // Drop axum's prefix: only serde's reason helps the caller.
         let reason = text.split_once("query string: ").map_or(text.as_str(), |(_, reason)| reason);
-        Problem::with_detail(ProblemKind::BadQuery, || t!("problem-bad-query", reason = explained(reason)))
+        Problem::with_detail(ProblemKind::BadQuery, || {
+            t!("problem-bad-query", reason = explained(reason))
+        })
     })
 }
 
@@ -112,7 +121,9 @@ pub fn workload_name(path: Result<Path<String>, PathRejection>) -> Result<Worklo
     let name = path.ok().map(|Path(name)| name).unwrap_or_default();
     name.parse().map_err(|error: NameError| {
         let error = error.to_string();
-        Problem::with_detail(ProblemKind::Malformed, || t!("problem-path-name", reason = explained(&error)))
+        Problem::with_detail(ProblemKind::Malformed, || {
+            t!("problem-path-name", reason = explained(&error))
+        })
     })
 }
 
@@ -133,11 +144,17 @@ mod tests {
     #[test]
     fn serde_errors_are_translated_to_german() {
         for (text, german) in [
-            (r#"{"limt":1}"#, "das Feld „limt“ gibt es hier nicht; möglich: `limit` oder `from` (Zeile 1, Spalte 7)"),
+            (
+                r#"{"limt":1}"#,
+                "das Feld „limt“ gibt es hier nicht; möglich: `limit` oder `from` (Zeile 1, Spalte 7)",
+            ),
             (r#"{"limit":1,"limit":1}"#, "das Feld „limit“ steht zweimal da (Zeile 1, Spalte 18)"),
             ("{}", "das Feld „limit“ fehlt (Zeile 1, Spalte 2)"),
             (r#"{"limit":"#, "der Text endet zu früh (Zeile 1, Spalte 9)"),
-            (r#"{"limit":"x"}"#, "hier steht der Text \"x\", verlangt ist eine ganze Zahl ab 0 (Zeile 1, Spalte 12)"),
+            (
+                r#"{"limit":"x"}"#,
+                "hier steht der Text \"x\", verlangt ist eine ganze Zahl ab 0 (Zeile 1, Spalte 12)",
+            ),
         ] {
             let error = serde_json::from_str::<Parameters>(text).unwrap_err().to_string();
             let detail = malformed(&error).detail().clone();

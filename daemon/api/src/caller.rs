@@ -2,8 +2,8 @@
 
 use verbund_identity::{SpiffeId, Subject};
 
-/// The sender of a request. The listener adds it to the request's extensions; without it, the caller is
-/// [`Caller::Anonymous`].
+/// The sender of a request. The listener adds it to the request's extensions; without it, the
+/// caller is [`Caller::Anonymous`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Default)]
 pub enum Caller {
     /// Has no certificate.
@@ -11,12 +11,14 @@ pub enum Caller {
     Anonymous,
     /// Has a certificate for a user (`user/<id>`, see [`verbund_identity::login::login_name`]).
     User(SpiffeId),
-    /// Has a certificate for something else, such as a node, an agent or a workload. It may do what anybody may.
+    /// Has a certificate for something else, such as a node, an agent or a workload. It may do what
+    /// anybody may.
     Other(SpiffeId),
 }
 
 impl Caller {
-    /// Returns the caller that a verified certificate names. `None` means that there was no certificate.
+    /// Returns the caller that a verified certificate names. `None` means that there was no
+    /// certificate.
     #[must_use]
     pub fn from_certificate(id: Option<SpiffeId>) -> Self {
         match id {
@@ -30,7 +32,10 @@ impl Caller {
 impl<S: Sync> axum::extract::FromRequestParts<S> for Caller {
     type Rejection = std::convert::Infallible;
 
-    async fn from_request_parts(parts: &mut http::request::Parts, _: &S) -> Result<Self, Self::Rejection> {
+    async fn from_request_parts(
+        parts: &mut http::request::Parts,
+        _: &S,
+    ) -> Result<Self, Self::Rejection> {
         Ok(parts.extensions.get::<Self>().cloned().unwrap_or_default())
     }
 }

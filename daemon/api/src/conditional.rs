@@ -1,4 +1,5 @@
-//! Entity tags and conditional requests (RFC 9110, 8.8.3 and 13.1). The tag of a resource is its version in quotes.
+//! Entity tags and conditional requests (RFC 9110, 8.8.3 and 13.1). The tag of a resource is its
+//! version in quotes.
 
 use http::header::{ETAG, IF_MATCH, IF_NONE_MATCH};
 use http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
@@ -16,10 +17,12 @@ pub const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static("idempotency-key
 #[must_use]
 pub fn etag(text: impl std::fmt::Display) -> HeaderValue {
     // These characters are valid in a header, so this does not fail.
-    HeaderValue::from_str(&format!("\"{text}\"")).unwrap_or_else(|_| HeaderValue::from_static("\"\""))
+    HeaderValue::from_str(&format!("\"{text}\""))
+        .unwrap_or_else(|_| HeaderValue::from_static("\"\""))
 }
 
-/// Returns true if the caller's `If-None-Match` contains the tag (weak comparison, RFC 9110, 13.1.2).
+/// Returns true if the caller's `If-None-Match` contains the tag (weak comparison, RFC 9110,
+/// 13.1.2).
 #[must_use]
 pub fn is_known(headers: &HeaderMap, tag: &HeaderValue) -> bool {
     let values = headers.get_all(IF_NONE_MATCH).iter().filter_map(|v| v.to_str().ok());
@@ -28,9 +31,17 @@ pub fn is_known(headers: &HeaderMap, tag: &HeaderValue) -> bool {
 }
 
 /// Returns the answer with its tag, or 304 if the caller already has this version.
-pub fn tagged(request: &HeaderMap, tag: HeaderValue, marks: HeaderMap, body: impl IntoResponse) -> Response {
-    let mut response =
-        if is_known(request, &tag) { StatusCode::NOT_MODIFIED.into_response() } else { body.into_response() };
+pub fn tagged(
+    request: &HeaderMap,
+    tag: HeaderValue,
+    marks: HeaderMap,
+    body: impl IntoResponse,
+) -> Response {
+    let mut response = if is_known(request, &tag) {
+        StatusCode::NOT_MODIFIED.into_response()
+    } else {
+        body.into_response()
+    };
     response.headers_mut().extend(marks);
     response.headers_mut().insert(ETAG, tag);
     response
@@ -42,8 +53,8 @@ pub fn restates(headers: &HeaderMap) -> bool {
     [&IDEMPOTENCY_KEY, &IF_MATCH, &IF_NONE_MATCH].into_iter().any(|name| headers.contains_key(name))
 }
 
-/// Checks that `Idempotency-Key`, `If-Match` and `If-None-Match` agree with the envelope. Only the signed envelope
-/// counts; a header that differs shows a mistake of the client.
+/// Checks that `Idempotency-Key`, `If-Match` and `If-None-Match` agree with the envelope. Only the
+/// signed envelope counts; a header that differs shows a mistake of the client.
 pub fn check_restated(headers: &HeaderMap, statement: &Statement) -> Result<(), Problem> {
     if let Some(key) = single(headers, &IDEMPOTENCY_KEY)? {
         let wanted = format!("{}.{}", statement.session, statement.sequence);
@@ -63,7 +74,9 @@ pub fn check_restated(headers: &HeaderMap, statement: &Statement) -> Result<(), 
         Some(Precondition::Exists) => (Some("*".to_owned()), None),
         Some(Precondition::Absent) => (None, Some("*".to_owned())),
     };
-    for (name, text, wanted) in [(IF_MATCH, "If-Match", wanted.0), (IF_NONE_MATCH, "If-None-Match", wanted.1)] {
+    for (name, text, wanted) in
+        [(IF_MATCH, "If-Match", wanted.0), (IF_NONE_MATCH, "If-None-Match", wanted.1)]
+    {
         let Some(got) = single(headers, &name)? else { continue };
         if wanted.as_deref() != Some(got) {
             let wanted = wanted.as_deref().unwrap_or("-");
@@ -76,7 +89,8 @@ pub fn check_restated(headers: &HeaderMap, statement: &Statement) -> Result<(), 
 
 fn mismatch(kind: ProblemKind, header: &str, got: &str, wanted: &str) -> Problem {
     let got: String = got.chars().take(80).collect();
-    let detail = || t!("problem-header-differs", header = header, got = got.as_str(), wanted = wanted);
+    let detail =
+        || t!("problem-header-differs", header = header, got = got.as_str(), wanted = wanted);
     Problem::with_detail(kind, detail).with("header", header).with("expected", wanted)
 }
 
@@ -103,11 +117,20 @@ mod tests {
     fn statement(precondition: Option<Precondition>) -> Statement {
         Statement {
             precondition,
-            ..Statement::new((FederationId::default(), 0), KeyId::default(), (3, 14), 0, Command::OpenSession {})
+            ..Statement::new(
+                (FederationId::default(), 0),
+                KeyId::default(),
+                (3, 14),
+                0,
+                Command::OpenSession {},
+            )
         }
     }
 
-    fn check(precondition: Option<Precondition>, headers: &[(HeaderName, &str)]) -> Result<(), ProblemKind> {
+    fn check(
+        precondition: Option<Precondition>,
+        headers: &[(HeaderName, &str)],
+    ) -> Result<(), ProblemKind> {
         let mut map = HeaderMap::new();
         for (name, value) in headers {
             map.append(name, value.parse().unwrap());
@@ -131,7 +154,11 @@ mod tests {
         use ProblemKind::{BadHeader, IdempotencyKeyMismatch, PreconditionMismatch};
         let version = Some(Precondition::Version(7));
         for key in ["3.15", "3", "4.14", "", "03.14", "3.14.0"] {
-            assert_eq!(check(None, &[(IDEMPOTENCY_KEY, key)]), Err(IdempotencyKeyMismatch), "{key}");
+            assert_eq!(
+                check(None, &[(IDEMPOTENCY_KEY, key)]),
+                Err(IdempotencyKeyMismatch),
+                "{key}"
+            );
         }
 
         for (precondition, header) in [
@@ -155,15 +182,23 @@ mod tests {
             );
         }
 
-        assert_eq!(check(None, &[(IDEMPOTENCY_KEY, "3.14"), (IDEMPOTENCY_KEY, "3.14")]), Err(BadHeader));
+        assert_eq!(
+            check(None, &[(IDEMPOTENCY_KEY, "3.14"), (IDEMPOTENCY_KEY, "3.14")]),
+            Err(BadHeader)
+        );
     }
 
     #[test]
     fn if_none_match_recognises_the_tag() {
         let tag = etag(7);
-        for (value, known) in
-            [("\"7\"", true), ("\"6\", \"7\"", true), ("W/\"7\"", true), ("*", true), ("\"8\"", false), ("7", false)]
-        {
+        for (value, known) in [
+            ("\"7\"", true),
+            ("\"6\", \"7\"", true),
+            ("W/\"7\"", true),
+            ("*", true),
+            ("\"8\"", false),
+            ("7", false),
+        ] {
             let mut headers = HeaderMap::new();
             headers.insert(IF_NONE_MATCH, value.parse().unwrap());
             assert_eq!(is_known(&headers, &tag), known, "{value}");

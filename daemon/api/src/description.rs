@@ -1,10 +1,11 @@
 //! Generates the description of this API (OpenAPI 3.1) from the types of its requests and answers.
 //!
-//! Names, meanings and optional fields are documented at the types only. Beside each handler, a function describes what
-//! the route accepts and returns. `plain` simplifies the schemas so that common code generators produce working clients.
+//! Names, meanings and optional fields are documented at the types only. Beside each handler, a
+//! function describes what the route accepts and returns. `plain` simplifies the schemas so that
+//! common code generators produce working clients.
 //!
-//! No library builds the description. aide supports schemars 1 only in an alpha release, and utoipa would repeat the
-//! attributes of serde on every type.
+//! No library builds the description. aide supports schemars 1 only in an alpha release, and utoipa
+//! would repeat the attributes of serde on every type.
 
 mod components;
 mod operation;
@@ -37,13 +38,15 @@ fn document() -> Value {
     finish(description, &STREAMED)
 }
 
-/// Returns the OpenAPI document of a description. It contains the schemas that routes use, and those in `kept`.
+/// Returns the OpenAPI document of a description. It contains the schemas that routes use, and
+/// those in `kept`.
 #[must_use]
 pub fn finish(description: Description, kept: &[&str]) -> Value {
     let Description { asked, answered, schemas, paths, responses } = description;
-    // A type that occurs in requests and in answers gets the schema for requests. What a request may omit is then
-    // optional in answers, too.
-    let mut all: BTreeMap<&String, &Value> = answered.definitions().iter().chain(asked.definitions()).collect();
+    // A type that occurs in requests and in answers gets the schema for requests. What a request
+    // may omit is then optional in answers, too.
+    let mut all: BTreeMap<&String, &Value> =
+        answered.definitions().iter().chain(asked.definitions()).collect();
     for (name, schema) in &schemas {
         let before = all.insert(name, schema);
         debug_assert!(before.is_none(), "two types are called {name}");
@@ -86,10 +89,15 @@ pub fn finish(description: Description, kept: &[&str]) -> Value {
     })
 }
 
-/// Replaces a schema that only refers to another one by that other schema. Code generators drop such aliases.
+/// Replaces a schema that only refers to another one by that other schema. Code generators drop
+/// such aliases.
 fn whole(schema: &Value, all: &BTreeMap<&String, &Value>) -> Value {
-    let other = schema["$ref"].as_str().and_then(|to| to.rsplit('/').next()).and_then(|name| all.get(&name.to_owned()));
-    let (Some(other), Some(own)) = (other.and_then(|other| other.as_object()), schema.as_object()) else {
+    let other = schema["$ref"]
+        .as_str()
+        .and_then(|to| to.rsplit('/').next())
+        .and_then(|name| all.get(&name.to_owned()));
+    let (Some(other), Some(own)) = (other.and_then(|other| other.as_object()), schema.as_object())
+    else {
         return schema.clone();
     };
     let own = own.iter().filter(|(key, _)| *key != "$ref");

@@ -6,14 +6,14 @@ use serde_json::{Map, Value};
 const MAX_PATHS: usize = 64;
 const MAX_PATH: usize = 256;
 
-/// The fields of a resource that a caller wants. `apiVersion`, `kind`, `metadata.name` and `metadata.resourceVersion`
-/// are always included.
+/// The fields of a resource that a caller wants. `apiVersion`, `kind`, `metadata.name` and
+/// `metadata.resourceVersion` are always included.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fields(Vec<Vec<String>>);
 
 impl Fields {
-    /// Parses a comma-separated list of dotted paths below `metadata`, `spec` or `status`. Fails with the first invalid
-    /// path.
+    /// Parses a comma-separated list of dotted paths below `metadata`, `spec` or `status`. Fails
+    /// with the first invalid path.
     pub fn parse(text: &str) -> Result<Self, String> {
         let paths: Vec<&str> = text.split(',').collect();
         if paths.len() > MAX_PATHS {
@@ -26,7 +26,12 @@ impl Fields {
     #[must_use]
     pub fn select(&self, resource: &Value) -> Value {
         let mut out = Map::new();
-        for always in [&["apiVersion"][..], &["kind"], &["metadata", "name"], &["metadata", "resourceVersion"]] {
+        for always in [
+            &["apiVersion"][..],
+            &["kind"],
+            &["metadata", "name"],
+            &["metadata", "resourceVersion"],
+        ] {
             copy(resource, always, &mut out);
         }
         for path in &self.0 {
@@ -82,7 +87,9 @@ mod tests {
 
     #[test]
     fn selection_includes_identifying_fields() {
-        let got = Fields::parse("spec.deep.b,spec.nothing.there,metadata.created").unwrap().select(&resource());
+        let got = Fields::parse("spec.deep.b,spec.nothing.there,metadata.created")
+            .unwrap()
+            .select(&resource());
         assert_eq!(
             got,
             json!({"apiVersion": "verbund.de/v1", "kind": "Site",
@@ -93,13 +100,18 @@ mod tests {
     #[test]
     fn selecting_parent_and_child_returns_the_parent() {
         for text in ["spec,spec.land", "spec.land,spec"] {
-            assert_eq!(Fields::parse(text).unwrap().select(&resource())["spec"], resource()["spec"], "{text}");
+            assert_eq!(
+                Fields::parse(text).unwrap().select(&resource())["spec"],
+                resource()["spec"],
+                "{text}"
+            );
         }
     }
 
     #[test]
     fn invalid_paths_are_refused() {
-        for text in ["", "spec.", ".spec", "spec..a", "name", "kind", "spec,,", &"spec,".repeat(64)] {
+        for text in ["", "spec.", ".spec", "spec..a", "name", "kind", "spec,,", &"spec,".repeat(64)]
+        {
             assert!(Fields::parse(text).is_err(), "{text:?}");
         }
         assert!(Fields::parse(&format!("spec.{}", "a".repeat(300))).is_err());

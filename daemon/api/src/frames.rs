@@ -24,17 +24,24 @@ pub struct FrameReader {
 impl FrameReader {
     /// Creates a reader that accepts frames of at most `limit` bytes.
     pub fn new(body: Body, limit: usize, rest_timeout: Duration, idle_timeout: Duration) -> Self {
-        Self { chunks: body.into_data_stream(), buffer: BytesMut::new(), limit, rest_timeout, idle_timeout }
+        Self {
+            chunks: body.into_data_stream(),
+            buffer: BytesMut::new(),
+            limit,
+            rest_timeout,
+            idle_timeout,
+        }
     }
 
-    /// Returns the next frame, or `None` at the end of the body. May be cancelled and called again. After an error, the
-    /// stream is unusable.
+    /// Returns the next frame, or `None` at the end of the body. May be cancelled and called again.
+    /// After an error, the stream is unusable.
     pub async fn next(&mut self) -> Result<Option<Bytes>, Problem> {
         loop {
             if let Some(frame) = self.take()? {
                 return Ok(Some(frame));
             }
-            let timeout = if self.buffer.is_empty() { self.idle_timeout } else { self.rest_timeout };
+            let timeout =
+                if self.buffer.is_empty() { self.idle_timeout } else { self.rest_timeout };
             match tokio::time::timeout(timeout, self.chunks.next()).await {
                 Err(_) => return Err(body_timeout()),
                 Ok(Some(Ok(chunk))) => self.buffer.extend_from_slice(&chunk),
@@ -76,7 +83,8 @@ mod tests {
     use crate::problem::ProblemKind;
 
     fn reader(chunks: &[&[u8]]) -> FrameReader {
-        let chunks: Vec<_> = chunks.iter().map(|c| Ok::<_, std::io::Error>(Bytes::copy_from_slice(c))).collect();
+        let chunks: Vec<_> =
+            chunks.iter().map(|c| Ok::<_, std::io::Error>(Bytes::copy_from_slice(c))).collect();
         let body = Body::from_stream(stream::iter(chunks));
         FrameReader::new(body, 5, Duration::from_secs(5), Duration::from_secs(5))
     }
@@ -120,7 +128,8 @@ mod tests {
     async fn incomplete_frame_times_out() {
         let head = stream::iter([Ok::<_, std::io::Error>(Bytes::from_static(&[0, 0]))]);
         let body = Body::from_stream(head.chain(stream::pending()));
-        let mut reader = FrameReader::new(body, 5, Duration::from_secs(3), Duration::from_secs(600));
+        let mut reader =
+            FrameReader::new(body, 5, Duration::from_secs(3), Duration::from_secs(600));
         let begun = tokio::time::Instant::now();
         assert_eq!(reader.next().await.unwrap_err().kind(), ProblemKind::BodyTimeout);
         assert_eq!(begun.elapsed(), Duration::from_secs(3));

@@ -1,4 +1,5 @@
-//! Limits for concurrent work: all requests, certificates being issued, and the streams of each caller.
+//! Limits for concurrent work: all requests, certificates being issued, and the streams of each
+//! caller.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -46,12 +47,14 @@ impl Gate {
         Arc::clone(&self.requests).try_acquire_owned().map_err(|_| Problem::busy())
     }
 
-    /// Acquires a permit for costly signatures, such as issuing a certificate. Fails if the limit is reached.
+    /// Acquires a permit for costly signatures, such as issuing a certificate. Fails if the limit
+    /// is reached.
     pub fn login(&self) -> Result<OwnedSemaphorePermit, Problem> {
         Arc::clone(&self.logins).try_acquire_owned().map_err(|_| Problem::busy())
     }
 
-    /// Acquires a permit for a stream of this caller. All callers that are not users share one limit.
+    /// Acquires a permit for a stream of this caller. All callers that are not users share one
+    /// limit.
     pub fn stream(&self, caller: &Caller) -> Result<StreamPlace, Problem> {
         let (caller, limit) = match caller {
             Caller::User(_) => (caller.clone(), self.max_streams),
@@ -82,7 +85,8 @@ impl Drop for StreamPlace {
     }
 }
 
-/// Locks the counts. They are consistent after every statement, so a panic elsewhere does not matter.
+/// Locks the counts. They are consistent after every statement, so a panic elsewhere does not
+/// matter.
 fn lock(streams: &Mutex<HashMap<Caller, usize>>) -> MutexGuard<'_, HashMap<Caller, usize>> {
     streams.lock().unwrap_or_else(PoisonError::into_inner)
 }
@@ -93,7 +97,8 @@ mod tests {
 
     #[test]
     fn streams_are_limited_per_user() {
-        let gate = Gate::new(&Settings { max_streams: 2, max_guest_streams: 1, ..Settings::default() });
+        let gate =
+            Gate::new(&Settings { max_streams: 2, max_guest_streams: 1, ..Settings::default() });
         let user = |n: &str| Caller::User(format!("spiffe://nord.dvc/user/{n}").parse().unwrap());
         let node = Caller::Other("spiffe://nord.dvc/node/0.1".parse().unwrap());
         let first = gate.stream(&user("a")).unwrap();

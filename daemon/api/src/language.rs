@@ -7,8 +7,8 @@ use verbund_texts::{Lang, lang};
 
 pub use verbund_texts::Localised;
 
-/// Returns the language that `Accept-Language` prefers (RFC 9110, 12.5.4). If two are equal, the first one wins. Callers
-/// that ask for neither language get English.
+/// Returns the language that `Accept-Language` prefers (RFC 9110, 12.5.4). If two are equal, the
+/// first one wins. Callers that ask for neither language get English.
 #[must_use]
 pub fn preferred_language(headers: &HeaderMap) -> Lang {
     let values = headers.get_all(ACCEPT_LANGUAGE).iter().filter_map(|v| v.to_str().ok());
@@ -22,7 +22,8 @@ pub fn preferred_language(headers: &HeaderMap) -> Lang {
     best.1
 }
 
-/// Returns the language and weight (in thousandths) of a language range. `None` if the API does not have that language.
+/// Returns the language and weight (in thousandths) of a language range. `None` if the API does not
+/// have that language.
 fn range(text: &str) -> Option<(Lang, u16)> {
     let mut parts = text.split(';').map(str::trim);
     let tag = parts.next()?.to_ascii_lowercase();

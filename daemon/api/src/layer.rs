@@ -1,5 +1,5 @@
-//! The outermost layer. It limits requests, renders problems in the caller's language, and adds the headers that every
-//! answer has.
+//! The outermost layer. It limits requests, renders problems in the caller's language, and adds the
+//! headers that every answer has.
 
 use std::sync::Arc;
 
@@ -7,7 +7,9 @@ use axum::body::HttpBody as _;
 use axum::extract::{Request, State};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
-use http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY, REFERRER_POLICY, X_CONTENT_TYPE_OPTIONS};
+use http::header::{
+    CACHE_CONTROL, CONTENT_SECURITY_POLICY, REFERRER_POLICY, X_CONTENT_TYPE_OPTIONS,
+};
 use http::{HeaderMap, HeaderName, HeaderValue, Method};
 use verbund_texts::{Lang, t};
 
@@ -16,8 +18,8 @@ use crate::port::Federation;
 use crate::problem::{Problem, ProblemKind};
 use crate::service::Service;
 
-/// Turns off buffering in nginx, which otherwise collects 4 to 8 KiB before it forwards anything. A watch may take
-/// hours to produce that much.
+/// Turns off buffering in nginx, which otherwise collects 4 to 8 KiB before it forwards anything. A
+/// watch may take hours to produce that much.
 const X_ACCEL_BUFFERING: HeaderName = HeaderName::from_static("x-accel-buffering");
 
 /// The header with the id of a request, which is also in the daemon's log.
@@ -45,8 +47,12 @@ pub async fn handle<F: Federation>(
     finish(response, &instance)
 }
 
-fn admit<F: Federation>(service: &Service<F>, headers: &HeaderMap) -> Result<impl Drop + use<F>, Problem> {
-    // A page of another origin could make a browser use its client certificate here. Only browsers send this header.
+fn admit<F: Federation>(
+    service: &Service<F>,
+    headers: &HeaderMap,
+) -> Result<impl Drop + use<F>, Problem> {
+    // A page of another origin could make a browser use its client certificate here. Only browsers
+    // send this header.
     let site = headers.get("sec-fetch-site").map(HeaderValue::as_bytes);
     if matches!(site, Some(b"cross-site" | b"same-site")) {
         return Err(Problem::with_detail(ProblemKind::CrossOrigin, || t!("problem-cross-origin")));
@@ -54,7 +60,13 @@ fn admit<F: Federation>(service: &Service<F>, headers: &HeaderMap) -> Result<imp
     service.gate.request()
 }
 
-fn render(response: Response, method: &Method, path: &str, language: Lang, instance: &str) -> Response {
+fn render(
+    response: Response,
+    method: &Method,
+    path: &str,
+    language: Lang,
+    instance: &str,
+) -> Response {
     let status = response.status();
     let Some(problem) = response.extensions().get::<Arc<Problem>>().cloned() else {
         tracing::debug!(%method, path, status = status.as_u16(), instance, "request");
@@ -83,7 +95,10 @@ fn finish(mut response: Response, instance: &str) -> Response {
     headers.insert(X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
     headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
     headers.insert(REFERRER_POLICY, HeaderValue::from_static("no-referrer"));
-    headers.insert(CONTENT_SECURITY_POLICY, HeaderValue::from_static("default-src 'none'; frame-ancestors 'none'"));
+    headers.insert(
+        CONTENT_SECURITY_POLICY,
+        HeaderValue::from_static("default-src 'none'; frame-ancestors 'none'"),
+    );
     if is_stream {
         headers.insert(X_ACCEL_BUFFERING, HeaderValue::from_static("no"));
     }

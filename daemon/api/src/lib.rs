@@ -1,12 +1,14 @@
-//! The HTTP API, version 1: an axum router over the port [`Federation`], which the daemon implements over the node.
+//! The HTTP API, version 1: an axum router over the port [`Federation`], which the daemon
+//! implements over the node.
 //!
-//! Reads return a consistent copy of the state, and how fresh it is. Changes are signed envelopes, which this crate
-//! forwards and never creates. Every error is a problem document (RFC 9457) with a stable type, in German or English.
-//! [`openapi`] describes every route, from the types of this crate and the model; tests compare it with the running
-//! router.
+//! Reads return a consistent copy of the state, and how fresh it is. Changes are signed envelopes,
+//! which this crate forwards and never creates. Every error is a problem document (RFC 9457) with a
+//! stable type, in German or English. [`openapi`] describes every route, from the types of this
+//! crate and the model; tests compare it with the running router.
 //!
-//! **Never in this crate**: consensus, transport security, private keys, the decision whether an author may do
-//! something (made when the entry is applied), and any dependency that brings openraft or tonic.
+//! **Never in this crate**: consensus, transport security, private keys, the decision whether an
+//! author may do something (made when the entry is applied), and any dependency that brings
+//! openraft or tonic.
 
 mod body;
 mod caller;

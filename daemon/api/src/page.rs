@@ -10,8 +10,8 @@ pub const MAX_LIMIT: usize = 1000;
 /// Number of resources on one page if the request sets no limit.
 pub const DEFAULT_LIMIT: usize = 100;
 
-/// The position at which the next page begins. Callers treat it as opaque. It contains nothing that its holder may not
-/// know, and a forged one only begins elsewhere in the same list.
+/// The position at which the next page begins. Callers treat it as opaque. It contains nothing that
+/// its holder may not know, and a forged one only begins elsewhere in the same list.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Continue {
@@ -32,7 +32,8 @@ impl Continue {
         BASE64URL_NOPAD.encode(&serde_json::to_vec(self).unwrap_or_default())
     }
 
-    /// Returns the name after which the page starts. `None` if the token is invalid, or is for another kind.
+    /// Returns the name after which the page starts. `None` if the token is invalid, or is for
+    /// another kind.
     #[must_use]
     pub fn after(token: &str, kind: Kind) -> Option<String> {
         if token.len() > 1024 {

@@ -1,5 +1,5 @@
-//! The port through which the API uses the federation. The daemon implements it over the node, and the tests over a
-//! state in memory.
+//! The port through which the API uses the federation. The daemon implements it over the node, and
+//! the tests over a state in memory.
 
 mod directives;
 mod formats;
@@ -19,36 +19,48 @@ use serde_json::value::RawValue;
 use verbund_identity::SignatureVerifier;
 use verbund_model::resource::{Cause, CryptoProfile, KeyOwner, Millis, RegisteredKey, Workload};
 use verbund_model::view::{Event, Kind, Resource};
-use verbund_model::{ClusterName, FederationId, Hash, KeyId, NodeId, Outcome, Refusal, UserId, WorkloadName};
+use verbund_model::{
+    ClusterName, FederationId, Hash, KeyId, NodeId, Outcome, Refusal, UserId, WorkloadName,
+};
 
 use crate::language::Localised;
 use crate::status::{Notice, Status};
 
-pub use directives::{Awaited, DirectiveView, Drawn, LogEndView, SeenHead, TakeError, WantedExclusion};
+pub use directives::{
+    Awaited, DirectiveView, Drawn, LogEndView, SeenHead, TakeError, WantedExclusion,
+};
 pub use formats::{Formats, NodeFormat};
 pub use question::{CopyAnswer, NoAnswer, SignedQuestion};
 pub use state::StateReader;
 
 /// The federation, as seen from one of its nodes.
 pub trait Federation: Send + Sync + 'static {
-    /// Submits an envelope (binary form, at most `MAX_ENVELOPE` bytes) to the log, whichever node leads, and waits for
-    /// its outcome. An envelope that is malformed, wrongly signed or signed with an unregistered key does not reach the
-    /// log; it is refused with [`SubmitError::Refused`]. Sending the same envelope again is safe and returns the first
-    /// outcome. Envelopes enter the log in the order in which their calls are first polled, as far as this node
-    /// controls it. The future may be dropped; the outcome is then unknown.
-    fn submit(&self, envelope: Bytes) -> impl Future<Output = Result<Submitted, SubmitError>> + Send;
+    /// Submits an envelope (binary form, at most `MAX_ENVELOPE` bytes) to the log, whichever node
+    /// leads, and waits for its outcome. An envelope that is malformed, wrongly signed or signed
+    /// with an unregistered key does not reach the log; it is refused with
+    /// [`SubmitError::Refused`]. Sending the same envelope again is safe and returns the first
+    /// outcome. Envelopes enter the log in the order in which their calls are first polled, as far
+    /// as this node controls it. The future may be dropped; the outcome is then unknown.
+    fn submit(
+        &self,
+        envelope: Bytes,
+    ) -> impl Future<Output = Result<Submitted, SubmitError>> + Send;
 
-    /// Returns the state. With [`Consistency::Linearizable`], it is not older than this call. Otherwise, it is the
-    /// state that this node has.
-    fn read(&self, consistency: Consistency) -> impl Future<Output = Result<View, ReadError>> + Send;
+    /// Returns the state. With [`Consistency::Linearizable`], it is not older than this call.
+    /// Otherwise, it is the state that this node has.
+    fn read(
+        &self,
+        consistency: Consistency,
+    ) -> impl Future<Output = Result<View, ReadError>> + Send;
 
-    /// Returns the status of the federation and of this node. Answers from what this node knows, without asking others.
+    /// Returns the status of the federation and of this node. Answers from what this node knows,
+    /// without asking others.
     fn status(&self) -> impl Future<Output = Status> + Send;
 
-    /// Streams all changes of resources of `kinds`, starting with the entry at index `from`, even if this node has not
-    /// applied it yet. The changes are ordered by (index, part), without gaps or repeats. [`WatchItem::Progress`] may
-    /// occur between any two entries. Fails with [`WatchError::Gone`] if an entry from `from` on is no longer
-    /// available.
+    /// Streams all changes of resources of `kinds`, starting with the entry at index `from`, even
+    /// if this node has not applied it yet. The changes are ordered by (index, part), without gaps
+    /// or repeats. [`WatchItem::Progress`] may occur between any two entries. Fails with
+    /// [`WatchError::Gone`] if an entry from `from` on is no longer available.
     fn watch(
         &self,
         from: u64,
@@ -61,33 +73,42 @@ pub trait Federation: Send + Sync + 'static {
         wanted: ExportRange,
     ) -> impl Future<Output = Result<BoxStream<'static, std::io::Result<Bytes>>, AuditError>> + Send;
 
-    /// Issues a user certificate signed by the site's CA. The API has checked the caller. Implementations use only the
-    /// key of the signing request, and only if the request's own signature proves that the caller holds it.
+    /// Issues a user certificate signed by the site's CA. The API has checked the caller.
+    /// Implementations use only the key of the signing request, and only if the request's own
+    /// signature proves that the caller holds it.
     fn issue_certificate(
         &self,
         order: CertificateOrder,
     ) -> impl Future<Output = Result<IssuedCertificate, IssueError>> + Send;
 
-    /// Asks the agents of all clusters where the question's workload has a copy (active, standby or stopping), each at
-    /// its own site. Returns their answers ordered by cluster name, and stores nothing. Questions about remaining data
-    /// also go to clusters that no longer have a copy. Fails if there is no such workload, or no copy of it on the
-    /// named cluster.
-    fn ask_agents(&self, signed: SignedQuestion) -> impl Future<Output = Result<Vec<CopyAnswer>, Refusal>> + Send;
+    /// Asks the agents of all clusters where the question's workload has a copy (active, standby or
+    /// stopping), each at its own site. Returns their answers ordered by cluster name, and stores
+    /// nothing. Questions about remaining data also go to clusters that no longer have a copy.
+    /// Fails if there is no such workload, or no copy of it on the named cluster.
+    fn ask_agents(
+        &self,
+        signed: SignedQuestion,
+    ) -> impl Future<Output = Result<Vec<CopyAnswer>, Refusal>> + Send;
 
     /// Returns which log formats are enabled, and which ones each node supports. Asks all nodes.
     fn formats(&self) -> impl Future<Output = Formats> + Send;
 
-    /// Accepts a directive: the JSON of a signed one. Needs no quorum. When this returns, the directive is in effect at
-    /// this node. Accepting it again changes nothing.
-    fn take_directive(&self, signed: Bytes) -> impl Future<Output = Result<DirectiveView, TakeError>> + Send;
+    /// Accepts a directive: the JSON of a signed one. Needs no quorum. When this returns, the
+    /// directive is in effect at this node. Accepting it again changes nothing.
+    fn take_directive(
+        &self,
+        signed: Bytes,
+    ) -> impl Future<Output = Result<DirectiveView, TakeError>> + Send;
 
-    /// Returns the signed end of this node's whole log. Fails with a reason that is shown to the caller.
+    /// Returns the signed end of this node's whole log. Fails with a reason that is shown to the
+    /// caller.
     fn log_end(&self) -> impl Future<Output = Result<LogEndView, String>> + Send;
 
     /// Returns the directives that this node holds, ordered by number.
     fn directives(&self) -> Vec<DirectiveView>;
 
-    /// Yields one item at once, and another one whenever a directive or a receipt has reached this node.
+    /// Yields one item at once, and another one whenever a directive or a receipt has reached this
+    /// node.
     fn watch_directives(&self) -> BoxStream<'static, ()>;
 
     /// Returns the time by the node's clock.
@@ -123,8 +144,8 @@ impl Consistency {
 #[derive(Clone)]
 pub struct View {
     pub state: Arc<dyn ReadState>,
-    /// Time since this node last knew that its state was the newest; [`Duration::MAX`] if it never did. Only stale
-    /// reads use it.
+    /// Time since this node last knew that its state was the newest; [`Duration::MAX`] if it never
+    /// did. Only stale reads use it.
     pub age: Duration,
 }
 
@@ -134,21 +155,24 @@ pub trait ReadState: Send + Sync {
     fn generation(&self) -> u32;
     /// Returns the index of the last applied entry.
     fn index(&self) -> u64;
-    /// Returns the highest resource version among sites and nodes. It rises when an address or a trust anchor changes.
+    /// Returns the highest resource version among sites and nodes. It rises when an address or a
+    /// trust anchor changes.
     fn directory(&self) -> u64;
     /// Returns the log's time, which is that of the last entry.
     fn time(&self) -> Millis;
     /// Returns one resource. `None` also if the name is not valid for that kind.
     fn get(&self, kind: Kind, name: &str) -> Option<Resource>;
-    /// Returns up to `limit` resources of a kind, ordered by name, after the name `after` (which need not exist).
+    /// Returns up to `limit` resources of a kind, ordered by name, after the name `after` (which
+    /// need not exist).
     fn list(&self, kind: Kind, after: Option<&str>, limit: usize) -> Vec<Resource>;
     fn key(&self, id: &KeyId) -> Option<RegisteredKey>;
     /// Returns the key's session with the highest number; `None` if it never had one.
     fn session(&self, key: &KeyId) -> Option<SessionInfo>;
     /// Returns the genesis document, byte for byte.
     fn genesis(&self) -> Bytes;
-    /// Returns the planner's answer at `now` as JSON: a dry run of `verbund-machine`, or a report or list of losses of
-    /// `verbund-planner`. Fails with the refusal that the corresponding command would get. May take a while.
+    /// Returns the planner's answer at `now` as JSON: a dry run of `verbund-machine`, or a report
+    /// or list of losses of `verbund-planner`. Fails with the refusal that the corresponding
+    /// command would get. May take a while.
     fn ask(&self, question: &Question, now: Millis) -> Result<Box<RawValue>, Refusal>;
 }
 
@@ -159,8 +183,8 @@ pub struct ExportRange {
     pub from: Option<u64>,
     /// The last index. `None` for the newest checkpoint or head.
     pub to: Option<u64>,
-    /// The index up to which the caller has verified the log, and the hash of the chain there. The export then contains
-    /// only what follows.
+    /// The index up to which the caller has verified the log, and the hash of the chain there. The
+    /// export then contains only what follows.
     pub after: Option<(u64, Hash)>,
     /// If true, the node signs a manifest, which makes the export a backup.
     pub manifest: bool,
@@ -187,8 +211,8 @@ pub enum Question {
     Capacity,
     /// The effects of a change to this crypto profile.
     Crypto(Box<CryptoProfile>),
-    /// The effects of an exclusion, with its directive. The directive follows the one with this number and hash. `None`
-    /// if it is the first.
+    /// The effects of an exclusion, with its directive. The directive follows the one with this
+    /// number and hash. `None` if it is the first.
     Exclude(Box<WantedExclusion>, Option<(u64, Hash)>),
 }
 
@@ -200,7 +224,8 @@ pub struct SessionInfo {
     pub number: u64,
     /// End of the session by the log's time, in milliseconds since 1970. It may be in the past.
     pub until: Millis,
-    /// Highest sequence number that was used in the session. `null` if the federation no longer remembers the session.
+    /// Highest sequence number that was used in the session. `null` if the federation no longer
+    /// remembers the session.
     pub highest: Option<u64>,
 }
 
@@ -208,14 +233,15 @@ pub struct SessionInfo {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Submitted {
-    /// Log index of an entry with this outcome. If the envelope was sent more than once, it can be the entry of any
-    /// repetition.
+    /// Log index of an entry with this outcome. If the envelope was sent more than once, it can be
+    /// the entry of any repetition.
     pub index: u64,
     /// Outcome of the command.
     pub outcome: Outcome,
 }
 
-/// Why an envelope has no outcome. Nothing was changed, unless it is [`SubmitError::OutcomeUnknown`].
+/// Why an envelope has no outcome. Nothing was changed, unless it is
+/// [`SubmitError::OutcomeUnknown`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SubmitError {
     /// There is no leader, or it cannot be reached.
@@ -225,7 +251,9 @@ pub enum SubmitError {
     #[error("the outcome is unknown; send the same envelope again")]
     OutcomeUnknown,
     /// Writes are refused before the disk is full.
-    #[error("writes are refused, because only {free} bytes are free on the disk; {low_water} are required")]
+    #[error(
+        "writes are refused, because only {free} bytes are free on the disk; {low_water} are required"
+    )]
     LowDisk {
         /// Bytes free.
         free: u64,
@@ -313,8 +341,8 @@ pub enum AuditError {
     NotVouched {
         /// The last index that was asked for.
         wanted: u64,
-        /// The first confirmed index after it. `None` if there is none yet. Sites exchange their confirmations every
-        /// second.
+        /// The first confirmed index after it. `None` if there is none yet. Sites exchange their
+        /// confirmations every second.
         first: Option<u64>,
     },
     #[error("cannot read the audit archive: {reason}")]

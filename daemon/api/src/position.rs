@@ -1,6 +1,7 @@
 //! The position of a watch in the sequence of changes.
 
-/// The position behind one change. Text form: `index.part`, or `index` for the position behind a whole entry.
+/// The position behind one change. Text form: `index.part`, or `index` for the position behind a
+/// whole entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Position {
     /// Log index.
@@ -21,8 +22,8 @@ impl Position {
         Self { index, part: u32::MAX }
     }
 
-    /// Returns the index of the first entry that may have changes behind this position. `None` if there can be no such
-    /// index.
+    /// Returns the index of the first entry that may have changes behind this position. `None` if
+    /// there can be no such index.
     #[must_use]
     pub const fn first_wanted(self) -> Option<u64> {
         if self.part == u32::MAX { self.index.checked_add(1) } else { Some(self.index) }
@@ -44,7 +45,11 @@ impl Position {
 
 impl std::fmt::Display for Position {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        if self.part == u32::MAX { write!(f, "{}", self.index) } else { write!(f, "{}.{}", self.index, self.part) }
+        if self.part == u32::MAX {
+            write!(f, "{}", self.index)
+        } else {
+            write!(f, "{}.{}", self.index, self.part)
+        }
     }
 }
 
@@ -57,8 +62,20 @@ mod tests {
         for text in ["0", "7", "7.0", "7.12", "18446744073709551615.4294967294"] {
             assert_eq!(Position::parse(text).unwrap().to_string(), text);
         }
-        for text in ["", ".", "7.", ".7", "+7", "-1", "7.0.0", "a", "7.x", "18446744073709551616", "1.4294967296", " 7"]
-        {
+        for text in [
+            "",
+            ".",
+            "7.",
+            ".7",
+            "+7",
+            "-1",
+            "7.0.0",
+            "a",
+            "7.x",
+            "18446744073709551616",
+            "1.4294967296",
+            " 7",
+        ] {
             assert_eq!(Position::parse(text), None, "{text:?}");
         }
     }

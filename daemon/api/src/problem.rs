@@ -1,6 +1,7 @@
 //! Error answers: problem details (RFC 9457) with stable types, in German or English.
 //!
-//! A handler returns a [`Problem`] without knowing the caller's language; the outermost layer renders it.
+//! A handler returns a [`Problem`] without knowing the caller's language; the outermost layer
+//! renders it.
 
 mod directive;
 mod kind;
@@ -40,7 +41,8 @@ pub struct ProblemDocument {
     pub status: u16,
     /// Cause of this problem and what to do, in the caller's language.
     pub detail: String,
-    /// Id of this occurrence. The header `Verbund-Request` and the daemon's log contain the same id.
+    /// Id of this occurrence. The header `Verbund-Request` and the daemon's log contain the same
+    /// id.
     pub instance: String,
     /// The refusal in a form for programs. Absent if the problem is not a refused change.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -48,8 +50,8 @@ pub struct ProblemDocument {
     /// Log index of the refused entry. Absent if the request did not reach the log.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub index: Option<u64>,
-    /// More fields, depending on `type`. For example, `phrases` contains a refusal's sentences as names with values, so
-    /// that clients can word them.
+    /// More fields, depending on `type`. For example, `phrases` contains a refusal's sentences as
+    /// names with values, so that clients can word them.
     #[serde(flatten)]
     pub more: Map<String, Value>,
 }
@@ -72,11 +74,14 @@ struct Content {
 }
 
 impl ProblemDocument {
-    /// Adds the phrases to the refusal ([`Refusal::with_phrases`]), so that clients can word it themselves.
+    /// Adds the phrases to the refusal ([`Refusal::with_phrases`]), so that clients can word it
+    /// themselves.
     #[must_use]
     pub fn with_phrases(mut self) -> Self {
-        let phrases = self.more.remove(PHRASES).and_then(|phrases| serde_json::from_value(phrases).ok());
-        self.refusal = self.refusal.map(|refusal| refusal.with_phrases(phrases.unwrap_or_default()));
+        let phrases =
+            self.more.remove(PHRASES).and_then(|phrases| serde_json::from_value(phrases).ok());
+        self.refusal =
+            self.refusal.map(|refusal| refusal.with_phrases(phrases.unwrap_or_default()));
         self
     }
 }
@@ -84,7 +89,8 @@ impl ProblemDocument {
 impl Problem {
     #[must_use]
     pub fn new(kind: ProblemKind, detail: Localised) -> Self {
-        let content = Content { detail, refusal: None, index: None, more: Map::new(), headers: Vec::new() };
+        let content =
+            Content { detail, refusal: None, index: None, more: Map::new(), headers: Vec::new() };
         Self { kind, content: Box::new(content) }
     }
 
@@ -119,7 +125,9 @@ impl Problem {
 
     #[must_use]
     pub fn headers(mut self, headers: &http::HeaderMap) -> Self {
-        self.content.headers.extend(headers.iter().map(|(name, value)| (name.clone(), value.clone())));
+        self.content
+            .headers
+            .extend(headers.iter().map(|(name, value)| (name.clone(), value.clone())));
         self
     }
 

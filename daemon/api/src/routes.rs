@@ -1,5 +1,5 @@
-//! The router and the description of its routes. Each group of routes has a file, with each route's description beside its
-//! handler.
+//! The router and the description of its routes. Each group of routes has a file, with each route's
+//! description beside its handler.
 
 mod asked;
 mod audit;
@@ -38,7 +38,8 @@ use crate::settings::Settings;
 /// Minimum size of a compressed answer in bytes. Smaller ones fit into a packet or two.
 const COMPRESSED: u64 = 2048;
 
-/// Creates the API over a federation. The listener must add a [`crate::Caller`] to each request's extensions.
+/// Creates the API over a federation. The listener must add a [`crate::Caller`] to each request's
+/// extensions.
 pub fn router<F: Federation>(federation: Arc<F>, settings: Settings) -> Router {
     let service = Arc::new(Service::new(federation, settings));
 
@@ -115,8 +116,8 @@ pub fn describe(to: &mut Description) {
     resources::describe(to);
 }
 
-/// Returns true for the answers to compress, which are those in JSON. A stream must send each item at once, and an
-/// audit export must arrive exactly as it was hashed.
+/// Returns true for the answers to compress, which are those in JSON. A stream must send each item
+/// at once, and an audit export must arrive exactly as it was hashed.
 fn is_json(_: StatusCode, _: Version, headers: &HeaderMap, _: &Extensions) -> bool {
     headers.get(CONTENT_TYPE).is_some_and(|media| media.as_bytes().starts_with(b"application/json"))
 }

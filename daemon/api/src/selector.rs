@@ -21,7 +21,8 @@ struct Condition {
 }
 
 impl Selector {
-    /// Parses conditions `path=value` and `path!=value`, separated by commas. Fails with the first invalid condition.
+    /// Parses conditions `path=value` and `path!=value`, separated by commas. Fails with the first
+    /// invalid condition.
     pub fn parse(text: &str) -> Result<Self, String> {
         let conditions: Vec<&str> = text.split(',').collect();
         if conditions.len() > MAX_CONDITIONS {
@@ -48,7 +49,8 @@ fn parse(condition: &str) -> Result<Condition, String> {
     Ok(Condition { path: parse_path(path).map_err(|_| wrong())?, value, equal })
 }
 
-/// Returns true if a field, or one of its elements, has the value. A missing field counts as `null`.
+/// Returns true if a field, or one of its elements, has the value. A missing field counts as
+/// `null`.
 fn has(field: &Value, value: &str) -> bool {
     match field {
         Value::String(text) => text == value,
@@ -87,15 +89,28 @@ mod tests {
             assert!(chosen(text), "{text}");
         }
 
-        for text in ["spec.land=DE", "spec.land!=DE-NI", "spec.keys!=a", "status.number=7,metadata.name=sued", "spec=x"]
-        {
+        for text in [
+            "spec.land=DE",
+            "spec.land!=DE-NI",
+            "spec.keys!=a",
+            "status.number=7,metadata.name=sued",
+            "spec=x",
+        ] {
             assert!(!chosen(text), "{text}");
         }
     }
 
     #[test]
     fn invalid_conditions_are_refused() {
-        for text in ["", "spec.land", "=x", "land=DE-NI", "spec.land=x,", "spec.=x", &"spec.a=b,".repeat(20)] {
+        for text in [
+            "",
+            "spec.land",
+            "=x",
+            "land=DE-NI",
+            "spec.land=x,",
+            "spec.=x",
+            &"spec.a=b,".repeat(20),
+        ] {
             assert!(Selector::parse(text).is_err(), "{text:?}");
         }
     }

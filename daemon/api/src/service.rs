@@ -20,16 +20,16 @@ use crate::settings::Settings;
 
 /// The index of the state that an answer shows, or of the log entry that it describes.
 pub const VERBUND_INDEX: HeaderName = HeaderName::from_static("verbund-index");
-/// The highest resource version among sites and nodes. Clients that store their addresses see from it when these have
-/// changed.
+/// The highest resource version among sites and nodes. Clients that store their addresses see from
+/// it when these have changed.
 pub const VERBUND_DIRECTORY: HeaderName = HeaderName::from_static("verbund-directory");
 /// How fresh an answer is: `linearizable` or `stale`.
 pub const VERBUND_CONSISTENCY: HeaderName = HeaderName::from_static("verbund-consistency");
 /// The maximum age of a stale answer in milliseconds.
 pub const VERBUND_AGE_MS: HeaderName = HeaderName::from_static("verbund-age-ms");
 
-/// The maximum age that is shown: the largest number that every JSON reader represents exactly (RFC 8259, 6). It also
-/// means that the node never knew its state to be the newest.
+/// The maximum age that is shown: the largest number that every JSON reader represents exactly (RFC
+/// 8259, 6). It also means that the node never knew its state to be the newest.
 const MAX_AGE_MS: u64 = (1 << 53) - 1;
 
 /// The data that all handlers share.
@@ -44,12 +44,22 @@ pub struct Service<F> {
 impl<F: Federation> Service<F> {
     pub fn new(federation: Arc<F>, settings: Settings) -> Self {
         let started = federation.now();
-        Self { gate: Gate::new(&settings), federation, settings, started, requests: AtomicU64::new(0) }
+        Self {
+            gate: Gate::new(&settings),
+            federation,
+            settings,
+            started,
+            requests: AtomicU64::new(0),
+        }
     }
 
     /// Returns an id for one request, unique on this node.
     pub fn next_instance(&self) -> String {
-        format!("urn:verbund:request:{:x}-{:x}", self.started, self.requests.fetch_add(1, Ordering::Relaxed))
+        format!(
+            "urn:verbund:request:{:x}-{:x}",
+            self.started,
+            self.requests.fetch_add(1, Ordering::Relaxed)
+        )
     }
 
     /// Waits for the federation's answer. `None` if it does not come within `request_timeout`.
@@ -58,7 +68,11 @@ impl<F: Federation> Service<F> {
     }
 
     /// Returns the state, for a caller who may read it.
-    pub async fn read_for(&self, caller: &Caller, consistency: Consistency) -> Result<Reading, Problem> {
+    pub async fn read_for(
+        &self,
+        caller: &Caller,
+        consistency: Consistency,
+    ) -> Result<Reading, Problem> {
         let name = reader_name(caller)?;
         let reading = self.read(consistency).await?;
         check_reader(name, &*reading.view.state)?;
@@ -67,7 +81,10 @@ impl<F: Federation> Service<F> {
 
     /// Returns the state without checking the caller.
     pub async fn read(&self, consistency: Consistency) -> Result<Reading, Problem> {
-        let view = self.in_time(self.federation.read(consistency)).await.ok_or_else(Problem::timeout)??;
+        let view = self
+            .in_time(self.federation.read(consistency))
+            .await
+            .ok_or_else(Problem::timeout)??;
         Ok(Reading { view, consistency })
     }
 }
@@ -97,9 +114,9 @@ impl Reading {
 pub fn reader_name(caller: &Caller) -> Result<&UserId, Problem> {
     match caller {
         Caller::Anonymous => Err(unauthenticated(|| t!("problem-no-certificate"))),
-        Caller::Other(id) => {
-            Err(Problem::with_detail(ProblemKind::NotAuthorised, || t!("problem-not-a-user", id = id.to_string())))
-        }
+        Caller::Other(id) => Err(Problem::with_detail(ProblemKind::NotAuthorised, || {
+            t!("problem-not-a-user", id = id.to_string())
+        })),
         Caller::User(id) => match &id.subject {
             Subject::User(name) => Ok(name),
             // `Caller::from_certificate` never creates this value, so it may not read.
@@ -108,27 +125,43 @@ pub fn reader_name(caller: &Caller) -> Result<&UserId, Problem> {
     }
 }
 
-/// Fails if the key for which a certificate was issued is no longer registered to a user or coordinator.
+/// Fails if the key for which a certificate was issued is no longer registered to a user or
+/// coordinator.
 pub fn check_reader(name: &UserId, state: &dyn ReadState) -> Result<(), Problem> {
     // The name is a prefix of the key's id, so only the first key at or after it can match.
     let digits = name.as_str();
-    let first = (digits.len() == LOGIN_NAME_DIGITS).then(|| format!("{digits:0<64}").parse::<Hash>().ok()).flatten();
+    let first = (digits.len() == LOGIN_NAME_DIGITS)
+        .then(|| format!("{digits:0<64}").parse::<Hash>().ok())
+        .flatten();
     let key = first.and_then(|first| {
         let exact = state.key(&verbund_model::KeyId(first));
         exact.or_else(|| {
             let next = state.list(Kind::Key, Some(&first.to_string()), 1).pop()?;
-            next.metadata.name.starts_with(digits).then(|| state.key(&next.metadata.name.parse().ok()?)).flatten()
+            next.metadata
+                .name
+                .starts_with(digits)
+                .then(|| state.key(&next.metadata.name.parse().ok()?))
+                .flatten()
         })
     });
     match key {
-        Some(key) if !key.revoked && matches!(key.owner, KeyOwner::User { .. } | KeyOwner::Coordinator) => Ok(()),
+        Some(key)
+            if !key.revoked
+                && matches!(key.owner, KeyOwner::User { .. } | KeyOwner::Coordinator) =>
+        {
+            Ok(())
+        }
         _ => Err(unauthenticated(|| t!("problem-certificate-key"))),
     }
 }
 
-/// Returns the problem for a caller without a sufficient certificate, with a challenge (RFC 9110, 15.5.2).
+/// Returns the problem for a caller without a sufficient certificate, with a challenge (RFC 9110,
+/// 15.5.2).
 fn unauthenticated(detail: impl Fn() -> String) -> Problem {
     Problem::with_detail(ProblemKind::Unauthenticated, detail)
         .with("obtain", "/v1/certificates")
-        .header(http::header::WWW_AUTHENTICATE, HeaderValue::from_static("ClientCertificate realm=\"verbund\""))
+        .header(
+            http::header::WWW_AUTHENTICATE,
+            HeaderValue::from_static("ClientCertificate realm=\"verbund\""),
+        )
 }

@@ -4,13 +4,15 @@ use std::time::Duration;
 
 use tokio_util::sync::CancellationToken;
 
-/// Limits and timeouts of the API. The defaults suit the users, the portal and the programs of one site.
+/// Limits and timeouts of the API. The defaults suit the users, the portal and the programs of one
+/// site.
 #[derive(Clone, Debug)]
 pub struct Settings {
-    /// How long an ordinary request may wait for the federation. After that, it is answered with 503 or 504.
+    /// How long an ordinary request may wait for the federation. After that, it is answered with
+    /// 503 or 504.
     pub request_timeout: Duration,
-    /// How long a request's body may take to arrive. In an envelope stream: the rest of an envelope that has started to
-    /// arrive.
+    /// How long a request's body may take to arrive. In an envelope stream: the rest of an envelope
+    /// that has started to arrive.
     pub body_timeout: Duration,
     /// How long an envelope stream may be idle.
     pub idle_timeout: Duration,
@@ -26,7 +28,8 @@ pub struct Settings {
     pub max_streams: usize,
     /// Concurrent envelope streams of all callers without a user certificate together.
     pub max_guest_streams: usize,
-    /// Envelopes of one stream that wait for their outcome. When there are this many, no further one is read.
+    /// Envelopes of one stream that wait for their outcome. When there are this many, no further
+    /// one is read.
     pub max_in_flight: usize,
     /// Concurrent requests for certificates.
     pub max_logins: usize,

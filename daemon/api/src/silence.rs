@@ -1,8 +1,9 @@
-//! Decides which sites and agents are unresponsive, and since when, for the status, the lists, the page and the metrics
-//! alike.
+//! Decides which sites and agents are unresponsive, and since when, for the status, the lists, the
+//! page and the metrics alike.
 //!
-//! The state keeps an agent's last report even after the agent, its site or the connection to it has failed. So the
-//! report only counts as long as the agent, the site and the connection all answer.
+//! The state keeps an agent's last report even after the agent, its site or the connection to it
+//! has failed. So the report only counts as long as the agent, the site and the connection all
+//! answer.
 
 use std::collections::BTreeSet;
 
@@ -48,7 +49,8 @@ impl Silence {
     }
 }
 
-/// Returns true if a copy needs a lease to run, and its cluster is one of [`Status::without_lease`].
+/// Returns true if a copy needs a lease to run, and its cluster is one of
+/// [`Status::without_lease`].
 #[must_use]
 pub fn lacks_lease(copy: &PlacedCopy, without_lease: &BTreeSet<ClusterName>) -> bool {
     copy.role == CopyRole::Active && copy.generation > 0 && without_lease.contains(&copy.cluster)
@@ -58,21 +60,26 @@ impl Status {
     /// Returns true if a node has sent something recently.
     #[must_use]
     pub fn answers(&self, node: &NodeStatus) -> bool {
-        Some(node.node) == self.node || node.connected || node.last_seen_ms.is_some_and(|ms| ms <= SILENT_MS)
+        Some(node.node) == self.node
+            || node.connected
+            || node.last_seen_ms.is_some_and(|ms| ms <= SILENT_MS)
     }
 
     /// Returns true if a site that counts as lost answers again.
     #[must_use]
     pub fn returns(&self, site: &SiteStatus) -> bool {
-        let heard =
-            |node: &NodeStatus| Some(node.node) == self.node || node.last_seen_ms.is_some_and(|ms| ms <= HEARD_MS);
+        let heard = |node: &NodeStatus| {
+            Some(node.node) == self.node || node.last_seen_ms.is_some_and(|ms| ms <= HEARD_MS)
+        };
         site.lost.is_some_and(|loss| loss.returns_in_ms.is_some()) || site.nodes.iter().any(heard)
     }
 
-    /// Returns why the state of a site is unknown. `None` if the site answers, or if it is no longer a member.
+    /// Returns why the state of a site is unknown. `None` if the site answers, or if it is no
+    /// longer a member.
     #[must_use]
     pub fn silence_of_site(&self, name: &SiteName) -> Option<Silence> {
-        let site = self.sites.iter().find(|site| site.site == *name && site.standing.is_member())?;
+        let site =
+            self.sites.iter().find(|site| site.site == *name && site.standing.is_member())?;
         if let Some(loss) = site.lost.filter(|_| site.started && !self.returns(site)) {
             return Some(Silence::Lost { since: loss.since });
         }
@@ -83,14 +90,16 @@ impl Status {
         Some(Silence::SiteSilent { since: last.map(|ms| self.now.saturating_sub(ms)) })
     }
 
-    /// Returns why the state of a cluster is unknown. `None` if its agent answers. `closed` is the time when its lease
-    /// was closed, which the voters do as soon as the agent stops answering.
+    /// Returns why the state of a cluster is unknown. `None` if its agent answers. `closed` is the
+    /// time when its lease was closed, which the voters do as soon as the agent stops answering.
     #[must_use]
     pub fn silence_of_cluster(&self, cluster: &Cluster, closed: Option<Millis>) -> Option<Silence> {
         if let Some(silence) = self.silence_of_site(&cluster.site) {
             return Some(silence);
         }
-        let Some(seen) = &cluster.observation else { return Some(Silence::AgentSilent { since: None }) };
+        let Some(seen) = &cluster.observation else {
+            return Some(Silence::AgentSilent { since: None });
+        };
         let is_old = self.now.saturating_sub(seen.measured) > REPORT_MS;
         let since = closed.or(is_old.then_some(seen.measured))?;
         Some(Silence::AgentSilent { since: Some(since) })
@@ -105,8 +114,8 @@ mod tests {
 
     const NOW: Millis = 1_000_000_000;
 
-    /// Returns a status in which `nord` answers. `seen` is the time since `sued` last answered, and `lost` is given if
-    /// it counts as lost.
+    /// Returns a status in which `nord` answers. `seen` is the time since `sued` last answered, and
+    /// `lost` is given if it counts as lost.
     fn status(seen: Option<u64>, lost: Value) -> Status {
         serde_json::from_value(json!({
             "federation": { "id": "ab".repeat(32), "name": "dvc", "generation": 0 },
@@ -136,19 +145,24 @@ mod tests {
 
     #[test]
     fn connected_agent_is_not_silent() {
-        assert_eq!(status(Some(40), Value::Null).silence_of_cluster(&cluster(Some(NOW - 1)), None), None);
+        assert_eq!(
+            status(Some(40), Value::Null).silence_of_cluster(&cluster(Some(NOW - 1)), None),
+            None
+        );
     }
 
     #[test]
     fn closed_lease_means_a_silent_agent() {
-        let found = status(Some(40), Value::Null).silence_of_cluster(&cluster(Some(NOW - 1)), Some(NOW - 180_000));
+        let found = status(Some(40), Value::Null)
+            .silence_of_cluster(&cluster(Some(NOW - 1)), Some(NOW - 180_000));
         assert_eq!(found, Some(Silence::AgentSilent { since: Some(NOW - 180_000) }));
     }
 
     #[test]
     fn old_report_means_a_silent_agent() {
         let measured = NOW - REPORT_MS - 1;
-        let found = status(Some(40), Value::Null).silence_of_cluster(&cluster(Some(measured)), None);
+        let found =
+            status(Some(40), Value::Null).silence_of_cluster(&cluster(Some(measured)), None);
         assert_eq!(found, Some(Silence::AgentSilent { since: Some(measured) }));
         let never = status(Some(40), Value::Null).silence_of_cluster(&cluster(None), None);
         assert_eq!(never, Some(Silence::AgentSilent { since: None }));
@@ -157,7 +171,8 @@ mod tests {
     #[test]
     fn lost_site_silences_its_clusters() {
         let lost = json!({ "since": 7, "returnsInMs": null, "beforeStart": false });
-        let found = status(Some(60_000), lost.clone()).silence_of_cluster(&cluster(Some(NOW - 1)), None);
+        let found =
+            status(Some(60_000), lost.clone()).silence_of_cluster(&cluster(Some(NOW - 1)), None);
         assert_eq!(found, Some(Silence::Lost { since: 7 }));
         // The site answers again, but not yet long enough to count as returned.
         assert_eq!(status(Some(100), lost).silence_of_cluster(&cluster(Some(NOW - 1)), None), None);

@@ -26,7 +26,8 @@ pub struct FederationRef {
     pub id: FederationId,
     /// Name of the federation.
     pub name: SiteName,
-    /// Generation of the federation. It rises when the federation is founded again after a lost quorum.
+    /// Generation of the federation. It rises when the federation is founded again after a lost
+    /// quorum.
     pub generation: u32,
 }
 
@@ -38,7 +39,8 @@ pub struct PublicStatus {
     pub federation: FederationRef,
     /// Name of the site that answers.
     pub site: SiteName,
-    /// The node's clock, in milliseconds since 1970. Callers whose own clock differs by minutes get no certificates.
+    /// The node's clock, in milliseconds since 1970. Callers whose own clock differs by minutes get
+    /// no certificates.
     pub now: Millis,
 }
 
@@ -64,7 +66,8 @@ pub enum Role {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Quorum {
-    /// Whether this node knows a leader that a majority of voters follows, and this majority can write.
+    /// Whether this node knows a leader that a majority of voters follows, and this majority can
+    /// write.
     pub held: bool,
     /// Total number of voters.
     pub voters: u32,
@@ -86,11 +89,13 @@ pub struct NodeStatus {
     pub role: Role,
     /// Whether the node that answers is connected to it.
     pub connected: bool,
-    /// Milliseconds since its last message. `null` if none has arrived since the node that answers was started.
+    /// Milliseconds since its last message. `null` if none has arrived since the node that answers
+    /// was started.
     pub last_seen_ms: Option<u64>,
     /// Highest log index that the node is known to have. `null` if none is known.
     pub matched: Option<u64>,
-    /// Round-trip time of a message, in microseconds. Only present if the query asks for it and it is known.
+    /// Round-trip time of a message, in microseconds. Only present if the query asks for it and it
+    /// is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub delay_us: Option<u64>,
 }
@@ -107,7 +112,8 @@ pub struct SiteStatus {
     pub land: Land,
     /// Standing of the site as a member.
     pub standing: Standing,
-    /// Details if the voters have found the site lost. `null` if they have not, or if the site has returned.
+    /// Details if the voters have found the site lost. `null` if they have not, or if the site has
+    /// returned.
     pub lost: Option<Loss>,
     /// Whether any node of the site has run since the site was admitted, as far as known.
     pub started: bool,
@@ -121,8 +127,8 @@ pub struct SiteStatus {
 pub struct Loss {
     /// Time at which the voters found the site lost, in milliseconds since 1970.
     pub since: Millis,
-    /// Milliseconds until the site counts as returned, if it stays reachable. `null` if the site cannot be reached, or
-    /// if the node that answers does not know.
+    /// Milliseconds until the site counts as returned, if it stays reachable. `null` if the site
+    /// cannot be reached, or if the node that answers does not know.
     pub returns_in_ms: Option<u64>,
     /// Whether the site was found lost right after its admission, before it was first started.
     pub before_start: bool,
@@ -132,7 +138,8 @@ pub struct Loss {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Notice {
-    /// Name of the notice for programs, such as `fork` or `clock-ahead`. It does not change between releases.
+    /// Name of the notice for programs, such as `fork` or `clock-ahead`. It does not change between
+    /// releases.
     pub name: String,
     /// Start of the condition, in milliseconds since 1970.
     pub since: Millis,
@@ -168,14 +175,14 @@ pub struct Coordinators {
     pub keys: Vec<CoordinatorLife>,
 }
 
-/// Makes only the fields of a [`PublicStatus`] required. Users and everybody else share one schema, because generated
-/// clients cannot tell two apart.
+/// Makes only the fields of a [`PublicStatus`] required. Users and everybody else share one schema,
+/// because generated clients cannot tell two apart.
 fn for_anybody(schema: &mut Schema) {
     schema.insert("required".to_owned(), json!(["federation", "site", "now"]));
 }
 
-/// The status of the federation and of the node that answers. Without a user certificate, it contains only
-/// `federation`, `site` and `now`.
+/// The status of the federation and of the node that answers. Without a user certificate, it
+/// contains only `federation`, `site` and `now`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(transform = for_anybody)]
@@ -200,8 +207,8 @@ pub struct Status {
     pub time: Millis,
     /// The node's clock, in milliseconds since 1970.
     pub now: Millis,
-    /// Milliseconds since the node last knew that its state was the newest. `null` if it has not known that since its
-    /// start.
+    /// Milliseconds since the node last knew that its state was the newest. `null` if it has not
+    /// known that since its start.
     pub age_ms: Option<u64>,
     /// The majority of voters, which writes require.
     pub quorum: Quorum,
@@ -222,7 +229,8 @@ pub struct Status {
     /// The coordinators of the federation. Older daemons do not report them.
     #[serde(default)]
     pub coordinators: Coordinators,
-    /// Useful information about conditions that are not dangerous and that nobody can change at the moment.
+    /// Useful information about conditions that are not dangerous and that nobody can change at the
+    /// moment.
     pub notes: Vec<Notice>,
     /// Problems that somebody should look at.
     pub warnings: Vec<Notice>,
@@ -231,10 +239,14 @@ pub struct Status {
 }
 
 impl Status {
-    /// Removes the delays. Clients of the first release may reject this field, so only those that ask for it get it.
+    /// Removes the delays. Clients of the first release may reject this field, so only those that
+    /// ask for it get it.
     #[must_use]
     pub fn without_delays(mut self) -> Self {
-        self.sites.iter_mut().flat_map(|site| &mut site.nodes).for_each(|node| node.delay_us = None);
+        self.sites
+            .iter_mut()
+            .flat_map(|site| &mut site.nodes)
+            .for_each(|node| node.delay_us = None);
         self
     }
 
@@ -242,7 +254,9 @@ impl Status {
     #[must_use]
     pub fn without_lease(&self) -> BTreeSet<ClusterName> {
         let alarms = self.alarms.iter().filter(|alarm| alarm.name == NO_LEASE);
-        alarms.filter_map(|alarm| alarm.subject.as_ref()?.strip_prefix("cluster ")?.parse().ok()).collect()
+        alarms
+            .filter_map(|alarm| alarm.subject.as_ref()?.strip_prefix("cluster ")?.parse().ok())
+            .collect()
     }
 
     /// Returns the part that anybody may know.

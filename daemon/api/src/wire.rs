@@ -16,8 +16,8 @@ use crate::port::SessionInfo;
 /// The kinds that the last release does not know.
 const LATER_KINDS: [Kind; 2] = [Kind::NodeAbsence, Kind::DatabaseCheck];
 
-/// Returns the kinds of a watch that names none. Clients of earlier releases end such a watch at a kind that they do not know,
-/// so later kinds are sent only on request.
+/// Returns the kinds of a watch that names none. Clients of earlier releases end such a watch at a
+/// kind that they do not know, so later kinds are sent only on request.
 pub fn watched_by_default() -> impl Iterator<Item = Kind> {
     Kind::ALL.iter().copied().filter(|kind| !LATER_KINDS.contains(kind))
 }
@@ -70,7 +70,8 @@ pub struct CopyFound<T> {
     pub cluster: ClusterName,
     /// Name of the cluster's site.
     pub site: SiteName,
-    /// Role of the copy. `null` if the cluster no longer has a copy, which only occurs in answers about remaining data.
+    /// Role of the copy. `null` if the cluster no longer has a copy, which only occurs in answers
+    /// about remaining data.
     pub role: Option<CopyRole>,
     /// The results. `null` if there are none; `failed` then contains the reason.
     pub found: Option<Vec<T>>,
@@ -91,9 +92,11 @@ pub struct CopyFailed {
 
 /// The media type of an envelope in binary form.
 pub const ENVELOPE_TYPE: &str = "application/vnd.verbund.envelope";
-/// The media type of a stream of envelopes: each a length (u32, big-endian) and an envelope in binary form.
+/// The media type of a stream of envelopes: each a length (u32, big-endian) and an envelope in
+/// binary form.
 pub const ENVELOPES_TYPE: &str = "application/vnd.verbund.envelopes";
-/// The media type of a stream of results: each a length (u32, big-endian) and a [`StreamResult`] in postcard.
+/// The media type of a stream of results: each a length (u32, big-endian) and a [`StreamResult`] in
+/// postcard.
 pub const RESULTS_TYPE: &str = "application/vnd.verbund.results";
 /// The same with each [`StreamResult`] in JSON.
 pub const RESULTS_JSON_TYPE: &str = "application/vnd.verbund.results+json";
@@ -110,7 +113,8 @@ pub struct ResourceList {
     pub kind: String,
     /// Position and age of the page.
     pub metadata: ListMetadata,
-    /// The resources, ordered by name. With the parameter `fields`, each contains only the selected fields.
+    /// The resources, ordered by name. With the parameter `fields`, each contains only the selected
+    /// fields.
     pub items: Vec<Value>,
 }
 
@@ -135,10 +139,11 @@ pub struct SessionDocument {
     pub federation: FederationId,
     /// Generation of the federation.
     pub generation: u32,
-    /// The log's time, in milliseconds since 1970. This is the time of the last entry, which may be old.
+    /// The log's time, in milliseconds since 1970. This is the time of the last entry, which may be
+    /// old.
     pub time: Millis,
-    /// The node's clock, in milliseconds since 1970. The `notAfter` of a statement may be at most 15 minutes ahead of
-    /// it. Older daemons do not report it.
+    /// The node's clock, in milliseconds since 1970. The `notAfter` of a statement may be at most
+    /// 15 minutes ahead of it. Older daemons do not report it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(!skip_serializing_if, required)]
     pub now: Option<Millis>,
@@ -171,7 +176,8 @@ pub struct StreamResult {
     pub answer: StreamAnswer,
 }
 
-/// The answer to one signed command in a stream: its outcome in the log, or the problem that prevented an outcome.
+/// The answer to one signed command in a stream: its outcome in the log, or the problem that
+/// prevented an outcome.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum StreamAnswer {
@@ -182,7 +188,8 @@ pub enum StreamAnswer {
         /// Outcome of the command.
         outcome: Outcome,
     },
-    /// The envelope has no outcome in the log. Nothing was changed, except possibly with the problem `outcome-unknown`.
+    /// The envelope has no outcome in the log. Nothing was changed, except possibly with the
+    /// problem `outcome-unknown`.
     Failed {
         /// Name of the problem, as at the end of its `type`.
         problem: String,
@@ -190,7 +197,8 @@ pub enum StreamAnswer {
         status: u16,
         /// Description of the problem, in the language of the request.
         detail: String,
-        /// The refusal, if the node refused the envelope before it reached the log. Otherwise `null`.
+        /// The refusal, if the node refused the envelope before it reached the log. Otherwise
+        /// `null`.
         refusal: Option<Refusal>,
     },
 }

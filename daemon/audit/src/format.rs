@@ -13,7 +13,8 @@
 //! "E"     SHA-256 of everything before this frame
 //! ```
 //!
-//! The last frame detects accidental damage. The chain, and the heads that several sites signed, protect against forgery.
+//! The last frame detects accidental damage. The chain, and the heads that several sites signed,
+//! protect against forgery.
 
 use std::io::{self, Read, Write};
 
@@ -50,8 +51,9 @@ impl<W: Write> ExportWriter<W> {
         Ok(writer)
     }
 
-    /// Starts an export at a later state, for archives that no longer reach back to the genesis. `head` is the head of that
-    /// state, and `snapshot` contains the records of its snapshot (`verbund_machine::State::records`).
+    /// Starts an export at a later state, for archives that no longer reach back to the genesis.
+    /// `head` is the head of that state, and `snapshot` contains the records of its snapshot
+    /// (`verbund_machine::State::records`).
     pub fn from_snapshot(
         out: W,
         genesis: &[u8],
@@ -67,13 +69,14 @@ impl<W: Write> ExportWriter<W> {
         Ok(writer)
     }
 
-    /// Starts an export for a reader who already has the records up to the one where the chain has this hash.
+    /// Starts an export for a reader who already has the records up to the one where the chain has
+    /// this hash.
     pub fn behind(out: W, genesis: &[u8], chain: Hash) -> io::Result<Self> {
         Ok(Self { chain, ..Self::from_genesis(out, genesis)? })
     }
 
-    /// Appends the next record, with the same bytes as in the archive, and returns it decoded. Fails if `bytes` is not a
-    /// record.
+    /// Appends the next record, with the same bytes as in the archive, and returns it decoded.
+    /// Fails if `bytes` is not a record.
     pub fn record(&mut self, bytes: &[u8]) -> io::Result<AuditRecord> {
         let record = AuditRecord::from_bytes(bytes).map_err(io::Error::other)?;
         self.chain = record.chain(&self.chain);
@@ -87,9 +90,12 @@ impl<W: Write> ExportWriter<W> {
         self.frame(HEAD, &[&serde_json::to_vec(head)?])
     }
 
-    /// Turns the export into a backup by appending a manifest. `sign` receives the number of bytes written so far, and
-    /// their SHA-256. Only [`Self::finish`] may follow.
-    pub fn manifest(&mut self, sign: impl FnOnce(u64, Hash) -> io::Result<SignedManifest>) -> io::Result<()> {
+    /// Turns the export into a backup by appending a manifest. `sign` receives the number of bytes
+    /// written so far, and their SHA-256. Only [`Self::finish`] may follow.
+    pub fn manifest(
+        &mut self,
+        sign: impl FnOnce(u64, Hash) -> io::Result<SignedManifest>,
+    ) -> io::Result<()> {
         let signed = sign(self.bytes, Hash(self.digest.clone().finalize().into()))?;
         self.frame(MANIFEST, &[&serde_json::to_vec(&signed)?])
     }
@@ -105,7 +111,9 @@ impl<W: Write> ExportWriter<W> {
     fn frame(&mut self, kind: u8, parts: &[&[u8]]) -> io::Result<()> {
         let length: usize = parts.iter().map(|part| part.len()).sum();
         if length > MAX_FRAME {
-            return Err(io::Error::other(format!("a frame has {length} bytes; at most {MAX_FRAME} are allowed")));
+            return Err(io::Error::other(format!(
+                "a frame has {length} bytes; at most {MAX_FRAME} are allowed"
+            )));
         }
         // At most MAX_FRAME, so it fits.
         let length = u32::try_from(length).unwrap_or(u32::MAX);
@@ -127,10 +135,11 @@ pub enum Content {
     Head(SignedHead),
 }
 
-/// Passes each record and each head of an export to `take`, in order, without verifying them. Fails if the export cannot be
-/// read or is incomplete, or if `take` fails.
+/// Passes each record and each head of an export to `take`, in order, without verifying them. Fails
+/// if the export cannot be read or is incomplete, or if `take` fails.
 pub fn each(export: impl Read, take: &mut dyn FnMut(Content) -> io::Result<()>) -> io::Result<()> {
-    let mut frames = FrameReader::new(export)?.ok_or_else(|| io::Error::other("the file is not an export"))?;
+    let mut frames =
+        FrameReader::new(export)?.ok_or_else(|| io::Error::other("the file is not an export"))?;
     loop {
         let frame = match frames.next() {
             Ok(frame) => frame,
@@ -143,7 +152,9 @@ pub fn each(export: impl Read, take: &mut dyn FnMut(Content) -> io::Result<()>) 
         match frame.kind {
             RECORD => {
                 let bytes = frame.payload.get(32..).unwrap_or_default();
-                take(Content::Record(Box::new(AuditRecord::from_bytes(bytes).map_err(io::Error::other)?)))?;
+                take(Content::Record(Box::new(
+                    AuditRecord::from_bytes(bytes).map_err(io::Error::other)?,
+                )))?;
             }
             HEAD => take(Content::Head(serde_json::from_slice(&frame.payload)?))?,
             END => return Ok(()),
@@ -182,9 +193,11 @@ impl<R: Read> FrameReader<R> {
     pub(super) fn new(mut input: R) -> Result<Option<Self>, io::Error> {
         let mut magic = [0; MAGIC.len()];
         match input.read_exact(&mut magic) {
-            Ok(()) if magic == MAGIC => {
-                Ok(Some(Self { input, digest: Sha256::new_with_prefix(MAGIC), at: MAGIC.len() as u64 }))
-            }
+            Ok(()) if magic == MAGIC => Ok(Some(Self {
+                input,
+                digest: Sha256::new_with_prefix(MAGIC),
+                at: MAGIC.len() as u64,
+            })),
             Ok(()) => Ok(None),
             Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => Ok(None),
             Err(error) => Err(error),
@@ -205,7 +218,10 @@ impl<R: Read> FrameReader<R> {
 
         let [kind, length @ ..] = header;
         let length = u32::from_be_bytes(length);
-        let size = usize::try_from(length).ok().filter(|size| *size <= MAX_FRAME).ok_or(FrameError::Size(length))?;
+        let size = usize::try_from(length)
+            .ok()
+            .filter(|size| *size <= MAX_FRAME)
+            .ok_or(FrameError::Size(length))?;
         let mut payload = vec![0; size];
         self.input.read_exact(&mut payload).map_err(|error| match error.kind() {
             io::ErrorKind::UnexpectedEof => FrameError::Cut,

@@ -1,7 +1,8 @@
-//! The audit log: the format of its export, the offline verification of an export, and summaries of records.
+//! The audit log: the format of its export, the offline verification of an export, and summaries of
+//! records.
 //!
-//! **Never in this crate**: the network, private keys outside tests, or a check that needs a running node. An auditor
-//! must be able to verify an export without any site.
+//! **Never in this crate**: the network, private keys outside tests, or a check that needs a
+//! running node. An auditor must be able to verify an export without any site.
 
 mod format;
 mod summary;

@@ -16,7 +16,8 @@ pub enum Said<'a> {
     Founding(&'a SignedDirective),
     /// A command, with its author's key.
     Command(KeyId, Box<Command>),
-    /// An entry that this version cannot decode, with its author's key if at least that is readable.
+    /// An entry that this version cannot decode, with its author's key if at least that is
+    /// readable.
     Unreadable(Option<KeyId>),
 }
 
@@ -30,7 +31,9 @@ impl<'a> Said<'a> {
             RecordedEntry::Command(bytes) => bytes,
         };
         let Ok(entry) = Entry::from_bytes(bytes) else { return Self::Unreadable(None) };
-        let Ok(envelope) = Envelope::from_bytes(&entry.envelope) else { return Self::Unreadable(None) };
+        let Ok(envelope) = Envelope::from_bytes(&entry.envelope) else {
+            return Self::Unreadable(None);
+        };
         match Statement::from_payload(&envelope.payload) {
             Ok(statement) => Self::Command(envelope.key, Box::new(statement.command)),
             Err(_) => Self::Unreadable(Some(envelope.key)),
@@ -101,9 +104,17 @@ impl Summary {
             Said::Unreadable(key) => ("unreadable", *key),
             Said::Command(key, command) => {
                 let command = serde_json::to_value(command).ok();
-                let named = command.as_ref().and_then(Value::as_object).and_then(|fields| fields.iter().next());
+                let named = command
+                    .as_ref()
+                    .and_then(Value::as_object)
+                    .and_then(|fields| fields.iter().next());
                 if let Some((kind, fields)) = named {
-                    return Self { kind: kind.clone(), subject: subject(fields), key: Some(*key), refused };
+                    return Self {
+                        kind: kind.clone(),
+                        subject: subject(fields),
+                        key: Some(*key),
+                        refused,
+                    };
                 }
                 ("unreadable", Some(*key))
             }
@@ -113,8 +124,8 @@ impl Summary {
     }
 }
 
-/// Returns the subject of a command: one of [`SUBJECTS`], else the signing sites, else the subject of the nested action,
-/// request, finding or spec.
+/// Returns the subject of a command: one of [`SUBJECTS`], else the signing sites, else the subject
+/// of the nested action, request, finding or spec.
 fn subject(fields: &Value) -> Option<String> {
     let word = |value: &Value| match value {
         Value::String(text) => Some(text.clone()),
@@ -130,7 +141,8 @@ fn subject(fields: &Value) -> Option<String> {
     };
 
     own.or_else(signers).or_else(|| {
-        let inner = ["action", "request", "finding", "spec"].iter().find_map(|field| fields.get(field))?;
+        let inner =
+            ["action", "request", "finding", "spec"].iter().find_map(|field| fields.get(field))?;
         let (name, below) = inner.as_object()?.iter().next()?;
         if !below.is_object() {
             return subject(inner);
@@ -149,15 +161,24 @@ mod tests {
     fn subject_is_found_in_nested_fields() {
         let of = |fields| subject(&fields);
         assert_eq!(of(json!({ "name": "geodaten", "organisation": "lgln" })).unwrap(), "geodaten");
-        assert_eq!(of(json!({ "organisation": "lgln", "user": "anna", "role": "auditor" })).unwrap(), "anna");
-        assert_eq!(of(json!({ "action": { "replaceVoter": { "lost": 2 } } })).unwrap(), "replaceVoter");
+        assert_eq!(
+            of(json!({ "organisation": "lgln", "user": "anna", "role": "auditor" })).unwrap(),
+            "anna"
+        );
+        assert_eq!(
+            of(json!({ "action": { "replaceVoter": { "lost": 2 } } })).unwrap(),
+            "replaceVoter"
+        );
         assert_eq!(
             of(json!({ "finding": { "unreachable": { "site": "nord", "presence": 0 } } })).unwrap(),
             "unreachable nord"
         );
         assert_eq!(of(json!({ "request": { "site": "nord", "anchors": [] } })).unwrap(), "nord");
         let signatures = json!([{ "site": "nord", "signature": "AQ==" }, { "site": "ost", "signature": "AQ==" }]);
-        assert_eq!(of(json!({ "coordinators": { "version": 2 }, "signatures": signatures })).unwrap(), "nord, ost");
+        assert_eq!(
+            of(json!({ "coordinators": { "version": 2 }, "signatures": signatures })).unwrap(),
+            "nord, ost"
+        );
         assert_eq!(of(json!({})), None);
     }
 }

@@ -1,7 +1,8 @@
 //! Verifies an export. The result depends only on its bytes.
 //!
-//! The verifier trusts only the anchor. It replays every entry as a replica does, and so checks each author's signature
-//! and rights again. Then it compares chain and state with the heads that several sites signed:
+//! The verifier trusts only the anchor. It replays every entry as a replica does, and so checks
+//! each author's signature and rights again. Then it compares chain and state with the heads that
+//! several sites signed:
 //!
 //! | manipulation | detected by |
 //! |---|---|
@@ -20,13 +21,16 @@ use std::collections::BTreeSet;
 use std::io::Read;
 
 use verbund_identity::{
-    BackupManifest, Genesis, Head, SignatureVerifier, SignedHead, SignedManifest, backup, is_fixed_form,
+    BackupManifest, Genesis, Head, SignatureVerifier, SignedHead, SignedManifest, backup,
+    is_fixed_form,
 };
 use verbund_machine::{AuditRecord, LogEntry, RecordedEntry, Restore, State};
 use verbund_model::resource::{Millis, NodeStanding};
 use verbund_model::{FederationId, NodeId, SiteName};
 
-use super::format::{END, Frame, FrameError, FrameReader, GENESIS, HEAD, MANIFEST, RECORD, SNAPSHOT, START};
+use super::format::{
+    END, Frame, FrameError, FrameReader, GENESIS, HEAD, MANIFEST, RECORD, SNAPSHOT, START,
+};
 use verbund_texts::t;
 
 pub use error::Bad;
@@ -61,30 +65,35 @@ pub struct Report {
     pub head: Head,
     /// The log's time at the end of the export.
     pub time: Millis,
-    /// Version of the crypto profile at the end of the export. Each entry was checked with the profile in force at its own
-    /// index.
+    /// Version of the crypto profile at the end of the export. Each entry was checked with the
+    /// profile in force at its own index.
     pub crypto: u64,
     /// The sites that signed `head`.
     pub signed_by: BTreeSet<SiteName>,
     /// Number of active sites.
     pub sites: usize,
-    /// Registered nodes that signed a different head although a majority agrees, each with the index. These nodes have
-    /// diverged.
+    /// Registered nodes that signed a different head although a majority agrees, each with the
+    /// index. These nodes have diverged.
     pub dissent: Vec<(NodeId, u64)>,
     /// Present if the export is a backup.
     pub manifest: Option<BackupManifest>,
 }
 
-/// Receives each record, with the state before it. The records are valid only if the verification succeeds.
+/// Receives each record, with the state before it. The records are valid only if the verification
+/// succeeds.
 pub type Visit<'a> = &'a mut dyn FnMut(&State, &AuditRecord);
 
 /// Verifies an export. Fails with the first error found.
-pub fn verify(export: impl Read, options: &Options, verifier: &dyn SignatureVerifier) -> Result<Report, Bad> {
+pub fn verify(
+    export: impl Read,
+    options: &Options,
+    verifier: &dyn SignatureVerifier,
+) -> Result<Report, Bad> {
     verify_state(export, options, verifier, &mut |_, _| {}).map(|(report, _)| report)
 }
 
-/// Verifies an export, passes each record to `visit`, and also returns the state at the end. Fails with the first error
-/// found.
+/// Verifies an export, passes each record to `visit`, and also returns the state at the end. Fails
+/// with the first error found.
 pub fn verify_state(
     export: impl Read,
     options: &Options,
@@ -102,8 +111,8 @@ pub fn verify_state(
     replay.finish(options)
 }
 
-/// Verifies an export that continues a verified one. Returns the report and the state of both together. Fails with the
-/// first error found.
+/// Verifies an export that continues a verified one. Returns the report and the state of both
+/// together. Fails with the first error found.
 pub fn verify_behind(
     export: impl Read,
     (before, state): (Report, State),
@@ -120,7 +129,15 @@ pub fn verify_behind(
     replay.follow(frame, &mut frames, visit)?;
     let (more, state) = replay.finish(&Options::default())?;
     let dissent = [before.dissent, more.dissent].concat();
-    Ok((Report { anchored: before.anchored, records: before.records + more.records, dissent, ..more }, state))
+    Ok((
+        Report {
+            anchored: before.anchored,
+            records: before.records + more.records,
+            dissent,
+            ..more
+        },
+        state,
+    ))
 }
 
 fn open<R: Read>(export: R) -> Result<FrameReader<R>, Bad> {
@@ -148,12 +165,20 @@ fn genesis(frame: Frame, options: &Options) -> Result<(State, FederationId), Bad
 }
 
 /// Applies the entry of a record to the state. Returns `false` if the result is not this record.
-pub fn carry_out(state: &mut State, record: &AuditRecord, verifier: &dyn SignatureVerifier) -> bool {
+pub fn carry_out(
+    state: &mut State,
+    record: &AuditRecord,
+    verifier: &dyn SignatureVerifier,
+) -> bool {
     let entry = match &record.entry {
         RecordedEntry::Blank => LogEntry::Blank,
-        RecordedEntry::Membership { membership, basis } => LogEntry::Membership { membership, basis: *basis },
+        RecordedEntry::Membership { membership, basis } => {
+            LogEntry::Membership { membership, basis: *basis }
+        }
         RecordedEntry::Command(bytes) => LogEntry::Command(bytes),
-        RecordedEntry::Founding { membership, directive } => LogEntry::Founding { membership, directive },
+        RecordedEntry::Founding { membership, directive } => {
+            LogEntry::Founding { membership, directive }
+        }
     };
     state.apply(record.at, entry, verifier).record == *record
 }
@@ -179,7 +204,17 @@ impl<'a> Replay<'a> {
         let (signers, dissent) = (BTreeSet::new(), Vec::new());
         let (anchored, confirmed) = (Anchored::Genesis, state.applied().index);
         let manifest = None;
-        Self { state, federation, verifier, anchored, records: 0, confirmed, signers, dissent, manifest }
+        Self {
+            state,
+            federation,
+            verifier,
+            anchored,
+            records: 0,
+            confirmed,
+            signers,
+            dissent,
+            manifest,
+        }
     }
 
     fn last_index(&self) -> u64 {
@@ -192,7 +227,11 @@ impl<'a> Replay<'a> {
     }
 
     /// Restores the state at which the export begins. Returns the frame after its snapshot.
-    fn restore<R: Read>(&mut self, start: Frame, frames: &mut FrameReader<R>) -> Result<Frame, Bad> {
+    fn restore<R: Read>(
+        &mut self,
+        start: Frame,
+        frames: &mut FrameReader<R>,
+    ) -> Result<Frame, Bad> {
         let wrong = |reason: String| Bad::Start { reason };
         let Ok(head) = serde_json::from_slice::<Head>(&start.payload) else {
             return Err(Bad::Frame { kind: start.kind, after: None });
@@ -222,7 +261,12 @@ impl<'a> Replay<'a> {
     }
 
     /// Replays the records and checks the heads, from this frame to the end.
-    fn follow<R: Read>(&mut self, mut frame: Frame, frames: &mut FrameReader<R>, visit: Visit<'_>) -> Result<(), Bad> {
+    fn follow<R: Read>(
+        &mut self,
+        mut frame: Frame,
+        frames: &mut FrameReader<R>,
+        visit: Visit<'_>,
+    ) -> Result<(), Bad> {
         loop {
             match frame.kind {
                 // Only the end may follow a manifest.
@@ -232,7 +276,9 @@ impl<'a> Replay<'a> {
                 RECORD => self.record(&frame.payload, visit)?,
                 HEAD => self.head(&frame.payload)?,
                 MANIFEST => self.manifest(&frame)?,
-                END if frame.payload != frame.before.0 => return Err(Bad::End { after: self.last_record() }),
+                END if frame.payload != frame.before.0 => {
+                    return Err(Bad::End { after: self.last_record() });
+                }
                 END => {
                     return match frames.next() {
                         Err(FrameError::End) => Ok(()),
@@ -297,7 +343,8 @@ impl<'a> Replay<'a> {
     fn head(&mut self, payload: &[u8]) -> Result<(), Bad> {
         let index = self.last_index();
         let bad = |node, reason: &str| Bad::Head { node, index, reason: reason.to_owned() };
-        let signed: SignedHead = serde_json::from_slice(payload).map_err(|e| bad(None, &e.to_string()))?;
+        let signed: SignedHead =
+            serde_json::from_slice(payload).map_err(|e| bad(None, &e.to_string()))?;
         let node = Some(signed.node);
         if serde_json::to_vec(&signed).ok().as_deref() != Some(payload) {
             return Err(bad(node, &t!("why-form")));
@@ -326,8 +373,8 @@ impl<'a> Replay<'a> {
         Ok(())
     }
 
-    /// Checks the manifest of a backup. A node must have signed it for exactly these bytes and the state that results from
-    /// them.
+    /// Checks the manifest of a backup. A node must have signed it for exactly these bytes and the
+    /// state that results from them.
     fn manifest(&mut self, frame: &Frame) -> Result<(), Bad> {
         let bad = |reason: String| Bad::Manifest { reason };
         // A changed byte can turn a frame of another kind into this one.
@@ -338,11 +385,17 @@ impl<'a> Replay<'a> {
         }
         let SignedManifest { manifest, signature } = signed;
         if manifest.v != backup::SCHEMA {
-            return Err(bad(t!("why-manifest-version", found = manifest.v, known = backup::SCHEMA)));
+            return Err(bad(t!(
+                "why-manifest-version",
+                found = manifest.v,
+                known = backup::SCHEMA
+            )));
         }
 
         let known = self.state.node(&manifest.node).filter(|node| node.value.site == manifest.site);
-        let key = known.and_then(|known| self.state.key(&known.value.key)).filter(|key| !key.value.revoked);
+        let key = known
+            .and_then(|known| self.state.key(&known.value.key))
+            .filter(|key| !key.value.revoked);
         let key = &key.ok_or_else(|| bad(t!("why-no-node")))?.value.key;
         let holds = is_fixed_form(key.algorithm(), &signature.0)
             && self.verifier.verify(key, &manifest.message(), &signature.0);
@@ -367,7 +420,9 @@ impl<'a> Replay<'a> {
         let head = self.state.head();
         if !self.has_majority() {
             return Err(match self.dissent.first() {
-                Some((node, index, confirmed)) => Bad::Rewritten { from: confirmed + 1, to: *index, node: *node },
+                Some((node, index, confirmed)) => {
+                    Bad::Rewritten { from: confirmed + 1, to: *index, node: *node }
+                }
                 None => Bad::Unsigned {
                     from: self.confirmed + 1,
                     to: head.index,

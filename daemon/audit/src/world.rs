@@ -1,5 +1,5 @@
-//! A small federation for tests: three sites with their own keys, a log of signed commands, and heads that the sites
-//! signed.
+//! A small federation for tests: three sites with their own keys, a log of signed commands, and
+//! heads that the sites signed.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, OnceLock};
@@ -9,7 +9,9 @@ use verbund_identity::{Directive, Head, SignatureVerifier, SignedHead, add_signa
 use verbund_keys::{AwsVerifier, Signer};
 use verbund_machine::{Entry, LogEntry, LogId, Membership, State};
 use verbund_model::resource::{Der, Recipient, ReportedFinding, Sealed, SignedDirective, UserRole};
-use verbund_model::{Accepted, Algorithm, Command, Document, FederationId, Hash, NodeId, Outcome, PublicKey};
+use verbund_model::{
+    Accepted, Algorithm, Command, Document, FederationId, Hash, NodeId, Outcome, PublicKey,
+};
 use verbund_samples::{Person, Site};
 
 use super::format::ExportWriter;
@@ -18,7 +20,8 @@ const T0: u64 = 1_795_363_471_000;
 /// Heads are signed at multiples of this index, and at the end.
 const HEAD_INTERVAL: u64 = 4;
 
-/// A verifier that caches its results, because the tests check the same signatures thousands of times.
+/// A verifier that caches its results, because the tests check the same signatures thousands of
+/// times.
 pub struct Memory;
 
 impl SignatureVerifier for Memory {
@@ -46,7 +49,11 @@ pub struct History {
 
 impl History {
     fn new(genesis: &[u8]) -> Self {
-        Self { entries: Vec::new(), records: Vec::new(), states: vec![State::from_genesis(genesis).unwrap()] }
+        Self {
+            entries: Vec::new(),
+            records: Vec::new(),
+            states: vec![State::from_genesis(genesis).unwrap()],
+        }
     }
 
     /// Returns the last state.
@@ -63,10 +70,13 @@ impl History {
     fn push(&mut self, entry: Vec<u8>) -> Option<Outcome> {
         let at = LogId { term: 1, node: 1, index: self.entries.len() as u64 + 1 };
         let mut state = self.state().clone();
-        let members = Membership { configs: vec![[NodeId::mint(0, 1)].into()], learners: [].into() };
+        let members =
+            Membership { configs: vec![[NodeId::mint(0, 1)].into()], learners: [].into() };
         let applied = match entry.as_slice() {
             [b'B'] => state.apply(at, LogEntry::Blank, &Memory),
-            [b'M'] => state.apply(at, LogEntry::Membership { membership: &members, basis: 0 }, &Memory),
+            [b'M'] => {
+                state.apply(at, LogEntry::Membership { membership: &members, basis: 0 }, &Memory)
+            }
             [_, bytes @ ..] => state.apply(at, LogEntry::Command(bytes), &Memory),
             [] => unreachable!("each entry starts with its kind"),
         };
@@ -78,7 +88,8 @@ impl History {
 
     /// Returns the next entry, with a command that `author` signs.
     fn entry(&self, author: &Person, command: Command) -> Vec<u8> {
-        let envelope = author.says(self.state().federation().value.id, T0, command).unwrap().to_bytes();
+        let envelope =
+            author.says(self.state().federation().value.id, T0, command).unwrap().to_bytes();
         let entry = Entry { stamp: T0 + 1_000 * self.records.len() as u64, envelope };
         [vec![b'C'], entry.to_bytes()].concat()
     }
@@ -116,7 +127,8 @@ impl World {
     }
 
     fn new() -> Self {
-        let (coordinator, admin) = (Person::new(Algorithm::P384).unwrap(), Person::new(Algorithm::P256).unwrap());
+        let (coordinator, admin) =
+            (Person::new(Algorithm::P384).unwrap(), Person::new(Algorithm::P256).unwrap());
         let sites = ["nord", "sued", "west"].map(|name| Site::new(name, "dataport", T0).unwrap());
         let mut genesis = sites[0].genesis(T0, vec![coordinator.public()], admin.public()).unwrap();
         genesis.organisation.administrator = "anna".parse().unwrap();
@@ -127,23 +139,26 @@ impl World {
         let mut nodes = vec![(NodeId::mint(0, 1), node_key)];
         let mut heads = BTreeMap::new();
 
-        let mut put = |history: &mut History, nodes: &[(NodeId, Arc<dyn Signer>)], entry: Vec<u8>| {
-            let outcome = history.push(entry);
-            if history.state().head().index.is_multiple_of(HEAD_INTERVAL) {
-                sign_heads(history.state(), federation, nodes, &mut heads);
-            }
-            outcome
-        };
+        let mut put =
+            |history: &mut History, nodes: &[(NodeId, Arc<dyn Signer>)], entry: Vec<u8>| {
+                let outcome = history.push(entry);
+                if history.state().head().index.is_multiple_of(HEAD_INTERVAL) {
+                    sign_heads(history.state(), federation, nodes, &mut heads);
+                }
+                outcome
+            };
         put(&mut history, &nodes, vec![b'B']);
         put(&mut history, &nodes, vec![b'M']);
-        let mut say =
-            |history: &mut History, nodes: &[(NodeId, Arc<dyn Signer>)], author: &Person, command: Command| {
-                let entry = history.entry(author, command);
-                match put(history, nodes, entry).unwrap() {
-                    Outcome::Accepted(accepted) => accepted,
-                    Outcome::Refused(refusal) => panic!("{refusal}"),
-                }
-            };
+        let mut say = |history: &mut History,
+                       nodes: &[(NodeId, Arc<dyn Signer>)],
+                       author: &Person,
+                       command: Command| {
+            let entry = history.entry(author, command);
+            match put(history, nodes, entry).unwrap() {
+                Outcome::Accepted(accepted) => accepted,
+                Outcome::Refused(refusal) => panic!("{refusal}"),
+            }
+        };
         say(&mut history, &nodes, &coordinator, Command::OpenSession {});
         for site in &sites[1..] {
             let invited = Person::invited().unwrap();
@@ -154,7 +169,8 @@ impl World {
                 expires: T0 + 86_400_000,
             };
             say(&mut history, &nodes, &coordinator, invite);
-            let accepted = say(&mut history, &nodes, &invited, site.ask(&federation, &invited.id()).unwrap());
+            let accepted =
+                say(&mut history, &nodes, &invited, site.ask(&federation, &invited.id()).unwrap());
             let Accepted::Waiting { subject, .. } = accepted else { panic!("{accepted:?}") };
             let accepted = say(&mut history, &nodes, &coordinator, Command::Approve { subject });
             let Accepted::Admitted { node } = accepted else { panic!("{accepted:?}") };
@@ -170,7 +186,8 @@ impl World {
                 name: format!("entry-{}", n % 5).parse().unwrap(),
                 organisation: "dataport".parse().unwrap(),
                 schema_version: 1,
-                document: Document::from_value(&json!({ "title": format!("Angebot {n}") })).unwrap(),
+                document: Document::from_value(&json!({ "title": format!("Angebot {n}") }))
+                    .unwrap(),
             };
             say(&mut history, &nodes, &admin, apply);
         }
@@ -181,8 +198,8 @@ impl World {
         Self { federation, genesis, state, history, heads, nodes, later, coordinator, admin }
     }
 
-    /// Returns an export in which `nord` reports a finding whose details `west` can read, and `west` is then excluded. With
-    /// `mended`, the finding is deleted afterwards.
+    /// Returns an export in which `nord` reports a finding whose details `west` can read, and
+    /// `west` is then excluded. With `mended`, the finding is deleted afterwards.
     pub fn export_with_exclusion(&self, reason: &str, mended: bool) -> Vec<u8> {
         let mut history = self.history.clone();
         let (organisation, user) = ("dataport".parse().unwrap(), "anna".parse().unwrap());
@@ -220,14 +237,21 @@ impl World {
             accept_quorum_loss: false,
         };
 
-        let mut signed = SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
+        let mut signed =
+            SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
         let key = &self.coordinator.key;
         let signature = key.sign(&Directive::message(&signed.payload.0)).unwrap();
         add_signature(&mut signed, key.public_key(), &signature, &AwsVerifier).unwrap();
-        history.apply(&self.coordinator.in_session(2), vec![Command::RecordDirective { directive: signed }]);
+        history.apply(
+            &self.coordinator.in_session(2),
+            vec![Command::RecordDirective { directive: signed }],
+        );
 
         if mended {
-            history.apply(&self.admin.in_session(3), vec![Command::DeleteFinding { name: "offen".parse().unwrap() }]);
+            history.apply(
+                &self.admin.in_session(3),
+                vec![Command::DeleteFinding { name: "offen".parse().unwrap() }],
+            );
         }
 
         let mut heads = self.heads.clone();
@@ -263,9 +287,15 @@ impl World {
 
     /// Writes the real records from an index on, with their heads.
     pub fn write_from(&self, writer: &mut ExportWriter<Vec<u8>>, from: u64) {
-        for (index, record) in (1_u64..).zip(&self.history.records).filter(|(index, _)| *index >= from) {
+        for (index, record) in
+            (1_u64..).zip(&self.history.records).filter(|(index, _)| *index >= from)
+        {
             writer.record(record).unwrap();
-            self.heads.get(&index).into_iter().flatten().for_each(|head| writer.head(head).unwrap());
+            self.heads
+                .get(&index)
+                .into_iter()
+                .flatten()
+                .for_each(|head| writer.head(head).unwrap());
         }
     }
 

@@ -1,6 +1,6 @@
-//! Questions about a workload, which the site where it runs answers. The client signs each question with the key of its
-//! certificate. The registered key has signed the request for that certificate. So the sites that answer need not trust
-//! the sites that forward the question.
+//! Questions about a workload, which the site where it runs answers. The client signs each question
+//! with the key of its certificate. The registered key has signed the request for that certificate.
+//! So the sites that answer need not trust the sites that forward the question.
 
 use std::time::Duration;
 
@@ -19,12 +19,14 @@ use super::read::{escape, is_refused_handshake};
 use super::{ApiError, Client, Http};
 use crate::failure::Failure;
 
-/// How long a site may take. It waits for agents, and for other sites, which wait for their own agents.
+/// How long a site may take. It waits for agents, and for other sites, which wait for their own
+/// agents.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(25);
 
 impl Client {
-    /// Returns the answer for each copy of the question's workload, or only for the one at `cluster`. `T` is the type
-    /// of the answers. The inner result fails if no agent was asked, or if every site refused.
+    /// Returns the answer for each copy of the question's workload, or only for the one at
+    /// `cluster`. `T` is the type of the answers. The inner result fails if no agent was asked, or
+    /// if every site refused.
     pub async fn ask_agents<T: DeserializeOwned>(
         &self,
         question: &Question,
@@ -45,7 +47,10 @@ impl Client {
             let answer = self
                 .until_deadline(async || {
                     let answer = once(&http, &path, question, (&key, &login)).await;
-                    if answer.as_ref().is_err_and(|error| error.is_passing() && !is_refused_handshake(error)) {
+                    if answer
+                        .as_ref()
+                        .is_err_and(|error| error.is_passing() && !is_refused_handshake(error))
+                    {
                         http.turn_elsewhere().await;
                     }
                     answer
@@ -78,7 +83,10 @@ async fn once<T: DeserializeOwned>(
         Question::Clear(_) => (Method::DELETE, Bytes::new()),
         Question::DryRun(asked) => {
             headers.push((CONTENT_TYPE, "application/json"));
-            (Method::POST, serde_json::to_vec(&asked.workload).map_err(|error| odd(error.to_string()))?.into())
+            (
+                Method::POST,
+                serde_json::to_vec(&asked.workload).map_err(|error| odd(error.to_string()))?.into(),
+            )
         }
         Question::Logs(_) | Question::Events(_) | Question::Data(_) => (Method::GET, Bytes::new()),
     };
@@ -109,7 +117,8 @@ fn path(question: &Question, cluster: Option<&ClusterName>) -> String {
         }
     };
     query.extend(cluster.map(|cluster| ("cluster", escape(cluster.as_str()))));
-    let query: Vec<String> = query.into_iter().map(|(name, value)| format!("{name}={value}")).collect();
+    let query: Vec<String> =
+        query.into_iter().map(|(name, value)| format!("{name}={value}")).collect();
     let query = if query.is_empty() { String::new() } else { format!("?{}", query.join("&")) };
     format!("/v1/workloads/{workload}/{noun}{query}")
 }
@@ -125,16 +134,25 @@ mod tests {
         let workload: verbund_model::WorkloadName = "kfz".parse().unwrap();
         let cluster = "nord-1".parse().unwrap();
         assert_eq!(path(&Question::Events(workload.clone()), None), "/v1/workloads/kfz/events");
-        assert_eq!(path(&Question::Data(workload.clone()), Some(&cluster)), "/v1/workloads/kfz/data?cluster=nord-1");
+        assert_eq!(
+            path(&Question::Data(workload.clone()), Some(&cluster)),
+            "/v1/workloads/kfz/data?cluster=nord-1"
+        );
         let clearing = Clearing { workload: workload.clone(), cluster: cluster.clone(), epoch: 7 };
         let cleared = path(&Question::Clear(clearing), Some(&cluster));
         assert_eq!(cleared, "/v1/workloads/kfz/data?epoch=7&cluster=nord-1");
-        let mut query = LogQuery { workload, pod: None, container: None, tail: 5, since: None, previous: false };
+        let mut query = LogQuery {
+            workload,
+            pod: None,
+            container: None,
+            tail: 5,
+            since: None,
+            previous: false,
+        };
         assert_eq!(path(&Question::Logs(query.clone()), None), "/v1/workloads/kfz/logs?tail=5");
         query.pod = Some("web 1&tail=9".to_owned());
         (query.container, query.since, query.previous) = (Some("main".to_owned()), Some(7), true);
-        let all =
-            "/v1/workloads/kfz/logs?tail=5&pod=web%201%26tail%3D9&container=main&since=7&previous=true&cluster=nord-1";
+        let all = "/v1/workloads/kfz/logs?tail=5&pod=web%201%26tail%3D9&container=main&since=7&previous=true&cluster=nord-1";
         assert_eq!(path(&Question::Logs(query), Some(&cluster)), all);
     }
 }

@@ -1,7 +1,9 @@
 //! Opens the author's key, and signs directives and logins with it.
 
 use verbund_identity::{Directive, LoginRequest, add_signature, key_id};
-use verbund_keys::{Asking, Author, AwsVerifier, KeyFile, PassphraseSource, SignError, Token, TokenError};
+use verbund_keys::{
+    Asking, Author, AwsVerifier, KeyFile, PassphraseSource, SignError, Token, TokenError,
+};
 use verbund_model::resource::{Millis, SignedDirective};
 use verbund_model::{FederationId, KeyId};
 use verbund_texts::t;
@@ -9,7 +11,8 @@ use verbund_texts::t;
 use crate::context::KeyReference;
 use crate::failure::Failure;
 
-/// Opens a key in a file or in a token. Fails if there is none, or if the passphrase or PIN is wrong.
+/// Opens a key in a file or in a token. Fails if there is none, or if the passphrase or PIN is
+/// wrong.
 pub fn open_author(key: &KeyReference, passphrase: &PassphraseSource) -> Result<Author, Failure> {
     let path = match key {
         KeyReference::File(path) => path,
@@ -30,7 +33,8 @@ pub fn open_author(key: &KeyReference, passphrase: &PassphraseSource) -> Result<
     Ok(Author::in_memory(file.unlock(&passphrase)?))
 }
 
-/// Returns the id of an author's key without opening it, or `None` if the key is in a token or does not exist.
+/// Returns the id of an author's key without opening it, or `None` if the key is in a token or does
+/// not exist.
 pub fn known_author(key: &KeyReference) -> Option<KeyId> {
     match key {
         KeyReference::File(path) => KeyFile::read(path).ok().map(|file| key_id(file.public_key())),
@@ -38,7 +42,8 @@ pub fn known_author(key: &KeyReference) -> Option<KeyId> {
     }
 }
 
-/// Adds the author's signature to a directive. Does nothing if it is already there. Fails if the key cannot sign.
+/// Adds the author's signature to a directive. Does nothing if it is already there. Fails if the
+/// key cannot sign.
 pub fn sign_directive(author: &Author, signed: &mut SignedDirective) -> Result<(), Failure> {
     let signature = author.signer().sign(&Directive::message(&signed.payload.0))?;
     Ok(add_signature(signed, author.signer().public_key(), &signature, &AwsVerifier)?)
@@ -51,6 +56,7 @@ pub fn sign_login(
     time: Millis,
     csr: String,
 ) -> Result<LoginRequest, SignError> {
-    let signature = author.signer().sign(&LoginRequest::message(&federation, &author.id(), time, &csr))?;
+    let signature =
+        author.signer().sign(&LoginRequest::message(&federation, &author.id(), time, &csr))?;
     Ok(LoginRequest { federation, key: author.id(), time, csr, signature })
 }

@@ -10,8 +10,8 @@ use super::read::Read;
 use crate::failure::Failure;
 
 impl Client {
-    /// Returns the nodes and keys that do not support a profile, and the ones that must be replaced first. Does not
-    /// change anything.
+    /// Returns the nodes and keys that do not support a profile, and the ones that must be replaced
+    /// first. Does not change anything.
     pub async fn plan_crypto(&self, profile: &CryptoProfile) -> Result<Read<CryptoPlan>, Failure> {
         let path = format!("/v1/crypto/plan?consistency={}", self.consistency.as_str());
         let body = serde_json::to_vec(profile)?.into();

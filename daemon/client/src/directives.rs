@@ -1,4 +1,5 @@
-//! Directives. Users with read access prepare and inspect them. Submitting one does not need any permission.
+//! Directives. Users with read access prepare and inspect them. Submitting one does not need any
+//! permission.
 
 use std::sync::Arc;
 
@@ -41,7 +42,8 @@ impl SiteEndpoint {
         }
     }
 
-    /// Returns the site behind this endpoint. If the context does not contain its name, asks the site.
+    /// Returns the site behind this endpoint. If the context does not contain its name, asks the
+    /// site.
     pub async fn find_site(&self) -> Option<SiteName> {
         if self.site.is_none() {
             // The name is in the site's certificate, so the answer itself does not matter.
@@ -55,7 +57,8 @@ impl SiteEndpoint {
         Ok(self.http.json(Method::POST, LIVE, Some(("application/json", bytes))).await?.1)
     }
 
-    /// Returns the signed end of the site's whole log. Fails if the site cannot be reached, or has none.
+    /// Returns the signed end of the site's whole log. Fails if the site cannot be reached, or has
+    /// none.
     pub async fn log_end(&self) -> Result<LogEndView, ApiError> {
         Ok(self.http.json(Method::GET, "/v1/directives/log-end", None).await?.1)
     }
@@ -66,19 +69,23 @@ impl Client {
     #[must_use]
     pub fn endpoints(&self) -> Vec<SiteEndpoint> {
         let each = Routes::each(&self.context, now());
-        each.into_iter().map(|(site, routes)| SiteEndpoint { site, http: Http::new(Arc::new(routes), None) }).collect()
+        each.into_iter()
+            .map(|(site, routes)| SiteEndpoint { site, http: Http::new(Arc::new(routes), None) })
+            .collect()
     }
 
-    /// Returns the directive of an exclusion, and its effects. Uses the state that the site has, because there may be
-    /// no quorum.
+    /// Returns the directive of an exclusion, and its effects. Uses the state that the site has,
+    /// because there may be no quorum.
     pub async fn draw_up(&self, wanted: &WantedExclusion) -> Result<Drawn<Impact>, Failure> {
         let body = serde_json::to_vec(wanted)?.into();
-        let answer = self.ask(Method::POST, "/v1/directives/impact?consistency=stale", Some(body)).await?;
+        let answer =
+            self.ask(Method::POST, "/v1/directives/impact?consistency=stale", Some(body)).await?;
         answer.map(|read| read.value).map_err(|error| error.failure(t!("directive-drawing")))
     }
 
-    /// Turns to a site that an exclusion would not hit. Call it before [`Client::draw_up`], because that question would
-    /// warn such a site, and its answer could be false. If no other site answers, returns the name of the one that does.
+    /// Turns to a site that an exclusion would not hit. Call it before [`Client::draw_up`], because
+    /// that question would warn such a site, and its answer could be false. If no other site
+    /// answers, returns the name of the one that does.
     pub async fn turn_from(&self, wanted: &WantedExclusion) -> Result<Option<SiteName>, Failure> {
         let mut turns = self.routes.count().saturating_sub(1);
         loop {
@@ -97,26 +104,38 @@ impl Client {
 
     /// Returns the sites that an exclusion would hit.
     async fn sites_of(&self, wanted: &WantedExclusion) -> Result<Vec<SiteName>, Failure> {
-        let sites: Vec<Site> =
-            self.list_stale(Kind::Site).await?.iter().map(from_resource).collect::<Result<_, _>>()?;
+        let sites: Vec<Site> = self
+            .list_stale(Kind::Site)
+            .await?
+            .iter()
+            .map(from_resource)
+            .collect::<Result<_, _>>()?;
         let mut owners = match wanted {
             WantedExclusion::ExcludeSite { site, .. } => return Ok(vec![site.clone()]),
             WantedExclusion::ExcludeOrganisation { organisation, .. } => vec![organisation.clone()],
         };
         let all = self.list_stale(Kind::Organisation).await?;
-        let mut others: Vec<Organisation> = all.iter().map(from_resource).collect::<Result<_, _>>()?;
-        while let Some(at) =
-            others.iter().position(|one| one.parent.as_ref().is_some_and(|above| owners.contains(above)))
+        let mut others: Vec<Organisation> =
+            all.iter().map(from_resource).collect::<Result<_, _>>()?;
+        while let Some(at) = others
+            .iter()
+            .position(|one| one.parent.as_ref().is_some_and(|above| owners.contains(above)))
         {
             owners.push(others.swap_remove(at).name);
         }
-        Ok(sites.into_iter().filter(|site| owners.contains(&site.organisation)).map(|site| site.name).collect())
+        Ok(sites
+            .into_iter()
+            .filter(|site| owners.contains(&site.organisation))
+            .map(|site| site.name)
+            .collect())
     }
 
     /// Returns the directives that the site holds.
     pub async fn directives(&self) -> Result<Vec<DirectiveView>, Failure> {
         let answer = self.read(LIVE).await?;
-        answer.map(|read| read.value).map_err(|error| error.failure(t!("client-reading", what = "directives")))
+        answer
+            .map(|read| read.value)
+            .map_err(|error| error.failure(t!("client-reading", what = "directives")))
     }
 
     /// Returns one directive, by its number or hash.
@@ -124,7 +143,9 @@ impl Client {
         match self.read(&format!("{LIVE}/{}", escape(wanted))).await? {
             Ok(read) => Ok(Some(read.value)),
             Err(error) if error.kind() == Some(ProblemKind::NotFound) => Ok(None),
-            Err(error) => Err(error.failure(t!("client-reading", what = format!("directives/{wanted}")))),
+            Err(error) => {
+                Err(error.failure(t!("client-reading", what = format!("directives/{wanted}"))))
+            }
         }
     }
 }

@@ -15,12 +15,12 @@ pub enum ApiError {
     /// There was no connection, so the server has not received the request.
     #[error("{0}")]
     Unreachable(String),
-    /// The trust anchor of the server is not the pinned one. The server has not received the request, and waiting does
-    /// not help.
+    /// The trust anchor of the server is not the pinned one. The server has not received the
+    /// request, and waiting does not help.
     #[error("{0}")]
     Stranger(String),
-    /// The certificate is not valid at this machine's time. The server has not received the request, and waiting does
-    /// not help.
+    /// The certificate is not valid at this machine's time. The server has not received the
+    /// request, and waiting does not help.
     #[error("{0}")]
     Clocks(String),
     /// The connection broke. The server may have received the whole request.
@@ -39,7 +39,8 @@ pub enum ApiError {
 
 /// Returns the problem's own text, unless that is written for programs that call the API.
 fn said(problem: &ProblemDocument) -> String {
-    let no_quorum = problem.kind.strip_prefix("urn:verbund:problem:") == Some(ProblemKind::NoQuorum.name());
+    let no_quorum =
+        problem.kind.strip_prefix("urn:verbund:problem:") == Some(ProblemKind::NoQuorum.name());
     if no_quorum { t!("client-no-quorum") } else { problem.detail.clone() }
 }
 
@@ -52,9 +53,11 @@ impl ApiError {
         ProblemKind::ALL.iter().find(|kind| kind.name() == name).copied()
     }
 
-    /// Returns true if the daemon does not know the requested kind of resource. Every release then lists its kinds.
+    /// Returns true if the daemon does not know the requested kind of resource. Every release then
+    /// lists its kinds.
     pub(crate) fn is_unknown_kind(&self) -> bool {
-        let lists_kinds = matches!(self, Self::Problem(problem) if problem.more.contains_key("kinds"));
+        let lists_kinds =
+            matches!(self, Self::Problem(problem) if problem.more.contains_key("kinds"));
         lists_kinds && self.kind() == Some(ProblemKind::NoSuchPath)
     }
 
@@ -66,13 +69,18 @@ impl ApiError {
             Self::Unreachable(_) | Self::Broken(_) => true,
             Self::Odd(_) | Self::Large | Self::Stranger(_) | Self::Clocks(_) => false,
             Self::Problem(_) => {
-                matches!(self.kind(), Some(Busy | NoLeader | NoQuorum | OutcomeUnknown | Starting | Stopping | Timeout))
+                matches!(
+                    self.kind(),
+                    Some(
+                        Busy | NoLeader | NoQuorum | OutcomeUnknown | Starting | Stopping | Timeout
+                    )
+                )
             }
         }
     }
 
-    /// Returns true if no site answers, or if none has a quorum. Such a failure usually lasts too long to wait for its
-    /// end.
+    /// Returns true if no site answers, or if none has a quorum. Such a failure usually lasts too
+    /// long to wait for its end.
     #[must_use]
     pub fn is_nobody_there(&self) -> bool {
         matches!(self, Self::Unreachable(_))
@@ -83,7 +91,10 @@ impl ApiError {
     #[must_use]
     pub fn leaves_doubt(&self) -> bool {
         matches!(self, Self::Broken(_) | Self::Odd(_) | Self::Large)
-            || matches!(self.kind(), Some(ProblemKind::OutcomeUnknown | ProblemKind::Timeout | ProblemKind::Stopping))
+            || matches!(
+                self.kind(),
+                Some(ProblemKind::OutcomeUnknown | ProblemKind::Timeout | ProblemKind::Stopping)
+            )
             || matches!(self, Self::Problem(_)) && self.kind().is_none()
     }
 }
@@ -92,7 +103,11 @@ impl ApiError {
     /// Returns the failure for the user. `tried` describes the attempt.
     #[must_use]
     pub fn failure(self, tried: String) -> Failure {
-        let exit = if self.kind() == Some(ProblemKind::OutcomeUnknown) { Exit::Unknown } else { Exit::Error };
+        let exit = if self.kind() == Some(ProblemKind::OutcomeUnknown) {
+            Exit::Unknown
+        } else {
+            Exit::Error
+        };
         let remedy = match &self {
             Self::Unreachable(_) | Self::Broken(_) => Some(t!("client-unreachable-remedy")),
             Self::Stranger(_) => Some(t!("client-stranger-remedy")),
@@ -117,29 +132,46 @@ impl ApiError {
 /// Returns the remedy for a refusal.
 pub fn of_refusal(refusal: &Refusal) -> Option<String> {
     match refusal {
-        // No role makes a user a coordinator. Older sites send only text, which does not show whether a role would
-        // help.
-        Refusal::NotAuthorised { needed: needed @ Phrase::Said(..), .. } if needed.value("role").is_none() => {
+        // No role makes a user a coordinator. Older sites send only text, which does not show
+        // whether a role would help.
+        Refusal::NotAuthorised { needed: needed @ Phrase::Said(..), .. }
+            if needed.value("role").is_none() =>
+        {
             Some(t!("client-not-authorised-person"))
         }
         // An organisation's own users appoint its administrators, unless none of them can do so.
-        Refusal::NotAuthorised { author, needed } if author.is("coordinator") && is_administrator(needed) => {
-            let organisation = needed.value("organisation").map(ToString::to_string).unwrap_or_default();
+        Refusal::NotAuthorised { author, needed }
+            if author.is("coordinator") && is_administrator(needed) =>
+        {
+            let organisation =
+                needed.value("organisation").map(ToString::to_string).unwrap_or_default();
             Some(t!("client-not-administrator", organisation = organisation))
         }
         // A key is named by its hash, so this one is already registered.
-        Refusal::AlreadyExists { what, .. } if what.is_of(Kind::Key) => Some(t!("client-key-exists-remedy")),
+        Refusal::AlreadyExists { what, .. } if what.is_of(Kind::Key) => {
+            Some(t!("client-key-exists-remedy"))
+        }
         // Usually, the user wants the site to return after a loss.
-        Refusal::AlreadyExists { what, .. } if what.is_of(Kind::Site) => Some(t!("client-site-exists-remedy")),
+        Refusal::AlreadyExists { what, .. } if what.is_of(Kind::Site) => {
+            Some(t!("client-site-exists-remedy"))
+        }
         // Which roles an organisation can assign depends on its own roles.
         Refusal::Invalid { field, .. } if field == "role" => Some(t!("client-role-remedy")),
-        Refusal::NotFound { what } if what.is_of(Kind::Organisation) => Some(t!("client-no-organisation-remedy")),
-        Refusal::NotFound { what } if what.is("site_among_members") => Some(t!("client-no-site-remedy")),
+        Refusal::NotFound { what } if what.is_of(Kind::Organisation) => {
+            Some(t!("client-no-organisation-remedy"))
+        }
+        Refusal::NotFound { what } if what.is("site_among_members") => {
+            Some(t!("client-no-site-remedy"))
+        }
         Refusal::NotFound { what } if what.is("organisation_among_members") => {
             Some(t!("client-no-organisation-remedy"))
         }
-        Refusal::NotFound { what: Phrase::Resource(kind, _) } => Some(t!("resource-none-remedy", kind = kind.plural())),
-        Refusal::NotEnabled { what } if what.is("commands_of_format") => Some(t!("client-format-remedy")),
+        Refusal::NotFound { what: Phrase::Resource(kind, _) } => {
+            Some(t!("resource-none-remedy", kind = kind.plural()))
+        }
+        Refusal::NotEnabled { what } if what.is("commands_of_format") => {
+            Some(t!("client-format-remedy"))
+        }
         _ => remedy(ProblemKind::from(refusal)),
     }
 }
@@ -147,7 +179,9 @@ pub fn of_refusal(refusal: &Refusal) -> Option<String> {
 /// Returns true if only an administrator of one organisation has the permission.
 fn is_administrator(needed: &Phrase) -> bool {
     needed.is("user_with_role_in")
-        && needed.value("role").is_some_and(|role| role.to_string() == UserRole::Administrator.as_str())
+        && needed
+            .value("role")
+            .is_some_and(|role| role.to_string() == UserRole::Administrator.as_str())
 }
 
 /// Returns the remedy for a problem, if the problem's own text does not contain one.
@@ -172,7 +206,8 @@ pub fn remedy(kind: ProblemKind) -> Option<String> {
         K::WritesStopped => t!("client-stopped-remedy"),
         K::RangeNotHeld => t!("client-range-remedy"),
         K::CaUnavailable => t!("client-ca-remedy"),
-        // This client has written the request, so the server only rejects it if it has another release.
+        // This client has written the request, so the server only rejects it if it has another
+        // release.
         K::Malformed => t!("client-odd-remedy"),
         _ => return None,
     })
@@ -189,21 +224,31 @@ mod tests {
         let resource = |kind, name: &str| Phrase::Resource(kind, name.to_owned());
         let anna = resource(Kind::User, "dataport.anna");
         let refused = |needed| of_refusal(&Refusal::NotAuthorised { author: anna.clone(), needed });
-        assert!(refused(phrase::user_with_role("auditor")).unwrap().contains("create role"), "the user can get a role");
+        assert!(
+            refused(phrase::user_with_role("auditor")).unwrap().contains("create role"),
+            "the user can get a role"
+        );
         assert!(!refused(phrase::a_coordinator()).unwrap().contains("create role"));
         let by_coordinator = |role| {
-            let (author, needed) = (phrase::coordinator("ab12"), phrase::user_with_role_in(role, "amt"));
+            let (author, needed) =
+                (phrase::coordinator("ab12"), phrase::user_with_role_in(role, "amt"));
             of_refusal(&Refusal::NotAuthorised { author, needed }).unwrap()
         };
         assert!(by_coordinator("administrator").contains("verbund create administrator amt "));
         assert!(!by_coordinator("softwarebetreiber").contains("create administrator"));
-        assert!(refused(Phrase::Text("a user with the role auditor".to_owned())).unwrap().contains("create role"));
+        assert!(
+            refused(Phrase::Text("a user with the role auditor".to_owned()))
+                .unwrap()
+                .contains("create role")
+        );
         let later = Refusal::NotEnabled { what: phrase::commands_of_format(5_u32) };
         assert!(of_refusal(&later).unwrap().contains("verbund federation upgrade"));
         let there = |what| of_refusal(&Refusal::AlreadyExists { what, version: 3 });
-        let none = of_refusal(&Refusal::NotFound { what: resource(Kind::Cluster, "nord-9") }).unwrap();
+        let none =
+            of_refusal(&Refusal::NotFound { what: resource(Kind::Cluster, "nord-9") }).unwrap();
         assert!(none.contains("verbund get clusters"), "{none}");
-        let role = Refusal::Invalid { field: "role".to_owned(), reason: Phrase::Text(String::new()) };
+        let role =
+            Refusal::Invalid { field: "role".to_owned(), reason: Phrase::Text(String::new()) };
         assert!(of_refusal(&role).unwrap().contains("verbund update org"));
         assert!(there(resource(Kind::Key, "abcd")).unwrap().contains("keys new"));
         assert!(there(resource(Kind::Site, "nord")).unwrap().contains("verbund node add"));

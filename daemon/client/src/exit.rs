@@ -17,7 +17,8 @@ pub enum Exit {
     Unknown = 7,
     /// The change waits for another person's approval.
     Waiting = 8,
-    /// The daemon's passphrase or PIN was refused. Starting it again does not help, and may lock a token.
+    /// The daemon's passphrase or PIN was refused. Starting it again does not help, and may lock a
+    /// token.
     SecretRefused = 9,
 }
 

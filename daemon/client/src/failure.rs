@@ -48,7 +48,8 @@ impl Failure {
     /// Adds another remedy.
     #[must_use]
     pub fn and_remedy(mut self, more: &str) -> Self {
-        self.remedy = Some(self.remedy.map_or_else(|| more.to_owned(), |first| format!("{first}\n  {more}")));
+        self.remedy =
+            Some(self.remedy.map_or_else(|| more.to_owned(), |first| format!("{first}\n  {more}")));
         self
     }
 
@@ -106,7 +107,8 @@ impl fmt::Display for Failure {
     }
 }
 
-/// Returns an error with its causes in one line, without causes that the outer error already contains.
+/// Returns an error with its causes in one line, without causes that the outer error already
+/// contains.
 pub fn chain(error: &dyn std::error::Error) -> String {
     let mut text = error.to_string();
     let mut source = error.source();

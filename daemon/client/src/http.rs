@@ -21,10 +21,12 @@ use super::routes::Routes;
 /// Maximum size of an answer that is read into memory, in bytes.
 const MAX_ANSWER: usize = if cfg!(test) { 1 << 20 } else { 64 << 20 };
 
-/// HTTP/2 requires an authority, but servers are identified by their pin, not by a name (RFC 6761, 6.4).
+/// HTTP/2 requires an authority, but servers are identified by their pin, not by a name (RFC 6761,
+/// 6.4).
 const HOST: &str = "verbund.invalid";
 
-/// How long a site may take for a read before another site is asked. A node reports a missing quorum earlier.
+/// How long a site may take for a read before another site is asked. A node reports a missing
+/// quorum earlier.
 const READ_TIMEOUT: Duration = Duration::from_secs(6);
 
 /// A client for the sites of a context.
@@ -45,9 +47,9 @@ struct Connection {
 }
 
 impl Connection {
-    /// Returns the error for a request without an answer. If the request was never sent, its own error only reports
-    /// that the connection is closed. So this waits for the reason. For example, a site refuses a client certificate
-    /// only right after the handshake.
+    /// Returns the error for a request without an answer. If the request was never sent, its own
+    /// error only reports that the connection is closed. So this waits for the reason. For example,
+    /// a site refuses a client certificate only right after the handshake.
     async fn error(mut self, error: &hyper::Error) -> ApiError {
         let text = crate::failure::chain(error);
         // Only a cancelled request has certainly not reached the server.
@@ -73,7 +75,8 @@ impl Http {
         }
     }
 
-    /// Records that the connected site has a quorum, because it answered a linearizable read or reported it.
+    /// Records that the connected site has a quorum, because it answered a linearizable read or
+    /// reported it.
     pub async fn note_proof(&self) {
         if let Some(connection) = self.connection.lock().await.as_ref() {
             self.routes.note_proof(connection.at);
@@ -94,7 +97,11 @@ impl Http {
         headers: &[(HeaderName, &str)],
         body: Bytes,
     ) -> Result<Response<Incoming>, ApiError> {
-        let timeout = if self.routes.has_others() && method == Method::GET { READ_TIMEOUT } else { Duration::MAX };
+        let timeout = if self.routes.has_others() && method == Method::GET {
+            READ_TIMEOUT
+        } else {
+            Duration::MAX
+        };
         self.send_within(method, path, headers, body, timeout).await
     }
 
@@ -112,13 +119,16 @@ impl Http {
             .method(method)
             .uri(format!("https://{HOST}{path}"))
             .header(ACCEPT, "application/json, */*;q=0.1");
-        let language = if verbund_texts::lang() == Lang::De { "de, en;q=0.5" } else { "en, de;q=0.5" };
+        let language =
+            if verbund_texts::lang() == Lang::De { "de, en;q=0.5" } else { "en, de;q=0.5" };
         request = request.header(ACCEPT_LANGUAGE, language);
         for (name, value) in headers {
             request = request.header(name, *value);
         }
         let request = request.body(Full::new(body)).map_err(|e| ApiError::Odd(e.to_string()))?;
-        let response = match tokio::time::timeout(timeout, connection.sender.send_request(request)).await {
+        let response = match tokio::time::timeout(timeout, connection.sender.send_request(request))
+            .await
+        {
             Ok(Ok(response)) => response,
             Err(_) => {
                 self.forget().await;
@@ -143,7 +153,8 @@ impl Http {
         content: Option<(&str, Bytes)>,
     ) -> Result<(HeaderMap, T), ApiError> {
         let (kind, body) = content.unzip();
-        let headers: Vec<(HeaderName, &str)> = kind.map(|kind| (CONTENT_TYPE, kind)).into_iter().collect();
+        let headers: Vec<(HeaderName, &str)> =
+            kind.map(|kind| (CONTENT_TYPE, kind)).into_iter().collect();
         let response = self.send(method, path, &headers, body.unwrap_or_default()).await?;
         let mut headers = response.headers().clone();
         let bytes = self.body(response).await?;
@@ -158,12 +169,17 @@ impl Http {
             Ok(body) => Ok(body.to_bytes()),
             Err(error) => {
                 self.forget().await;
-                Err(if error.is::<LengthLimitError>() { ApiError::Large } else { ApiError::Broken(error.to_string()) })
+                Err(if error.is::<LengthLimitError>() {
+                    ApiError::Large
+                } else {
+                    ApiError::Broken(error.to_string())
+                })
             }
         }
     }
 
-    /// Drops the connection and starts with another site next time, because this node cannot serve at the moment.
+    /// Drops the connection and starts with another site next time, because this node cannot serve
+    /// at the moment.
     pub async fn turn_elsewhere(&self) {
         self.routes.turn();
         self.forget().await;
@@ -175,7 +191,8 @@ impl Http {
 
     async fn problem(&self, response: Response<Incoming>) -> ApiError {
         let status = response.status();
-        let is_problem = response.headers().get(CONTENT_TYPE) == Some(&HeaderValue::from_static(PROBLEM_TYPE));
+        let is_problem =
+            response.headers().get(CONTENT_TYPE) == Some(&HeaderValue::from_static(PROBLEM_TYPE));
         let bytes = match self.body(response).await {
             Ok(bytes) => bytes,
             Err(error) => return error,
@@ -188,7 +205,8 @@ impl Http {
 
     async fn connection(&self) -> Result<Connection, ApiError> {
         let mut connection = self.connection.lock().await;
-        if let Some(open) = connection.as_ref().filter(|connection| !connection.sender.is_closed()) {
+        if let Some(open) = connection.as_ref().filter(|connection| !connection.sender.is_closed())
+        {
             return Ok(open.clone());
         }
         let dial = |addresses: Vec<_>, pinned| async move {
@@ -203,7 +221,8 @@ impl Http {
             .keep_alive_interval(Duration::from_secs(10))
             .keep_alive_timeout(Duration::from_secs(10))
             .handshake(TokioIo::new(line));
-        let (sender, driver) = handshake.await.map_err(|e| ApiError::Unreachable(crate::failure::chain(&e)))?;
+        let (sender, driver) =
+            handshake.await.map_err(|e| ApiError::Unreachable(crate::failure::chain(&e)))?;
         let (broken, fault) = watch::channel(None);
         // The task ends with the connection.
         tokio::spawn(async move {

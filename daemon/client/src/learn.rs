@@ -22,18 +22,20 @@ use crate::failure::Failure;
 /// The timeout for learning, which follows the user's own request.
 const TIMEOUT: Duration = Duration::from_secs(2);
 
-/// A new trust anchor of the site, which has replaced the pinned one. The site proves the replacement with a link that
-/// the pinned anchor has signed. Following it is safe. The holder of the pinned anchor's key can impersonate the site
-/// in this context anyway, and can no longer do so afterwards.
+/// A new trust anchor of the site, which has replaced the pinned one. The site proves the
+/// replacement with a link that the pinned anchor has signed. Following it is safe. The holder of
+/// the pinned anchor's key can impersonate the site in this context anyway, and can no longer do so
+/// afterwards.
 struct Moved {
     site: SiteName,
     pin: Hash,
 }
 
 impl Client {
-    /// Reads the other sites again and stores them in the context's file, if they are old or the pinned site's
-    /// directory of sites and nodes has changed. Asks only the pinned site, and only while that has a quorum, because a
-    /// learned site must not add other sites. Ignores errors, and then keeps the known sites.
+    /// Reads the other sites again and stores them in the context's file, if they are old or the
+    /// pinned site's directory of sites and nodes has changed. Asks only the pinned site, and only
+    /// while that has a quorum, because a learned site must not add other sites. Ignores errors,
+    /// and then keeps the known sites.
     pub async fn keep_learning(&self) {
         let known = self.context.learned.as_ref();
         let changed = |learned: &Learned| self.routes.directory() > learned.index;
@@ -46,8 +48,11 @@ impl Client {
         if !self.routes.is_proven() {
             return;
         }
-        let Ok(Ok((learned, moved))) = tokio::time::timeout(timeout, self.learn()).await else { return };
-        // Another process may have replaced or removed the context in the meantime, or the file may not be writable.
+        let Ok(Ok((learned, moved))) = tokio::time::timeout(timeout, self.learn()).await else {
+            return;
+        };
+        // Another process may have replaced or removed the context in the meantime, or the file may
+        // not be writable.
         let followed = Contexts::change(&self.paths.contexts(), |contexts| {
             let Some(context) = contexts.contexts.get_mut(&self.name) else { return Ok(false) };
             context.learn(&self.context, learned);
@@ -61,16 +66,26 @@ impl Client {
         }
     }
 
-    /// Learns the other sites now, and returns a client that uses them. Commands that end soon learn at their end instead.
-    /// Returns the same client if no site answers.
+    /// Learns the other sites now, and returns a client that uses them. Commands that end soon
+    /// learn at their end instead. Returns the same client if no site answers.
     pub async fn with_other_sites(self) -> Self {
         if self.status().await.is_err() {
             return self;
         }
         self.learn_within(self.unreachable_deadline).await;
-        let stored = Contexts::read(&self.paths.contexts()).ok().and_then(|mut all| all.contexts.remove(&self.name));
-        let Some(context) = stored.filter(|stored| stored.federation == self.context.federation) else { return self };
-        Self { routes: Arc::new(Routes::of(&context, now())), reader: Mutex::new(None), context, ..self }
+        let stored = Contexts::read(&self.paths.contexts())
+            .ok()
+            .and_then(|mut all| all.contexts.remove(&self.name));
+        let Some(context) = stored.filter(|stored| stored.federation == self.context.federation)
+        else {
+            return self;
+        };
+        Self {
+            routes: Arc::new(Routes::of(&context, now())),
+            reader: Mutex::new(None),
+            context,
+            ..self
+        }
     }
 
     async fn learn(&self) -> Result<(Learned, Option<Moved>), Failure> {
@@ -78,7 +93,8 @@ impl Client {
         let routes = Arc::new(Routes::pinned(&self.context));
         let http = Http::new(Arc::clone(&routes), Some(identity));
         let (federations, index) = all(&http, Kind::Federation).await?;
-        let federation: Federation = from_resource(federations.first().ok_or_else(|| Failure::internal(""))?)?;
+        let federation: Federation =
+            from_resource(federations.first().ok_or_else(|| Failure::internal(""))?)?;
         let (sites, _) = all(&http, Kind::Site).await?;
         let (nodes, _) = all(&http, Kind::Node).await?;
         let nodes = nodes.iter().map(from_resource).collect::<Result<Vec<Node>, Failure>>()?;
@@ -91,18 +107,22 @@ impl Client {
                 continue;
             }
             if routes.pinned_site() == Some(&site.name) {
-                // The first anchor is in use for the longest time. Its successor is listed after it.
+                // The first anchor is in use for the longest time. Its successor is listed after
+                // it.
                 moved = pins.first().map(|pin| Moved { site: site.name, pin: *pin });
                 continue;
             }
-            let of_site = nodes.iter().filter(|n| n.site == site.name && n.standing == NodeStanding::Active);
-            let addresses = of_site.flat_map(|node| &node.addresses).filter(|a| a.network == API_NETWORK);
+            let of_site =
+                nodes.iter().filter(|n| n.site == site.name && n.standing == NodeStanding::Active);
+            let addresses =
+                of_site.flat_map(|node| &node.addresses).filter(|a| a.network == API_NETWORK);
             let addresses = addresses.cloned().collect();
             let trust_domain = TrustDomain { site: site.name, federation: federation.name.clone() };
             others.push(OtherSite { trust_domain, pins: pins.into_iter().collect(), addresses });
         }
         let coordinators = &federation.coordinators;
-        let needed = Some(Needed { version: coordinators.version, threshold: coordinators.threshold });
+        let needed =
+            Some(Needed { version: coordinators.version, threshold: coordinators.threshold });
         Ok((Learned { index, time: now(), sites: others, needed }, moved))
     }
 }
@@ -111,9 +131,13 @@ impl Client {
 async fn all(http: &Http, kind: Kind) -> Result<(Vec<Resource>, u64), Failure> {
     let (mut items, mut next, mut first) = (Vec::new(), String::new(), None);
     loop {
-        let path = format!("/v1/{}?consistency=linearizable&limit={MAX_LIMIT}{next}", kind.plural());
+        let path =
+            format!("/v1/{}?consistency=linearizable&limit={MAX_LIMIT}{next}", kind.plural());
         let (headers, page) = http.json::<ResourceList>(Method::GET, &path, None).await?;
-        let index = headers.get(VERBUND_INDEX).and_then(|value| value.to_str().ok()).and_then(|text| text.parse().ok());
+        let index = headers
+            .get(VERBUND_INDEX)
+            .and_then(|value| value.to_str().ok())
+            .and_then(|text| text.parse().ok());
         let index = *first.get_or_insert(index.unwrap_or(page.metadata.index));
         for item in page.items {
             items.push(serde_json::from_value(item)?);

@@ -1,6 +1,7 @@
-//! The client of the HTTP API. It identifies the server by the context's pin, reads with a user certificate, signs
-//! changes with the author's own key, and keeps track of changes whose outcome is unknown. [`context`] defines the
-//! federation and the user, and [`paths`] the locations of the user's files.
+//! The client of the HTTP API. It identifies the server by the context's pin, reads with a user
+//! certificate, signs changes with the author's own key, and keeps track of changes whose outcome
+//! is unknown. [`context`] defines the federation and the user, and [`paths`] the locations of the
+//! user's files.
 //!
 //! **Never in this crate**: names of commands, tables, questions to users.
 
@@ -76,7 +77,8 @@ pub struct Client {
 
 /// How long to keep trying, by default.
 const DEADLINE: Duration = Duration::from_secs(30);
-/// How long to keep trying, by default, while no site answers or none has a quorum. Longer than an election.
+/// How long to keep trying, by default, while no site answers or none has a quorum. Longer than an
+/// election.
 const UNREACHABLE_DEADLINE: Duration = Duration::from_secs(10);
 /// After this time, the user sees the reason for the delay.
 const EXPLAIN_DELAY_AFTER: Duration = Duration::from_secs(2);
@@ -84,7 +86,8 @@ const EXPLAIN_DELAY_AFTER: Duration = Duration::from_secs(2);
 pub struct Settings {
     /// The source of the passphrase for the author's key.
     pub passphrase: PassphraseSource,
-    /// How long to keep trying. If `None`, 30 s, or 10 s while no site answers or none has a quorum.
+    /// How long to keep trying. If `None`, 30 s, or 10 s while no site answers or none has a
+    /// quorum.
     pub deadline: Option<Duration>,
     /// How current the data of reads must be.
     pub consistency: Consistency,
@@ -95,9 +98,11 @@ impl Client {
     #[must_use]
     pub fn new(name: &str, context: Context, paths: Paths, settings: Settings) -> Self {
         let Settings { passphrase, deadline, consistency } = settings;
-        let (author, reader, login) = (OnceCell::new(), Mutex::new(None), std::sync::Mutex::default());
+        let (author, reader, login) =
+            (OnceCell::new(), Mutex::new(None), std::sync::Mutex::default());
         let routes = Arc::new(Routes::of(&context, now()));
-        let (deadline, unreachable_deadline) = (deadline.unwrap_or(DEADLINE), deadline.unwrap_or(UNREACHABLE_DEADLINE));
+        let (deadline, unreachable_deadline) =
+            (deadline.unwrap_or(DEADLINE), deadline.unwrap_or(UNREACHABLE_DEADLINE));
         let name = name.to_owned();
         Self {
             name,
@@ -124,7 +129,8 @@ impl Client {
         &self.paths
     }
 
-    /// Returns the author. The first call opens the key. Fails if the context has no key, or if it cannot be opened.
+    /// Returns the author. The first call opens the key. Fails if the context has no key, or if it
+    /// cannot be opened.
     pub async fn author(&self) -> Result<&Author, Failure> {
         self.author
             .get_or_try_init(|| async {
@@ -143,7 +149,8 @@ impl Client {
         self.consistency == Consistency::Linearizable
     }
 
-    /// Returns the id of the author's key if it is known without opening the key. It is not known for a key in a token.
+    /// Returns the id of the author's key if it is known without opening the key. It is not known
+    /// for a key in a token.
     #[must_use]
     pub fn known_key(&self) -> Option<KeyId> {
         self.author.get().map(Author::id).or_else(|| known_author(self.context.key.as_ref()?))
@@ -153,7 +160,11 @@ impl Client {
 /// Reads a text that the user names: a file, or standard input for `-`. The failure names the file.
 pub fn read_argument(path: &Path, limit: u64) -> Result<String, Failure> {
     files::read_argument(path, limit).map_err(|error| {
-        Failure::new(t!("file-unreadable", path = path.display().to_string(), reason = verbund_errors::chain(&error)))
+        Failure::new(t!(
+            "file-unreadable",
+            path = path.display().to_string(),
+            reason = verbund_errors::chain(&error)
+        ))
     })
 }
 

@@ -1,8 +1,9 @@
-//! The user certificate with which the client reads. It is requested with the registered key, and stored for its short
-//! lifetime.
+//! The user certificate with which the client reads. It is requested with the registered key, and
+//! stored for its short lifetime.
 //!
-//! Its own key is stored beside it in a file with mode 0600, so that reading does not open the author's key each time.
-//! A thief of that file could read until the certificate expires, which takes hours, but could never sign a change.
+//! Its own key is stored beside it in a file with mode 0600, so that reading does not open the
+//! author's key each time. A thief of that file could read until the certificate expires, which
+//! takes hours, but could never sign a change.
 
 use std::path::PathBuf;
 use std::sync::{Arc, PoisonError};
@@ -31,8 +32,8 @@ use crate::files;
 const LEAST_LIFE: Millis = 60_000;
 /// Maximum size of the file in bytes.
 const MAX_FILE: u64 = 256 * 1024;
-/// How long a site may refuse certificates that it has just issued. While it replaces its CA, its daemon still uses the previous
-/// one for a moment.
+/// How long a site may refuse certificates that it has just issued. While it replaces its CA, its
+/// daemon still uses the previous one for a moment.
 const CA_REPLACEMENT: Duration = Duration::from_secs(5);
 /// Pause before another login.
 const LOGIN_PAUSE: Duration = Duration::from_millis(250);
@@ -45,8 +46,8 @@ pub(super) struct CachedLogin {
     not_after: Millis,
     /// The certificate's private scalar, base64url.
     scalar: String,
-    /// The request for which the certificate was issued. It proves to other sites that the registered key has signed
-    /// for the certificate's key. Older files do not contain it.
+    /// The request for which the certificate was issued. It proves to other sites that the
+    /// registered key has signed for the certificate's key. Older files do not contain it.
     #[serde(default)]
     login: Option<LoginRequest>,
 }
@@ -70,8 +71,8 @@ impl Drop for CachedLogin {
 }
 
 impl Client {
-    /// Returns the connection for reads, with a user certificate. Requests one if necessary. Fails if the site does not
-    /// issue one.
+    /// Returns the connection for reads, with a user certificate. Requests one if necessary. Fails
+    /// if the site does not issue one.
     pub async fn reader(&self) -> Result<Arc<Http>, Failure> {
         let mut reader = self.reader.lock().await;
         if let Some(http) = reader.as_ref() {
@@ -86,9 +87,14 @@ impl Client {
         Ok(http)
     }
 
-    /// Logs in again after an error, if the site no longer accepts our certificate. `refused` is the time since which it has
-    /// refused certificates during this command. Returns false if there is nothing left to try.
-    pub(super) async fn log_in_again(&self, error: &ApiError, refused: &mut Option<Instant>) -> Result<bool, Failure> {
+    /// Logs in again after an error, if the site no longer accepts our certificate. `refused` is
+    /// the time since which it has refused certificates during this command. Returns false if there
+    /// is nothing left to try.
+    pub(super) async fn log_in_again(
+        &self,
+        error: &ApiError,
+        refused: &mut Option<Instant>,
+    ) -> Result<bool, Failure> {
         if !is_refused_certificate(error) {
             return Ok(false);
         }
@@ -114,12 +120,13 @@ impl Client {
         Ok(())
     }
 
-    /// Returns the file for this federation, site and key file. The key's id would be a better name, but would require
-    /// reading the key.
+    /// Returns the file for this federation, site and key file. The key's id would be a better
+    /// name, but would require reading the key.
     fn certificate_file(&self) -> Result<Option<PathBuf>, Failure> {
         let Some(key) = &self.context.key else { return Ok(None) };
-        let name =
-            verbund_identity::sha256(format!("{}\n{}\n{key}", self.context.federation, self.context.pin).as_bytes());
+        let name = verbund_identity::sha256(
+            format!("{}\n{}\n{key}", self.context.federation, self.context.pin).as_bytes(),
+        );
         Ok(Some(self.paths.certificates().join(format!("{}.json", name.short()))))
     }
 
@@ -127,8 +134,9 @@ impl Client {
         Ok(self.cached_login()?.and_then(|cached| identity(&cached).ok()))
     }
 
-    /// Returns the certificate's key, which signs questions, and the request that the registered key has signed for it.
-    /// Returns `None` if there is no certificate, or if an older release stored it without the request.
+    /// Returns the certificate's key, which signs questions, and the request that the registered
+    /// key has signed for it. Returns `None` if there is no certificate, or if an older release
+    /// stored it without the request.
     pub(super) fn asker(&self) -> Result<Option<(SoftwareKey, LoginRequest)>, Failure> {
         let Some(cached) = self.cached_login()? else { return Ok(None) };
         let Some(login) = cached.login.clone() else { return Ok(None) };
@@ -143,10 +151,14 @@ impl Client {
             Login::InFile => {
                 let Some(path) = self.certificate_file()? else { return Ok(None) };
                 // A cache that cannot be read counts as empty.
-                let Some(text) = files::read_text(&path, MAX_FILE).ok().flatten().map(Zeroizing::new) else {
+                let Some(text) =
+                    files::read_text(&path, MAX_FILE).ok().flatten().map(Zeroizing::new)
+                else {
                     return Ok(None);
                 };
-                let Ok(cached) = serde_json::from_str::<CachedLogin>(&text) else { return Ok(None) };
+                let Ok(cached) = serde_json::from_str::<CachedLogin>(&text) else {
+                    return Ok(None);
+                };
                 Arc::new(cached)
             }
         };
@@ -167,8 +179,8 @@ impl Client {
         Ok(identity)
     }
 
-    /// Requests a separate certificate for another program. Returns its chain and key in PEM, and when it expires.
-    /// Fails if the site does not issue one.
+    /// Requests a separate certificate for another program. Returns its chain and key in PEM, and
+    /// when it expires. Fails if the site does not issue one.
     pub async fn certificate(&self) -> Result<(Zeroizing<String>, Millis), Failure> {
         let cached = self.certify().await?;
         let key = Zeroizing::new(pem("PRIVATE KEY", &certificate_key(&cached)?.to_pkcs8()?));
@@ -180,12 +192,15 @@ impl Client {
         let author = self.author().await?;
         let key = SoftwareKey::generate(Algorithm::P256)?;
         let csr = pem("CERTIFICATE REQUEST", &csr_for_leaf(&key)?);
-        let request = super::author::sign_login(author, self.context.federation, super::write::now(), csr)?;
+        let request =
+            super::author::sign_login(author, self.context.federation, super::write::now(), csr)?;
         let body = serde_json::to_vec(&request)?;
         let anonymous = Http::new(Arc::clone(&self.routes), None);
         let issued = self.until_deadline(async || {
             let content = Some(("application/json", body.clone().into()));
-            let issued = anonymous.json::<IssuedCertificate>(Method::POST, "/v1/certificates", content).await;
+            let issued = anonymous
+                .json::<IssuedCertificate>(Method::POST, "/v1/certificates", content)
+                .await;
             if issued.as_ref().is_err_and(super::ApiError::is_passing) {
                 anonymous.turn_elsewhere().await;
             }
@@ -196,7 +211,12 @@ impl Client {
             Err(error) => return Err(error.failure(t!("client-login"))),
         };
         let scalar = BASE64URL_NOPAD.encode(&key.scalar()?);
-        Ok(CachedLogin { chain: issued.chain, not_after: issued.not_after, scalar, login: Some(request) })
+        Ok(CachedLogin {
+            chain: issued.chain,
+            not_after: issued.not_after,
+            scalar,
+            login: Some(request),
+        })
     }
 }
 
@@ -207,7 +227,8 @@ fn certificate_key(cached: &CachedLogin) -> Result<SoftwareKey, Failure> {
 
 fn identity(cached: &CachedLogin) -> Result<Arc<LiveIdentity>, Failure> {
     let key = certificate_key(cached)?;
-    let chain: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(cached.chain.as_bytes()).collect();
+    let chain: Result<Vec<_>, _> =
+        CertificateDer::pem_slice_iter(cached.chain.as_bytes()).collect();
     let chain = chain.map_err(|error| Failure::internal(format!("{error:?}")))?;
     let anchor = chain.last().cloned().ok_or_else(|| Failure::new(t!("client-no-chain")))?;
     let pkcs8 = key.to_pkcs8()?;
@@ -217,6 +238,10 @@ fn identity(cached: &CachedLogin) -> Result<Arc<LiveIdentity>, Failure> {
 /// Encodes DER as PEM (RFC 7468).
 fn pem(tag: &str, der: &[u8]) -> String {
     let body = Zeroizing::new(data_encoding::BASE64.encode(der));
-    let lines = body.as_bytes().chunks(64).map(|line| String::from_utf8_lossy(line) + "\n").collect::<String>();
+    let lines = body
+        .as_bytes()
+        .chunks(64)
+        .map(|line| String::from_utf8_lossy(line) + "\n")
+        .collect::<String>();
     format!("-----BEGIN {tag}-----\n{lines}-----END {tag}-----\n")
 }

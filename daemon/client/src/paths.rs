@@ -15,7 +15,8 @@ pub struct Paths {
 }
 
 impl Paths {
-    /// Reads the directories from the environment. Fails if neither `HOME` nor the XDG variables are set.
+    /// Reads the directories from the environment. Fails if neither `HOME` nor the XDG variables
+    /// are set.
     pub fn from_environment() -> Result<Self, Failure> {
         Self::new(|name| std::env::var_os(name).map(PathBuf::from))
     }
@@ -26,7 +27,10 @@ impl Paths {
         let home = absolute("HOME");
         let directory = |name: &str, below: &str| {
             let base = absolute(name).or_else(|| home.as_ref().map(|home| home.join(below)));
-            let missing = || Failure::new(t!("paths-no-home")).remedy(t!("paths-no-home-remedy", variable = name));
+            let missing = || {
+                Failure::new(t!("paths-no-home"))
+                    .remedy(t!("paths-no-home-remedy", variable = name))
+            };
             base.map(|base| base.join("verbund")).ok_or_else(missing)
         };
         Ok(Self {

@@ -1,5 +1,6 @@
-//! Envelopes whose outcome is unknown. They are stored so that exactly the same envelope can be sent again. That is
-//! safe. Signing the change again is not, because it could then take effect twice.
+//! Envelopes whose outcome is unknown. They are stored so that exactly the same envelope can be
+//! sent again. That is safe. Signing the change again is not, because it could then take effect
+//! twice.
 
 use std::path::{Path, PathBuf};
 
@@ -37,7 +38,11 @@ impl Pending {
     pub fn read(path: &Path) -> Result<Self, Failure> {
         let text = crate::read_argument(path, MAX_FILE)?;
         serde_json::from_str(&text).map_err(|e| {
-            Failure::new(t!("file-form", path = path.display().to_string(), reason = verbund_errors::chain(&e)))
+            Failure::new(t!(
+                "file-form",
+                path = path.display().to_string(),
+                reason = verbund_errors::chain(&e)
+            ))
         })
     }
 }

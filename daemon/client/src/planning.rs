@@ -26,8 +26,8 @@ impl Client {
         self.planned(&workload.name, answer)
     }
 
-    /// Returns the result that moving a workload would have. If the move is impossible, the failure has the exit code
-    /// [`Exit::NotPlaceable`].
+    /// Returns the result that moving a workload would have. If the move is impossible, the failure
+    /// has the exit code [`Exit::NotPlaceable`].
     pub async fn plan_move(
         &self,
         workload: &WorkloadName,
@@ -35,7 +35,9 @@ impl Client {
         target: Option<&ClusterName>,
     ) -> Result<Read<DryRun>, Failure> {
         let answer = self.read(&self.move_path(workload, how, target)).await?;
-        let is_missing = answer.as_ref().is_err_and(|error: &ApiError| error.kind() == Some(ProblemKind::NotFound));
+        let is_missing = answer
+            .as_ref()
+            .is_err_and(|error: &ApiError| error.kind() == Some(ProblemKind::NotFound));
         let hint = match target.filter(|_| is_missing) {
             Some(target) => self.other_kind(Kind::Cluster, target.as_str()).await,
             None => None,
@@ -46,13 +48,25 @@ impl Client {
         })
     }
 
-    /// Returns the placement at the end of a move. Returns `None` if the site does not tell, as one of an older release.
-    pub async fn end_of_move(&self, workload: &WorkloadName, how: Move, to: Option<&ClusterName>) -> Option<Placement> {
-        let answer = self.read::<DryRun>(&(self.move_path(workload, how, to) + "&settled=true")).await;
+    /// Returns the placement at the end of a move. Returns `None` if the site does not tell, as one
+    /// of an older release.
+    pub async fn end_of_move(
+        &self,
+        workload: &WorkloadName,
+        how: Move,
+        to: Option<&ClusterName>,
+    ) -> Option<Placement> {
+        let answer =
+            self.read::<DryRun>(&(self.move_path(workload, how, to) + "&settled=true")).await;
         Some(answer.ok()?.ok()?.value.plan.placement)
     }
 
-    fn move_path(&self, workload: &WorkloadName, how: Move, target: Option<&ClusterName>) -> String {
+    fn move_path(
+        &self,
+        workload: &WorkloadName,
+        how: Move,
+        target: Option<&ClusterName>,
+    ) -> String {
         let to = target.map(|to| format!("&to={}", escape(to.as_str()))).unwrap_or_default();
         let (name, consistency) = (escape(workload.as_str()), self.consistency.as_str());
         format!("/v1/plan?workload={name}&cause={}{to}&consistency={consistency}", how.as_str())
@@ -69,14 +83,19 @@ impl Client {
 
     /// Returns, for each cluster, the rules that prevent the workload from running there.
     pub async fn why(&self, workload: &WorkloadName) -> Result<Read<Report>, Failure> {
-        let path = format!("/v1/why/{}?consistency={}", escape(workload.as_str()), self.consistency.as_str());
+        let path = format!(
+            "/v1/why/{}?consistency={}",
+            escape(workload.as_str()),
+            self.consistency.as_str()
+        );
         let answer = self.read(&path).await?;
         self.planned(workload, answer)
     }
 
     /// Returns, for each site, whether the federation can lose it now.
     pub async fn capacity(&self) -> Result<Read<Vec<SiteLoss>>, Failure> {
-        let answer = self.read(&format!("/v1/capacity?consistency={}", self.consistency.as_str())).await?;
+        let answer =
+            self.read(&format!("/v1/capacity?consistency={}", self.consistency.as_str())).await?;
         answer
             .map(|read| self.warn_if_stale(read))
             .map_err(|error| error.failure(t!("client-reading", what = "capacity")))

@@ -9,7 +9,9 @@ use ::http::{HeaderMap, Method};
 use serde::de::DeserializeOwned;
 use verbund_api::port::Consistency;
 use verbund_api::wire::ResourceList;
-use verbund_api::{MAX_LIMIT, ProblemKind, Status, VERBUND_AGE_MS, VERBUND_DIRECTORY, VERBUND_INDEX};
+use verbund_api::{
+    MAX_LIMIT, ProblemKind, Status, VERBUND_AGE_MS, VERBUND_DIRECTORY, VERBUND_INDEX,
+};
 use verbund_identity::Head;
 use verbund_model::SiteName;
 use verbund_model::view::{Kind, Resource};
@@ -19,7 +21,8 @@ use super::routes::Routes;
 use super::{ApiError, Client, EXPLAIN_DELAY_AFTER, Http, now};
 use crate::failure::Failure;
 
-/// This many resources always fit into one answer, because each was signed in an envelope of at most 256 KiB.
+/// This many resources always fit into one answer, because each was signed in an envelope of at
+/// most 256 KiB.
 const SAFE_LIMIT: usize = 100;
 /// The intended maximum size of a page in bytes, far below the limit for one answer.
 const PAGE_BYTES: u64 = 8 << 20;
@@ -40,8 +43,8 @@ pub struct Read<T> {
     pub(super) bytes: u64,
 }
 
-/// Returns how many resources to request after a page. That is the number that fits into [`PAGE_BYTES`] if they have
-/// the same size.
+/// Returns how many resources to request after a page. That is the number that fits into
+/// [`PAGE_BYTES`] if they have the same size.
 fn next_limit(bytes: u64, items: usize) -> usize {
     let fit = (items as u64).saturating_mul(PAGE_BYTES).checked_div(bytes).unwrap_or(0);
     usize::try_from(fit).unwrap_or(MAX_LIMIT).clamp(SAFE_LIMIT, MAX_LIMIT)
@@ -50,34 +53,52 @@ fn next_limit(bytes: u64, items: usize) -> usize {
 impl Client {
     /// Returns one resource, or `None` if it does not exist.
     pub async fn get(&self, kind: Kind, name: &str) -> Result<Option<Read<Resource>>, Failure> {
-        Ok(self.one(kind, name, self.consistency.as_str()).await?.map(|read| self.warn_if_stale(read)))
+        Ok(self
+            .one(kind, name, self.consistency.as_str())
+            .await?
+            .map(|read| self.warn_if_stale(read)))
     }
 
-    /// Like [`Client::get`], but the resource may be old. Use it for details that are only shown beside other data.
+    /// Like [`Client::get`], but the resource may be old. Use it for details that are only shown
+    /// beside other data.
     pub async fn get_stale(&self, kind: Kind, name: &str) -> Result<Option<Resource>, Failure> {
         Ok(self.one(kind, name, "stale").await?.map(|read| read.value))
     }
 
-    async fn one(&self, kind: Kind, name: &str, consistency: &str) -> Result<Option<Read<Resource>>, Failure> {
+    async fn one(
+        &self,
+        kind: Kind,
+        name: &str,
+        consistency: &str,
+    ) -> Result<Option<Read<Resource>>, Failure> {
         let path = format!("/v1/{}/{}?consistency={consistency}", kind.plural(), escape(name));
         match self.read(&path).await? {
             Ok(read) => Ok(Some(read)),
             Err(error) if error.kind() == Some(ProblemKind::NotFound) => Ok(None),
-            Err(error) => Err(error.failure(t!("client-reading", what = format!("{}/{name}", kind.plural())))),
+            Err(error) => {
+                Err(error.failure(t!("client-reading", what = format!("{}/{name}", kind.plural()))))
+            }
         }
     }
 
-    /// Returns all resources of a kind. Returns none, with index 0, if the daemon is older than the kind.
+    /// Returns all resources of a kind. Returns none, with index 0, if the daemon is older than the
+    /// kind.
     pub async fn list(&self, kind: Kind) -> Result<Read<Vec<Resource>>, Failure> {
         Ok(self.warn_if_stale(self.all(kind, self.consistency.as_str(), "").await?))
     }
 
-    /// Like [`Client::list_stale`], but only the resources that match a selector, such as `spec.customer=kiel`.
-    pub async fn list_selected(&self, kind: Kind, selector: &str) -> Result<Vec<Resource>, Failure> {
+    /// Like [`Client::list_stale`], but only the resources that match a selector, such as
+    /// `spec.customer=kiel`.
+    pub async fn list_selected(
+        &self,
+        kind: Kind,
+        selector: &str,
+    ) -> Result<Vec<Resource>, Failure> {
         Ok(self.all(kind, "stale", &selecting(selector)).await?.value)
     }
 
-    /// Returns up to `limit` resources that match a selector, and the token with which the next page is read.
+    /// Returns up to `limit` resources that match a selector, and the token with which the next
+    /// page is read.
     pub async fn page(
         &self,
         kind: Kind,
@@ -87,38 +108,53 @@ impl Client {
     ) -> Result<Read<(Vec<Resource>, Option<String>)>, Failure> {
         let next = token.map(|token| format!("&continue={}", escape(token))).unwrap_or_default();
         let (consistency, selecting) = (self.consistency.as_str(), selecting(selector));
-        let path = format!("/v1/{}?consistency={consistency}&limit={limit}{selecting}{next}", kind.plural());
+        let path = format!(
+            "/v1/{}?consistency={consistency}&limit={limit}{selecting}{next}",
+            kind.plural()
+        );
         let page = self.read::<ResourceList>(&path).await?;
-        let page = page.map_err(|error| error.failure(t!("client-reading", what = kind.plural())))?;
+        let page =
+            page.map_err(|error| error.failure(t!("client-reading", what = kind.plural())))?;
         let Read { value, index, age, bytes } = page;
-        let items = value.items.into_iter().map(serde_json::from_value).collect::<Result<_, _>>()?;
+        let items =
+            value.items.into_iter().map(serde_json::from_value).collect::<Result<_, _>>()?;
         Ok(Read { value: (items, value.metadata.next), index, age, bytes })
     }
 
-    /// Like [`Client::list`], but the resources may be old. Use it for details that are only shown beside other data.
+    /// Like [`Client::list`], but the resources may be old. Use it for details that are only shown
+    /// beside other data.
     pub async fn list_stale(&self, kind: Kind) -> Result<Vec<Resource>, Failure> {
         Ok(self.read_stale(kind).await?.value)
     }
 
-    /// Like [`Client::list_stale`], but also returns the index of the state. Use it for commands that must work without
-    /// a quorum.
+    /// Like [`Client::list_stale`], but also returns the index of the state. Use it for commands
+    /// that must work without a quorum.
     pub async fn read_stale(&self, kind: Kind) -> Result<Read<Vec<Resource>>, Failure> {
         self.all(kind, "stale", "").await
     }
 
-    /// Like [`Client::list_stale`], but each spec has only these fields. Use it for kinds with large resources.
+    /// Like [`Client::list_stale`], but each spec has only these fields. Use it for kinds with
+    /// large resources.
     pub async fn list_parts(&self, kind: Kind, fields: &[&str]) -> Result<Vec<Resource>, Failure> {
         let fields: String = fields.iter().map(|field| format!(",spec.{field}")).collect();
         let query = format!("&fields={}", escape(&format!("metadata,status{fields}")));
         Ok(self.all(kind, "stale", &query).await?.value)
     }
 
-    async fn all(&self, kind: Kind, consistency: &str, query: &str) -> Result<Read<Vec<Resource>>, Failure> {
+    async fn all(
+        &self,
+        kind: Kind,
+        consistency: &str,
+        query: &str,
+    ) -> Result<Read<Vec<Resource>>, Failure> {
         let mut items = Vec::new();
         let mut next = String::new();
         let mut limit = SAFE_LIMIT;
         loop {
-            let path = format!("/v1/{}?consistency={consistency}&limit={limit}{query}{next}", kind.plural());
+            let path = format!(
+                "/v1/{}?consistency={consistency}&limit={limit}{query}{next}",
+                kind.plural()
+            );
             let page = match self.read::<ResourceList>(&path).await? {
                 Ok(page) => page,
                 // These resources are larger than those before.
@@ -126,7 +162,8 @@ impl Client {
                     limit = SAFE_LIMIT;
                     continue;
                 }
-                // A daemon cannot have resources of a kind that it does not know: it stops at their log format.
+                // A daemon cannot have resources of a kind that it does not know: it stops at their
+                // log format.
                 Err(error) if items.is_empty() && error.is_unknown_kind() => {
                     return Ok(Read { value: items, index: 0, age: None, bytes: 0 });
                 }
@@ -158,15 +195,17 @@ impl Client {
 
     async fn status_at(&self, path: &str) -> Result<Status, Failure> {
         let read = self.read::<Status>(path).await?;
-        let status = read.map(|read| read.value).map_err(|error| error.failure(t!("client-reading-status")))?;
+        let status = read
+            .map(|read| read.value)
+            .map_err(|error| error.failure(t!("client-reading-status")))?;
         if status.quorum.held {
             self.reader().await?.note_proof().await;
         }
         Ok(status)
     }
 
-    /// Returns the statuses of the context's other sites, if they answer at once. Some problems of a node are only
-    /// known to that node.
+    /// Returns the statuses of the context's other sites, if they answer at once. Some problems of
+    /// a node are only known to that node.
     pub async fn other_statuses(&self, answered: &SiteName) -> Vec<Status> {
         let Ok(Some(identity)) = self.cached_identity() else { return Vec::new() };
         let ask = async |name: Option<SiteName>, routes: Routes| {
@@ -176,7 +215,8 @@ impl Client {
             // A site must not report under the name of another.
             name.is_none_or(|name| name == status.site).then_some(status)
         };
-        let each = Routes::each(&self.context, now()).into_iter().map(|(name, routes)| ask(name, routes));
+        let each =
+            Routes::each(&self.context, now()).into_iter().map(|(name, routes)| ask(name, routes));
         let mut all: BTreeMap<SiteName, Status> = BTreeMap::new();
         for status in futures::future::join_all(each).await.into_iter().flatten() {
             all.insert(status.site.clone(), status);
@@ -188,7 +228,8 @@ impl Client {
     /// Returns the genesis document, byte for byte. Fails if it belongs to another federation.
     pub async fn genesis(&self) -> Result<Vec<u8>, Failure> {
         let read = self.read::<Box<serde_json::value::RawValue>>("/v1/genesis").await?;
-        let genesis = read.map_err(|error| error.failure(t!("client-reading", what = "genesis")))?;
+        let genesis =
+            read.map_err(|error| error.failure(t!("client-reading", what = "genesis")))?;
         let genesis = genesis.value.get().as_bytes().to_vec();
         if verbund_identity::sha256(&genesis) != self.context.federation.0 {
             return Err(Failure::new(t!("client-odd-answer", reason = "genesis")));
@@ -196,16 +237,21 @@ impl Client {
         Ok(genesis)
     }
 
-    /// Starts an audit export up to an index, or up to the newest checkpoint if `to` is `None`. `manifest` adds the
-    /// manifest of a backup. Returns the body, which is only a valid export if it is complete. If the federation is new
-    /// and its sites have not confirmed any index yet, waits for that.
-    pub async fn audit_export(&self, to: Option<u64>, manifest: bool) -> Result<hyper::body::Incoming, Failure> {
+    /// Starts an audit export up to an index, or up to the newest checkpoint if `to` is `None`.
+    /// `manifest` adds the manifest of a backup. Returns the body, which is only a valid export if
+    /// it is complete. If the federation is new and its sites have not confirmed any index yet,
+    /// waits for that.
+    pub async fn audit_export(
+        &self,
+        to: Option<u64>,
+        manifest: bool,
+    ) -> Result<hyper::body::Incoming, Failure> {
         let to = to.map(|to| format!("&to={to}")).unwrap_or_default();
         self.exported(&format!("manifest={manifest}{to}")).await
     }
 
-    /// Like [`Client::audit_export`], but returns only the records after a head that was verified. Fails if the site
-    /// runs an earlier release.
+    /// Like [`Client::audit_export`], but returns only the records after a head that was verified.
+    /// Fails if the site runs an earlier release.
     pub async fn audit_export_after(&self, head: &Head) -> Result<hyper::body::Incoming, Failure> {
         self.exported(&format!("after={}&chain={}", head.index, head.chain)).await
     }
@@ -215,17 +261,26 @@ impl Client {
         // This also renews a certificate that the site no longer accepts.
         self.status().await?;
         let http = self.reader().await?;
-        let response =
-            self.until_deadline(async || http.send(Method::GET, &path, &[], hyper::body::Bytes::new()).await).await;
-        response.map(::http::Response::into_body).map_err(|error| error.failure(t!("client-exporting")))
+        let response = self
+            .until_deadline(async || {
+                http.send(Method::GET, &path, &[], hyper::body::Bytes::new()).await
+            })
+            .await;
+        response
+            .map(::http::Response::into_body)
+            .map_err(|error| error.failure(t!("client-exporting")))
     }
 
     /// Reads with the user's certificate. Logs in again if the site no longer accepts it.
-    pub(super) async fn read<T: DeserializeOwned>(&self, path: &str) -> Result<Result<Read<T>, ApiError>, Failure> {
+    pub(super) async fn read<T: DeserializeOwned>(
+        &self,
+        path: &str,
+    ) -> Result<Result<Read<T>, ApiError>, Failure> {
         self.ask(Method::GET, path, None).await
     }
 
-    /// Like [`Client::read`], for a question with a body. The question does not change anything, so it may be repeated.
+    /// Like [`Client::read`], for a question with a body. The question does not change anything, so
+    /// it may be repeated.
     pub(super) async fn ask<T: DeserializeOwned>(
         &self,
         method: Method,
@@ -239,7 +294,8 @@ impl Client {
                 .until_deadline(async || {
                     let content = body.clone().map(|body| ("application/json", body));
                     let result = http.json::<T>(method.clone(), path, content).await;
-                    // Stay with a site that refuses our certificate, because it will issue another one.
+                    // Stay with a site that refuses our certificate, because it will issue another
+                    // one.
                     if result.as_ref().is_err_and(|e| e.is_passing() && !is_refused_handshake(e)) {
                         http.turn_elsewhere().await;
                     }
@@ -267,7 +323,10 @@ impl Client {
                     }
                     // The maximum means that the site does not know the age.
                     let known = |age: &u64| *age < (1 << 53) - 1;
-                    let (index, age) = (number(&VERBUND_INDEX).unwrap_or(0), number(&VERBUND_AGE_MS).filter(known));
+                    let (index, age) = (
+                        number(&VERBUND_INDEX).unwrap_or(0),
+                        number(&VERBUND_AGE_MS).filter(known),
+                    );
                     let bytes = number(&CONTENT_LENGTH).unwrap_or(0);
                     return Ok(Ok(Read { value, index, age, bytes }));
                 }
@@ -290,7 +349,9 @@ impl Client {
                 Ok(Err(error)) => error,
                 // The previous error is more helpful than a timeout.
                 Err(_) => {
-                    let late = || ApiError::Broken(t!("client-deadline", seconds = self.deadline.as_secs()));
+                    let late = || {
+                        ApiError::Broken(t!("client-deadline", seconds = self.deadline.as_secs()))
+                    };
                     return Err(last.unwrap_or_else(late));
                 }
             };
@@ -307,11 +368,21 @@ impl Client {
     }
 
     /// Tells the user once why the command takes so long.
-    pub(super) fn explain_delay(&self, error: &ApiError, began: tokio::time::Instant, told: &mut bool) {
+    pub(super) fn explain_delay(
+        &self,
+        error: &ApiError,
+        began: tokio::time::Instant,
+        told: &mut bool,
+    ) {
         if !*told && began.elapsed() >= EXPLAIN_DELAY_AFTER {
             *told = true;
-            let most = if error.is_nobody_there() { self.unreachable_deadline } else { self.deadline };
-            crate::say(&t!("client-patience", reason = error.to_string(), seconds = most.as_secs()));
+            let most =
+                if error.is_nobody_there() { self.unreachable_deadline } else { self.deadline };
+            crate::say(&t!(
+                "client-patience",
+                reason = error.to_string(),
+                seconds = most.as_secs()
+            ));
         }
     }
 
@@ -327,8 +398,8 @@ impl Client {
     }
 }
 
-/// Returns true if the site refuses our certificate. The site either answers with that problem or closes the connection
-/// after the handshake, because TLS 1.3 reports a refused client only then.
+/// Returns true if the site refuses our certificate. The site either answers with that problem or
+/// closes the connection after the handshake, because TLS 1.3 reports a refused client only then.
 pub(super) fn is_refused_certificate(error: &ApiError) -> bool {
     error.kind() == Some(ProblemKind::Unauthenticated) || is_refused_handshake(error)
 }
@@ -349,5 +420,7 @@ fn number(headers: &HeaderMap, name: &::http::HeaderName) -> Option<u64> {
 /// Percent-encodes everything but unreserved characters (RFC 3986, 2.1).
 pub fn escape(text: &str) -> String {
     let unreserved = |b: u8| b.is_ascii_alphanumeric() || b"-._~".contains(&b);
-    text.bytes().map(|b| if unreserved(b) { char::from(b).to_string() } else { format!("%{b:02X}") }).collect()
+    text.bytes()
+        .map(|b| if unreserved(b) { char::from(b).to_string() } else { format!("%{b:02X}") })
+        .collect()
 }

@@ -27,8 +27,8 @@ pub struct Target {
     pub pinned: Pinned,
 }
 
-/// The sites in the order in which they are asked. All connections of a command share this order, so that an
-/// unresponsive site delays the command only once.
+/// The sites in the order in which they are asked. All connections of a command share this order,
+/// so that an unresponsive site delays the command only once.
 pub struct Routes {
     targets: Vec<Target>,
     first: AtomicUsize,
@@ -47,7 +47,11 @@ impl Routes {
             for pin in &site.pins {
                 let pinned = Pinned { pin: Pin(*pin), domain: site.trust_domain.clone() };
                 let name = Some(site.name.clone());
-                routes.targets.push(Target { site: name, addresses: parsed(&site.addresses), pinned });
+                routes.targets.push(Target {
+                    site: name,
+                    addresses: parsed(&site.addresses),
+                    pinned,
+                });
             }
         }
         routes
@@ -63,7 +67,14 @@ impl Routes {
 
     fn to(targets: Vec<Target>, told: bool) -> Self {
         let (first, directory) = (AtomicUsize::new(0), AtomicU64::new(0));
-        Self { targets, first, told: told.into(), proven: false.into(), directory, site: OnceLock::new() }
+        Self {
+            targets,
+            first,
+            told: told.into(),
+            proven: false.into(),
+            directory,
+            site: OnceLock::new(),
+        }
     }
 
     /// Returns each site of a context separately, with its name if the context contains it.
@@ -83,12 +94,14 @@ impl Routes {
         self.targets.len() > 1
     }
 
-    /// Makes the next connection start with the next site, or with the next address if there is only one site.
+    /// Makes the next connection start with the next site, or with the next address if there is
+    /// only one site.
     pub fn turn(&self) {
         self.first.fetch_add(1, Ordering::Relaxed);
     }
 
-    /// Records that the site with this number has a quorum, because it answered a linearizable read or reported it.
+    /// Records that the site with this number has a quorum, because it answered a linearizable read
+    /// or reported it.
     pub fn note_proof(&self, at: usize) {
         if at == 0 {
             self.proven.store(true, Ordering::Relaxed);
@@ -127,7 +140,8 @@ impl Routes {
         self.targets.len()
     }
 
-    /// Suppresses the message that another site answers, because the client changes the site on purpose.
+    /// Suppresses the message that another site answers, because the client changes the site on
+    /// purpose.
     pub fn leave_quietly(&self) {
         self.told.store(true, Ordering::Relaxed);
     }
@@ -138,16 +152,21 @@ impl Routes {
         self.proven.load(Ordering::Relaxed)
     }
 
-    /// Returns the newest directory version that the pinned site has reported, or 0 if it has not reported any.
+    /// Returns the newest directory version that the pinned site has reported, or 0 if it has not
+    /// reported any.
     #[must_use]
     pub fn directory(&self) -> u64 {
         self.directory.load(Ordering::Relaxed)
     }
 
-    /// Connects to the first site that answers, and returns its number. Tries the sites in order. Each has a head start
-    /// before the next one is tried, too. Fails with [`ApiError::Unreachable`] and the error of each site, or with
-    /// [`ApiError::Stranger`] or [`ApiError::Clocks`].
-    pub async fn race<F>(&self, dial: impl Fn(Vec<Address>, Pinned) -> F) -> Result<(usize, PeerConnection), ApiError>
+    /// Connects to the first site that answers, and returns its number. Tries the sites in order.
+    /// Each has a head start before the next one is tried, too. Fails with
+    /// [`ApiError::Unreachable`] and the error of each site, or with [`ApiError::Stranger`] or
+    /// [`ApiError::Clocks`].
+    pub async fn race<F>(
+        &self,
+        dial: impl Fn(Vec<Address>, Pinned) -> F,
+    ) -> Result<(usize, PeerConnection), ApiError>
     where
         F: Future<Output = Result<PeerConnection, DialError>>,
     {
@@ -174,7 +193,8 @@ impl Routes {
                 None if more => {}
                 None => {
                     let all = |why: fn(&TrustError) -> bool| {
-                        !problems.is_empty() && problems.iter().all(|(_, error)| was_refused(error, why))
+                        !problems.is_empty()
+                            && problems.iter().all(|(_, error)| was_refused(error, why))
                     };
                     let kind = match () {
                         () if all(is_stranger) => ApiError::Stranger,
@@ -199,8 +219,8 @@ impl Routes {
         (0..count).map(|n| turned((first + n) % count)).collect()
     }
 
-    /// Makes the other connections of this command start with the site that answered. If that is not the pinned site,
-    /// prints a message once.
+    /// Makes the other connections of this command start with the site that answered. If that is
+    /// not the pinned site, prints a message once.
     fn reached(&self, at: usize) {
         let count = self.targets.len();
         let first = self.first.load(Ordering::Relaxed);
@@ -225,12 +245,17 @@ impl Routes {
     }
 }
 
-/// Returns true if a site answered, but its certificate was rejected with an error that matches `why`.
+/// Returns true if a site answered, but its certificate was rejected with an error that matches
+/// `why`.
 fn was_refused(error: &DialError, why: fn(&TrustError) -> bool) -> bool {
-    error.attempts.iter().any(|(_, error)| matches!(error, AttemptError::Untrusted(error) if why(error)))
+    error
+        .attempts
+        .iter()
+        .any(|(_, error)| matches!(error, AttemptError::Untrusted(error) if why(error)))
 }
 
-/// Returns true if the site has another trust anchor than the pinned one. Waiting does not change that.
+/// Returns true if the site has another trust anchor than the pinned one. Waiting does not change
+/// that.
 const fn is_stranger(error: &TrustError) -> bool {
     matches!(error, TrustError::Pin { .. })
 }

@@ -1,5 +1,5 @@
-//! The author's session, in a file that all processes of the user share. Each process takes sequence numbers under a
-//! lock, so that none is used twice.
+//! The author's session, in a file that all processes of the user share. Each process takes
+//! sequence numbers under a lock, so that none is used twice.
 
 use std::io::{self, Read as _, Seek as _, Write as _};
 use std::path::{Path, PathBuf};
@@ -9,8 +9,8 @@ use verbund_config::files;
 use verbund_model::resource::Millis;
 use verbund_model::{FederationId, KeyId};
 
-/// Minimum remaining life of a session for new statements, in milliseconds. A statement is valid for at most fifteen
-/// minutes.
+/// Minimum remaining life of a session for new statements, in milliseconds. A statement is valid
+/// for at most fifteen minutes.
 const LEAST_LIFE: Millis = 20 * 60 * 1000;
 
 /// An open session.
@@ -50,8 +50,8 @@ impl SessionFile {
         let mut file = files::lock(&self.path)?;
         let mut text = String::new();
         file.read_to_string(&mut text)?;
-        // A file that was truncated by a crash does not contain a session. The next one gets a higher number from the
-        // server.
+        // A file that was truncated by a crash does not contain a session. The next one gets a
+        // higher number from the server.
         Ok(HeldSession { session: serde_json::from_str(&text).ok(), file })
     }
 }
@@ -81,8 +81,8 @@ impl HeldSession {
         self.write()
     }
 
-    /// Gives up the session with this number, because the server no longer has it. Does nothing if the file holds
-    /// a different session.
+    /// Gives up the session with this number, because the server no longer has it. Does nothing if
+    /// the file holds a different session.
     pub fn discard(&mut self, number: u64) -> io::Result<()> {
         if let Some(session) = self.session.as_mut().filter(|session| session.number == number) {
             session.until = 0;
@@ -91,7 +91,8 @@ impl HeldSession {
         Ok(())
     }
 
-    /// Reserves `count` sequence numbers, and stores that before it returns. Returns `None` if there is no session.
+    /// Reserves `count` sequence numbers, and stores that before it returns. Returns `None` if
+    /// there is no session.
     pub fn reserve(&mut self, count: u64) -> io::Result<Option<Reserved>> {
         let Some(session) = self.session.as_mut() else { return Ok(None) };
         let first = session.next;
@@ -128,7 +129,11 @@ mod tests {
         file(directory.path()).hold().unwrap().put(SESSION).unwrap();
         let take = |_| {
             let path = directory.path();
-            move || (0..25).map(|_| file(path).hold().unwrap().reserve(2).unwrap().unwrap().first).collect::<Vec<_>>()
+            move || {
+                (0..25)
+                    .map(|_| file(path).hold().unwrap().reserve(2).unwrap().unwrap().first)
+                    .collect::<Vec<_>>()
+            }
         };
         let taken: Vec<u64> = std::thread::scope(|scope| {
             let threads: Vec<_> = (0..8).map(take).map(|f| scope.spawn(f)).collect();

@@ -36,7 +36,8 @@ impl SseParser {
                 continue;
             }
             let line = std::mem::take(&mut self.line);
-            let line = String::from_utf8_lossy(line.strip_suffix(b"\r").unwrap_or(&line)).into_owned();
+            let line =
+                String::from_utf8_lossy(line.strip_suffix(b"\r").unwrap_or(&line)).into_owned();
             if line.is_empty() {
                 let event = std::mem::take(&mut self.event);
                 self.size = 0;
@@ -76,13 +77,17 @@ mod tests {
         let stream = b": hello\n\nevent: change\nid: 7.1\ndata: {\"a\":1}\n\nevent: bookmark\r\ndata: x\r\ndata:y\r\n\r\ndata: cut";
         for step in 1..stream.len() {
             let mut parser = SseParser::default();
-            let events: Vec<SseEvent> = stream.chunks(step).flat_map(|chunk| parser.push(chunk).unwrap()).collect();
+            let events: Vec<SseEvent> =
+                stream.chunks(step).flat_map(|chunk| parser.push(chunk).unwrap()).collect();
             let event = |name: &str, data: &str, id: Option<&str>| SseEvent {
                 name: name.to_owned(),
                 data: data.to_owned(),
                 id: id.map(str::to_owned),
             };
-            assert_eq!(events, [event("change", "{\"a\":1}", Some("7.1")), event("bookmark", "x\ny", None)]);
+            assert_eq!(
+                events,
+                [event("change", "{\"a\":1}", Some("7.1")), event("bookmark", "x\ny", None)]
+            );
         }
     }
 

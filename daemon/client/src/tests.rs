@@ -67,7 +67,10 @@ async fn change_with_unknown_outcome_can_be_resumed() {
     let failure = site.client(SHORT).write("test", entry("a")).await.unwrap_err();
     assert_eq!(failure.exit(), Exit::Unknown);
     let [path] = site.pending().try_into().unwrap();
-    assert!(failure.to_string().contains(&format!("verbund retry {}", path.display())), "{failure}");
+    assert!(
+        failure.to_string().contains(&format!("verbund retry {}", path.display())),
+        "{failure}"
+    );
     site.then(Answer::Done);
     let pending = Pending::read(&path).unwrap();
     assert_eq!(site.client(LONG).resume(pending).await.unwrap(), DONE);
@@ -100,7 +103,12 @@ async fn expired_after_resending_means_unknown_outcome() {
 #[tokio::test]
 async fn lost_session_is_replaced_with_higher_number() {
     let site = Site::start().await;
-    site.script([Answer::Session, Answer::Refused(Refusal::NoSession { session: 1 }), Answer::Session, Answer::Done]);
+    site.script([
+        Answer::Session,
+        Answer::Refused(Refusal::NoSession { session: 1 }),
+        Answer::Session,
+        Answer::Done,
+    ]);
     assert_eq!(site.client(LONG).write("test", entry("a")).await.unwrap(), DONE);
     let sessions: Vec<u64> = site.seen().iter().map(|bytes| statement(bytes).session).collect();
     assert_eq!(sessions, [1, 1, 2, 2]);
@@ -111,19 +119,29 @@ async fn batched_changes_share_a_valid_signature() {
     let site = Site::start().await;
     site.script([Answer::Session]);
     site.then(Answer::Done);
-    let change = |n| Change { about: String::new(), command: entry(&format!("e{n}")), precondition: None };
+    let change =
+        |n| Change { about: String::new(), command: entry(&format!("e{n}")), precondition: None };
     let results = site.client(LONG).write_all((0..700).map(change).collect()).await.unwrap();
-    assert_eq!(results.into_iter().filter(|result| matches!(result, Ok(accepted) if *accepted == DONE)).count(), 700);
+    assert_eq!(
+        results
+            .into_iter()
+            .filter(|result| matches!(result, Ok(accepted) if *accepted == DONE))
+            .count(),
+        700
+    );
     let mut signatures = std::collections::BTreeSet::new();
     for bytes in &site.seen()[1..] {
         let envelope = Envelope::from_bytes(bytes).unwrap();
-        let Authentication::Batch { signature, .. } = &envelope.authentication else { panic!("not a batch") };
+        let Authentication::Batch { signature, .. } = &envelope.authentication else {
+            panic!("not a batch")
+        };
         signatures.insert(signature.clone());
         let signed = envelope.signed().unwrap();
         assert!(AwsVerifier.verify(&site.author_key(), &signed.message, signed.signature));
     }
     assert_eq!(signatures.len(), 2, "512 and 188 statements");
-    let sequences: std::collections::BTreeSet<u64> = site.seen()[1..].iter().map(|b| statement(b).sequence).collect();
+    let sequences: std::collections::BTreeSet<u64> =
+        site.seen()[1..].iter().map(|b| statement(b).sequence).collect();
     assert_eq!(sequences.len(), 700);
 }
 
@@ -136,13 +154,20 @@ async fn exported_certificate_has_its_own_key() {
     let read = async || {
         let (pem, until) = client.certificate().await.unwrap();
         assert!(until > now());
-        let chain: Vec<_> = CertificateDer::pem_slice_iter(pem.as_bytes()).map(Result::unwrap).collect();
+        let chain: Vec<_> =
+            CertificateDer::pem_slice_iter(pem.as_bytes()).map(Result::unwrap).collect();
         let key = PrivateKeyDer::from_pem_slice(pem.as_bytes()).unwrap();
-        rustls::sign::CertifiedKey::from_der(chain, key, &verbund_tls::provider()).unwrap().keys_match().unwrap();
+        rustls::sign::CertifiedKey::from_der(chain, key, &verbund_tls::provider())
+            .unwrap()
+            .keys_match()
+            .unwrap();
         pem
     };
     assert_ne!(*read().await, *read().await);
-    assert!(client.cached_identity().unwrap().is_none(), "the exported certificate is not stored for this program");
+    assert!(
+        client.cached_identity().unwrap().is_none(),
+        "the exported certificate is not stored for this program"
+    );
 }
 
 #[tokio::test]
@@ -167,7 +192,10 @@ async fn list_reads_all_pages() {
         site.hold(Kind::Incident, site::resource(Kind::Incident, name, json!({}), json!({})));
     }
     let client = site.client(LONG);
-    for all in [client.list(Kind::Incident).await.unwrap().value, client.list_stale(Kind::Incident).await.unwrap()] {
+    for all in [
+        client.list(Kind::Incident).await.unwrap().value,
+        client.list_stale(Kind::Incident).await.unwrap(),
+    ] {
         assert_eq!(all.iter().map(|one| one.metadata.name.as_str()).collect::<Vec<_>>(), names);
     }
 }
@@ -176,7 +204,8 @@ async fn list_reads_all_pages() {
 async fn kind_that_an_older_daemon_lacks_is_an_empty_list() {
     let site = Site::start().await;
     let client = site.client(LONG);
-    let no_such_path = verbund_api::Problem::with_detail(ProblemKind::NoSuchPath, || "no".to_owned());
+    let no_such_path =
+        verbund_api::Problem::with_detail(ProblemKind::NoSuchPath, || "no".to_owned());
     site.refuse_lists(no_such_path.clone());
     assert!(client.list(Kind::Zone).await.is_err(), "another missing path is still an error");
     site.refuse_lists(no_such_path.with("kinds", vec!["sites"]));
@@ -187,11 +216,15 @@ async fn kind_that_an_older_daemon_lacks_is_an_empty_list() {
 #[tokio::test]
 async fn large_resources_are_read_in_smaller_pages() {
     let site = Site::start().await;
-    // After a page of small resources, the client requests many. The next ones are too large for one answer.
+    // After a page of small resources, the client requests many. The next ones are too large for
+    // one answer.
     for number in 0..300 {
         let text = "x".repeat(if number < 100 { 1 } else { 8_000 });
         let name = format!("i{number:03}");
-        site.hold(Kind::Incident, site::resource(Kind::Incident, &name, json!({ "text": text }), json!({})));
+        site.hold(
+            Kind::Incident,
+            site::resource(Kind::Incident, &name, json!({ "text": text }), json!({})),
+        );
     }
     assert_eq!(site.client(LONG).list(Kind::Incident).await.unwrap().value.len(), 300);
 }
@@ -218,13 +251,15 @@ async fn unknown_organisation_is_not_reported_as_missing_role() {
         let needed = phrase::user_with_role_in("administrator", organisation);
         Answer::Refused(Refusal::NotAuthorised { author, needed })
     };
-    let organisation = site::resource(Kind::Organisation, "akdb", json!({}), json!({ "standing": "active" }));
+    let organisation =
+        site::resource(Kind::Organisation, "akdb", json!({}), json!({ "standing": "active" }));
     site.hold(Kind::Organisation, organisation);
     site.script([Answer::Session, refused("dataprt"), refused("akdb")]);
     let client = site.client(LONG);
     let said = client.write("test", entry("a")).await.unwrap_err().to_string();
     assert!(
-        said.contains("organisation dataprt does not exist") && said.contains("verbund get organisations"),
+        said.contains("organisation dataprt does not exist")
+            && said.contains("verbund get organisations"),
         "{said}"
     );
     // Positive control: the organisation exists, but the author lacks the role.
@@ -236,8 +271,12 @@ async fn unknown_organisation_is_not_reported_as_missing_role() {
 async fn hint_tells_sites_from_clusters() {
     let site = Site::start().await;
     site.hold(Kind::Site, site.resource());
-    site.hold(Kind::Cluster, site::resource(Kind::Cluster, "nord-1", json!({ "site": "nord" }), json!({})));
-    let missing = |kind, name: &str| Refusal::NotFound { what: Phrase::Resource(kind, name.to_owned()) };
+    site.hold(
+        Kind::Cluster,
+        site::resource(Kind::Cluster, "nord-1", json!({ "site": "nord" }), json!({})),
+    );
+    let missing =
+        |kind, name: &str| Refusal::NotFound { what: Phrase::Resource(kind, name.to_owned()) };
     let other = Refusal::SessionNotNew { session: 1, last: 1 };
     for (refusal, wanted) in [
         (missing(Kind::Cluster, "nord"), Some("nord-1")),
@@ -258,7 +297,8 @@ async fn refusal_suggests_context_with_the_right_key() {
     std::fs::create_dir_all(path.parent().unwrap()).unwrap();
     let cheap = verbund_keys::KdfParameters { memory_kib: 8, passes: 1, lanes: 1 };
     let passphrase = verbund_keys::Passphrase::new("test").unwrap();
-    verbund_keys::KeyFile::create(&path, verbund_keys::KeyLabel::Coordinator, &passphrase, cheap).unwrap();
+    verbund_keys::KeyFile::create(&path, verbund_keys::KeyLabel::Coordinator, &passphrase, cheap)
+        .unwrap();
     let key = Some(crate::context::KeyReference::File(path));
     let of_coordinator = crate::context::Context { key, ..site.context() };
     crate::context::Contexts::change(&site.contexts(), |all| {
@@ -267,12 +307,15 @@ async fn refusal_suggests_context_with_the_right_key() {
     })
     .unwrap();
     let author = Phrase::Resource(Kind::User, "dataport.anna".to_owned());
-    let hint = |needed| site.client(LONG).other_contexts(&Refusal::NotAuthorised { author: author.clone(), needed });
+    let hint = |needed| {
+        site.client(LONG).other_contexts(&Refusal::NotAuthorised { author: author.clone(), needed })
+    };
     assert!(hint(phrase::a_coordinator()).unwrap().contains("--context alice"));
     assert_eq!(hint(phrase::user_with_role("auditor")), None, "a coordinator's key has no role");
 }
 
-/// Returns a listener that accepts connections and never answers, like a site that hangs, and its address.
+/// Returns a listener that accepts connections and never answers, like a site that hangs, and its
+/// address.
 fn hanging_site() -> (std::net::TcpListener, verbund_model::resource::Address) {
     let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let address = listener.local_addr().unwrap().to_string().parse().unwrap();
@@ -297,7 +340,10 @@ async fn learned_site_answers_if_pinned_site_is_silent() {
     let begun = std::time::Instant::now();
     assert!(client.list(Kind::Site).await.unwrap().value.is_empty());
     assert_eq!((nord.logins(), sued.logins()), (0, 1));
-    assert!(begun.elapsed() < LONG / 4, "the unresponsive site cost its head start, not the deadline");
+    assert!(
+        begun.elapsed() < LONG / 4,
+        "the unresponsive site cost its head start, not the deadline"
+    );
     // Writes also go to sued, without waiting for nord again.
     sued.script([Answer::Session, Answer::Done]);
     assert_eq!(client.write("test", entry("a")).await.unwrap(), DONE);
@@ -316,7 +362,11 @@ async fn impostor_at_learned_address_gets_no_request() {
         let mut other = evil.as_other();
         (other.pins, other.trust_domain) = ([pin].into(), name.parse().unwrap());
         context.learned = learned(vec![other], now());
-        let client = nord.client_of(context.clone(), Duration::from_secs(3), PassphraseSource::File(nord.passphrase()));
+        let client = nord.client_of(
+            context.clone(),
+            Duration::from_secs(3),
+            PassphraseSource::File(nord.passphrase()),
+        );
         assert!(client.list(Kind::Site).await.is_err());
     }
     assert_eq!(evil.logins() + evil.seen().len(), 0);
@@ -352,7 +402,10 @@ async fn deadline_reports_the_last_error() {
 #[tokio::test]
 async fn sites_are_learned_only_from_the_pinned_site() {
     let (nord, sued) = (Site::start().await, Site::named("sued").await);
-    crate::context::Contexts::change(&nord.contexts(), |all| all.add("test", nord.context(), false)).unwrap();
+    crate::context::Contexts::change(&nord.contexts(), |all| {
+        all.add("test", nord.context(), false)
+    })
+    .unwrap();
     let key = nord.author_key().to_string();
     let coordinators = json!({ "version": 1, "keys": [key], "threshold": 1 });
     let (id, status) = (nord.context().federation, json!({ "standing": "active" }));
@@ -367,7 +420,9 @@ async fn sites_are_learned_only_from_the_pinned_site() {
     addresses.push("peers.example:7100".parse().unwrap());
     let node = json!({ "site": "sued", "key": Hash([4; 32]), "addresses": addresses });
     nord.hold(Kind::Node, site::resource(Kind::Node, "0.2", node, status));
-    let kept = || crate::context::Contexts::read(&nord.contexts()).unwrap().contexts["test"].learned.clone();
+    let kept = || {
+        crate::context::Contexts::read(&nord.contexts()).unwrap().contexts["test"].learned.clone()
+    };
     let client = nord.client(LONG);
     client.keep_learning().await;
     assert_eq!(kept(), None, "no sites are learned before the first read");
@@ -375,10 +430,15 @@ async fn sites_are_learned_only_from_the_pinned_site() {
     client.keep_learning().await;
     let first = kept().unwrap();
     assert_eq!(first.sites, [sued.as_other()], "the peers' address is not the API's");
-    assert_eq!((kept_context(&nord).threshold(1), kept_context(&nord).threshold(2)), (Some(1), None));
-    // They were learned a moment ago, so they are read again only if the site reports a changed directory.
+    assert_eq!(
+        (kept_context(&nord).threshold(1), kept_context(&nord).threshold(2)),
+        (Some(1), None)
+    );
+    // They were learned a moment ago, so they are read again only if the site reports a changed
+    // directory.
     let learning = async || {
-        let client = nord.client_of(kept_context(&nord), LONG, PassphraseSource::File(nord.passphrase()));
+        let client =
+            nord.client_of(kept_context(&nord), LONG, PassphraseSource::File(nord.passphrase()));
         client.list(Kind::Site).await.unwrap();
         client.keep_learning().await;
         kept().unwrap()
@@ -393,7 +453,8 @@ async fn sites_are_learned_only_from_the_pinned_site() {
     // The learned sites are old. Another site answers, but it is not trusted for an update.
     let mut context = nord.context();
     let (_listener, address) = hanging_site();
-    (context.addresses, context.learned) = (vec![address], learned(vec![sued.as_other()], now() - 3_600_000));
+    (context.addresses, context.learned) =
+        (vec![address], learned(vec![sued.as_other()], now() - 3_600_000));
     let client = nord.client_of(context, LONG, PassphraseSource::File(nord.passphrase()));
     client.list(Kind::Site).await.unwrap();
     client.keep_learning().await;
@@ -410,7 +471,8 @@ async fn client_falls_back_only_to_pinned_sites() {
     let (_listener, address) = hanging_site();
     let mut context = nord.context();
     let passphrase = || PassphraseSource::File(nord.passphrase());
-    context.others = vec![format!("sued={}", sued.context().addresses[0].authority()).parse().unwrap()];
+    context.others =
+        vec![format!("sued={}", sued.context().addresses[0].authority()).parse().unwrap()];
     context.addresses = vec![address];
     // Positive control: an address without a pin is not trusted.
     assert!(nord.client_of(context.clone(), SHORT, passphrase()).list(Kind::Site).await.is_err());

@@ -8,7 +8,10 @@ use super::Client;
 use crate::failure::Failure;
 
 /// Reads all resources of a kind as a type of the model.
-pub async fn read_all<T: serde::de::DeserializeOwned>(client: &Client, kind: Kind) -> Result<Vec<T>, Failure> {
+pub async fn read_all<T: serde::de::DeserializeOwned>(
+    client: &Client,
+    kind: Kind,
+) -> Result<Vec<T>, Failure> {
     client.list(kind).await?.value.iter().map(from_resource).collect()
 }
 
@@ -43,30 +46,46 @@ pub fn from_resource<T: serde::de::DeserializeOwned>(resource: &Resource) -> Res
         }
         // The model has these fields beside the spec. Resources have them in the spec.
         Kind::Cluster | Kind::Workload => {
-            let beside =
-                ["site", "standing", "observation", "agent", "incarnation", "organisation", "customer", "deleting"];
+            let beside = [
+                "site",
+                "standing",
+                "observation",
+                "agent",
+                "incarnation",
+                "organisation",
+                "customer",
+                "deleting",
+            ];
             let (outer, inner): (Vec<_>, Vec<_>) =
                 fields.into_iter().partition(|(field, _)| beside.contains(&field.as_str()));
             fields = outer.into_iter().collect();
-            fields.insert("spec".to_owned(), serde_json::Value::Object(inner.into_iter().collect()));
+            fields
+                .insert("spec".to_owned(), serde_json::Value::Object(inner.into_iter().collect()));
             fields.insert("name".to_owned(), json!(name));
         }
         Kind::Secret => {
             let inner = ["revision", "keys", "ciphertext", "recipients"];
-            let sealed: serde_json::Map<_, _> = inner.iter().filter_map(|field| fields.remove_entry(*field)).collect();
+            let sealed: serde_json::Map<_, _> =
+                inner.iter().filter_map(|field| fields.remove_entry(*field)).collect();
             fields.insert("sealed".to_owned(), serde_json::Value::Object(sealed));
             let secret = name.split_once('.').map_or(name.as_str(), |(_, secret)| secret);
             fields.insert("name".to_owned(), json!(secret));
         }
         Kind::RoleBinding | Kind::Invitation | Kind::Placement | Kind::Lease | Kind::Presence => {}
         Kind::Consent | Kind::Contact | Kind::LicenceVeto | Kind::Timings | Kind::Verdict => {}
-        Kind::CryptoProfile | Kind::CryptoAbility | Kind::EvidenceReview | Kind::CoordinatorName => {}
+        Kind::CryptoProfile
+        | Kind::CryptoAbility
+        | Kind::EvidenceReview
+        | Kind::CoordinatorName => {}
         Kind::Replication | Kind::DatabaseCheck | Kind::ClusterAddresses | Kind::SealingKey => {}
         Kind::OrganisationKey | Kind::CatalogueVersion | Kind::Statement | Kind::NodeAbsence => {}
         _ => drop(fields.insert("name".to_owned(), json!(name))),
     }
     let odd = |error: serde_json::Error| {
-        Failure::new(t!("client-odd-answer", reason = format!("{}/{name}: {error}", resource.kind.plural())))
+        Failure::new(t!(
+            "client-odd-answer",
+            reason = format!("{}/{name}: {error}", resource.kind.plural())
+        ))
     };
     serde_json::from_value(serde_json::Value::Object(fields)).map_err(odd)
 }

@@ -27,9 +27,9 @@ pub enum Watched {
 }
 
 impl Client {
-    /// Watches resources of `kinds`, or all resources if that is empty. Starts with the current state or at a position.
-    /// Passes each item to `each` until that returns false. Connects again when the connection breaks. Fails if it
-    /// cannot continue.
+    /// Watches resources of `kinds`, or all resources if that is empty. Starts with the current
+    /// state or at a position. Passes each item to `each` until that returns false. Connects again
+    /// when the connection breaks. Fails if it cannot continue.
     pub async fn watch(
         &self,
         kinds: &[Kind],
@@ -80,7 +80,10 @@ impl Client {
         let http = self.reader().await?;
         let mut query = Vec::new();
         if !kinds.is_empty() {
-            query.push(format!("kinds={}", kinds.iter().map(|k| k.plural()).collect::<Vec<_>>().join(",")));
+            query.push(format!(
+                "kinds={}",
+                kinds.iter().map(|k| k.plural()).collect::<Vec<_>>().join(",")
+            ));
         }
         if let Some(from) = from.as_ref() {
             query.push(format!("from={}", escape(from)));

@@ -21,11 +21,11 @@ use super::{ApiError, Client, Http, Pending};
 use crate::exit::Exit;
 use crate::failure::Failure;
 
-/// How long a statement is valid, in milliseconds. The log accepts at most fifteen minutes by its own clock, which may
-/// differ from ours.
+/// How long a statement is valid, in milliseconds. The log accepts at most fifteen minutes by its
+/// own clock, which may differ from ours.
 const VALIDITY: Millis = 10 * 60 * 1000;
-/// The number of statements under one signature. It is smaller than a session's window, so that no statement is too old
-/// when it arrives.
+/// The number of statements under one signature. It is smaller than a session's window, so that no
+/// statement is too old when it arrives.
 const BATCH: usize = 512;
 /// Envelopes of a batch that wait for their outcome at the same time.
 const MAX_IN_FLIGHT: usize = 64;
@@ -62,9 +62,13 @@ impl Fate {
 }
 
 impl Client {
-    /// Submits one change and waits for its outcome. Fails if it is refused, cannot be sent, or has an unknown outcome
-    /// (exit code 7).
-    pub async fn write(&self, about: impl Into<String>, command: Command) -> Result<Accepted, Failure> {
+    /// Submits one change and waits for its outcome. Fails if it is refused, cannot be sent, or has
+    /// an unknown outcome (exit code 7).
+    pub async fn write(
+        &self,
+        about: impl Into<String>,
+        command: Command,
+    ) -> Result<Accepted, Failure> {
         let change = Change { about: about.into(), command, precondition: None };
         self.write_if(change).await
     }
@@ -76,9 +80,12 @@ impl Client {
         results.pop().unwrap_or_else(|| Err(Failure::internal("")))
     }
 
-    /// Submits many changes in any order, in batches with one signature each. Returns their results in the order of
-    /// `changes`. Fails if the key cannot sign, or if there is no session.
-    pub async fn write_all(&self, changes: Vec<Change>) -> Result<Vec<Result<Accepted, Failure>>, Failure> {
+    /// Submits many changes in any order, in batches with one signature each. Returns their results
+    /// in the order of `changes`. Fails if the key cannot sign, or if there is no session.
+    pub async fn write_all(
+        &self,
+        changes: Vec<Change>,
+    ) -> Result<Vec<Result<Accepted, Failure>>, Failure> {
         let mut results = Vec::with_capacity(changes.len());
         for batch in changes.chunks(BATCH) {
             results.extend(self.write_batch(batch).await?);
@@ -86,10 +93,14 @@ impl Client {
         Ok(results)
     }
 
-    async fn write_batch(&self, changes: &[Change]) -> Result<Vec<Result<Accepted, Failure>>, Failure> {
+    async fn write_batch(
+        &self,
+        changes: &[Change],
+    ) -> Result<Vec<Result<Accepted, Failure>>, Failure> {
         let author = self.author().await?;
         let http = Http::new(Arc::clone(&self.routes), None);
-        let mut results: Vec<Option<Result<Accepted, Failure>>> = changes.iter().map(|_| None).collect();
+        let mut results: Vec<Option<Result<Accepted, Failure>>> =
+            changes.iter().map(|_| None).collect();
         let mut organisations = None;
         // The second round repeats the changes whose session the server no longer knew.
         for last in [false, true] {
@@ -132,15 +143,17 @@ impl Client {
         Ok(results.into_iter().flatten().collect())
     }
 
-    /// Replaces the refusal if a role seems to be missing, but the organisation does not exist. The log refuses both
-    /// with the same answer, so this reads the organisations.
+    /// Replaces the refusal if a role seems to be missing, but the organisation does not exist. The
+    /// log refuses both with the same answer, so this reads the organisations.
     async fn explained(&self, fate: Fate, organisations: &mut Option<BTreeSet<String>>) -> Fate {
         let Some(Refusal::NotAuthorised { needed, .. }) = fate.refusal() else { return fate };
         let Some(name) = needed.value("organisation").map(ToString::to_string) else { return fate };
         if organisations.is_none()
             && let Ok(all) = self.list(Kind::Organisation).await
         {
-            *organisations = Some(all.value.into_iter().map(|organisation| organisation.metadata.name).collect());
+            *organisations = Some(
+                all.value.into_iter().map(|organisation| organisation.metadata.name).collect(),
+            );
         }
         // If they cannot be read, the log's refusal stays.
         if organisations.as_ref().is_none_or(|all| all.contains(&name)) {
@@ -154,15 +167,24 @@ impl Client {
     pub async fn resume(&self, pending: Pending) -> Result<Accepted, Failure> {
         let http = Http::new(Arc::clone(&self.routes), None);
         let fate = match self.send_until_known(&http, &pending.envelope).await {
-            // The envelope was sent before. Even if the log no longer remembers it, the change may have been made.
-            Fate::Refused(refusal, text) if is_forgotten(&refusal) => Fate::Unknown(ApiError::Odd(text)),
+            // The envelope was sent before. Even if the log no longer remembers it, the change may
+            // have been made.
+            Fate::Refused(refusal, text) if is_forgotten(&refusal) => {
+                Fate::Unknown(ApiError::Odd(text))
+            }
             Fate::Failed(error) => Fate::Unknown(error),
             fate => fate,
         };
         self.settle(&pending.about, fate, pending.envelope)
     }
 
-    fn statement(&self, author: &Author, reserved: &Reserved, sequence: u64, change: &Change) -> Statement {
+    fn statement(
+        &self,
+        author: &Author,
+        reserved: &Reserved,
+        sequence: u64,
+        change: &Change,
+    ) -> Statement {
         Statement {
             precondition: change.precondition,
             ..Statement::new(
@@ -178,13 +200,17 @@ impl Client {
     fn settle(&self, about: &str, fate: Fate, envelope: Envelope) -> Result<Accepted, Failure> {
         match fate {
             Fate::Done(Submitted { outcome: Outcome::Accepted(accepted), .. }) => Ok(accepted),
-            Fate::Done(Submitted { outcome: Outcome::Refused(refusal), .. }) => Err(self.refused(about, &refusal)),
+            Fate::Done(Submitted { outcome: Outcome::Refused(refusal), .. }) => {
+                Err(self.refused(about, &refusal))
+            }
             Fate::Refused(refusal, _) => Err(self.refused(about, &refusal)),
             Fate::Failed(error) => Err(error.failure(about.to_owned())),
             Fate::Unknown(error) => {
                 let (context, federation) = (self.name.clone(), self.context.federation);
                 let pending = Pending { context, federation, about: about.to_owned(), envelope };
-                let kept = pending.keep(&self.paths.pending()).or_else(|_| pending.keep(&std::env::temp_dir()));
+                let kept = pending
+                    .keep(&self.paths.pending())
+                    .or_else(|_| pending.keep(&std::env::temp_dir()));
                 let path = kept?.display().to_string();
                 Err(Failure::new(t!("client-unknown", about = about, reason = error.to_string()))
                     .remedy(t!("client-unknown-remedy", path = path))
@@ -194,7 +220,8 @@ impl Client {
         }
     }
 
-    /// Sends one envelope until its outcome is known, it is refused, or the deadline has passed. Ctrl-C ends the wait.
+    /// Sends one envelope until its outcome is known, it is refused, or the deadline has passed.
+    /// Ctrl-C ends the wait.
     async fn send_until_known(&self, http: &Http, envelope: &Envelope) -> Fate {
         let bytes = hyper::body::Bytes::from(envelope.to_bytes());
         let began = tokio::time::Instant::now();
@@ -203,7 +230,11 @@ impl Client {
         let (mut doubt, mut told) = (false, false);
         let mut last: Option<ApiError> = None;
         loop {
-            let attempt = http.json::<Submitted>(Method::POST, "/v1/envelopes", Some((ENVELOPE_TYPE, bytes.clone())));
+            let attempt = http.json::<Submitted>(
+                Method::POST,
+                "/v1/envelopes",
+                Some((ENVELOPE_TYPE, bytes.clone())),
+            );
             let error = tokio::select! {
                 answer = attempt => match answer {
                     Ok((_, submitted)) => return Fate::Done(submitted),
@@ -221,10 +252,15 @@ impl Client {
             {
                 let text = problem.detail.clone();
                 let forgotten = doubt && is_forgotten(refusal);
-                return if forgotten { Fate::Unknown(error) } else { Fate::Refused(Box::new(refusal.clone()), text) };
+                return if forgotten {
+                    Fate::Unknown(error)
+                } else {
+                    Fate::Refused(Box::new(refusal.clone()), text)
+                };
             }
             let over = tokio::time::Instant::now() + pause >= end;
-            let hopeless = !doubt && error.is_nobody_there() && began.elapsed() >= self.unreachable_deadline;
+            let hopeless =
+                !doubt && error.is_nobody_there() && began.elapsed() >= self.unreachable_deadline;
             if over || hopeless || !error.is_passing() {
                 return if doubt { Fate::Unknown(error) } else { Fate::Failed(error) };
             }
@@ -240,15 +276,20 @@ impl Client {
         SessionFile::new(&self.paths.sessions(), &self.context.federation, &author.id())
     }
 
-    /// Reserves sequence numbers of the open session, or opens a session first. Other processes of this user wait in
-    /// the meantime.
+    /// Reserves sequence numbers of the open session, or opens a session first. Other processes of
+    /// this user wait in the meantime.
     async fn reserve(&self, author: &Author, count: u64) -> Result<Reserved, Failure> {
         let file = self.session_file(author);
         let path = self.paths.sessions().display().to_string();
-        let mut held = tokio::task::spawn_blocking(move || file.hold()).await?.map_err(|error| {
-            Failure::new(t!("file-unwritable", path = path, reason = verbund_errors::io(&error)))
+        let mut held =
+            tokio::task::spawn_blocking(move || file.hold()).await?.map_err(|error| {
+                Failure::new(t!(
+                    "file-unwritable",
+                    path = path,
+                    reason = verbund_errors::io(&error)
+                ))
                 .remedy(t!("client-session-remedy"))
-        })?;
+            })?;
         if held.usable(now()).is_none() {
             let session = self.open_session(author, held.last_number()).await?;
             held.put(session)?;
@@ -262,23 +303,41 @@ impl Client {
         let document = document.map_err(|error| error.failure(t!("client-session")))?.value;
         let mut number = last.max(document.session.map_or(0, |session| session.number));
         let http = Http::new(Arc::clone(&self.routes), None);
-        // Another machine with the same key may open a session at the same time. One of the next numbers will be free.
+        // Another machine with the same key may open a session at the same time. One of the next
+        // numbers will be free.
         for _ in 0..5 {
             number += 1;
             let session = Session { generation: document.generation, number, until: 0, next: 1 };
-            let change = Change { about: String::new(), command: Command::OpenSession {}, precondition: None };
-            let envelope = author.sign(&self.statement(author, &Reserved { session, first: 0 }, 0, &change))?;
+            let change = Change {
+                about: String::new(),
+                command: Command::OpenSession {},
+                precondition: None,
+            };
+            let envelope = author.sign(&self.statement(
+                author,
+                &Reserved { session, first: 0 },
+                0,
+                &change,
+            ))?;
             match self.send_until_known(&http, &envelope).await {
-                Fate::Done(Submitted { outcome: Outcome::Accepted(Accepted::SessionOpened { until }), .. }) => {
+                Fate::Done(Submitted {
+                    outcome: Outcome::Accepted(Accepted::SessionOpened { until }),
+                    ..
+                }) => {
                     return Ok(Session { until, ..session });
                 }
                 Fate::Refused(refusal, _) if matches!(*refusal, Refusal::SessionNotNew { .. }) => {
                     let Refusal::SessionNotNew { last, .. } = *refusal else { continue };
                     number = number.max(last);
                 }
-                // It does not matter whether this session was opened, because the next attempt uses another number.
-                Fate::Unknown(error) | Fate::Failed(error) => return Err(error.failure(t!("client-session"))),
-                Fate::Refused(_, text) => return Err(Failure::new(format!("{}: {text}", t!("client-session")))),
+                // It does not matter whether this session was opened, because the next attempt uses
+                // another number.
+                Fate::Unknown(error) | Fate::Failed(error) => {
+                    return Err(error.failure(t!("client-session")));
+                }
+                Fate::Refused(_, text) => {
+                    return Err(Failure::new(format!("{}: {text}", t!("client-session"))));
+                }
                 Fate::Done(submitted) => {
                     let odd = ApiError::Odd(format!("{:?}", submitted.outcome));
                     return Err(odd.failure(t!("client-session")));
@@ -291,21 +350,31 @@ impl Client {
     /// Returns the user's failure for a refusal, with the remedy.
     #[must_use]
     pub fn refused(&self, about: &str, refusal: &Refusal) -> Failure {
-        let remedies = self.other_contexts(refusal).into_iter().chain(super::error::of_refusal(refusal));
-        let failure = Failure::new(format!("{about}: {}", verbund_errors::refusal(refusal))).of_kind(refusal.into());
+        let remedies =
+            self.other_contexts(refusal).into_iter().chain(super::error::of_refusal(refusal));
+        let failure = Failure::new(format!("{about}: {}", verbund_errors::refusal(refusal)))
+            .of_kind(refusal.into());
         remedies.fold(failure, |failure, remedy| failure.and_remedy(&remedy))
     }
 }
 
-/// Returns true if the session no longer exists. The log did not accept the statement, so the same change can be
-/// submitted in a new session.
+/// Returns true if the session no longer exists. The log did not accept the statement, so the same
+/// change can be submitted in a new session.
 fn is_about_session(refusal: &Refusal) -> bool {
-    matches!(refusal, Refusal::NoSession { .. } | Refusal::SequenceReused { .. } | Refusal::WrongGeneration { .. })
+    matches!(
+        refusal,
+        Refusal::NoSession { .. }
+            | Refusal::SequenceReused { .. }
+            | Refusal::WrongGeneration { .. }
+    )
 }
 
 /// Returns true if the log no longer knows whether it accepted the statement before.
 fn is_forgotten(refusal: &Refusal) -> bool {
-    matches!(refusal, Refusal::Expired { .. } | Refusal::SequenceTooOld { .. } | Refusal::NoSession { .. })
+    matches!(
+        refusal,
+        Refusal::Expired { .. } | Refusal::SequenceTooOld { .. } | Refusal::NoSession { .. }
+    )
 }
 
 /// Returns the time by the local clock.

@@ -1,5 +1,5 @@
-//! TLS to the SIEM's collector, with the files that `syslog.*` names. `config check` and the daemon use the same function, so
-//! files that pass the check also work in the daemon.
+//! TLS to the SIEM's collector, with the files that `syslog.*` names. `config check` and the daemon
+//! use the same function, so files that pass the check also work in the daemon.
 
 use std::fmt;
 use std::io;
@@ -14,13 +14,16 @@ use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
-use rustls::{CertificateError, ClientConfig, DigitallySignedStruct, RootCertStore, SignatureScheme};
+use rustls::{
+    CertificateError, ClientConfig, DigitallySignedStruct, RootCertStore, SignatureScheme,
+};
 use verbund_keys::Certificate;
 use verbund_texts::t;
 
 use super::values::Syslog;
 
-/// Cipher suites for collectors that support only TLS 1.2, all with forward secrecy (RFC 9662, BSI TR-02102-2).
+/// Cipher suites for collectors that support only TLS 1.2, all with forward secrecy (RFC 9662, BSI
+/// TR-02102-2).
 const TLS12: [rustls::SupportedCipherSuite; 4] = [
     cipher_suite::TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384,
     cipher_suite::TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384,
@@ -28,7 +31,8 @@ const TLS12: [rustls::SupportedCipherSuite; 4] = [
     cipher_suite::TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,
 ];
 
-/// A setting that prevents the connection to the collector. Its texts are in the language of the process.
+/// A setting that prevents the connection to the collector. Its texts are in the language of the
+/// process.
 #[derive(Debug)]
 pub struct CollectorError {
     pub field: &'static str,
@@ -99,17 +103,22 @@ impl fmt::Display for CollectorError {
 impl std::error::Error for CollectorError {}
 
 impl Syslog {
-    /// Returns the TLS configuration for the collector, and the name that its certificate must have. Reads the files again, so
-    /// that a renewed certificate does not require a restart. Fails if a setting or a file cannot be used.
+    /// Returns the TLS configuration for the collector, and the name that its certificate must
+    /// have. Reads the files again, so that a renewed certificate does not require a restart. Fails
+    /// if a setting or a file cannot be used.
     pub fn tls(&self) -> Result<(ClientConfig, ServerName<'static>), CollectorError> {
         let (name, verifier, identity) = (self.name()?, self.verifier()?, self.client()?);
         let config = ClientConfig::builder_with_provider(verifier.provider.clone())
             .with_protocol_versions(rustls::ALL_VERSIONS)
-            .map_err(|_| CollectorError::new("syslog.caFile", Fault::BadCertificate(self.ca_file.clone())))?
+            .map_err(|_| {
+                CollectorError::new("syslog.caFile", Fault::BadCertificate(self.ca_file.clone()))
+            })?
             .dangerous()
             .with_custom_certificate_verifier(Arc::new(verifier));
         let config = match identity {
-            Some(identity) => config.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(identity))),
+            Some(identity) => {
+                config.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(identity)))
+            }
             None => config.with_no_client_auth(),
         };
         Ok((config, name))
@@ -117,12 +126,16 @@ impl Syslog {
 
     /// Returns every reason why [`Self::tls`] fails.
     pub(crate) fn faults(&self) -> Vec<CollectorError> {
-        [self.name().err(), self.verifier().err(), self.client().err()].into_iter().flatten().collect()
+        [self.name().err(), self.verifier().err(), self.client().err()]
+            .into_iter()
+            .flatten()
+            .collect()
     }
 
     fn name(&self) -> Result<ServerName<'static>, CollectorError> {
         let name = self.server_name.clone();
-        ServerName::try_from(name.clone()).map_err(|_| CollectorError::new("syslog.serverName", Fault::Name(name)))
+        ServerName::try_from(name.clone())
+            .map_err(|_| CollectorError::new("syslog.serverName", Fault::Name(name)))
     }
 
     fn verifier(&self) -> Result<Verifier, CollectorError> {
@@ -133,18 +146,24 @@ impl Syslog {
         let Some((certificate, key)) = &self.identity else { return Ok(None) };
         let of_certificate = |fault| CollectorError::new("syslog.certificateFile", fault);
         let of_key = |fault| CollectorError::new("syslog.keyFile", fault);
-        let (chain, private) = (certificates(certificate).map_err(of_certificate)?, private_key(key).map_err(of_key)?);
-        let identity = CertifiedKey::from_der(chain, private, &provider()).map_err(|error| match error {
-            rustls::Error::InconsistentKeys(_) => of_key(Fault::OtherKey(key.clone(), certificate.clone())),
-            rustls::Error::InvalidCertificate(_) => of_certificate(Fault::BadCertificate(certificate.clone())),
-            _ => of_key(Fault::BadKey(key.clone())),
-        })?;
+        let (chain, private) =
+            (certificates(certificate).map_err(of_certificate)?, private_key(key).map_err(of_key)?);
+        let identity =
+            CertifiedKey::from_der(chain, private, &provider()).map_err(|error| match error {
+                rustls::Error::InconsistentKeys(_) => {
+                    of_key(Fault::OtherKey(key.clone(), certificate.clone()))
+                }
+                rustls::Error::InvalidCertificate(_) => {
+                    of_certificate(Fault::BadCertificate(certificate.clone()))
+                }
+                _ => of_key(Fault::BadKey(key.clone())),
+            })?;
         Ok(Some(identity))
     }
 }
 
-/// Returns a provider that supports more than the federation's own one. The collector is not a member, so its own PKI decides
-/// about its certificate and its TLS version.
+/// Returns a provider that supports more than the federation's own one. The collector is not a
+/// member, so its own PKI decides about its certificate and its TLS version.
 fn provider() -> CryptoProvider {
     let members = verbund_tls::provider();
     CryptoProvider {
@@ -178,8 +197,9 @@ fn private_key(path: &Path) -> Result<PrivateKeyDer<'static>, Fault> {
     PrivateKeyDer::from_pem_slice(&bytes).map_err(|_| Fault::NoKey(path.to_owned()))
 }
 
-/// Accepts a collector whose certificate comes from a trusted CA, or is itself in the file. Manuals of collectors often create
-/// a self-signed one with `openssl req -x509`. That is a CA certificate, which is never accepted as a server's in a chain.
+/// Accepts a collector whose certificate comes from a trusted CA, or is itself in the file. Manuals
+/// of collectors often create a self-signed one with `openssl req -x509`. That is a CA certificate,
+/// which is never accepted as a server's in a chain.
 #[derive(Debug)]
 struct Verifier {
     chains: Arc<WebPkiServerVerifier>,
@@ -189,12 +209,14 @@ struct Verifier {
 
 impl Verifier {
     fn new(file: &Path) -> Result<Self, Fault> {
-        let (named, provider, mut roots) = (certificates(file)?, Arc::new(provider()), RootCertStore::empty());
+        let (named, provider, mut roots) =
+            (certificates(file)?, Arc::new(provider()), RootCertStore::empty());
         let damaged = || Fault::BadCertificate(file.to_owned());
         for certificate in &named {
             roots.add(certificate.clone()).map_err(|_| damaged())?;
         }
-        let chains = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider.clone()).build();
+        let chains =
+            WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider.clone()).build();
         Ok(Self { chains: chains.map_err(|_| damaged())?, named, provider })
     }
 
@@ -204,7 +226,9 @@ impl Verifier {
             (info.not_before.unix_timestamp()..=info.not_after.unix_timestamp()).contains(&now)
         };
         self.named.iter().any(|named| named == certificate)
-            && Certificate::from_der(certificate.to_vec()).and_then(|parsed| parsed.info()).is_ok_and(is_valid)
+            && Certificate::from_der(certificate.to_vec())
+                .and_then(|parsed| parsed.info())
+                .is_ok_and(is_valid)
     }
 }
 
@@ -217,10 +241,22 @@ impl ServerCertVerifier for Verifier {
         ocsp_response: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, rustls::Error> {
-        match self.chains.verify_server_cert(end_entity, intermediates, server_name, ocsp_response, now) {
-            // This error means that the certificate cannot be at the end of a chain, for example because it is a CA's.
-            Err(rustls::Error::InvalidCertificate(CertificateError::Other(_))) if self.is_named(end_entity, now) => {
-                rustls::client::verify_server_name(&ParsedCertificate::try_from(end_entity)?, server_name)?;
+        match self.chains.verify_server_cert(
+            end_entity,
+            intermediates,
+            server_name,
+            ocsp_response,
+            now,
+        ) {
+            // This error means that the certificate cannot be at the end of a chain, for example
+            // because it is a CA's.
+            Err(rustls::Error::InvalidCertificate(CertificateError::Other(_)))
+                if self.is_named(end_entity, now) =>
+            {
+                rustls::client::verify_server_name(
+                    &ParsedCertificate::try_from(end_entity)?,
+                    server_name,
+                )?;
                 Ok(ServerCertVerified::assertion())
             }
             verified => verified,
@@ -233,7 +269,12 @@ impl ServerCertVerifier for Verifier {
         certificate: &CertificateDer<'_>,
         signed: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        verify_tls12_signature(message, certificate, signed, &self.provider.signature_verification_algorithms)
+        verify_tls12_signature(
+            message,
+            certificate,
+            signed,
+            &self.provider.signature_verification_algorithms,
+        )
     }
 
     fn verify_tls13_signature(
@@ -242,7 +283,12 @@ impl ServerCertVerifier for Verifier {
         certificate: &CertificateDer<'_>,
         signed: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        verify_tls13_signature(message, certificate, signed, &self.provider.signature_verification_algorithms)
+        verify_tls13_signature(
+            message,
+            certificate,
+            signed,
+            &self.provider.signature_verification_algorithms,
+        )
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
@@ -272,7 +318,8 @@ mod tests {
             address: Authority { host: "siem.example".to_owned(), port: 6514 },
             server_name: "siem.example".to_owned(),
             ca_file: folder.join(ca),
-            identity: identity.map(|(certificate, key)| (folder.join(certificate), folder.join(key))),
+            identity: identity
+                .map(|(certificate, key)| (folder.join(certificate), folder.join(key))),
             cursor_file: PathBuf::new(),
         }
     }
@@ -297,16 +344,29 @@ mod tests {
 
         let faults = |ca: &str, identity| {
             let faults = syslog(folder, ca, identity).faults();
-            faults.iter().map(|fault| (fault.field, fault.problem(), fault.remedy())).collect::<Vec<_>>()
+            faults
+                .iter()
+                .map(|fault| (fault.field, fault.problem(), fault.remedy()))
+                .collect::<Vec<_>>()
         };
 
-        assert!(faults("self.crt", Some(("self.crt", "self.key"))).is_empty(), "the positive control");
+        assert!(
+            faults("self.crt", Some(("self.crt", "self.key"))).is_empty(),
+            "the positive control"
+        );
         for (ca, certificate, key, field, problem, remedy) in [
             ("self.cer", "self.crt", "self.key", "syslog.caFile", "no PEM", "-inform DER"),
             ("none.pem", "self.crt", "self.key", "syslog.caFile", "none.pem", "verbund serve"),
             ("self.crt", "self.key", "self.key", "syslog.certificateFile", "no PEM", "-inform DER"),
             ("self.crt", "self.crt", "self.crt", "syslog.keyFile", "no PEM", "-inform DER"),
-            ("self.crt", "self.crt", "encrypted.key", "syslog.keyFile", "is encrypted", "openssl pkey"),
+            (
+                "self.crt",
+                "self.crt",
+                "encrypted.key",
+                "syslog.keyFile",
+                "is encrypted",
+                "openssl pkey",
+            ),
             ("self.crt", "self.crt", "old.key", "syslog.keyFile", "is encrypted", "openssl pkey"),
             ("self.crt", "self.crt", "other.key", "syslog.keyFile", "does not belong", "requested"),
         ] {
@@ -317,7 +377,10 @@ mod tests {
             );
         }
 
-        let all = Syslog { server_name: "siem:6514".to_owned(), ..syslog(folder, "self.cer", Some(("none", "none"))) };
+        let all = Syslog {
+            server_name: "siem:6514".to_owned(),
+            ..syslog(folder, "self.cer", Some(("none", "none")))
+        };
         assert_eq!(all.faults().len(), 3, "{:?}", all.faults());
     }
 
@@ -328,13 +391,22 @@ mod tests {
         let verifier = syslog(folder.path(), "self.crt", None).verifier().unwrap();
         let shown = |file: &str| certificates(&folder.path().join(file)).unwrap().remove(0);
         let verified = |file: &str, name: &str, now: UnixTime| {
-            verifier.verify_server_cert(&shown(file), &[], &ServerName::try_from(name).unwrap(), &[], now).is_ok()
+            verifier
+                .verify_server_cert(
+                    &shown(file),
+                    &[],
+                    &ServerName::try_from(name).unwrap(),
+                    &[],
+                    now,
+                )
+                .is_ok()
         };
         let now = UnixTime::now();
         assert!(verified("self.crt", "siem.example", now));
         assert!(!verified("self.crt", "other.example", now));
         assert!(!verified("other.crt", "siem.example", now), "the certificate is not in the file");
-        let later = UnixTime::since_unix_epoch(std::time::Duration::from_secs(now.as_secs() + 10 * 86_400));
+        let later =
+            UnixTime::since_unix_epoch(std::time::Duration::from_secs(now.as_secs() + 10 * 86_400));
         assert!(!verified("self.crt", "siem.example", later));
     }
 }

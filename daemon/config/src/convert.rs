@@ -14,7 +14,8 @@ use super::error::ConfigError;
 use super::field;
 use super::settings::{Setting, Settings, Source};
 use super::values::{
-    Authority, Checkpoints, Config, Limits, Listen, Log, LogFormat, LogLevel, Proxy, RaftTimers, Syslog,
+    Authority, Checkpoints, Config, Limits, Listen, Log, LogFormat, LogLevel, Proxy, RaftTimers,
+    Syslog,
 };
 
 /// Returns the configuration that `settings` describe. Returns `None` only if it added to `errors`.
@@ -25,8 +26,10 @@ pub fn convert(settings: &Settings, errors: &mut Vec<ConfigError>) -> Option<Con
 
     let peers = c.sockets("listen.peers");
     let (admin, agents) = (c.sockets("listen.admin"), c.sockets("listen.agents"));
-    let (metrics, pki, bundle) = (c.sockets("listen.metrics"), c.sockets("listen.pki"), c.sockets("listen.bundle"));
-    let listen = Listen { peers, admin, agents, metrics, pki, bundle, names: c.sockets("listen.names") };
+    let (metrics, pki, bundle) =
+        (c.sockets("listen.metrics"), c.sockets("listen.pki"), c.sockets("listen.bundle"));
+    let listen =
+        Listen { peers, admin, agents, metrics, pki, bundle, names: c.sockets("listen.names") };
     let site = c.optional("site", read::<SiteName>);
     let advertise = c.list("advertise", read::<Address>);
 
@@ -44,7 +47,8 @@ pub fn convert(settings: &Settings, errors: &mut Vec<ConfigError>) -> Option<Con
     let raft = c.raft();
     let limits = c.limits();
     let low_disk_bytes = c.bytes("lowDiskBytes", 1 << 20, 1 << 50);
-    let archive_days = c.text("archive.keepDays").and_then(|_| c.number("archive.keepDays", 1, 36_500));
+    let archive_days =
+        c.text("archive.keepDays").and_then(|_| c.number("archive.keepDays", 1, 36_500));
     let syslog = c.syslog(data_dir.as_deref());
     let update_key_files = c.files("names.keyFiles");
     let checkpoint = c.checkpoint();
@@ -91,14 +95,26 @@ struct Converter<'a> {
 
 impl Converter<'_> {
     fn error(&mut self, path: &str, problem: String, remedy: String) {
-        let source = self.settings.get(path).first().map_or(Source::Default, |setting| setting.source.clone());
+        let source = self
+            .settings
+            .get(path)
+            .first()
+            .map_or(Source::Default, |setting| setting.source.clone());
         self.errors.push(ConfigError { source, field: path.to_owned(), problem, remedy });
     }
 
-    /// Adds an error that concerns several fields. The error names the first field, and the source of the first one that is set.
+    /// Adds an error that concerns several fields. The error names the first field, and the source
+    /// of the first one that is set.
     fn error_at_first(&mut self, paths: &[&str], problem: String, remedy: String) {
-        let sources = paths.iter().filter_map(|path| self.settings.get(path).first()).map(|setting| &setting.source);
-        let source = sources.clone().find(|source| **source != Source::Default).unwrap_or(&Source::Default).clone();
+        let sources = paths
+            .iter()
+            .filter_map(|path| self.settings.get(path).first())
+            .map(|setting| &setting.source);
+        let source = sources
+            .clone()
+            .find(|source| **source != Source::Default)
+            .unwrap_or(&Source::Default)
+            .clone();
         self.errors.push(ConfigError { source, field: paths[0].to_owned(), problem, remedy });
     }
 
@@ -112,7 +128,11 @@ impl Converter<'_> {
         self.settings.get(path).first().filter(|setting| !setting.text.is_empty()).cloned()
     }
 
-    fn optional<T, E: std::fmt::Display>(&mut self, path: &str, parse: impl Fn(&str) -> Result<T, E>) -> Option<T> {
+    fn optional<T, E: std::fmt::Display>(
+        &mut self,
+        path: &str,
+        parse: impl Fn(&str) -> Result<T, E>,
+    ) -> Option<T> {
         let setting = self.text(path)?;
         match parse(&setting.text) {
             Ok(value) => Some(value),
@@ -123,7 +143,11 @@ impl Converter<'_> {
         }
     }
 
-    fn list<T, E: std::fmt::Display>(&mut self, path: &str, parse: impl Fn(&str) -> Result<T, E>) -> Vec<T> {
+    fn list<T, E: std::fmt::Display>(
+        &mut self,
+        path: &str,
+        parse: impl Fn(&str) -> Result<T, E>,
+    ) -> Vec<T> {
         let mut values = Vec::new();
         for setting in self.settings.get(path).iter().filter(|setting| !setting.text.is_empty()) {
             match parse(&setting.text) {
@@ -135,7 +159,9 @@ impl Converter<'_> {
     }
 
     fn sockets(&mut self, path: &str) -> Vec<SocketAddr> {
-        self.list(path, |text| text.parse::<SocketAddr>().map_err(|_| t!("config-not-a-socket", got = text)))
+        self.list(path, |text| {
+            text.parse::<SocketAddr>().map_err(|_| t!("config-not-a-socket", got = text))
+        })
     }
 
     fn directory(&mut self, path: &str) -> Option<PathBuf> {
@@ -155,11 +181,16 @@ impl Converter<'_> {
         if let Source::Flag { .. } = setting.source
             && let Ok(absolute) = std::path::absolute(&value)
         {
-            // On the command line, a relative path refers to the user's current directory. A service has no useful current
-            // directory.
+            // On the command line, a relative path refers to the user's current directory. A
+            // service has no useful current directory.
             return Some(absolute);
         }
-        self.error_at(path, setting, t!("config-relative", got = setting.text.as_str()), t!("config-relative-remedy"));
+        self.error_at(
+            path,
+            setting,
+            t!("config-relative", got = setting.text.as_str()),
+            t!("config-relative-remedy"),
+        );
         None
     }
 
@@ -195,15 +226,30 @@ impl Converter<'_> {
         self.bounded(path, least, most, parse_bytes)
     }
 
-    fn bounded(&mut self, path: &str, least: u64, most: u64, parse: impl Fn(&str) -> Option<u64>) -> Option<u64> {
+    fn bounded(
+        &mut self,
+        path: &str,
+        least: u64,
+        most: u64,
+        parse: impl Fn(&str) -> Option<u64>,
+    ) -> Option<u64> {
         let Some(setting) = self.text(path) else {
-            self.error(path, t!("config-missing"), t!("config-number-remedy", least = least, most = most));
+            self.error(
+                path,
+                t!("config-missing"),
+                t!("config-number-remedy", least = least, most = most),
+            );
             return None;
         };
         let found = parse(&setting.text).filter(|value| (least..=most).contains(value));
         if found.is_none() {
             let problem = t!("config-number", got = setting.text.as_str());
-            self.error_at(path, &setting, problem, t!("config-number-remedy", least = least, most = most));
+            self.error_at(
+                path,
+                &setting,
+                problem,
+                t!("config-number-remedy", least = least, most = most),
+            );
         }
         found
     }
@@ -216,13 +262,18 @@ impl Converter<'_> {
         let address = self.optional("proxy.address", parse_authority);
         let credentials_file = self.file("proxy.credentialsFile");
         if address.is_none() && credentials_file.is_some() && self.text("proxy.address").is_none() {
-            self.error("proxy.credentialsFile", t!("config-needs", other = "proxy.address"), remedy("proxy.address"));
+            self.error(
+                "proxy.credentialsFile",
+                t!("config-needs", other = "proxy.address"),
+                remedy("proxy.address"),
+            );
         }
         Some(Proxy { address: address?, credentials_file })
     }
 
     fn passphrase(&mut self) -> Option<PassphraseSource> {
-        // Do not include the text in the error, because the user may have entered the passphrase itself.
+        // Do not include the text in the error, because the user may have entered the passphrase
+        // itself.
         let source = self.optional("passphraseSource", |text| {
             PassphraseSource::from_str(text).map_err(|_| t!("config-passphrase"))
         })?;
@@ -230,13 +281,18 @@ impl Converter<'_> {
             && path.is_relative()
         {
             let got = path.display().to_string();
-            self.error("passphraseSource", t!("config-relative", got = got), t!("config-relative-remedy"));
+            self.error(
+                "passphraseSource",
+                t!("config-relative", got = got),
+                t!("config-relative-remedy"),
+            );
         }
         Some(source)
     }
 
     fn log(&mut self) -> Option<Log> {
-        let format = self.choice("log.format", &[("text", LogFormat::Text), ("json", LogFormat::Json)]);
+        let format =
+            self.choice("log.format", &[("text", LogFormat::Text), ("json", LogFormat::Json)]);
         let levels = [
             ("error", LogLevel::Error),
             ("warn", LogLevel::Warn),
@@ -288,7 +344,8 @@ impl Converter<'_> {
         let handshakes = self.size("limits.handshakes", 1, 4096);
         let handshake_seconds = self.number("limits.handshakeSeconds", 1, 60);
         let streams = self.number("limits.streams", 8, 4096).and_then(|n| u32::try_from(n).ok());
-        // The protocol sets the size of a message. The setting is only checked, because existing configurations have it.
+        // The protocol sets the size of a message. The setting is only checked, because existing
+        // configurations have it.
         let message_bytes = self.bytes("limits.messageBytes", 512 << 10, 64 << 20);
         let pending_writes = self.size("limits.pendingWrites", 1, 1 << 20);
 
@@ -314,17 +371,27 @@ impl Converter<'_> {
             for path in others.map(|name| format!("syslog.{name}")) {
                 let path = path.as_str();
                 if self.text(path).is_some() {
-                    self.error(path, t!("config-needs", other = "syslog.address"), remedy("syslog.address"));
+                    self.error(
+                        path,
+                        t!("config-needs", other = "syslog.address"),
+                        remedy("syslog.address"),
+                    );
                 }
             }
             return None;
         }
 
         if self.text("syslog.caFile").is_none() {
-            self.error("syslog.address", t!("config-needs", other = "syslog.caFile"), remedy("syslog.caFile"));
+            self.error(
+                "syslog.address",
+                t!("config-needs", other = "syslog.caFile"),
+                remedy("syslog.caFile"),
+            );
         }
-        for (one, other) in [("syslog.certificateFile", "syslog.keyFile"), ("syslog.keyFile", "syslog.certificateFile")]
-        {
+        for (one, other) in [
+            ("syslog.certificateFile", "syslog.keyFile"),
+            ("syslog.keyFile", "syslog.certificateFile"),
+        ] {
             if self.text(one).is_some() && self.text(other).is_none() {
                 self.error(one, t!("config-needs", other = other), remedy(other));
             }
@@ -345,7 +412,11 @@ impl Converter<'_> {
         let quiet_seconds = self.number("checkpoint.quietSeconds", 1, 86_400);
         let entries = entries?;
         if entries % 256 != 0 {
-            self.error("checkpoint.entries", t!("config-checkpoint"), t!("config-checkpoint-remedy"));
+            self.error(
+                "checkpoint.entries",
+                t!("config-checkpoint"),
+                t!("config-checkpoint-remedy"),
+            );
             return None;
         }
         Some(Checkpoints { entries, quiet_seconds: quiet_seconds? })

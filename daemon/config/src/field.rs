@@ -1,11 +1,12 @@
-//! The table of all settings. Their environment variables and flags are derived from the path in the file.
+//! The table of all settings. Their environment variables and flags are derived from the path in
+//! the file.
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Field {
     /// Path in the file, such as `listen.peers`.
     pub path: &'static str,
-    /// True if it has several values, which are a list in the file, separated by commas in the environment, or a
-    /// repeated flag.
+    /// True if it has several values, which are a list in the file, separated by commas in the
+    /// environment, or a repeated flag.
     pub list: bool,
     pub default: &'static [&'static str],
 }
@@ -47,7 +48,8 @@ const fn many(path: &'static str, default: &'static [&'static str]) -> Field {
     Field { path, list: true, default }
 }
 
-/// All settings. For their meaning, see the fields of [`super::Config`] and the messages `config-field-…`.
+/// All settings. For their meaning, see the fields of [`super::Config`] and the messages
+/// `config-field-…`.
 pub const FIELDS: &[Field] = &[
     one("dataDir", &["/var/lib/verbund"]),
     one("site", &[]),

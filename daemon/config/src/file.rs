@@ -1,5 +1,6 @@
-//! Reads the configuration file. The YAML is parsed, with limits, into a tree with line numbers. The tree is then compared with
-//! the table of fields, so that all errors are reported and not only the first.
+//! Reads the configuration file. The YAML is parsed, with limits, into a tree with line numbers.
+//! The tree is then compared with the table of fields, so that all errors are reported and not only
+//! the first.
 
 use std::fmt;
 use std::path::Path;
@@ -70,7 +71,12 @@ impl Reader<'_> {
         match root.value {
             Node::Empty => {}
             Node::Map(fields) => self.map("", fields),
-            _ => self.error(root.referenced.line(), "", t!("config-not-a-map"), t!("config-not-a-map-remedy")),
+            _ => self.error(
+                root.referenced.line(),
+                "",
+                t!("config-not-a-map"),
+                t!("config-not-a-map-remedy"),
+            ),
         }
     }
 
@@ -81,21 +87,30 @@ impl Reader<'_> {
             let below = format!("{path}.");
             match (find(&path), node.value) {
                 (Some(field), value) => self.field(field, line, value),
-                (None, Node::Map(inner)) if FIELDS.iter().any(|f| f.path.starts_with(&below)) => self.map(&path, inner),
+                (None, Node::Map(inner)) if FIELDS.iter().any(|f| f.path.starts_with(&below)) => {
+                    self.map(&path, inner)
+                }
                 (None, Node::Empty) if FIELDS.iter().any(|f| f.path.starts_with(&below)) => {}
                 (None, _) if FIELDS.iter().any(|f| f.path.starts_with(&below)) => {
-                    self.error(line, &path, t!("config-section"), t!("config-section-remedy", fields = names(&below)));
+                    self.error(
+                        line,
+                        &path,
+                        t!("config-section"),
+                        t!("config-section-remedy", fields = names(&below)),
+                    );
                 }
                 (None, _) => self.unknown(&path, line),
             }
         }
     }
 
-    /// Returns the line of a key. The parser only knows the line of its value, which may be further down.
+    /// Returns the line of a key. The parser only knows the line of its value, which may be further
+    /// down.
     fn line_of(&self, name: &str, value_line: u64) -> u64 {
         let at = usize::try_from(value_line).unwrap_or(0);
         let lines: Vec<&str> = self.text.lines().take(at).collect();
-        let holds = |line: &&str| line.trim_start().trim_start_matches(['"', '\'']).starts_with(name);
+        let holds =
+            |line: &&str| line.trim_start().trim_start_matches(['"', '\'']).starts_with(name);
         let back = lines.iter().rev().take(20).position(holds).unwrap_or(0);
         value_line - u64::try_from(back).unwrap_or(0)
     }
@@ -112,15 +127,33 @@ impl Reader<'_> {
                     let line = item.referenced.line();
                     match item.value {
                         Node::Scalar(text) => {
-                            texts.push(Setting { text, source: Source::File { path: self.path.to_owned(), line } });
+                            texts.push(Setting {
+                                text,
+                                source: Source::File { path: self.path.to_owned(), line },
+                            });
                         }
-                        _ => self.error(line, field.path, t!("config-wants-text"), t!("config-wants-text-remedy")),
+                        _ => self.error(
+                            line,
+                            field.path,
+                            t!("config-wants-text"),
+                            t!("config-wants-text-remedy"),
+                        ),
                     }
                 }
                 self.settings.replace(field, texts);
             }
-            _ if field.list => self.error(line, field.path, t!("config-wants-list"), t!("config-wants-list-remedy")),
-            _ => self.error(line, field.path, t!("config-wants-text"), t!("config-wants-text-remedy")),
+            _ if field.list => self.error(
+                line,
+                field.path,
+                t!("config-wants-list"),
+                t!("config-wants-list-remedy"),
+            ),
+            _ => self.error(
+                line,
+                field.path,
+                t!("config-wants-text"),
+                t!("config-wants-text-remedy"),
+            ),
         }
     }
 

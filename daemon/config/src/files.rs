@@ -25,8 +25,8 @@ pub fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
     Ok(files::create(path, bytes, files::SECRET)?)
 }
 
-/// Like [`create`], but for content that is not secret: other users can read the file (mode 0644), and enter a directory that
-/// is created for it.
+/// Like [`create`], but for content that is not secret: other users can read the file (mode 0644),
+/// and enter a directory that is created for it.
 pub fn create_public(path: &Path, bytes: &[u8]) -> io::Result<()> {
     fs::create_dir_all(parent(path))?;
     Ok(files::create(path, bytes, files::PUBLIC)?)
@@ -36,11 +36,17 @@ fn parent(path: &Path) -> &Path {
     path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or_else(|| Path::new("."))
 }
 
-/// Opens a file (mode 0600) for reading and writing, and locks it against other processes until it is dropped. Blocks while
-/// another process has the lock.
+/// Opens a file (mode 0600) for reading and writing, and locks it against other processes until it
+/// is dropped. Blocks while another process has the lock.
 pub fn lock(path: &Path) -> io::Result<File> {
     make_directory(parent(path))?;
-    let file = OpenOptions::new().read(true).write(true).create(true).truncate(false).mode(0o600).open(path)?;
+    let file = OpenOptions::new()
+        .read(true)
+        .write(true)
+        .create(true)
+        .truncate(false)
+        .mode(0o600)
+        .open(path)?;
     file.lock()?;
     Ok(file)
 }
@@ -53,18 +59,21 @@ pub fn read_text(path: &Path, limit: u64) -> io::Result<Option<String>> {
         Err(error) => return Err(error),
     };
     if length > limit {
-        return Err(io::Error::other(format!("it has {length} bytes; at most {limit} are allowed")));
+        return Err(io::Error::other(format!(
+            "it has {length} bytes; at most {limit} are allowed"
+        )));
     }
     fs::read_to_string(path).map(Some)
 }
 
-/// Reads the text that a command-line argument names: a file, or standard input for `-`. Fails if it has more than `limit`
-/// bytes.
+/// Reads the text that a command-line argument names: a file, or standard input for `-`. Fails if
+/// it has more than `limit` bytes.
 pub fn read_argument(path: &Path, limit: u64) -> io::Result<String> {
     String::from_utf8(read_bytes(path, limit)?).map_err(|_| io::Error::other(t!("file-encoding")))
 }
 
-/// Reads a file that may contain text or binary data, such as a certificate. Converts UTF-16 to UTF-8.
+/// Reads a file that may contain text or binary data, such as a certificate. Converts UTF-16 to
+/// UTF-8.
 pub fn read_bytes(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
     use io::Read as _;
     let mut bytes = Vec::new();
@@ -78,9 +87,9 @@ pub fn read_bytes(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
         return Err(io::Error::other(format!("it has more than {limit} bytes")));
     }
     match bytes.get(..2) {
-        Some([0xff, 0xfe] | [0xfe, 0xff]) => {
-            decoded(bytes).map(String::into_bytes).ok_or_else(|| io::Error::other(t!("file-encoding")))
-        }
+        Some([0xff, 0xfe] | [0xfe, 0xff]) => decoded(bytes)
+            .map(String::into_bytes)
+            .ok_or_else(|| io::Error::other(t!("file-encoding"))),
         _ => Ok(bytes),
     }
 }
@@ -117,7 +126,10 @@ mod tests {
         }
         for wrong in [&little[..3], &[0xff, 0xfe, 0x00, 0xd8], b"gr\xfcn"] {
             std::fs::write(&path, wrong).unwrap();
-            assert!(read_argument(&path, 100).unwrap_err().to_string().contains("UTF-8"), "{wrong:?}");
+            assert!(
+                read_argument(&path, 100).unwrap_err().to_string().contains("UTF-8"),
+                "{wrong:?}"
+            );
         }
     }
 
@@ -131,11 +143,17 @@ mod tests {
         assert_eq!(read_text(&path, 10).unwrap().unwrap(), "three");
         assert!(read_text(&path, 4).is_err());
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
-        assert_eq!(fs::metadata(directory.path().join("a")).unwrap().permissions().mode() & 0o777, 0o700);
+        assert_eq!(
+            fs::metadata(directory.path().join("a")).unwrap().permissions().mode() & 0o777,
+            0o700
+        );
         assert_eq!(read_text(&directory.path().join("none"), 1).unwrap(), None);
         let public = directory.path().join("public/key.pub");
         create_public(&public, b"one").unwrap();
         assert_eq!(fs::metadata(&public).unwrap().permissions().mode() & 0o777, 0o644);
-        assert_eq!(create_public(&public, b"two").unwrap_err().kind(), io::ErrorKind::AlreadyExists);
+        assert_eq!(
+            create_public(&public, b"two").unwrap_err().kind(),
+            io::ErrorKind::AlreadyExists
+        );
     }
 }

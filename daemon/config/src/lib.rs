@@ -1,5 +1,5 @@
-//! The daemon's configuration. Flags override the environment, which overrides the file, which overrides the defaults
-//! (`FILE_FIRST` is the exception). The result is a checked [`Config`].
+//! The daemon's configuration. Flags override the environment, which overrides the file, which
+//! overrides the defaults (`FILE_FIRST` is the exception). The result is a checked [`Config`].
 //!
 //! ```text
 //! file (tree with lines) ─┐
@@ -7,11 +7,12 @@
 //! flags ──────────────────┘
 //! ```
 //!
-//! The outer form is text with its source, and [`field::FIELDS`] is the only table of settings. The inner form has types and no
-//! source. Neither contains secrets: the configuration names the places where they are.
+//! The outer form is text with its source, and [`field::FIELDS`] is the only table of settings. The
+//! inner form has types and no source. Neither contains secrets: the configuration names the places
+//! where they are.
 //!
-//! **Never in this crate**: the replicated state, a listener, or a setting that all sites must agree on. Those settings
-//! go through the log.
+//! **Never in this crate**: the replicated state, a listener, or a setting that all sites must
+//! agree on. Those settings go through the log.
 
 mod collector;
 mod convert;
@@ -43,8 +44,8 @@ pub use values::{Authority, Config, Limits, Listen, Log, LogFormat, LogLevel, Sy
 pub const DEFAULT_PATH: &str = "/etc/verbund/verbund.yaml";
 
 pub struct Sources<'a> {
-    /// The file that `--config` or `VERBUND_CONFIG` names, which must exist. If none is named, [`DEFAULT_PATH`] is read if it
-    /// exists.
+    /// The file that `--config` or `VERBUND_CONFIG` names, which must exist. If none is named,
+    /// [`DEFAULT_PATH`] is read if it exists.
     pub file: Option<PathBuf>,
     pub environment: &'a dyn Fn(&str) -> Option<String>,
     /// Path and values of each field that a flag sets.
@@ -55,10 +56,11 @@ pub struct Sources<'a> {
 pub struct Loaded {
     pub settings: Settings,
     pub config: Config,
-    /// True if a file, a variable or a flag has set anything. Otherwise, these are only the defaults, which do not belong to any
-    /// site.
+    /// True if a file, a variable or a flag has set anything. Otherwise, these are only the
+    /// defaults, which do not belong to any site.
     pub is_said: bool,
-    /// Values in the file that the environment replaced. Users easily overlook them, because variables are not visible.
+    /// Values in the file that the environment replaced. Users easily overlook them, because
+    /// variables are not visible.
     pub hidden: Vec<Hidden>,
 }
 

@@ -1,4 +1,5 @@
-//! Checks whether the files that a configuration names can be used. `config check` does this before the daemon needs them.
+//! Checks whether the files that a configuration names can be used. `config check` does this before
+//! the daemon needs them.
 
 use std::path::Path;
 
@@ -17,12 +18,16 @@ pub fn is_at_hand(source: &PassphraseSource) -> bool {
     }
 }
 
-/// Opens the files that the configuration names. Skips the passphrase if only the service (a systemd credential) or only the user
-/// can provide it. Fails with all errors, not only the first.
+/// Opens the files that the configuration names. Skips the passphrase if only the service (a
+/// systemd credential) or only the user can provide it. Fails with all errors, not only the first.
 pub fn probe(loaded: &Loaded) -> Result<(), ConfigErrors> {
     let mut errors = Vec::new();
     let mut wrong = |field: &str, problem: String, remedy: String| {
-        let source = loaded.settings.get(field).first().map_or(Source::Default, |setting| setting.source.clone());
+        let source = loaded
+            .settings
+            .get(field)
+            .first()
+            .map_or(Source::Default, |setting| setting.source.clone());
         errors.push(ConfigError { source, field: field.to_owned(), problem, remedy });
     };
 
@@ -50,5 +55,9 @@ pub fn probe(loaded: &Loaded) -> Result<(), ConfigErrors> {
 
 fn unreadable(path: &Path) -> Option<String> {
     let error = std::fs::File::open(path).and_then(|file| file.metadata()).err()?;
-    Some(t!("file-unreadable", path = path.display().to_string(), reason = verbund_errors::io(&error)))
+    Some(t!(
+        "file-unreadable",
+        path = path.display().to_string(),
+        reason = verbund_errors::io(&error)
+    ))
 }

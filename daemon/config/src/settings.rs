@@ -6,9 +6,9 @@ use std::path::PathBuf;
 
 use super::field::{FIELDS, Field};
 
-/// The only setting for which the file overrides the environment variable. Users set the variable for their own keys, too, and
-/// may have exported it before they run the daemon. Without this exception, their passphrase could replace the site's, and would
-/// then seal the site's keys.
+/// The only setting for which the file overrides the environment variable. Users set the variable
+/// for their own keys, too, and may have exported it before they run the daemon. Without this
+/// exception, their passphrase could replace the site's, and would then seal the site's keys.
 pub const FILE_FIRST: &str = "passphraseSource";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,7 +29,8 @@ pub enum Source {
 }
 
 impl Source {
-    /// Returns the order in which errors are listed: the file from top to bottom, the environment, the flags, the defaults.
+    /// Returns the order in which errors are listed: the file from top to bottom, the environment,
+    /// the flags, the defaults.
     #[must_use]
     pub fn place(&self) -> (u8, u64) {
         match self {
@@ -87,7 +88,10 @@ impl Settings {
 
     /// Replaces a field's texts with texts from one source.
     pub fn set(&mut self, field: &Field, texts: Vec<String>, source: &Source) {
-        self.replace(field, texts.into_iter().map(|text| Setting { text, source: source.clone() }).collect());
+        self.replace(
+            field,
+            texts.into_iter().map(|text| Setting { text, source: source.clone() }).collect(),
+        );
     }
 
     pub fn replace(&mut self, field: &Field, settings: Vec<Setting>) {
@@ -100,26 +104,37 @@ impl Settings {
         self.0.get(path).map_or(&[], Vec::as_slice)
     }
 
-    /// Applies environment variables, and returns the values in the file that they replaced. Empty variables count as not set.
-    /// For `FILE_FIRST`, the file overrides the variable.
+    /// Applies environment variables, and returns the values in the file that they replaced. Empty
+    /// variables count as not set. For `FILE_FIRST`, the file overrides the variable.
     pub fn take_environment(&mut self, variable: &dyn Fn(&str) -> Option<String>) -> Vec<Hidden> {
         let mut hidden = Vec::new();
         for field in FIELDS {
             let name = field.variable();
             let Some(value) = variable(&name).filter(|value| !value.is_empty()) else { continue };
-            let texts: Vec<String> =
-                if field.list { value.split(',').map(|part| part.trim().to_owned()).collect() } else { vec![value] };
+            let texts: Vec<String> = if field.list {
+                value.split(',').map(|part| part.trim().to_owned()).collect()
+            } else {
+                vec![value]
+            };
             let by = Source::Environment { name };
 
             let before = self.get(field.path);
-            let in_file = before.iter().any(|setting| matches!(setting.source, Source::File { .. }));
+            let in_file =
+                before.iter().any(|setting| matches!(setting.source, Source::File { .. }));
             if in_file && field.path == FILE_FIRST {
                 continue;
             }
             let differs = before.iter().map(|setting| &setting.text).ne(&texts);
-            if let Some(first) = before.first().filter(|s| differs && matches!(s.source, Source::File { .. })) {
+            if let Some(first) =
+                before.first().filter(|s| differs && matches!(s.source, Source::File { .. }))
+            {
                 let text = before.iter().map(|s| s.text.as_str()).collect::<Vec<_>>().join(", ");
-                hidden.push(Hidden { field: field.path, text, source: first.source.clone(), by: by.clone() });
+                hidden.push(Hidden {
+                    field: field.path,
+                    text,
+                    source: first.source.clone(),
+                    by: by.clone(),
+                });
             }
 
             self.set(field, texts, &by);
@@ -136,11 +151,15 @@ impl Settings {
         }
     }
 
-    /// Returns true if a variable or a flag configures a daemon. The source of passphrases does not count, because other
-    /// commands use it, too.
+    /// Returns true if a variable or a flag configures a daemon. The source of passphrases does not
+    /// count, because other commands use it, too.
     #[must_use]
     pub fn is_said(&self) -> bool {
-        let mut of_daemon = self.0.iter().filter(|(path, _)| **path != FILE_FIRST).flat_map(|(_, settings)| settings);
+        let mut of_daemon = self
+            .0
+            .iter()
+            .filter(|(path, _)| **path != FILE_FIRST)
+            .flat_map(|(_, settings)| settings);
         of_daemon.any(|setting| setting.source != Source::Default)
     }
 

@@ -14,7 +14,10 @@ fn load_with(
     let mut named = tempfile::NamedTempFile::new().unwrap();
     named.write_all(file.as_bytes()).unwrap();
     let environment: BTreeMap<&str, &str> = environment.iter().copied().collect();
-    let flags = flags.iter().map(|(path, texts)| (*path, texts.iter().map(|t| (*t).to_owned()).collect())).collect();
+    let flags = flags
+        .iter()
+        .map(|(path, texts)| (*path, texts.iter().map(|t| (*t).to_owned()).collect()))
+        .collect();
     let path = named.path().to_owned();
     let loaded = load(&Sources {
         file: Some(path.clone()),
@@ -90,7 +93,11 @@ fn errors_suggest_a_correction() {
     let mut file = tempfile::NamedTempFile::new().unwrap();
     // Latin-1.
     file.write_all(b"# K\xfcche\nsite: nord\n").unwrap();
-    let loaded = load(&Sources { file: Some(file.path().to_owned()), environment: &|_| None, flags: Vec::new() });
+    let loaded = load(&Sources {
+        file: Some(file.path().to_owned()),
+        environment: &|_| None,
+        flags: Vec::new(),
+    });
     let Err(said) = loaded else { panic!("the invalid configuration was accepted") };
     assert!(said.to_string().contains("UTF-8") && !said.to_string().contains("--config"), "{said}");
 }
@@ -142,14 +149,18 @@ verbund.yaml:15: passphraseSource: the value does not name a source of a passphr
 verbund.yaml:17: syslog.caFile: this setting also needs syslog.address
   Syslog server (TLS) to which the daemon sends the audit log, as host:port. Also needs syslog.caFile (default: none).";
 
-    assert_eq!(errors(file), golden.replace("NOT-A-NAME", &t!("words-name", got = "Nord!", max = 40)));
+    assert_eq!(
+        errors(file),
+        golden.replace("NOT-A-NAME", &t!("words-name", got = "Nord!", max = 40))
+    );
 }
 
 #[test]
 fn node_without_inbound_advertises_only_its_api() {
     let (_, loaded) = load_with("inbound: none\nadvertise: ['api=nord.example:443']\n", &[], &[]);
     assert_eq!(loaded.unwrap_or_else(|error| panic!("{error}")).config.advertise.len(), 1);
-    let refused = errors("inbound: none\nadvertise: ['api=nord.example:443', 'nord.example:7100']\n");
+    let refused =
+        errors("inbound: none\nadvertise: ['api=nord.example:443', 'nord.example:7100']\n");
     assert!(refused.contains("advertise") && refused.contains("api="), "{refused}");
 }
 
@@ -160,10 +171,15 @@ fn tab_in_the_file_is_reported() {
 
 #[test]
 fn yaml_errors_contain_the_line() {
-    for (file, line) in [("dataDir: /a\ndataDir: /b\n", 2), ("site: nord\nlog: {format: [\n", 3), ("a: [b\nc: d", 2)] {
+    for (file, line) in [
+        ("dataDir: /a\ndataDir: /b\n", 2),
+        ("site: nord\nlog: {format: [\n", 3),
+        ("a: [b\nc: d", 2),
+    ] {
         let text = errors(file);
         assert!(text.contains("verbund.yaml:") && text.contains("YAML"), "{text}");
-        let at: u64 = text.split("verbund.yaml:").nth(1).unwrap().split(':').next().unwrap().parse().unwrap();
+        let at: u64 =
+            text.split("verbund.yaml:").nth(1).unwrap().split(':').next().unwrap().parse().unwrap();
         assert!(at.abs_diff(line) <= 1, "line {line} wanted: {text}");
     }
     let bomb = (0..9).fold("a0: &a0 [x]\n".to_owned(), |text, i| {
@@ -175,16 +191,26 @@ fn yaml_errors_contain_the_line() {
 #[test]
 fn flags_before_environment_before_file_before_defaults() {
     let file = "dataDir: /file\nsite: nord\nlog: {level: warn}\nlisten: {admin: [127.0.0.1:1]}\n";
-    let environment =
-        [("VERBUND_DATA_DIR", "/env"), ("VERBUND_SITE", "sued"), ("VERBUND_LISTEN_ADMIN", "127.0.0.1:2, [::1]:2")];
+    let environment = [
+        ("VERBUND_DATA_DIR", "/env"),
+        ("VERBUND_SITE", "sued"),
+        ("VERBUND_LISTEN_ADMIN", "127.0.0.1:2, [::1]:2"),
+    ];
     let flags: [(&'static str, &[&str]); 1] = [("dataDir", &["/flag"])];
 
     let (path, loaded) = load_with(file, &environment, &flags);
     let Loaded { settings, config, hidden, is_said: _ } = loaded.unwrap_or_else(|e| panic!("{e}"));
 
     let names: Vec<&str> = hidden.iter().map(|hidden| hidden.field).collect();
-    assert_eq!(names, ["dataDir", "site", "listen.admin"], "values that a variable replaced are reported");
-    assert_eq!((hidden[1].text.as_str(), hidden[1].source.to_string()), ("nord", format!("{path}:2")));
+    assert_eq!(
+        names,
+        ["dataDir", "site", "listen.admin"],
+        "values that a variable replaced are reported"
+    );
+    assert_eq!(
+        (hidden[1].text.as_str(), hidden[1].source.to_string()),
+        ("nord", format!("{path}:2"))
+    );
 
     assert_eq!(config.data_dir, PathBuf::from("/flag"));
     assert_eq!(config.site.unwrap().as_str(), "sued");
@@ -217,8 +243,16 @@ fn a_named_file_that_is_missing_is_an_error() {
 fn every_field_has_a_variable_a_flag_and_a_text() {
     let mut seen = std::collections::BTreeSet::new();
     for field in FIELDS {
-        assert!(seen.insert(field.variable()) && seen.insert(field.flag()), "{} clashes", field.path);
-        assert!(verbund_texts::find(&format!("config-field-{}", field.flag())).is_some(), "{} has no text", field.path);
+        assert!(
+            seen.insert(field.variable()) && seen.insert(field.flag()),
+            "{} clashes",
+            field.path
+        );
+        assert!(
+            verbund_texts::find(&format!("config-field-{}", field.flag())).is_some(),
+            "{} has no text",
+            field.path
+        );
     }
 }
 
@@ -229,14 +263,20 @@ fn probe_reports_unusable_files() {
     let file = format!("passphraseSource: file:{}\n", secret.display());
     let probed = || probe(&load_with(&file, &[], &[]).1.unwrap());
     let error = probed().unwrap_err().to_string();
-    assert!(error.contains("passphraseSource") && error.contains(&secret.display().to_string()), "{error}");
+    assert!(
+        error.contains("passphraseSource") && error.contains(&secret.display().to_string()),
+        "{error}"
+    );
     std::fs::write(&secret, "test\n").unwrap();
     use std::os::unix::fs::PermissionsExt as _;
     std::fs::set_permissions(&secret, std::fs::Permissions::from_mode(0o644)).unwrap();
     assert!(probed().unwrap_err().to_string().contains("0644"), "other users may read the file");
     std::fs::set_permissions(&secret, std::fs::Permissions::from_mode(0o600)).unwrap();
     probed().unwrap();
-    let file = format!("{file}syslog: {{address: 'siem:6514', caFile: {}/none.pem}}\n", directory.path().display());
+    let file = format!(
+        "{file}syslog: {{address: 'siem:6514', caFile: {}/none.pem}}\n",
+        directory.path().display()
+    );
     let error = probe(&load_with(&file, &[], &[]).1.unwrap()).unwrap_err();
     assert!(error.to_string().contains("syslog.caFile") && error.0.len() == 1, "{error}");
 }

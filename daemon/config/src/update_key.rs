@@ -111,7 +111,8 @@ impl fmt::Display for UpdateKeyError {
 
 impl std::error::Error for UpdateKeyError {}
 
-/// Reads all keys in these files. Fails if a file cannot be used, or if two keys have the same name.
+/// Reads all keys in these files. Fails if a file cannot be used, or if two keys have the same
+/// name.
 pub fn read_update_keys(paths: &[PathBuf]) -> Result<Vec<UpdateKey>, UpdateKeyError> {
     let mut all: Vec<UpdateKey> = Vec::new();
     for path in paths {
@@ -177,7 +178,8 @@ fn parse_key(words: &mut Words<'_>) -> Result<UpdateKey, Fault> {
         match words.required()? {
             "}" => break,
             word if word.eq_ignore_ascii_case("algorithm") && algorithm.is_none() => {
-                algorithm = Some(parse_algorithm(words.required()?).ok_or(Fault::Algorithm(words.line))?);
+                algorithm =
+                    Some(parse_algorithm(words.required()?).ok_or(Fault::Algorithm(words.line))?);
             }
             word if word.eq_ignore_ascii_case("secret") && secret.is_none() => {
                 secret = Some(parse_secret(words.required()?).ok_or(Fault::Secret(words.line))?);
@@ -224,7 +226,8 @@ impl<'a> Words<'a> {
     fn next(&mut self) -> Option<&'a str> {
         loop {
             self.take(self.rest.len() - self.rest.trim_start().len());
-            let end_of = |mark: &str| self.rest.find(mark).map_or(self.rest.len(), |at| at + mark.len());
+            let end_of =
+                |mark: &str| self.rest.find(mark).map_or(self.rest.len(), |at| at + mark.len());
             let comment = match self.rest.as_bytes() {
                 [b'#', ..] | [b'/', b'/', ..] => end_of("\n"),
                 [b'/', b'*', ..] => end_of("*/"),
@@ -236,7 +239,9 @@ impl<'a> Words<'a> {
         let length = match self.rest.chars().next()? {
             '"' => self.rest[1..].find('"').map_or(1, |at| at + 2),
             first if is_mark(first) => 1,
-            _ => self.rest.find(|c: char| c.is_whitespace() || is_mark(c)).unwrap_or(self.rest.len()),
+            _ => {
+                self.rest.find(|c: char| c.is_whitespace() || is_mark(c)).unwrap_or(self.rest.len())
+            }
         };
         Some(self.take(length).trim_matches('"'))
     }

@@ -16,7 +16,8 @@ pub struct Config {
     /// The site of this daemon. If set, it must match the data directory.
     pub site: Option<SiteName>,
     pub listen: Listen,
-    /// Addresses at which other sites and clients reach the daemon. They may differ from those that it binds.
+    /// Addresses at which other sites and clients reach the daemon. They may differ from those that
+    /// it binds.
     pub advertise: Vec<Address>,
     /// True if peers may connect. If false, this node opens all connections itself.
     pub inbound: bool,
@@ -24,9 +25,11 @@ pub struct Config {
     pub proxy: Option<Proxy>,
     /// Source of the passphrase for the site's keys.
     pub passphrase: PassphraseSource,
-    /// True if the file names that source. A variable does not count, because users set it for their own keys, too.
+    /// True if the file names that source. A variable does not count, because users set it for
+    /// their own keys, too.
     pub names_passphrase: bool,
-    /// The token in which the site's keys must be. Its label, module and PIN source override those in the keys' references.
+    /// The token in which the site's keys must be. Its label, module and PIN source override those
+    /// in the keys' references.
     pub custody: Option<TokenUri>,
     pub log: Log,
     pub raft: RaftTimers,
@@ -41,13 +44,14 @@ pub struct Config {
     /// Files with the TSIG keys that sign updates for other name servers.
     pub update_key_files: Vec<PathBuf>,
     pub checkpoint: Checkpoints,
-    /// Key exchange groups that this node can use. These are all groups of its build, or fewer if a device on the network blocks
-    /// one, such as a firewall that drops large handshake messages. The node reports them to the federation.
+    /// Key exchange groups that this node can use. These are all groups of its build, or fewer if a
+    /// device on the network blocks one, such as a firewall that drops large handshake messages.
+    /// The node reports them to the federation.
     pub groups: BTreeSet<Group>,
 }
 
-/// Addresses to bind. Peers, administration, agents and metrics have separate listeners, because the listener determines what a
-/// client can see. An empty list disables a listener.
+/// Addresses to bind. Peers, administration, agents and metrics have separate listeners, because
+/// the listener determines what a client can see. An empty list disables a listener.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Listen {
     /// For peers and joining sites. Empty if `inbound` is false.
@@ -88,7 +92,8 @@ impl fmt::Display for Authority {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Proxy {
     pub address: Authority,
-    /// File (mode 0600) with `user:password` for Basic authentication (RFC 7617), if the proxy requires it.
+    /// File (mode 0600) with `user:password` for Basic authentication (RFC 7617), if the proxy
+    /// requires it.
     pub credentials_file: Option<PathBuf>,
 }
 
@@ -137,7 +142,8 @@ impl LogLevel {
     }
 }
 
-/// Timers of Raft in milliseconds, and limits of its log. Each election timeout is a random value between the two limits.
+/// Timers of Raft in milliseconds, and limits of its log. Each election timeout is a random value
+/// between the two limits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RaftTimers {
     /// Interval between two heartbeats.
@@ -147,7 +153,8 @@ pub struct RaftTimers {
     pub election_max_ms: u64,
     /// The state is written to disk after this many entries at the latest.
     pub snapshot_entries: u64,
-    /// Number of entries that stay in the log after the state was written to disk, for nodes that are only a little behind.
+    /// Number of entries that stay in the log after the state was written to disk, for nodes that
+    /// are only a little behind.
     pub kept_entries: u64,
 }
 

@@ -17,7 +17,8 @@ use crate::port::{Port, Said};
 use crate::search::Search;
 use crate::tasks::{LocalObservations, Task, coordinators, ended_suspensions, lease_facts, tasks};
 
-/// Interval between two rounds. An exclusive workload that waits for its lease to end has to wait for the next round, too.
+/// Interval between two rounds. An exclusive workload that waits for its lease to end has to wait
+/// for the next round, too.
 const ROUND_INTERVAL: Duration = Duration::from_millis(50);
 /// Interval between two searches for due workloads. Each search runs the planner.
 const SEARCH_INTERVAL: Duration = Duration::from_secs(2);
@@ -25,8 +26,8 @@ const SEARCH_INTERVAL: Duration = Duration::from_secs(2);
 const BUSY_SEARCH_INTERVAL: Duration = Duration::from_millis(200);
 /// Interval between two checks for verdicts with unplanned workloads. A check costs almost nothing.
 const PENDING_INTERVAL: Duration = Duration::from_millis(20);
-/// Delay before a failed task is tried again. It starts short, because an agent's request may reach the voters a moment later
-/// than this node. It doubles each time, up to the maximum.
+/// Delay before a failed task is tried again. It starts short, because an agent's request may reach
+/// the voters a moment later than this node. It doubles each time, up to the maximum.
 const FIRST_RETRY_DELAY: Duration = Duration::from_millis(50);
 const MAX_RETRY_DELAY: Duration = Duration::from_millis(500);
 
@@ -54,7 +55,8 @@ impl Retry {
 /// Carries out due tasks while this node leads.
 pub struct Controller<P> {
     port: Arc<P>,
-    /// Failed tasks. They are remembered for longer than their delay, so that the next delay can double.
+    /// Failed tasks. They are remembered for longer than their delay, so that the next delay can
+    /// double.
     later: BTreeMap<Task, Retry>,
     /// When to search for due workloads again.
     due_at: Instant,
@@ -76,7 +78,8 @@ impl<P: Port> Controller<P> {
 
     /// Runs until it is dropped. Does nothing while another node leads.
     pub async fn run(mut self) {
-        // Run this separately from the rest, which waits for voters that do not answer. Workloads must not wait for them.
+        // Run this separately from the rest, which waits for voters that do not answer. Workloads
+        // must not wait for them.
         let planning = plan_pending(Arc::clone(&self.port));
         let watching = async {
             loop {
@@ -102,27 +105,31 @@ impl<P: Port> Controller<P> {
 
         let due = self.due(&state, now).await;
         let clock = self.port.now().max(state.time());
-        let urgent =
-            tasks(&state, &observations).into_iter().filter(|task| !is_postponed(task, &state, &observations, clock));
+        let urgent = tasks(&state, &observations)
+            .into_iter()
+            .filter(|task| !is_postponed(task, &state, &observations, clock));
         let all = urgent.chain(self.departures.ended(&state, &observations, clock)).chain(due);
-        let tasks: Vec<Task> = all.filter(|task| self.later.get(task).is_none_or(|later| later.at <= now)).collect();
+        let tasks: Vec<Task> =
+            all.filter(|task| self.later.get(task).is_none_or(|later| later.at <= now)).collect();
         drop(state);
 
         let done = join_all(tasks.iter().map(|task| self.carry_out(task, &observations))).await;
         for (task, result) in tasks.into_iter().zip(done) {
             if let Err(why) = result {
                 tracing::debug!(?task, %why, "cannot complete a task of the controller; retrying");
-                // Each refusal is written to the log. Do not fill the log with repetitions of the same one.
+                // Each refusal is written to the log. Do not fill the log with repetitions of the
+                // same one.
                 let refused = matches!((&task, &why), (Task::Record(_), Said::Refused(_)));
                 let before = self.later.get(&task);
-                let later = if refused { Retry::of(REFUSED_RETRY_DELAY) } else { Retry::after(before) };
+                let later =
+                    if refused { Retry::of(REFUSED_RETRY_DELAY) } else { Retry::after(before) };
                 self.later.insert(task, later);
             }
         }
     }
 
-    /// Returns the workloads to replan, and other tasks that became due with time. The search runs the planner, so it has its own
-    /// thread and does not happen in every round.
+    /// Returns the workloads to replan, and other tasks that became due with time. The search runs
+    /// the planner, so it has its own thread and does not happen in every round.
     async fn due(&mut self, state: &Arc<State>, now: Instant) -> Vec<Task> {
         if now < self.due_at {
             return Vec::new();
@@ -138,7 +145,8 @@ impl<P: Port> Controller<P> {
         let (due, search) = tokio::task::spawn_blocking(look).await.unwrap_or_default();
         self.search = search;
         self.search.pace(now.elapsed());
-        self.due_at = Instant::now() + if self.search.is_behind() { BUSY_SEARCH_INTERVAL } else { SEARCH_INTERVAL };
+        self.due_at = Instant::now()
+            + if self.search.is_behind() { BUSY_SEARCH_INTERVAL } else { SEARCH_INTERVAL };
         due.into_iter().map(Task::Replan).chain(others).collect()
     }
 
@@ -151,7 +159,9 @@ impl<P: Port> Controller<P> {
                 self.port.say(Command::OpenLease { cluster, generation, refusal: None }).await
             }
             Task::Record(hash) => match observations.directives.get(hash) {
-                Some(directive) => self.port.say(Command::RecordDirective { directive: directive.clone() }).await,
+                Some(directive) => {
+                    self.port.say(Command::RecordDirective { directive: directive.clone() }).await
+                }
                 None => Ok(()),
             },
             Task::Retire(key) => self.port.say(Command::RetireCoordinator { key: *key }).await,
@@ -163,23 +173,35 @@ impl<P: Port> Controller<P> {
                 self.port.say(Command::Delete { kind, name }).await
             }
             Task::EndAbsence(node) => {
-                self.port.say(Command::Delete { kind: Kind::NodeAbsence, name: node.to_string() }).await
+                self.port
+                    .say(Command::Delete { kind: Kind::NodeAbsence, name: node.to_string() })
+                    .await
             }
             Task::CloseMonth => self.port.say(Command::CloseMonth {}).await,
-            Task::Replan(workload) => self.port.say(Command::Replan { workload: workload.clone() }).await,
+            Task::Replan(workload) => {
+                self.port.say(Command::Replan { workload: workload.clone() }).await
+            }
         }
     }
 
-    async fn ask(&self, finding: &VoterFinding, observations: &LocalObservations) -> Result<(), Said> {
+    async fn ask(
+        &self,
+        finding: &VoterFinding,
+        observations: &LocalObservations,
+    ) -> Result<(), Said> {
         let statements = self.port.find(finding).await;
-        // Leave out statements under another membership. A single one would make the whole verdict invalid.
+        // Leave out statements under another membership. A single one would make the whole verdict
+        // invalid.
         if let Some(statements) = self.port.state().counted(finding, &statements) {
             tracing::warn!(
                 ?finding,
                 statements = statements.len(),
                 "enough voters confirmed a finding; submitting it to the federation"
             );
-            return self.port.say(Command::SubmitVerdict { finding: finding.clone(), statements }).await;
+            return self
+                .port
+                .say(Command::SubmitVerdict { finding: finding.clone(), statements })
+                .await;
         }
 
         let replace = replacement(&self.port.state(), observations, finding, statements);
@@ -187,8 +209,8 @@ impl<P: Port> Controller<P> {
     }
 }
 
-/// Returns the command that replaces a generation which a voter refuses although its holder still runs. Otherwise, single failures
-/// would gradually exclude all voters (lease.md 14).
+/// Returns the command that replaces a generation which a voter refuses although its holder still
+/// runs. Otherwise, single failures would gradually exclude all voters (lease.md 14).
 fn replacement(
     state: &State,
     observations: &LocalObservations,
@@ -203,16 +225,22 @@ fn replacement(
     }
 
     let in_force = MembershipId { term: id.term, node: id.node, index: id.index };
-    let refusal =
-        statements.into_iter().find(|signed| signed.membership == in_force && voters.contains(signed.node))?;
+    let refusal = statements
+        .into_iter()
+        .find(|signed| signed.membership == in_force && voters.contains(signed.node))?;
     tracing::info!(%cluster, generation, voter = %refusal.node, "a voter refuses a lease generation; opening the next one");
-    Some(Command::OpenLease { cluster: cluster.clone(), generation: generation + 1, refusal: Some(refusal) })
+    Some(Command::OpenLease {
+        cluster: cluster.clone(),
+        generation: generation + 1,
+        refusal: Some(refusal),
+    })
 }
 
 /// Plans the remaining workloads of verdicts, one batch after the other. Never ends.
 async fn plan_pending<P: Port>(port: Arc<P>) {
     loop {
-        // Read the state again for each entry, because it no longer contains the workloads that were planned.
+        // Read the state again for each entry, because it no longer contains the workloads that
+        // were planned.
         let pending = if port.leads() { port.state().pending_verdicts().next() } else { None };
         let wait = match pending {
             None => PENDING_INTERVAL,

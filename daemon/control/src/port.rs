@@ -28,8 +28,8 @@ pub trait Port: Send + Sync + 'static {
     fn now(&self) -> Millis;
     /// Returns this node's own observations of sites and agents.
     fn observations(&self) -> impl Future<Output = LocalObservations> + Send;
-    /// Asks the voters about `finding`. Returns their statements, with verified signatures. Voters without a statement are left
-    /// out.
+    /// Asks the voters about `finding`. Returns their statements, with verified signatures. Voters
+    /// without a statement are left out.
     fn find(&self, finding: &VoterFinding) -> impl Future<Output = Vec<SignedFinding>> + Send;
     /// Submits a command of this node to the log.
     fn say(&self, command: Command) -> impl Future<Output = Result<(), Said>> + Send;

@@ -10,15 +10,16 @@ use verbund_machine::State;
 use verbund_model::WorkloadName;
 use verbund_model::resource::Millis;
 
-/// The number of workloads that one search step plans. The next steps continue with the others, separately for each kind, so
-/// every workload gets its turn.
+/// The number of workloads that one search step plans. The next steps continue with the others,
+/// separately for each kind, so every workload gets its turn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Budget {
     /// Workloads that a change affects.
     pub concerned: usize,
     /// Workloads that lack a copy or are moving.
     pub restless: usize,
-    /// Any workloads, in turn. A place may have become free for one that has long been in a wrong place.
+    /// Any workloads, in turn. A place may have become free for one that has long been in a wrong
+    /// place.
     pub any: usize,
 }
 
@@ -33,7 +34,8 @@ impl Default for Budget {
     }
 }
 
-/// The search and its progress. A new leader starts with an empty search, and treats all workloads as changed.
+/// The search and its progress. A new leader starts with an empty search, and treats all workloads
+/// as changed.
 #[derive(Default)]
 pub struct Search {
     budget: Budget,
@@ -53,8 +55,8 @@ impl Search {
         Self { budget, ..Self::default() }
     }
 
-    /// Returns the workloads for which `Replan` is due in `state` at `now`, among those whose turn it is. A workload is found
-    /// again until it is planned.
+    /// Returns the workloads for which `Replan` is due in `state` at `now`, among those whose turn
+    /// it is. A workload is found again until it is planned.
     pub fn look(&mut self, state: &Arc<State>, now: Millis) -> Vec<WorkloadName> {
         let now = self.note(state, now);
         let Budget { concerned, restless, any } = self.budget;
@@ -64,7 +66,8 @@ impl Search {
         let mut names = concerned.clone();
         names.extend(restless);
         names.extend(self.next_of_all(state, any));
-        // These workloads move because of their verdict, and the audit record must name it as the cause.
+        // These workloads move because of their verdict, and the audit record must name it as the
+        // cause.
         let left = state.left_to_verdicts();
         names.retain(|name| !left.contains(name));
         let due = state.due_among(&names, now);
@@ -74,8 +77,8 @@ impl Search {
         due.into_iter().collect()
     }
 
-    /// Adjusts the number of changed workloads in the next step to the duration of the last one. A new leader treats all
-    /// workloads as changed, but usually nothing is due.
+    /// Adjusts the number of changed workloads in the next step to the duration of the last one. A
+    /// new leader treats all workloads as changed, but usually nothing is due.
     pub fn pace(&mut self, took: Duration) {
         let before = self.budget.concerned;
         let next = match took {
@@ -92,8 +95,8 @@ impl Search {
         self.behind
     }
 
-    /// Records which workloads are affected by changes, and by times that have ended, since the last step. Returns the time of
-    /// this step.
+    /// Records which workloads are affected by changes, and by times that have ended, since the
+    /// last step. Returns the time of this step.
     fn note(&mut self, state: &Arc<State>, now: Millis) -> Millis {
         let now = match &self.before {
             None => {
@@ -113,16 +116,21 @@ impl Search {
     }
 
     fn next_of_all(&mut self, state: &State, count: usize) -> BTreeSet<WorkloadName> {
-        let found: BTreeSet<WorkloadName> = state.placed_after(self.any_to.as_ref()).take(count).cloned().collect();
+        let found: BTreeSet<WorkloadName> =
+            state.placed_after(self.any_to.as_ref()).take(count).cloned().collect();
         // After the last workload, it starts again with the first.
         self.any_to = if found.len() < count { None } else { found.last().cloned() };
         found
     }
 }
 
-/// Returns the next `count` members after `to`, and continues with the first one after the last. Sets `to` to the last one
-/// returned.
-fn turn(all: &BTreeSet<WorkloadName>, to: &mut Option<WorkloadName>, count: usize) -> BTreeSet<WorkloadName> {
+/// Returns the next `count` members after `to`, and continues with the first one after the last.
+/// Sets `to` to the last one returned.
+fn turn(
+    all: &BTreeSet<WorkloadName>,
+    to: &mut Option<WorkloadName>,
+    count: usize,
+) -> BTreeSet<WorkloadName> {
     let from = to.clone().map_or(Unbounded, Excluded);
     let names: Vec<WorkloadName> =
         all.range((from, Unbounded)).chain(all).take(count.min(all.len())).cloned().collect();

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use verbund_lease::{ExpiryReport, Generation, LeaseFacts, LeaseStep, Standing, Strictness, Terms, Voters};
+use verbund_lease::{
+    ExpiryReport, Generation, LeaseFacts, LeaseStep, Standing, Strictness, Terms, Voters,
+};
 use verbund_machine::State;
 use verbund_model::resource::{Cluster, Millis, SignedDirective, VoterFinding};
 use verbund_model::{ClusterName, Hash, KeyId, NodeId, SiteName, SuspensionName, WorkloadName};
@@ -42,9 +44,9 @@ pub enum Task {
     CloseMonth,
 }
 
-/// Returns the due tasks, the most urgent first. Does not include the batches of verdicts, because other tasks must not delay
-/// them. The voters and apply decide about the result of each task. Once a task was carried out, the new state no longer requires
-/// it.
+/// Returns the due tasks, the most urgent first. Does not include the batches of verdicts, because
+/// other tasks must not delay them. The voters and apply decide about the result of each task. Once
+/// a task was carried out, the new state no longer requires it.
 #[must_use]
 pub fn tasks(state: &State, observations: &LocalObservations) -> Vec<Task> {
     let open = observations.directives.keys().filter(|hash| state.directive(hash).is_none());
@@ -52,29 +54,45 @@ pub fn tasks(state: &State, observations: &LocalObservations) -> Vec<Task> {
     record.chain(sites(state, observations)).chain(leases(state, observations)).collect()
 }
 
-/// Returns the changes of coordinators that are due at `now`. An appointment comes first, because it replaces the whole set.
+/// Returns the changes of coordinators that are due at `now`. An appointment comes first, because
+/// it replaces the whole set.
 pub(crate) fn coordinators(state: &State, now: Millis) -> Vec<Task> {
     let due = state.appointments().filter(|one| state.is_due_appointment(&one.value, now));
     if let Some(first) = due.min_by_key(|one| (one.value.effective, one.value.hash)) {
         return vec![Task::Install(first.value.hash)];
     }
-    state.coordinators().filter(|life| life.leaves <= now).map(|life| Task::Retire(life.key)).collect()
+    state
+        .coordinators()
+        .filter(|life| life.leaves <= now)
+        .map(|life| Task::Retire(life.key))
+        .collect()
 }
 
 /// Returns the suspensions that should have ended by `now`.
 pub(crate) fn ended_suspensions(state: &State, now: Millis) -> Vec<Task> {
     let all = state.suspensions().map(|held| &held.value);
-    all.filter(|one| one.until.is_some_and(|until| until <= now)).map(|one| Task::Resume(one.name.clone())).collect()
+    all.filter(|one| one.until.is_some_and(|until| until <= now))
+        .map(|one| Task::Resume(one.name.clone()))
+        .collect()
 }
 
-/// Returns questions about sites that stopped answering, and about lost sites that are reachable again.
-fn sites<'a>(state: &'a State, observations: &'a LocalObservations) -> impl Iterator<Item = Task> + 'a {
+/// Returns questions about sites that stopped answering, and about lost sites that are reachable
+/// again.
+fn sites<'a>(
+    state: &'a State,
+    observations: &'a LocalObservations,
+) -> impl Iterator<Item = Task> + 'a {
     observations.standings.iter().filter_map(|(site, standing)| {
-        let (presence, lost) = state.presence(site).map_or((0, false), |held| (held.value.number, held.value.lost));
+        let (presence, lost) =
+            state.presence(site).map_or((0, false), |held| (held.value.number, held.value.lost));
         let site = site.clone();
         match standing {
-            Standing::Silent { .. } if !lost => Some(Task::Ask(VoterFinding::Unreachable { site, presence })),
-            Standing::Reachable if lost => Some(Task::Ask(VoterFinding::Returned { site, presence })),
+            Standing::Silent { .. } if !lost => {
+                Some(Task::Ask(VoterFinding::Unreachable { site, presence }))
+            }
+            Standing::Reachable if lost => {
+                Some(Task::Ask(VoterFinding::Returned { site, presence }))
+            }
             _ => None,
         }
     })
@@ -88,15 +106,21 @@ fn hold(state: &State) -> u64 {
     if live { hold.max(hold_before) } else { hold }
 }
 
-/// Returns questions about leases that voters no longer grant, and new leases for clusters whose agents ask for one.
-fn leases<'a>(state: &'a State, observations: &'a LocalObservations) -> impl Iterator<Item = Task> + 'a {
+/// Returns questions about leases that voters no longer grant, and new leases for clusters whose
+/// agents ask for one.
+fn leases<'a>(
+    state: &'a State,
+    observations: &'a LocalObservations,
+) -> impl Iterator<Item = Task> + 'a {
     let voters = Voters::new(state.membership().0.configs.clone());
     state.clusters().filter_map(move |cluster| {
         let step = lease_facts(state, observations, &cluster.value, &voters).step()?;
         let cluster = cluster.value.name.clone();
         Some(match step {
             LeaseStep::Open(Generation(generation)) => Task::Open { cluster, generation },
-            LeaseStep::AskEnded(Generation(generation)) => Task::Ask(VoterFinding::LeaseEnded { cluster, generation }),
+            LeaseStep::AskEnded(Generation(generation)) => {
+                Task::Ask(VoterFinding::LeaseEnded { cluster, generation })
+            }
         })
     })
 }
@@ -116,9 +140,17 @@ pub(crate) fn lease_facts<'a>(
         hold: hold(state),
         site_present: !state.is_lost(&cluster.site) && !state.is_excluded_site(&cluster.site),
         // Voters do not answer an excluded site, so its requests do not count.
-        asked: observations.asked.get(&cluster.name).copied().filter(|_| !state.is_excluded_site(&cluster.site)),
+        asked: observations
+            .asked
+            .get(&cluster.name)
+            .copied()
+            .filter(|_| !state.is_excluded_site(&cluster.site)),
         voters,
-        strictness: if state.timings().value.timings.one_liar { Strictness::OneLiar } else { Strictness::Majority },
+        strictness: if state.timings().value.timings.one_liar {
+            Strictness::OneLiar
+        } else {
+            Strictness::Majority
+        },
         reports: &observations.reports,
     }
 }

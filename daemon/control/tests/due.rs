@@ -1,5 +1,6 @@
-//! Due work. The leader finds workloads in a wrong place, submits the cause, and does not touch the others. The port uses a real
-//! state: a node signs the controller's commands, and they are applied.
+//! Due work. The leader finds workloads in a wrong place, submits the cause, and does not touch the
+//! others. The port uses a real state: a node signs the controller's commands, and they are
+//! applied.
 
 #![allow(clippy::unwrap_used)] // a panic fails the test
 
@@ -28,8 +29,9 @@ use verbund_control::{Budget, Controller, LocalObservations, Port, Said, Search,
 use verbund_identity::Directive;
 use verbund_machine::State;
 use verbund_model::resource::{
-    Cause, Consent, CoordinatorSet, Der, DirectiveSignature, DistanceClass, Evidence, EvidenceKind, EvidenceSubject,
-    FailoverAuthority, LicenceVeto, Millis, Mode, SignedDirective, SignedFinding, Standby, UserRole, VoterFinding,
+    Cause, Consent, CoordinatorSet, Der, DirectiveSignature, DistanceClass, Evidence, EvidenceKind,
+    EvidenceSubject, FailoverAuthority, LicenceVeto, Millis, Mode, SignedDirective, SignedFinding,
+    Standby, UserRole, VoterFinding,
 };
 use verbund_model::{Command, Outcome, WorkloadName};
 
@@ -51,7 +53,8 @@ impl Port for Node {
 
     async fn observations(&self) -> LocalObservations {
         // All agents ask for their leases, and all sites are reachable.
-        let asked = self.state().clusters().map(|cluster| (cluster.value.name.clone(), 0)).collect();
+        let asked =
+            self.state().clusters().map(|cluster| (cluster.value.name.clone(), 0)).collect();
         LocalObservations { asked, ..LocalObservations::default() }
     }
 
@@ -146,7 +149,11 @@ async fn expired_evidence_moves_the_workload() {
         (scenario.ada(), apply("p", wanted))
     });
 
-    assert_eq!(look(&node, &mut controller).await, 0, "the workload stays while the evidence is valid");
+    assert_eq!(
+        look(&node, &mut controller).await,
+        0,
+        "the workload stays while the evidence is valid"
+    );
 
     node.0.lock().unwrap().federation.clock = end + 1;
     assert!(look(&node, &mut controller).await > 0);
@@ -165,7 +172,11 @@ fn exclusion(scenario: &Scenario, site: &str) -> Command {
         predecessor: federation.id.0,
         coordinator_set_version: 1,
         issued: scenario.federation.clock,
-        order: scenario.federation.state.exclude_site_order(&name(site), "Schlüssel entwendet").unwrap(),
+        order: scenario
+            .federation
+            .state
+            .exclude_site_order(&name(site), "Schlüssel entwendet")
+            .unwrap(),
         accept_quorum_loss: false,
     };
 
@@ -221,7 +232,11 @@ async fn lease_at_an_excluded_site_is_never_reopened() {
     let observations = node.observations().await;
     let tasks = verbund_control::tasks(&state, &observations);
     let finding = VoterFinding::LeaseEnded { cluster: name("c-site-c"), generation: 1 };
-    assert_eq!(tasks, [Task::Ask(finding.clone())], "the voters are asked although the agent still answers");
+    assert_eq!(
+        tasks,
+        [Task::Ask(finding.clone())],
+        "the voters are asked although the agent still answers"
+    );
     let scenario = &mut *node.0.lock().unwrap();
     let (command, by) = (scenario.verdict(&finding, &[0, 1]), scenario.node(0));
     scenario.federation.act(&by, command);
@@ -234,42 +249,59 @@ async fn veto_suspension_or_withdrawn_consent_moves_the_workload() {
     let (node, mut controller) = with_workload(|_| {});
     assert_eq!(look(&node, &mut controller).await, 0);
     act(&node, |scenario| {
-        let veto = LicenceVeto { site: name("nord"), workload: workload("p"), reason: "Lizenz".to_owned() };
+        let veto = LicenceVeto {
+            site: name("nord"),
+            workload: workload("p"),
+            reason: "Lizenz".to_owned(),
+        };
         (scenario.ada(), Command::SetLicenceVeto { veto })
     });
     assert!(look(&node, &mut controller).await > 0);
     assert_moved(&node, &Cause::Misplaced);
     // After the veto was lifted, the workload stays where it runs well.
-    act(&node, |scenario| (scenario.ada(), Command::LiftLicenceVeto { site: name("nord"), workload: workload("p") }));
+    act(&node, |scenario| {
+        (scenario.ada(), Command::LiftLicenceVeto { site: name("nord"), workload: workload("p") })
+    });
     assert_eq!(look(&node, &mut controller).await, 0);
 
     // The organisation that runs the place is suspended.
     let (node, mut controller) = with_workload(|_| {});
     assert_eq!(look(&node, &mut controller).await, 0);
-    act(&node, |scenario| (scenario.federation.coordinator(0), Command::SuspendOrganisation { name: name("kost") }));
+    act(&node, |scenario| {
+        (scenario.federation.coordinator(0), Command::SuspendOrganisation { name: name("kost") })
+    });
     assert!(look(&node, &mut controller).await > 0);
     assert_moved(&node, &Cause::Misplaced);
 
     // Only the site is suspended.
     let (node, mut controller) = with_workload(|_| {});
     assert_eq!(look(&node, &mut controller).await, 0);
-    act(&node, |scenario| (scenario.federation.coordinator(0), Command::SuspendSite { name: name("nord") }));
+    act(&node, |scenario| {
+        (scenario.federation.coordinator(0), Command::SuspendSite { name: name("nord") })
+    });
     assert!(look(&node, &mut controller).await > 0);
     assert_moved(&node, &Cause::Misplaced);
 
-    // The customer consents to this site, and withdraws the consent. Then the workload runs nowhere.
+    // The customer consents to this site, and withdraws the consent. Then the workload runs
+    // nowhere.
     let (node, mut controller) = with_workload(|_| {});
     let customer = node.0.lock().unwrap().chefs[1].clone();
     act(&node, |scenario| {
         scenario.federation.bind(&customer, "b", "chef", UserRole::CloudServiceKunde, &[]);
-        let Command::ApplyWorkload { name, organisation, spec, expect, emergency, .. } = apply("p", parallel()) else {
+        let Command::ApplyWorkload { name, organisation, spec, expect, emergency, .. } =
+            apply("p", parallel())
+        else {
             panic!("`apply` returns ApplyWorkload")
         };
         let customer = Some("b".parse().unwrap());
-        (scenario.ada(), Command::ApplyWorkload { name, organisation, customer, spec, expect, emergency })
+        (
+            scenario.ada(),
+            Command::ApplyWorkload { name, organisation, customer, spec, expect, emergency },
+        )
     });
     act(&node, |_| {
-        let consent = Consent { customer: name("b"), workload: workload("p"), sites: [name("nord")].into() };
+        let consent =
+            Consent { customer: name("b"), workload: workload("p"), sites: [name("nord")].into() };
         (customer.clone(), Command::GiveConsent { consent })
     });
     look(&node, &mut controller).await;
@@ -277,7 +309,10 @@ async fn veto_suspension_or_withdrawn_consent_moves_the_workload() {
     assert_eq!(place(&node.0.lock().unwrap()), "c-nord");
     act(&node, |_| (customer.clone(), Command::WithdrawConsent { workload: workload("p") }));
     assert!(look(&node, &mut controller).await > 0);
-    assert!(node.0.lock().unwrap().active("p").is_empty(), "without consent, no copy of the workload may run");
+    assert!(
+        node.0.lock().unwrap().active("p").is_empty(),
+        "without consent, no copy of the workload may run"
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -293,7 +328,11 @@ async fn expired_exception_removes_its_standby() {
     });
 
     look(&node, &mut controller).await;
-    assert_eq!(node.0.lock().unwrap().copies("p").len(), 1, "no site is far enough away for a standby");
+    assert_eq!(
+        node.0.lock().unwrap().copies("p").len(),
+        1,
+        "no site is far enough away for a standby"
+    );
 
     act(&node, |scenario| {
         let (workload, reason) = (workload("p"), "weil es so ist".to_owned());
@@ -303,7 +342,10 @@ async fn expired_exception_removes_its_standby() {
     });
     for number in [0, 1] {
         act(&node, |scenario| {
-            (scenario.federation.coordinator(number), Command::ApproveException { name: name("naeher") })
+            (
+                scenario.federation.coordinator(number),
+                Command::ApproveException { name: name("naeher") },
+            )
         });
     }
 
@@ -321,15 +363,25 @@ async fn expired_exception_removes_its_standby() {
 async fn workload_stays_when_other_clusters_score_better() {
     let (node, mut controller) = with_workload(|_| {});
     assert_eq!(look(&node, &mut controller).await, 0);
-    // Its cluster becomes the most expensive one, and does not accept new workloads. The others are as good as before.
+    // Its cluster becomes the most expensive one, and does not accept new workloads. The others are
+    // as good as before.
     act(&node, |scenario| {
         let agent_key = scenario.agent("c-nord").key.clone();
         let spec = verbund_model::resource::ClusterSpec { price: 1_000, ..cluster_spec() };
-        (scenario.ada(), Command::ApplyCluster { name: name("c-nord"), site: name("nord"), spec, agent_key })
+        (
+            scenario.ada(),
+            Command::ApplyCluster { name: name("c-nord"), site: name("nord"), spec, agent_key },
+        )
     });
-    act(&node, |scenario| (scenario.ada(), Command::CordonCluster { name: name("c-nord"), cordoned: true }));
+    act(&node, |scenario| {
+        (scenario.ada(), Command::CordonCluster { name: name("c-nord"), cordoned: true })
+    });
     for _ in 0..20 {
-        assert_eq!(look(&node, &mut controller).await, 0, "a better score elsewhere does not move the workload");
+        assert_eq!(
+            look(&node, &mut controller).await,
+            0,
+            "a better score elsewhere does not move the workload"
+        );
     }
     assert_eq!(place(&node.0.lock().unwrap()), "c-nord");
 }
@@ -337,7 +389,8 @@ async fn workload_stays_when_other_clusters_score_better() {
 /// Creates workloads that run at `c-nord` and could run anywhere.
 fn at_nord(scenario: &mut Scenario, count: usize) -> BTreeSet<WorkloadName> {
     let ada = scenario.ada();
-    let names: BTreeSet<WorkloadName> = (0..count).map(|number| workload(&format!("v-{number:02}"))).collect();
+    let names: BTreeSet<WorkloadName> =
+        (0..count).map(|number| workload(&format!("v-{number:02}"))).collect();
     for workload in &names {
         for sites in [BTreeSet::from([name("nord")]), BTreeSet::new()] {
             let mut wanted = parallel();
@@ -352,7 +405,11 @@ fn at_nord(scenario: &mut Scenario, count: usize) -> BTreeSet<WorkloadName> {
 fn vetoed(scenario: &mut Scenario, count: usize) -> BTreeSet<WorkloadName> {
     let (ada, names) = (scenario.ada(), at_nord(scenario, count));
     for workload in &names {
-        let veto = LicenceVeto { site: name("nord"), workload: workload.clone(), reason: "Lizenz".to_owned() };
+        let veto = LicenceVeto {
+            site: name("nord"),
+            workload: workload.clone(),
+            reason: "Lizenz".to_owned(),
+        };
         scenario.federation.act(&ada, Command::SetLicenceVeto { veto });
     }
     names
@@ -409,8 +466,8 @@ fn new_leader_checks_all_workloads_in_few_steps() {
     assert_eq!(looks(Duration::from_secs(1)), 6, "slow steps stay at 16 workloads");
 }
 
-/// A verdict plans its workloads in batches. The remaining ones are due, too. But only the verdict may move them, so that the
-/// audit record names it as the cause.
+/// A verdict plans its workloads in batches. The remaining ones are due, too. But only the verdict
+/// may move them, so that the audit record names it as the cause.
 #[test]
 fn search_skips_workloads_of_a_verdict() {
     let mut scenario = Scenario::new();
@@ -428,8 +485,8 @@ fn search_skips_workloads_of_a_verdict() {
     assert!(found.iter().all(|name| !left.contains(name)), "{found:?}");
 }
 
-/// A place that becomes free does not affect the place of any other workload. So only the search through all workloads finds
-/// those that need it.
+/// A place that becomes free does not affect the place of any other workload. So only the search
+/// through all workloads finds those that need it.
 #[test]
 fn search_finds_workloads_for_a_freed_place() {
     let mut scenario = Scenario::new();
@@ -447,7 +504,11 @@ fn search_finds_workloads_for_a_freed_place() {
     let mut changes_only = Search::new(Budget { concerned: 4, restless: 0, any: 0 });
     let state = Arc::new(scenario.federation.state.clone());
     let now = scenario.federation.clock;
-    assert!((0..10).all(|_| search.look(&state, now).is_empty() && changes_only.look(&state, now).is_empty()));
+    assert!(
+        (0..10)
+            .all(|_| search.look(&state, now).is_empty()
+                && changes_only.look(&state, now).is_empty())
+    );
 
     cordon(&mut scenario, false);
     let state = Arc::new(scenario.federation.state.clone());
@@ -458,8 +519,8 @@ fn search_finds_workloads_for_a_freed_place() {
     assert_eq!(found, [].into(), "a search through changed workloads misses them");
 }
 
-/// New coordinators take office seven days after two thirds of the sites appointed them, without any further command. Long
-/// after a key lapsed, it leaves the set.
+/// New coordinators take office seven days after two thirds of the sites appointed them, without
+/// any further command. Long after a key lapsed, it leaves the set.
 #[tokio::test(start_paused = true)]
 async fn coordinators_take_office_and_retire_when_due() {
     const DAY: Millis = 24 * 3_600_000;
@@ -474,7 +535,9 @@ async fn coordinators_take_office_and_retire_when_due() {
     wait(365);
     let keys = vec![node.0.lock().unwrap().federation.ring.p384().key];
     let next = CoordinatorSet { version: 2, keys, threshold: 1 };
-    act(&node, |scenario| (scenario.ada(), scenario.federation.appoint(&["nord", "site-b"], &next)));
+    act(&node, |scenario| {
+        (scenario.ada(), scenario.federation.appoint(&["nord", "site-b"], &next))
+    });
     look(&node, &mut controller).await;
     assert_eq!(set(&node).version, 1, "the appointment is not in effect yet");
 

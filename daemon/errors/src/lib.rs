@@ -1,5 +1,5 @@
-//! Translates errors of lower crates, which have only English texts, into the language of the process. Unknown errors keep their
-//! text.
+//! Translates errors of lower crates, which have only English texts, into the language of the
+//! process. Unknown errors keep their text.
 
 mod manifest;
 mod tls;
@@ -14,8 +14,8 @@ use std::sync::OnceLock;
 use verbund_identity::{DirectiveError, TokenError as InvitationError};
 use verbund_keys::custody::{CreateError, KdfError, PassphraseError, ReadError, UnlockError};
 use verbund_keys::{
-    FileError, IssueError, Mechanism, OpenError, OpenSecretError, PassphraseSource, SignError, SiteKeysError,
-    SourceError, TokenError, TokenUriError,
+    FileError, IssueError, Mechanism, OpenError, OpenSecretError, PassphraseSource, SignError,
+    SiteKeysError, SourceError, TokenError, TokenUriError,
 };
 use verbund_model::id::{HashError, HostError, NameError};
 use verbund_model::phrase::ToPhrase as _;
@@ -45,7 +45,8 @@ type Translate = fn(&(dyn Error + 'static)) -> Option<String>;
 
 static ABOVE: OnceLock<Translate> = OnceLock::new();
 
-/// Also translates errors of crates that this one cannot depend on. Only the first call has an effect.
+/// Also translates errors of crates that this one cannot depend on. Only the first call has an
+/// effect.
 pub fn also(translate: Translate) {
     let _ = ABOVE.set(translate);
 }
@@ -73,7 +74,8 @@ pub fn chain(error: &(dyn Error + 'static)) -> String {
     text
 }
 
-/// Returns the error in the language of the process, with a remedy. Returns `None` for types that are not known here.
+/// Returns the error in the language of the process, with a remedy. Returns `None` for types that
+/// are not known here.
 #[must_use]
 pub fn of(error: &(dyn Error + 'static)) -> Option<String> {
     if let Some(error) = error.downcast_ref::<SiteKeysError>() {
@@ -137,7 +139,11 @@ pub fn of(error: &(dyn Error + 'static)) -> Option<String> {
         return Some(t!("words-public-key", got = error.got.as_str()));
     }
     if let Some(error) = error.downcast_ref::<verbund_model::resource::LandError>() {
-        return Some(t!("words-land", got = error.got.as_str(), all = verbund_model::resource::LAENDER.join(", ")));
+        return Some(t!(
+            "words-land",
+            got = error.got.as_str(),
+            all = verbund_model::resource::LAENDER.join(", ")
+        ));
     }
     if let Some(error) = error.downcast_ref::<verbund_model::resource::AddressError>() {
         return Some(t!("words-address", got = error.got.as_str()));
@@ -157,18 +163,27 @@ pub fn of(error: &(dyn Error + 'static)) -> Option<String> {
     if let Some(error) = error.downcast_ref::<InvitationError>() {
         return Some(invitation(error));
     }
-    if error.is::<serde_json::Error>() || error.is::<ParseIntError>() || error.is::<ParseBoolError>() {
+    if error.is::<serde_json::Error>()
+        || error.is::<ParseIntError>()
+        || error.is::<ParseBoolError>()
+    {
         return Some(form(&error.to_string()));
     }
     error.downcast_ref::<io::Error>().and_then(known_io)
 }
 
-/// Describes a CA that cannot issue, because it has expired or the clock is wrong. `what` is the root, or the site's issuing
-/// CA.
+/// Describes a CA that cannot issue, because it has expired or the clock is wrong. `what` is the
+/// root, or the site's issuing CA.
 fn ca_not_valid(what: &str, not_before: i64, not_after: i64) -> String {
-    let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).map_or(0, |since| since.as_secs());
+    let now = std::time::SystemTime::now()
+        .duration_since(std::time::UNIX_EPOCH)
+        .map_or(0, |since| since.as_secs());
     if i64::try_from(now).is_ok_and(|now| now < not_before) {
-        return t!("words-ca-not-yet", from = of_seconds(not_before), now = of_seconds(now.cast_signed()));
+        return t!(
+            "words-ca-not-yet",
+            from = of_seconds(not_before),
+            now = of_seconds(now.cast_signed())
+        );
     }
     let end = of_seconds(not_after);
     if what == "root" { t!("words-root-ended", end = end) } else { t!("words-ca-ended", end = end) }
@@ -191,7 +206,9 @@ pub fn dial(error: &DialError) -> String {
     if error.attempts.is_empty() {
         return t!("words-no-address");
     }
-    let one = |(address, error): &(verbund_tls::Address, AttemptError)| format!("{address}: {}", attempt(error));
+    let one = |(address, error): &(verbund_tls::Address, AttemptError)| {
+        format!("{address}: {}", attempt(error))
+    };
     error.attempts.iter().map(one).collect::<Vec<_>>().join("; ")
 }
 
@@ -205,19 +222,36 @@ pub fn attempt(error: &AttemptError) -> String {
             t!("words-proxy-silent", proxy = proxy.to_string(), seconds = within.as_secs())
         }
         AttemptError::Proxy(error) => t!("words-proxy", reason = error.to_string()),
-        AttemptError::Untrusted(TrustError::Pin { pin }) => t!("words-other-anchor", pin = pin.as_str()),
+        AttemptError::Untrusted(TrustError::Pin { pin }) => {
+            t!("words-other-anchor", pin = pin.as_str())
+        }
         AttemptError::Untrusted(TrustError::NotYetValid { id, not_before, now }) => {
-            t!("words-not-yet-valid", id = id.to_string(), from = of_seconds(*not_before), now = of_seconds(*now))
+            t!(
+                "words-not-yet-valid",
+                id = id.to_string(),
+                from = of_seconds(*not_before),
+                now = of_seconds(*now)
+            )
         }
         AttemptError::Untrusted(TrustError::Expired { id, not_after, now }) => {
-            t!("words-certificate-expired", id = id.to_string(), until = of_seconds(*not_after), now = of_seconds(*now))
+            t!(
+                "words-certificate-expired",
+                id = id.to_string(),
+                until = of_seconds(*not_after),
+                now = of_seconds(*now)
+            )
         }
         AttemptError::Untrusted(error) => t!("words-untrusted", reason = error.to_string()),
         // Either side may report this. In both cases, it is another listener (RFC 7301, 3.2).
-        AttemptError::Tls(error) if error.to_string().contains("NoApplicationProtocol") => t!("words-alpn"),
+        AttemptError::Tls(error) if error.to_string().contains("NoApplicationProtocol") => {
+            t!("words-alpn")
+        }
         // A proxy accepts connections even if there is no server behind it.
         AttemptError::Tls(error)
-            if matches!(error.kind(), io::ErrorKind::UnexpectedEof | io::ErrorKind::ConnectionReset) =>
+            if matches!(
+                error.kind(),
+                io::ErrorKind::UnexpectedEof | io::ErrorKind::ConnectionReset
+            ) =>
         {
             t!("words-hung-up")
         }
@@ -262,7 +296,8 @@ fn known_io(error: &io::Error) -> Option<String> {
     })
 }
 
-/// Returns an error of the operating system about a file. If access is denied, the text explains how to grant it to the service.
+/// Returns an error of the operating system about a file. If access is denied, the text explains
+/// how to grant it to the service.
 #[must_use]
 pub fn file_io(path: &Path, error: &io::Error) -> String {
     let shown = path.display().to_string();
@@ -270,7 +305,8 @@ pub fn file_io(path: &Path, error: &io::Error) -> String {
         return t!("words-file-io", path = shown, reason = io(error));
     }
     let service = Path::new(SERVICE);
-    // Outside the service's directory, grant access only to the file, because its directory may be /etc.
+    // Outside the service's directory, grant access only to the file, because its directory may be
+    // /etc.
     let given = if path.starts_with(service) { service } else { path };
     t!("words-file-denied", path = shown, given = given.display().to_string())
 }
@@ -279,7 +315,9 @@ fn file(error: &FileError) -> String {
     let shown = |path: &std::path::Path| path.display().to_string();
     match error {
         FileError::Exists { path } => t!("words-file-exists", path = shown(path)),
-        FileError::Mode { path, mode } => t!("words-file-mode", path = shown(path), mode = format!("{mode:04o}")),
+        FileError::Mode { path, mode } => {
+            t!("words-file-mode", path = shown(path), mode = format!("{mode:04o}"))
+        }
         FileError::DirectoryMode { path, mode } => {
             t!("words-directory-mode", path = shown(path), mode = format!("{mode:04o}"))
         }
@@ -310,10 +348,17 @@ fn unlock(error: &UnlockError) -> String {
         }
         UnlockError::Altered { path } => t!("words-key-altered", path = path.display().to_string()),
         UnlockError::Purpose { path, found, wanted } => {
-            t!("words-key-purpose", path = path.display().to_string(), found = found.to_string(), wanted = *wanted)
+            t!(
+                "words-key-purpose",
+                path = path.display().to_string(),
+                found = found.to_string(),
+                wanted = *wanted
+            )
         }
         UnlockError::Kdf { source, .. } => of(source).unwrap_or_else(|| source.to_string()),
-        UnlockError::NoPassphrase { path } => t!("words-no-passphrase", path = path.display().to_string()),
+        UnlockError::NoPassphrase { path } => {
+            t!("words-no-passphrase", path = path.display().to_string())
+        }
         UnlockError::NotInToken { path, token } => {
             t!("words-not-in-token", path = path.display().to_string(), token = token.as_str())
         }
@@ -345,11 +390,16 @@ fn token_uri(error: &TokenUriError) -> String {
 
 fn token(error: &TokenError) -> String {
     use TokenError as E;
-    let listed = |all: &[String]| if all.is_empty() { t!("words-token-none") } else { all.join(", ") };
+    let listed =
+        |all: &[String]| if all.is_empty() { t!("words-token-none") } else { all.join(", ") };
     match error {
         E::NotBuilt => t!("words-token-not-built"),
-        E::NoModule { token, variable } => t!("words-token-no-module", token = token.as_str(), variable = *variable),
-        E::ModuleNotFound { path } => t!("words-token-module-missing", path = path.display().to_string()),
+        E::NoModule { token, variable } => {
+            t!("words-token-no-module", token = token.as_str(), variable = *variable)
+        }
+        E::ModuleNotFound { path } => {
+            t!("words-token-module-missing", path = path.display().to_string())
+        }
         E::Module { path, reason } => {
             t!("words-token-module", path = path.display().to_string(), reason = reason.as_str())
         }
@@ -359,8 +409,12 @@ fn token(error: &TokenError) -> String {
             module = module.display().to_string(),
             present = listed(present)
         ),
-        E::TokenAmbiguous { token, count } => t!("words-token-ambiguous", token = token.as_str(), count = *count),
-        E::NoPin { token, reason } => t!("words-token-no-pin", token = token.as_str(), reason = reason.as_str()),
+        E::TokenAmbiguous { token, count } => {
+            t!("words-token-ambiguous", token = token.as_str(), count = *count)
+        }
+        E::NoPin { token, reason } => {
+            t!("words-token-no-pin", token = token.as_str(), reason = reason.as_str())
+        }
         E::PinWrong { token, from, last_try: false } => {
             t!("words-token-pin-wrong", token = token.as_str(), from = from.as_str())
         }
@@ -378,7 +432,9 @@ fn token(error: &TokenError) -> String {
             mechanism = mechanism.as_str(),
             without = without(*mechanism)
         ),
-        E::Failed { token, reason, .. } => t!("words-token-failed", token = token.as_str(), reason = reason.as_str()),
+        E::Failed { token, reason, .. } => {
+            t!("words-token-failed", token = token.as_str(), reason = reason.as_str())
+        }
         of_key => key_in_token(of_key).unwrap_or_else(|| of_key.to_string()),
     }
 }
@@ -386,14 +442,28 @@ fn token(error: &TokenError) -> String {
 fn key_in_token(error: &TokenError) -> Option<String> {
     use TokenError as E;
     Some(match error {
-        E::Wiped { token, key } => t!("words-token-wiped", token = token.as_str(), key = key.as_str()),
+        E::Wiped { token, key } => {
+            t!("words-token-wiped", token = token.as_str(), key = key.as_str())
+        }
         E::KeyMissing { token, key, present } => {
-            t!("words-token-key-missing", token = token.as_str(), key = key.as_str(), present = present.join(", "))
+            t!(
+                "words-token-key-missing",
+                token = token.as_str(),
+                key = key.as_str(),
+                present = present.join(", ")
+            )
         }
         E::KeyAmbiguous { token, key, count } => {
-            t!("words-token-key-ambiguous", token = token.as_str(), key = key.as_str(), count = *count)
+            t!(
+                "words-token-key-ambiguous",
+                token = token.as_str(),
+                key = key.as_str(),
+                count = *count
+            )
         }
-        E::KeyExists { token, key } => t!("words-token-key-exists", token = token.as_str(), key = key.as_str()),
+        E::KeyExists { token, key } => {
+            t!("words-token-key-exists", token = token.as_str(), key = key.as_str())
+        }
         E::NoKeyNamed { token } => t!("words-token-no-key", token = token.as_str()),
         E::KeyType { token, key, found, wanted } => t!(
             "words-token-key-type",
@@ -412,14 +482,18 @@ fn key_in_token(error: &TokenError) -> Option<String> {
         E::Unprotected { token, key, .. } => {
             t!("words-token-unprotected", token = token.as_str(), key = key.as_str())
         }
-        E::NoPublicKey { token, key, .. } => t!("words-token-no-public", token = token.as_str(), key = key.as_str()),
+        E::NoPublicKey { token, key, .. } => {
+            t!("words-token-no-public", token = token.as_str(), key = key.as_str())
+        }
         _ => return None,
     })
 }
 
 fn secret(error: &OpenSecretError) -> String {
     match error {
-        OpenSecretError::NoRecipient { site } => t!("words-secret-no-recipient", site = site.to_string()),
+        OpenSecretError::NoRecipient { site } => {
+            t!("words-secret-no-recipient", site = site.to_string())
+        }
         OpenSecretError::OtherKey { site } => t!("words-secret-other-key", site = site.to_string()),
         OpenSecretError::Key(OpenError::Token(error)) => token(error),
         OpenSecretError::Key(_) | OpenSecretError::Values => t!("words-secret-altered"),
@@ -438,7 +512,9 @@ pub fn source(error: &SourceError) -> String {
         SourceError::Prompt { source } => t!("words-source-prompt", reason = io(source)),
         SourceError::Differ => t!("words-source-differ"),
         // If it was typed, there is no source to name.
-        SourceError::Unusable { from, source } if *from == PassphraseSource::Prompt.to_string() => passphrase(source),
+        SourceError::Unusable { from, source } if *from == PassphraseSource::Prompt.to_string() => {
+            passphrase(source)
+        }
         SourceError::Unusable { from, source } => format!("{from}: {}", passphrase(source)),
     }
 }
@@ -488,7 +564,11 @@ mod tests {
         let gone = || io::Error::from_raw_os_error(2);
         assert_eq!(chain(&gone()), t!("words-io-none"));
         let outer = FileError::Io { verb: "read", path: "/k".into(), source: gone() };
-        assert!(chain(&outer).contains("/k") && chain(&outer).contains(&t!("words-io-none")), "{}", chain(&outer));
+        assert!(
+            chain(&outer).contains("/k") && chain(&outer).contains(&t!("words-io-none")),
+            "{}",
+            chain(&outer)
+        );
         assert!(!chain(&outer).contains("os error"));
         assert_eq!(chain(&io::Error::other("of its own")), "of its own");
     }
@@ -527,7 +607,11 @@ mod tests {
     fn refusals_contain_readable_times() {
         for refused in [
             Refusal::Expired { not_after: 1_795_363_471_000, now: 1_795_363_472_000 },
-            Refusal::ValidTooLong { not_after: 1_795_363_471_000, now: 1_795_363_472_000, limit: 1 },
+            Refusal::ValidTooLong {
+                not_after: 1_795_363_471_000,
+                now: 1_795_363_472_000,
+                limit: 1,
+            },
             Refusal::TooManySessions { limit: 16, first_end: 1_795_363_471_000 },
         ] {
             let text = chain(&refused);
@@ -537,7 +621,8 @@ mod tests {
 
     #[test]
     fn wrong_passphrase_error_contains_a_remedy() {
-        let wrong = SiteKeysError::Unlock(UnlockError::WrongPassphrase { path: "/k".into(), origin: None });
+        let wrong =
+            SiteKeysError::Unlock(UnlockError::WrongPassphrase { path: "/k".into(), origin: None });
         let text = chain(&wrong);
         assert!(text.contains("/k") && text.contains("--passphrase-source"), "{text}");
     }
@@ -546,7 +631,10 @@ mod tests {
     fn wrong_passphrase_error_names_the_source_file() {
         let origin = Some("file:/etc/verbund/passphrase".to_owned());
         let text = chain(&UnlockError::WrongPassphrase { path: "/k".into(), origin });
-        assert!(text.contains("/etc/verbund/passphrase") && !text.contains("Type it again"), "{text}");
+        assert!(
+            text.contains("/etc/verbund/passphrase") && !text.contains("Type it again"),
+            "{text}"
+        );
     }
 
     #[test]

@@ -9,13 +9,16 @@ use verbund_texts::t;
 #[must_use]
 pub fn unfit(unfit: &Unfit) -> String {
     let Unfit::Refused(faults) = unfit else { return unfit.to_string() };
-    let one = |fault: &Fault| format!("{}: {}: {}", fault.object, fault.field, problem(&fault.problem));
+    let one =
+        |fault: &Fault| format!("{}: {}: {}", fault.object, fault.field, problem(&fault.problem));
     faults.iter().map(one).collect::<Vec<_>>().join("\n    ")
 }
 
 fn problem(problem: &Problem) -> String {
     match problem {
-        Problem::ReservedNamespace { found } => t!("manifest-reserved-namespace", found = found.as_str()),
+        Problem::ReservedNamespace { found } => {
+            t!("manifest-reserved-namespace", found = found.as_str())
+        }
         Problem::NoList => t!("manifest-no-list"),
         Problem::TooMany { found } => t!("manifest-too-many", found = *found, most = MAX_OBJECTS),
         Problem::Twice => t!("manifest-twice"),

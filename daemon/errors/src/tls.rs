@@ -1,4 +1,5 @@
-//! Why a TLS connection to a server outside the federation failed. rustls prints many reasons as debug text.
+//! Why a TLS connection to a server outside the federation failed. rustls prints many reasons as
+//! debug text.
 
 use std::io;
 
@@ -8,7 +9,9 @@ use verbund_texts::t;
 /// Returns the reason, in the language of the process.
 #[must_use]
 pub fn tls(error: &io::Error) -> String {
-    let Some(error) = error.get_ref().and_then(|inner| inner.downcast_ref::<Error>()) else { return super::io(error) };
+    let Some(error) = error.get_ref().and_then(|inner| inner.downcast_ref::<Error>()) else {
+        return super::io(error);
+    };
     match error {
         Error::InvalidCertificate(reason) => certificate(reason),
         Error::AlertReceived(Alert::CertificateRequired) => t!("tls-wants-certificate"),
@@ -21,7 +24,9 @@ pub fn tls(error: &io::Error) -> String {
             | Alert::CertificateRevoked
             | Alert::AccessDenied,
         ) => t!("tls-refuses-certificate"),
-        Error::AlertReceived(Alert::ProtocolVersion | Alert::HandshakeFailure | Alert::InsufficientSecurity)
+        Error::AlertReceived(
+            Alert::ProtocolVersion | Alert::HandshakeFailure | Alert::InsufficientSecurity,
+        )
         | Error::PeerIncompatible(_) => t!("tls-nothing-common"),
         Error::InvalidMessage(_) => t!("tls-no-tls"),
         other => other.to_string(),
@@ -31,8 +36,12 @@ pub fn tls(error: &io::Error) -> String {
 fn certificate(reason: &Certificate) -> String {
     match reason {
         Certificate::Expired | Certificate::ExpiredContext { .. } => t!("tls-expired"),
-        Certificate::NotValidYet | Certificate::NotValidYetContext { .. } => t!("tls-not-valid-yet"),
-        Certificate::NotValidForName | Certificate::NotValidForNameContext { .. } => t!("tls-other-name"),
+        Certificate::NotValidYet | Certificate::NotValidYetContext { .. } => {
+            t!("tls-not-valid-yet")
+        }
+        Certificate::NotValidForName | Certificate::NotValidForNameContext { .. } => {
+            t!("tls-other-name")
+        }
         Certificate::UnknownIssuer => t!("tls-unknown-issuer"),
         other if format!("{other:?}").contains("CaUsedAsEndEntity") => t!("tls-ca-as-server"),
         _ => t!("tls-bad-certificate"),
@@ -46,8 +55,14 @@ mod tests {
     #[test]
     fn debug_text_is_replaced() {
         let said = |error| tls(&io::Error::new(io::ErrorKind::InvalidData, error));
-        assert_eq!(said(Error::InvalidCertificate(Certificate::UnknownIssuer)), t!("tls-unknown-issuer"));
-        assert_eq!(said(Error::AlertReceived(Alert::CertificateRequired)), t!("tls-wants-certificate"));
+        assert_eq!(
+            said(Error::InvalidCertificate(Certificate::UnknownIssuer)),
+            t!("tls-unknown-issuer")
+        );
+        assert_eq!(
+            said(Error::AlertReceived(Alert::CertificateRequired)),
+            t!("tls-wants-certificate")
+        );
         let other = rustls::OtherError(std::sync::Arc::new(io::Error::other("CaUsedAsEndEntity")));
         let other = Error::InvalidCertificate(Certificate::Other(other));
         assert!(other.to_string().contains("OtherError"));

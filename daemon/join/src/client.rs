@@ -1,5 +1,5 @@
-//! The client side of joining: connects to the contact, checks its pin, proves the site's keys, submits the request and
-//! waits for approval.
+//! The client side of joining: connects to the contact, checks its pin, proves the site's keys,
+//! submits the request and waits for approval.
 
 use std::time::Duration;
 
@@ -11,26 +11,32 @@ use hyper::{Method, Request, Response, StatusCode};
 use hyper_util::rt::{TokioExecutor, TokioIo};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use verbund_identity::{Envelope, Genesis, InvitationToken, Statement, TrustDomain, admission_binding, key_id, sha256};
+use verbund_identity::{
+    Envelope, Genesis, InvitationToken, Statement, TrustDomain, admission_binding, key_id, sha256,
+};
 use verbund_keys::{Signer as _, SiteKeys, SoftwareKey};
-use verbund_model::resource::{Address, AdmissionRequest, Der, Land, Millis, Proofs, SignedDirective};
+use verbund_model::resource::{
+    Address, AdmissionRequest, Der, Land, Millis, Proofs, SignedDirective,
+};
 use verbund_model::{Algorithm, Command, FederationId, Hash, KeyId, NodeId, PublicKey, SiteName};
 use verbund_texts::{listed, t};
 use verbund_tls::{Alpn, DialError, Dialer, PeerConnection, Pin, Pinned, Proxy};
 
 use crate::protocol::{
-    AdmissionStatus, Admitted, CHALLENGE_INFO, Challenge, ChallengeRequest, ExclusionRequest, Hello, JoinRefusal,
-    JoinRequest, ListsMessage, MAX_MESSAGE, Membership, Time,
+    AdmissionStatus, Admitted, CHALLENGE_INFO, Challenge, ChallengeRequest, ExclusionRequest,
+    Hello, JoinRefusal, JoinRequest, ListsMessage, MAX_MESSAGE, Membership, Time,
 };
 
-/// Validity of a request. The limit for envelopes is 15 minutes; the rest allows for clocks that differ.
+/// Validity of a request. The limit for envelopes is 15 minutes; the rest allows for clocks that
+/// differ.
 const VALIDITY: Millis = 10 * 60 * 1000;
 /// Interval between two queries for approvals.
 const POLL: Duration = Duration::from_secs(1);
 /// Time limit for one exchange.
 const EXCHANGE: Duration = Duration::from_secs(30);
 
-/// Tolerated difference between clocks, in milliseconds. Entries with a timestamp further ahead are refused.
+/// Tolerated difference between clocks, in milliseconds. Entries with a timestamp further ahead are
+/// refused.
 pub const MOST_APART: u64 = 30_000;
 pub const CLOCKS_DIFFER: &str = "clocks-differ";
 
@@ -45,7 +51,8 @@ pub struct Joining<'a> {
 }
 
 impl Joining<'_> {
-    /// Returns the land and the addresses of the site, which the user may change before another attempt.
+    /// Returns the land and the addresses of the site, which the user may change before another
+    /// attempt.
     #[must_use]
     pub fn says(&self) -> String {
         said(self.land, &self.addresses)
@@ -126,8 +133,8 @@ pub enum JoinError {
     },
 }
 
-/// A signed request. It is kept to send the same bytes again after an interruption, because an invitation can sign only one
-/// request.
+/// A signed request. It is kept to send the same bytes again after an interruption, because an
+/// invitation can sign only one request.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Signed {
@@ -141,20 +148,24 @@ impl Signed {
     #[must_use]
     pub fn says(&self) -> Option<String> {
         match Statement::from_payload(&self.envelope.payload).ok()?.command {
-            Command::RequestAdmission { request, .. } => Some(said(request.land, &request.addresses)),
+            Command::RequestAdmission { request, .. } => {
+                Some(said(request.land, &request.addresses))
+            }
             _ => None,
         }
     }
 }
 
-/// Checks the invitation against the keys and signs the request. `now` is in milliseconds since 1970. Fails if the
-/// invitation has expired or is for another site, or if a key does not sign.
+/// Checks the invitation against the keys and signs the request. `now` is in milliseconds
+/// since 1970. Fails if the invitation has expired or is for another site, or if a key does not
+/// sign.
 pub fn sign(joining: &Joining<'_>, now: Millis) -> Result<Signed, JoinError> {
     let token = joining.token;
     if token.expires <= now {
         return Err(JoinError::Expired { site: token.site.clone(), expired: token.expires });
     }
-    let invited = TrustDomain { site: token.site.clone(), federation: token.federation_name.clone() };
+    let invited =
+        TrustDomain { site: token.site.clone(), federation: token.federation_name.clone() };
     if *joining.keys.trust_domain() != invited {
         return Err(JoinError::OtherSite { invited, found: joining.keys.trust_domain().clone() });
     }
@@ -183,7 +194,9 @@ pub fn sign(joining: &Joining<'_>, now: Millis) -> Result<Signed, JoinError> {
 
 fn one_time_key(token: &InvitationToken) -> Result<SoftwareKey, JoinError> {
     let secret = |reason: String| JoinError::Secret { reason };
-    let scalar = data_encoding::BASE64URL_NOPAD.decode(token.secret.as_bytes()).map_err(|e| secret(e.to_string()))?;
+    let scalar = data_encoding::BASE64URL_NOPAD
+        .decode(token.secret.as_bytes())
+        .map_err(|e| secret(e.to_string()))?;
     SoftwareKey::from_scalar(Algorithm::P256, &scalar).map_err(|e| secret(e.to_string()))
 }
 
@@ -201,7 +214,8 @@ fn request_of(joining: &Joining<'_>) -> AdmissionRequest {
     }
 }
 
-/// Returns true if the federation has received the request, whatever the decision. Fails if the contact does not answer.
+/// Returns true if the federation has received the request, whatever the decision. Fails if the
+/// contact does not answer.
 pub async fn is_taken(joining: &Joining<'_>, signed: &Signed) -> Result<bool, JoinError> {
     let mut contact = Contact::dial(joining.token, joining.proxy.clone()).await?;
     match contact.admission(&sha256(&signed.envelope.payload)).await {
@@ -211,8 +225,8 @@ pub async fn is_taken(joining: &Joining<'_>, signed: &Signed) -> Result<bool, Jo
     }
 }
 
-/// Submits the request and waits for approvals, at most for `timeout`. After [`JoinError::NotYet`] or a broken connection,
-/// call it again with the same [`Signed`].
+/// Submits the request and waits for approvals, at most for `timeout`. After [`JoinError::NotYet`]
+/// or a broken connection, call it again with the same [`Signed`].
 pub async fn run(
     joining: &Joining<'_>,
     signed: &Signed,
@@ -228,7 +242,9 @@ pub async fn run(
     let mut status = match contact.admission(&subject).await {
         // An earlier run has submitted the request.
         Ok(status) => status,
-        Err(JoinError::Refused(JoinRefusal::NotFound)) => contact.request(joining.keys, &signed.envelope).await?,
+        Err(JoinError::Refused(JoinRefusal::NotFound)) => {
+            contact.request(joining.keys, &signed.envelope).await?
+        }
         Err(error) => return Err(error),
     };
     if status.admitted.is_none() {
@@ -271,8 +287,9 @@ fn checked(token: &InvitationToken, admitted: Admitted) -> Result<Admitted, Join
     }
 }
 
-/// Asks a member for the directive that excluded the site of `node`. The node's key must have signed
-/// `Directive::question_of_excluded`. Fails if the member does not answer, or knows no such directive.
+/// Asks a member for the directive that excluded the site of `node`. The node's key must have
+/// signed `Directive::question_of_excluded`. Fails if the member does not answer, or knows no such
+/// directive.
 pub async fn excluded_by(
     dialer: &Dialer,
     (addresses, pinned): (&[verbund_tls::Address], &Pinned),
@@ -280,12 +297,15 @@ pub async fn excluded_by(
     signature: &Der,
 ) -> Result<SignedDirective, JoinError> {
     let mut contact = Contact::connect(dialer, addresses, pinned).await?;
-    let (path, asked) = (format!("/join/v1/nodes/{node}/exclusion"), ExclusionRequest { signature: signature.clone() });
+    let (path, asked) = (
+        format!("/join/v1/nodes/{node}/exclusion"),
+        ExclusionRequest { signature: signature.clone() },
+    );
     contact.exchange("the request", Method::POST, &path, &asked).await
 }
 
-/// Asks a member whether `node` was removed. This needs no client certificate, because members reject that of a removed
-/// node. Fails if the member does not answer.
+/// Asks a member whether `node` was removed. This needs no client certificate, because members
+/// reject that of a removed node. Fails if the member does not answer.
 pub async fn was_removed(
     dialer: &Dialer,
     addresses: &[verbund_tls::Address],
@@ -298,22 +318,26 @@ pub async fn was_removed(
     Ok(membership.node == node && membership.removed)
 }
 
-/// Returns the time of a member's clock, in milliseconds since 1970. This does not need clocks that agree. Fails if the
-/// member does not answer.
+/// Returns the time of a member's clock, in milliseconds since 1970. This does not need clocks that
+/// agree. Fails if the member does not answer.
 pub async fn clock_of(
     dialer: &Dialer,
     addresses: &[verbund_tls::Address],
     pinned: &Pinned,
 ) -> Result<Millis, JoinError> {
-    let mut contact = Contact::over(dialer.dial_for_the_time(addresses, pinned, Alpn::Join).await?).await?;
+    let mut contact =
+        Contact::over(dialer.dial_for_the_time(addresses, pinned, Alpn::Join).await?).await?;
     let answer = contact.send("the time", Method::GET, "/join/v1/time", &()).await?;
-    let failed =
-        || JoinError::Exchange { what: "the time", reason: format!("status {} without a time", answer.status()) };
+    let failed = || JoinError::Exchange {
+        what: "the time",
+        reason: format!("status {} without a time", answer.status()),
+    };
     time_in(&answer).ok_or_else(failed)
 }
 
-/// Returns the time in the body of an answer. An earlier release does not have the route, so only its `Date` header is left.
-/// That header is less reliable: after a clock was set back, hyper repeats the later date until the clock reaches it.
+/// Returns the time in the body of an answer. An earlier release does not have the route, so only
+/// its `Date` header is left. That header is less reliable: after a clock was set back, hyper
+/// repeats the later date until the clock reaches it.
 fn time_in(answer: &Response<Bytes>) -> Option<Millis> {
     if answer.status() != StatusCode::NOT_FOUND {
         return serde_json::from_slice::<Time>(answer.body()).ok().map(|time| time.now);
@@ -323,8 +347,8 @@ fn time_in(answer: &Response<Bytes>) -> Option<Millis> {
     u64::try_from(date.timestamp().as_millisecond()).ok()
 }
 
-/// Exchanges revocation lists with a member. This needs no client certificate, because each list is signed. Fails if the
-/// member does not answer.
+/// Exchanges revocation lists with a member. This needs no client certificate, because each list is
+/// signed. Fails if the member does not answer.
 pub async fn exchange_lists(
     dialer: &Dialer,
     addresses: &[verbund_tls::Address],
@@ -332,7 +356,9 @@ pub async fn exchange_lists(
     message: &ListsMessage,
 ) -> Result<ListsMessage, JoinError> {
     let mut contact = Contact::connect(dialer, addresses, pinned).await?;
-    contact.exchange("the revocation lists", Method::POST, "/revocations/v1/exchange", message).await
+    contact
+        .exchange("the revocation lists", Method::POST, "/revocations/v1/exchange", message)
+        .await
 }
 
 struct Contact {
@@ -342,47 +368,70 @@ struct Contact {
 impl Contact {
     async fn dial(token: &InvitationToken, proxy: Option<Proxy>) -> Result<Self, JoinError> {
         let dialer = Dialer { proxy, ..Dialer::default() };
-        let addresses: Vec<_> = token.contacts.iter().filter_map(|a| a.authority().parse().ok()).collect();
+        let addresses: Vec<_> =
+            token.contacts.iter().filter_map(|a| a.authority().parse().ok()).collect();
         let pinned = Pinned { pin: Pin(token.pin), domain: None };
         let mut contact = Self::connect(&dialer, &addresses, &pinned).await?;
-        let hello: Hello = contact.exchange("the greeting", Method::GET, "/join/v1/hello", &()).await?;
+        let hello: Hello =
+            contact.exchange("the greeting", Method::GET, "/join/v1/hello", &()).await?;
         if hello.federation != token.federation {
-            return Err(JoinError::OtherFederation { found: hello.federation, wanted: token.federation });
+            return Err(JoinError::OtherFederation {
+                found: hello.federation,
+                wanted: token.federation,
+            });
         }
         Ok(contact)
     }
 
-    async fn connect(dialer: &Dialer, addresses: &[verbund_tls::Address], pinned: &Pinned) -> Result<Self, JoinError> {
+    async fn connect(
+        dialer: &Dialer,
+        addresses: &[verbund_tls::Address],
+        pinned: &Pinned,
+    ) -> Result<Self, JoinError> {
         Self::over(dialer.dial_pinned(addresses, pinned, Alpn::Join, None).await?).await
     }
 
     async fn over(line: PeerConnection) -> Result<Self, JoinError> {
-        let broken = |e: hyper::Error| JoinError::Exchange { what: "the greeting", reason: e.to_string() };
-        let (sender, connection) = http2::handshake(TokioExecutor::new(), TokioIo::new(line)).await.map_err(broken)?;
+        let broken =
+            |e: hyper::Error| JoinError::Exchange { what: "the greeting", reason: e.to_string() };
+        let (sender, connection) =
+            http2::handshake(TokioExecutor::new(), TokioIo::new(line)).await.map_err(broken)?;
         tokio::spawn(connection);
         Ok(Self { sender })
     }
 
     async fn admission(&mut self, subject: &Hash) -> Result<AdmissionStatus, JoinError> {
-        self.exchange("the admission", Method::GET, &format!("/join/v1/admissions/{subject}"), &()).await
+        self.exchange("the admission", Method::GET, &format!("/join/v1/admissions/{subject}"), &())
+            .await
     }
 
-    async fn request(&mut self, keys: &SiteKeys, envelope: &Envelope) -> Result<AdmissionStatus, JoinError> {
+    async fn request(
+        &mut self,
+        keys: &SiteKeys,
+        envelope: &Envelope,
+    ) -> Result<AdmissionStatus, JoinError> {
         let (challenge, answer) = self.prove_sealing_key(keys, envelope.key).await?;
         let request = JoinRequest { challenge, answer, envelope: envelope.clone() };
         self.exchange("the request", Method::POST, "/join/v1/request", &request).await
     }
 
-    async fn prove_sealing_key(&mut self, keys: &SiteKeys, invitation: KeyId) -> Result<(Hash, Hash), JoinError> {
+    async fn prove_sealing_key(
+        &mut self,
+        keys: &SiteKeys,
+        invitation: KeyId,
+    ) -> Result<(Hash, Hash), JoinError> {
         let opener = keys.sealing_key();
         let sealing_key: PublicKey = opener.public_key().clone();
         let wanted = ChallengeRequest { invitation, sealing_key };
-        let given: Challenge = self.exchange("the challenge", Method::POST, "/join/v1/challenge", &wanted).await?;
-        let opened = opener
-            .open(CHALLENGE_INFO, &given.id.0, &given.sealed.0)
-            .map_err(|e| JoinError::Keys { reason: format!("cannot open the contact's challenge: {e}") })?;
-        let answer = <[u8; 32]>::try_from(opened.as_slice())
-            .map_err(|_| JoinError::Exchange { what: "the challenge", reason: "its length is not 32 bytes".into() })?;
+        let given: Challenge =
+            self.exchange("the challenge", Method::POST, "/join/v1/challenge", &wanted).await?;
+        let opened = opener.open(CHALLENGE_INFO, &given.id.0, &given.sealed.0).map_err(|e| {
+            JoinError::Keys { reason: format!("cannot open the contact's challenge: {e}") }
+        })?;
+        let answer = <[u8; 32]>::try_from(opened.as_slice()).map_err(|_| JoinError::Exchange {
+            what: "the challenge",
+            reason: "its length is not 32 bytes".into(),
+        })?;
         Ok((given.id, Hash(answer)))
     }
 
@@ -427,9 +476,13 @@ impl Contact {
             .map_err(|e| failed(e.to_string()))?;
 
         let exchange = async {
-            let response = self.sender.send_request(request).await.map_err(|e| failed(e.to_string()))?;
+            let response =
+                self.sender.send_request(request).await.map_err(|e| failed(e.to_string()))?;
             let (head, body) = response.into_parts();
-            let body = Limited::new(body, MAX_MESSAGE).collect().await.map_err(|e| failed(e.to_string()))?;
+            let body = Limited::new(body, MAX_MESSAGE)
+                .collect()
+                .await
+                .map_err(|e| failed(e.to_string()))?;
             Ok::<_, JoinError>(Response::from_parts(head, body.to_bytes()))
         };
         tokio::time::timeout(EXCHANGE, exchange).await.map_err(|_| failed("timed out".into()))?
@@ -441,7 +494,8 @@ mod tests {
     use super::*;
 
     fn answer(status: StatusCode, body: &'static str) -> Response<Bytes> {
-        let answer = Response::builder().status(status).header(DATE, "Thu, 01 Jan 1970 01:00:00 GMT");
+        let answer =
+            Response::builder().status(status).header(DATE, "Thu, 01 Jan 1970 01:00:00 GMT");
         answer.body(Bytes::from(body)).unwrap()
     }
 

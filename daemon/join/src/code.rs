@@ -1,10 +1,11 @@
-//! The code that two people compare by telephone before a site is admitted. Its sixteen digits depend on the whole request
-//! and on the key of the person who joins.
+//! The code that two people compare by telephone before a site is admitted. Its sixteen digits
+//! depend on the whole request and on the key of the person who joins.
 //!
-//! The hash of a request covers the federation, the invitation and every key of the site. An attacker who has the
-//! invitation can get another request admitted only if it has the same digits, but can try any number of keys on their own
-//! machines. So each attempt is expensive: Argon2id, 64 MiB, 12 passes. 10^16 attempts take a graphics card some hundred
-//! thousand years, and an invitation is valid for a day.
+//! The hash of a request covers the federation, the invitation and every key of the site. An
+//! attacker who has the invitation can get another request admitted only if it has the same digits,
+//! but can try any number of keys on their own machines. So each attempt is expensive: Argon2id, 64
+//! MiB, 12 passes. 10^16 attempts take a graphics card some hundred thousand years, and an
+//! invitation is valid for a day.
 
 use std::fmt;
 use std::str::FromStr;
@@ -34,8 +35,8 @@ pub enum CodeError {
 }
 
 impl Code {
-    /// Calculates the code of a request, and of the key of the person who sends it, if there is one. This is slow on
-    /// purpose.
+    /// Calculates the code of a request, and of the key of the person who sends it, if there is
+    /// one. This is slow on purpose.
     pub fn of(request: &Hash, person: Option<&KeyId>) -> Result<Self, CodeError> {
         let failed = |error: argon2::Error| CodeError::Derive { reason: error.to_string() };
         let mut input = request.0.to_vec();
@@ -61,7 +62,8 @@ impl FromStr for Code {
     type Err = CodeError;
 
     fn from_str(text: &str) -> Result<Self, CodeError> {
-        let digits: String = text.chars().filter(|c| !c.is_whitespace() && !"-.".contains(*c)).collect();
+        let digits: String =
+            text.chars().filter(|c| !c.is_whitespace() && !"-.".contains(*c)).collect();
         if digits.len() == DIGITS && digits.bytes().all(|b| b.is_ascii_digit()) {
             return Ok(Self(digits));
         }
@@ -78,7 +80,10 @@ mod tests {
         let (request, person) = (Hash([7; 32]), KeyId(Hash([8; 32])));
         let code = Code::of(&request, Some(&person)).unwrap();
         assert_eq!(code.to_string().len(), 19, "{code}");
-        assert_eq!(code.to_string().parse::<Code>().unwrap(), Code::of(&request, Some(&person)).unwrap());
+        assert_eq!(
+            code.to_string().parse::<Code>().unwrap(),
+            Code::of(&request, Some(&person)).unwrap()
+        );
         let others = [
             Code::of(&request, None).unwrap(),
             Code::of(&request, Some(&KeyId(request))).unwrap(),
@@ -98,8 +103,14 @@ mod tests {
         for good in ["1234567890123456", "1234 5678 9012 3456", " 12-34-56 78.90 123456\n"] {
             assert_eq!(good.parse::<Code>().unwrap().to_string(), "1234 5678 9012 3456");
         }
-        for bad in ["", "1234", "1234 5678 9012 345", "1234 5678 9012 34567", "1234 5678 9012 345a", "١٢٣٤٥٦٧٨"]
-        {
+        for bad in [
+            "",
+            "1234",
+            "1234 5678 9012 345",
+            "1234 5678 9012 34567",
+            "1234 5678 9012 345a",
+            "١٢٣٤٥٦٧٨",
+        ] {
             assert!(bad.parse::<Code>().is_err(), "{bad}");
         }
     }

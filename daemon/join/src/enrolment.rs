@@ -1,5 +1,5 @@
-//! Data about a node's admission, in its data directory: the federation, the node's id, and the members to trust and call until
-//! the replicated state names them.
+//! Data about a node's admission, in its data directory: the federation, the node's id, and the
+//! members to trust and call until the replicated state names them.
 //!
 //! ```text
 //! DATA_DIR/enrolment.json   this file
@@ -54,13 +54,17 @@ pub enum EnrolmentError {
          answer"
     )]
     Waiting { dir: PathBuf },
-    #[error("{dir} already belongs to node {node} of federation {federation}; use another directory")]
+    #[error(
+        "{dir} already belongs to node {node} of federation {federation}; use another directory"
+    )]
     Exists { dir: PathBuf, federation: FederationId, node: NodeId },
     #[error("cannot access {path}: {source}")]
     Io { path: PathBuf, source: std::io::Error },
     #[error("{path} is damaged: {reason}. Restore it from a copy, or join as a new node")]
     Damaged { path: PathBuf, reason: String },
-    #[error("{path} has the hash {found}, but the federation is {wanted}, so the file was replaced; restore it")]
+    #[error(
+        "{path} has the hash {found}, but the federation is {wanted}, so the file was replaced; restore it"
+    )]
     OtherGenesis { path: PathBuf, found: FederationId, wanted: FederationId },
     #[error(transparent)]
     Genesis(#[from] GenesisError),
@@ -75,7 +79,8 @@ impl Enrolment {
         dir.join(ENROLMENT).exists()
     }
 
-    /// Writes the genesis document and the enrolment. Fails if `dir` already has an enrolment, or cannot be written.
+    /// Writes the genesis document and the enrolment. Fails if `dir` already has an enrolment, or
+    /// cannot be written.
     pub fn write(&self, dir: &Path, genesis: &[u8]) -> Result<(), EnrolmentError> {
         if let Ok((other, _)) = Self::read(dir) {
             let (federation, node) = (other.federation, other.node);
@@ -88,7 +93,8 @@ impl Enrolment {
         self.replace(dir)
     }
 
-    /// Returns the enrolment with the id that a survivor has in the federation generation that it founds.
+    /// Returns the enrolment with the id that a survivor has in the federation generation that it
+    /// founds.
     #[must_use]
     pub fn founded(self, founder: NodeId) -> Self {
         Self { node: founder, generation: founder.generation(), ..self }
@@ -101,14 +107,18 @@ impl Enrolment {
             .map_err(|error| EnrolmentError::Io { path, source: error.into() })
     }
 
-    /// Reads the enrolment and the bytes of the genesis document. Fails if one is missing or damaged, or if they do not
-    /// match.
+    /// Reads the enrolment and the bytes of the genesis document. Fails if one is missing or
+    /// damaged, or if they do not match.
     pub fn read(dir: &Path) -> Result<(Self, Vec<u8>), EnrolmentError> {
         let path = dir.join(ENROLMENT);
         let text = match fs::read(&path) {
             Err(e) if e.kind() == std::io::ErrorKind::NotFound => {
                 let (asked, dir) = (dir.join(REQUEST).exists(), dir.to_owned());
-                return Err(if asked { EnrolmentError::Waiting { dir } } else { EnrolmentError::None { dir } });
+                return Err(if asked {
+                    EnrolmentError::Waiting { dir }
+                } else {
+                    EnrolmentError::None { dir }
+                });
             }
             Err(source) => return Err(EnrolmentError::Io { path, source }),
             Ok(text) => text,
@@ -124,7 +134,8 @@ impl Enrolment {
         }
 
         let path = dir.join(GENESIS);
-        let genesis = fs::read(&path).map_err(|source| EnrolmentError::Io { path: path.clone(), source })?;
+        let genesis =
+            fs::read(&path).map_err(|source| EnrolmentError::Io { path: path.clone(), source })?;
         let (_, found) = Genesis::from_bytes(&genesis)?;
         if found != enrolment.federation {
             return Err(EnrolmentError::OtherGenesis { path, found, wanted: enrolment.federation });

@@ -10,8 +10,8 @@
 //!   GET  /join/v1/admissions/HASH  ──────────────────▶    approvals so far; finally node id, genesis and members
 //! ```
 //!
-//! The contact can refuse, delay or lie about progress, but cannot admit a site. That takes m coordinators, through the
-//! log.
+//! The contact can refuse, delay or lie about progress, but cannot admit a site. That takes m
+//! coordinators, through the log.
 //!
 //! **Never in this crate**: the decision to admit a site, consensus, or the store of the log.
 
@@ -29,7 +29,8 @@ use verbund_identity::key_id;
 use verbund_model::KeyId;
 use verbund_model::resource::Federation;
 
-/// Returns the approvals that count, which are those of current coordinators, with the coordinator's number in the set.
+/// Returns the approvals that count, which are those of current coordinators, with the
+/// coordinator's number in the set.
 #[must_use]
 pub fn counted(federation: &Federation, approvals: &BTreeSet<KeyId>) -> Vec<(usize, KeyId)> {
     let keys = (1..).zip(&federation.coordinators.keys).map(|(number, key)| (number, key_id(key)));

@@ -12,7 +12,8 @@ use verbund_texts::t;
 /// Maximum size of a message in bytes.
 pub const MAX_MESSAGE: usize = 1024 * 1024;
 
-/// Context of an encrypted challenge (HPKE `info`), so that nobody can have it decrypted as something else.
+/// Context of an encrypted challenge (HPKE `info`), so that nobody can have it decrypted as
+/// something else.
 pub const CHALLENGE_INFO: &[u8] = b"verbund.join.challenge.v1";
 
 /// The contact's federation.
@@ -106,8 +107,8 @@ pub struct ExclusionRequest {
     pub signature: Der,
 }
 
-/// The answer to the question whether a node was removed. Anyone may ask: ids are not secret, and no other endpoint
-/// accepts a removed node.
+/// The answer to the question whether a node was removed. Anyone may ask: ids are not secret, and
+/// no other endpoint accepts a removed node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Membership {

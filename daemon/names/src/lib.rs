@@ -4,8 +4,8 @@
 //! - [`update`] sends signed updates to the name server of a zone that somebody else runs.
 //! - [`probe`] asks a name server where a name leads, to check it.
 //!
-//! **Never in this crate**: recursion, zone transfers, or the decision where a workload runs. The daemon reads that
-//! from the replicated state, and passes it in.
+//! **Never in this crate**: recursion, zone transfers, or the decision where a workload runs. The
+//! daemon reads that from the replicated state, and passes it in.
 
 pub mod probe;
 pub mod server;

@@ -1,7 +1,7 @@
 //! Asks one name server where a name leads, as a resolver would.
 //!
-//! Other members choose the server's address, and anybody may answer. So TCP is used only after the server has answered
-//! over UDP, and no text of a response is passed on.
+//! Other members choose the server's address, and anybody may answer. So TCP is used only after the
+//! server has answered over UDP, and no text of a response is passed on.
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
@@ -24,7 +24,8 @@ const TIMEOUT: Duration = Duration::from_secs(2);
 const RESEND: Duration = Duration::from_millis(500);
 /// The most addresses that a server's name resolves to. A zone can list as many.
 const MAX_ADDRESSES: usize = 16;
-/// Size of the largest UDP response. The queries have no EDNS, so servers should stay below 512 bytes.
+/// Size of the largest UDP response. The queries have no EDNS, so servers should stay below 512
+/// bytes.
 const MAX_DATAGRAM: usize = 4096;
 
 /// An authoritative answer about a name.
@@ -53,13 +54,17 @@ pub enum Miss {
     NotAuthoritative,
 }
 
-/// Returns the addresses of `server`, which is `host:port`. Returns none if it cannot be resolved in time.
+/// Returns the addresses of `server`, which is `host:port`. Returns none if it cannot be resolved
+/// in time.
 pub async fn resolve(server: &str) -> BTreeSet<SocketAddr> {
-    let Ok(Ok(addresses)) = timeout(TIMEOUT, lookup_host(server)).await else { return BTreeSet::new() };
+    let Ok(Ok(addresses)) = timeout(TIMEOUT, lookup_host(server)).await else {
+        return BTreeSet::new();
+    };
     addresses.take(MAX_ADDRESSES).collect()
 }
 
-/// Returns false for addresses that reach many machines, or services of the local link such as a cloud's metadata.
+/// Returns false for addresses that reach many machines, or services of the local link such as a
+/// cloud's metadata.
 #[must_use]
 pub const fn is_server_address(address: IpAddr) -> bool {
     let address = address.to_canonical();
@@ -70,18 +75,24 @@ pub const fn is_server_address(address: IpAddr) -> bool {
     !(is_special || address.is_unspecified() || address.is_multicast())
 }
 
-/// Asks `server` for the addresses of `host`. With `with_marker`, also asks for the TXT record that signed updates write.
+/// Asks `server` for the addresses of `host`. With `with_marker`, also asks for the TXT record that
+/// signed updates write.
 pub async fn ask(server: SocketAddr, host: &HostName, with_marker: bool) -> Result<Answer, Miss> {
     if !is_server_address(server.ip()) {
         return Err(Miss::SpecialAddress);
     }
-    let any: IpAddr = if server.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
+    let any: IpAddr =
+        if server.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
     let socket = UdpSocket::bind((any, 0)).await.map_err(|_| Miss::NoRoute)?;
     socket.connect(server).await.map_err(|_| Miss::NoRoute)?;
     timeout(TIMEOUT, read_answer(&socket, host, with_marker)).await.unwrap_or(Err(Miss::Silent))
 }
 
-async fn read_answer(socket: &UdpSocket, host: &HostName, with_marker: bool) -> Result<Answer, Miss> {
+async fn read_answer(
+    socket: &UdpSocket,
+    host: &HostName,
+    with_marker: bool,
+) -> Result<Answer, Miss> {
     let mut answer = Answer::default();
     for kind in [RecordType::A, RecordType::AAAA] {
         for record in query(socket, wire::name(host), kind).await? {
@@ -96,7 +107,8 @@ async fn read_answer(socket: &UdpSocket, host: &HostName, with_marker: bool) -> 
             RData::TXT(text) => matches!(Marker::parse(text), Some(Marker::Written { .. })),
             _ => false,
         };
-        answer.has_marker = query(socket, Marker::name(host), RecordType::TXT).await?.iter().any(is_written);
+        answer.has_marker =
+            query(socket, Marker::name(host), RecordType::TXT).await?.iter().any(is_written);
     }
     Ok(answer)
 }
@@ -116,7 +128,8 @@ async fn query(socket: &UdpSocket, name: Name, kind: RecordType) -> Result<Vec<R
     }
 }
 
-/// Repeats the request until its response arrives. Returns `None` if the network reports an error, such as a closed port.
+/// Repeats the request until its response arrives. Returns `None` if the network reports an error,
+/// such as a closed port.
 async fn exchange(socket: &UdpSocket, request: &Message) -> Option<Message> {
     let bytes = request.to_vec().ok()?;
     let response = loop {
@@ -147,5 +160,6 @@ async fn receive(socket: &UdpSocket, request: &Message) -> Option<Message> {
 fn response_to(request: &Message, packet: &[u8]) -> Option<Message> {
     let response = Message::from_vec(packet).ok()?;
     let is_response = response.message_type == MessageType::Response;
-    (is_response && response.id == request.id && response.queries == request.queries).then_some(response)
+    (is_response && response.id == request.id && response.queries == request.queries)
+        .then_some(response)
 }

@@ -4,8 +4,8 @@
 //! listener ─▶ request (parses) ─▶ zone (looks up in a Directory) ─▶ response (encodes, truncates)
 //! ```
 //!
-//! hickory-proto parses and encodes the messages. The server around it is our own, because it only looks names up in a
-//! directory, and needs no zone files, transfers or recursion.
+//! hickory-proto parses and encodes the messages. The server around it is our own, because it only
+//! looks names up in a directory, and needs no zone files, transfers or recursion.
 
 mod listener;
 mod rate;

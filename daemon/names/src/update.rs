@@ -1,16 +1,19 @@
 //! Signed updates (RFC 2136, RFC 8945) for the primary name server of a zone.
 //!
-//! Every daemon with the key sends, and they do not coordinate. The TXT record `_verbund.HOST`, the marker, keeps them in
-//! order. It contains the position in the log of the last writer, and the addresses that Verbund wrote:
+//! Every daemon with the key sends, and they do not coordinate. The TXT record `_verbund.HOST`, the
+//! marker, keeps them in order. It contains the position in the log of the last writer, and the
+//! addresses that Verbund wrote:
 //!
 //! ```text
 //! _verbund.fach.example. TXT "federation=3fa9… generation=1 index=812 epoch=7" "192.0.2.10"
 //! ```
 //!
 //! - A sender does not write if the marker is newer than its own state.
-//! - Each update has the marker that its sender read as a prerequisite. If another sender was faster, it fails with NXRRSET.
+//! - Each update has the marker that its sender read as a prerequisite. If another sender was
+//!   faster, it fails with NXRRSET.
 //! - An update deletes only addresses that the marker lists.
-//! - The marker of a removed name stays, without addresses. Otherwise a late sender would create the name again.
+//! - The marker of a removed name stays, without addresses. Otherwise a late sender would create
+//!   the name again.
 
 mod change;
 mod fault;
@@ -46,13 +49,14 @@ impl Stamp {
 /// The records that a name should have.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// Empty while the workload has no active copy. The old addresses then stay, because resolvers would remember their
-    /// absence for the zone's negative TTL, which is often an hour.
+    /// Empty while the workload has no active copy. The old addresses then stay, because resolvers
+    /// would remember their absence for the zone's negative TTL, which is often an hour.
     pub addresses: BTreeSet<IpAddr>,
     pub ttl: u32,
     /// Epoch of the workload.
     pub epoch: u64,
-    /// Log index of the last change that may have affected the addresses. An older marker is replaced even if its addresses
-    /// are right. Otherwise, after a move and the move back, a late sender could still write the addresses in between.
+    /// Log index of the last change that may have affected the addresses. An older marker is
+    /// replaced even if its addresses are right. Otherwise, after a move and the move back, a late
+    /// sender could still write the addresses in between.
     pub changed: u64,
 }

@@ -35,7 +35,8 @@ pub fn code_name(code: ResponseCode) -> String {
     format!("{code:?}").to_uppercase()
 }
 
-/// Reads one message with its length in front (RFC 1035, 4.2.2). Fails if it has more than `limit` bytes.
+/// Reads one message with its length in front (RFC 1035, 4.2.2). Fails if it has more than `limit`
+/// bytes.
 pub async fn read_message(stream: &mut TcpStream, limit: u16) -> io::Result<Vec<u8>> {
     let length = stream.read_u16().await?;
     if length > limit {

@@ -1,8 +1,9 @@
 //! The common form of actions that can lose something.
 //!
-//! Such an action has two functions. `preview` reads the state, and returns the effects and the [`Risk`]s. `submit` takes
-//! that preview and the [`Loss`]es that the user has accepted, calls [`check`], and only then builds the command. So
-//! command line, web interface and portal cannot differ in what they refuse. [`crate::workloads::moves`] is the example.
+//! Such an action has two functions. `preview` reads the state, and returns the effects and the
+//! [`Risk`]s. `submit` takes that preview and the [`Loss`]es that the user has accepted, calls
+//! [`check`], and only then builds the command. So command line, web interface and portal cannot
+//! differ in what they refuse. [`crate::workloads::moves`] is the example.
 //!
 //! An action without risks is one function that returns a [`verbund_client::Change`].
 
@@ -49,7 +50,8 @@ pub trait Risk: Clone {
 /// The reason why an action was not carried out.
 #[derive(Debug)]
 pub enum SubmitError<R> {
-    /// The user has not accepted this risk. Nothing was sent. The caller knows how its users accept one.
+    /// The user has not accepted this risk. Nothing was sent. The caller knows how its users accept
+    /// one.
     NotAccepted(R),
     Failed(Failure),
 }

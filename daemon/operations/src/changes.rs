@@ -7,13 +7,16 @@ use verbund_model::resource::UserRole;
 use verbund_model::{Accepted, ClusterName, Command, OrgName, SiteName, UserId};
 use verbund_texts::t;
 
-/// Describes the outcome of a change. `approval` is the command that approves it, if it waits for other people.
+/// Describes the outcome of a change. `approval` is the command that approves it, if it waits for
+/// other people.
 #[must_use]
 pub fn outcome(about: &str, accepted: &Accepted, approval: Option<String>) -> String {
     match accepted {
         Accepted::Changed { version } => t!("done-changed", about = about, version = *version),
         Accepted::Unchanged { version } => t!("done-unchanged", about = about, version = *version),
-        Accepted::SessionOpened { until } => t!("done-session", until = verbund_texts::local(*until)),
+        Accepted::SessionOpened { until } => {
+            t!("done-session", until = verbund_texts::local(*until))
+        }
         Accepted::Admitted { node } => t!("done-admitted", about = about, node = node.to_string()),
         Accepted::Proven { until } => t!("done-proven", until = verbund_texts::local(*until)),
         Accepted::Waiting { subject, have, need } => {
@@ -33,13 +36,22 @@ pub fn change(about: String, command: Command) -> Change {
 #[must_use]
 pub fn cordon(name: ClusterName, cordoned: bool) -> Change {
     let cluster = name.to_string();
-    let about = if cordoned { t!("about-cordon", cluster = cluster) } else { t!("about-uncordon", cluster = cluster) };
+    let about = if cordoned {
+        t!("about-cordon", cluster = cluster)
+    } else {
+        t!("about-uncordon", cluster = cluster)
+    };
     change(about, Command::CordonCluster { name, cordoned })
 }
 
 /// Gives a user a role at these sites, or at all sites of the organisation if there are none.
 #[must_use]
-pub fn bind_role(organisation: OrgName, user: UserId, role: UserRole, sites: BTreeSet<SiteName>) -> Change {
+pub fn bind_role(
+    organisation: OrgName,
+    user: UserId,
+    role: UserRole,
+    sites: BTreeSet<SiteName>,
+) -> Change {
     let about = t!("about-bind-role", name = format!("{organisation}.{user}"));
     change(about, Command::BindRole { organisation, user, role, sites })
 }

@@ -1,9 +1,10 @@
-//! The operations behind the commands of `verbund`, as functions with typed results. The command line and the page each
-//! show the results in their own way.
+//! The operations behind the commands of `verbund`, as functions with typed results. The command
+//! line and the page each show the results in their own way.
 //!
 //! Functions report progress and warnings to `tell`, which the caller provides.
 //!
-//! **Never in this crate**: names and flags of commands, tables, questions to the user, standard output.
+//! **Never in this crate**: names and flags of commands, tables, questions to the user, standard
+//! output.
 
 pub mod action;
 pub mod audit;

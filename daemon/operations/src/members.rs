@@ -1,4 +1,5 @@
-//! Members and their common decisions: admission, users, coordinators, evidence, suspension and exclusion.
+//! Members and their common decisions: admission, users, coordinators, evidence, suspension and
+//! exclusion.
 
 pub mod admission;
 pub mod coordinators;

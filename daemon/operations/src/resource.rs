@@ -13,32 +13,43 @@ use crate::documents::prefix::HashPrefix;
 use crate::documents::values::{deletable, user_role};
 
 /// Returns the only resource of a kind whose name, a digest, begins with `prefix`.
-pub async fn by_prefix(client: &Client, kind: Kind, prefix: &HashPrefix) -> Result<Resource, Failure> {
+pub async fn by_prefix(
+    client: &Client,
+    kind: Kind,
+    prefix: &HashPrefix,
+) -> Result<Resource, Failure> {
     if let Some(whole) = prefix.whole() {
         let found = client.get(kind, &whole.to_string()).await?;
         return found.map(|read| read.value).ok_or_else(|| none(kind, &prefix.to_string()));
     }
     let all = client.list(kind).await?.value;
-    let mut fitting: Vec<Resource> = all.into_iter().filter(|r| prefix.fits(&r.metadata.name)).collect();
+    let mut fitting: Vec<Resource> =
+        all.into_iter().filter(|r| prefix.fits(&r.metadata.name)).collect();
     match (fitting.pop(), fitting.as_slice()) {
         (Some(only), []) => Ok(only),
         (None, _) => Err(none(kind, &prefix.to_string())),
         (Some(last), others) => {
-            let names = others.iter().chain([&last]).map(|r| r.metadata.name.clone()).collect::<Vec<_>>().join("\n  ");
+            let names = others
+                .iter()
+                .chain([&last])
+                .map(|r| r.metadata.name.clone())
+                .collect::<Vec<_>>()
+                .join("\n  ");
             Err(Failure::new(t!("resource-several", prefix = prefix.to_string()))
                 .remedy(t!("resource-several-remedy", names = names)))
         }
     }
 }
 
-/// Sorts resources by a field such as `metadata.created`: numbers by value, the rest as text, and resources without the
-/// field last.
+/// Sorts resources by a field such as `metadata.created`: numbers by value, the rest as text, and
+/// resources without the field last.
 pub fn sort(resources: &mut [Resource], field: &str) {
     let pointer = format!("/{}", field.trim_start_matches('.').replace('.', "/"));
     resources.sort_by_cached_key(|resource| {
         let whole = serde_json::to_value(resource).unwrap_or_default();
         let value = whole.pointer(&pointer).filter(|value| !value.is_null());
-        let text = value.map(|value| value.as_str().map_or_else(|| value.to_string(), str::to_owned));
+        let text =
+            value.map(|value| value.as_str().map_or_else(|| value.to_string(), str::to_owned));
         (value.is_none(), value.and_then(serde_json::Value::as_i64), text)
     });
 }
@@ -51,7 +62,8 @@ pub fn none(kind: Kind, name: &str) -> Failure {
         .of_kind(ProblemKind::NotFound)
 }
 
-/// Returns the same failure, with a hint if the name is that of a site's cluster, or of a cluster's site.
+/// Returns the same failure, with a hint if the name is that of a site's cluster, or of a cluster's
+/// site.
 pub async fn missing(client: &Client, kind: Kind, name: &str) -> Failure {
     let failure = none(kind, name);
     match client.other_kind(kind, name).await {
@@ -63,23 +75,32 @@ pub async fn missing(client: &Client, kind: Kind, name: &str) -> Failure {
 /// Returns the command that deletes a resource. Fails if the kind has none.
 pub fn deletion(kind: Kind, name: &str) -> Result<Command, Failure> {
     let user = || -> Result<(OrgName, UserId), Failure> {
-        let (organisation, user) =
-            name.split_once('.').ok_or_else(|| Failure::usage(t!("delete-user-name", name = name)))?;
+        let (organisation, user) = name
+            .split_once('.')
+            .ok_or_else(|| Failure::usage(t!("delete-user-name", name = name)))?;
         Ok((organisation.parse()?, user.parse()?))
     };
     match kind {
         Kind::CatalogueEntry => Ok(Command::DeleteCatalogueEntry { name: name.parse()? }),
-        Kind::Policy => Ok(Command::Propose { action: Action::DeletePolicy { name: name.parse()? } }),
+        Kind::Policy => {
+            Ok(Command::Propose { action: Action::DeletePolicy { name: name.parse()? } })
+        }
         Kind::Invitation => Ok(Command::RevokeInvitation { invitation: name.parse()? }),
         Kind::Node => Ok(Command::RemoveNode { node: name.parse()? }),
         Kind::User => user().map(|(organisation, user)| Command::DeleteUser { organisation, user }),
         Kind::RoleBinding => {
-            let (whole, role) =
-                name.rsplit_once('.').ok_or_else(|| Failure::usage(t!("delete-user-name", name = name)))?;
-            let (organisation, user) =
-                whole.split_once('.').ok_or_else(|| Failure::usage(t!("delete-user-name", name = name)))?;
+            let (whole, role) = name
+                .rsplit_once('.')
+                .ok_or_else(|| Failure::usage(t!("delete-user-name", name = name)))?;
+            let (organisation, user) = whole
+                .split_once('.')
+                .ok_or_else(|| Failure::usage(t!("delete-user-name", name = name)))?;
             let role = user_role(role).map_err(Failure::usage)?;
-            Ok(Command::UnbindRole { organisation: organisation.parse()?, user: user.parse()?, role })
+            Ok(Command::UnbindRole {
+                organisation: organisation.parse()?,
+                user: user.parse()?,
+                role,
+            })
         }
         Kind::Workload => Ok(Command::DeleteWorkload { name: name.parse()? }),
         Kind::Order => Ok(Command::Order { name: name.parse()?, step: OrderStep::End {} }),
@@ -90,22 +111,27 @@ pub fn deletion(kind: Kind, name: &str) -> Result<Command, Failure> {
         Kind::Change => Ok(Command::CloseChange { name: name.parse()?, review: String::new() }),
         Kind::Incident => Ok(Command::CloseIncident { name: name.parse()? }),
         Kind::LicenceVeto => {
-            let (site, workload) =
-                name.split_once('.').ok_or_else(|| Failure::usage(t!("delete-veto-name", name = name)))?;
+            let (site, workload) = name
+                .split_once('.')
+                .ok_or_else(|| Failure::usage(t!("delete-veto-name", name = name)))?;
             Ok(Command::LiftLicenceVeto { site: site.parse()?, workload: workload.parse()? })
         }
         Kind::Secret => {
-            let (workload, secret) =
-                name.split_once('.').ok_or_else(|| Failure::usage(t!("delete-secret-name", name = name)))?;
+            let (workload, secret) = name
+                .split_once('.')
+                .ok_or_else(|| Failure::usage(t!("delete-secret-name", name = name)))?;
             Ok(Command::DeleteSecret { workload: workload.parse()?, name: secret.parse()? })
         }
-        kind if kind.written_from().is_some() => Ok(Command::Delete { kind, name: name.to_owned() }),
+        kind if kind.written_from().is_some() => {
+            Ok(Command::Delete { kind, name: name.to_owned() })
+        }
         _ => Err(Failure::usage(t!("delete-not-possible", kind = kind.plural()))
             .remedy(t!("delete-not-possible-remedy", kinds = listed(deletable())))),
     }
 }
 
-/// Returns true for kinds whose names are digests. Tables and messages show only the beginning of these.
+/// Returns true for kinds whose names are digests. Tables and messages show only the beginning of
+/// these.
 #[must_use]
 pub const fn is_digest(kind: Kind) -> bool {
     matches!(kind, Kind::Key | Kind::Invitation | Kind::Admission | Kind::Proposal)
@@ -128,12 +154,16 @@ mod tests {
             }))
             .unwrap()
         };
-        let mut all = vec![resource("a", json!(10)), resource("b", json!(null)), resource("c", json!(9))];
+        let mut all =
+            vec![resource("a", json!(10)), resource("b", json!(null)), resource("c", json!(9))];
         let mut names = |field: &str| {
             sort(&mut all, field);
             all.iter().map(|one| one.metadata.name.clone()).collect::<String>()
         };
-        assert_eq!((names("spec.priority"), names(".metadata.name")), ("cab".to_owned(), "abc".to_owned()));
+        assert_eq!(
+            (names("spec.priority"), names(".metadata.name")),
+            ("cab".to_owned(), "abc".to_owned())
+        );
     }
 
     #[test]

@@ -46,14 +46,16 @@ pub struct Elsewhere {
 
 impl Elsewhere {
     fn issue(&self) -> StatusIssue {
-        let [text, plain] = [notice, words].map(|say| format!("{}: {}", self.site, say(&self.alarm)));
+        let [text, plain] =
+            [notice, words].map(|say| format!("{}: {}", self.site, say(&self.alarm)));
         let plain = Some(plain);
-        StatusIssue { text, plain, ..StatusIssue::told(true, &self.alarm) }.about(Kind::Site, &self.site)
+        StatusIssue { text, plain, ..StatusIssue::told(true, &self.alarm) }
+            .about(Kind::Site, &self.site)
     }
 }
 
-/// Returns the alarms of other sites that are not reported here. Several sites may report the same about one node, each
-/// in its own words.
+/// Returns the alarms of other sites that are not reported here. Several sites may report the same
+/// about one node, each in its own words.
 pub fn elsewhere(here: &Status, others: &[Status]) -> Vec<Elsewhere> {
     let mut all: Vec<Elsewhere> = Vec::new();
     // Leave out excluded sites, because their alarms do not concern those that stay.
@@ -64,7 +66,9 @@ pub fn elsewhere(here: &Status, others: &[Status]) -> Vec<Elsewhere> {
     all.extend(others.iter().filter(takes_part).find_map(|other| later_generation(here, other)));
     for other in others.iter().filter(takes_part) {
         // A site without a quorum does not learn that the workloads have moved.
-        let counts = |alarm: &&Notice| alarm.name != GENERATION_ENDED && (other.quorum.held || alarm.name != NO_LEASE);
+        let counts = |alarm: &&Notice| {
+            alarm.name != GENERATION_ENDED && (other.quorum.held || alarm.name != NO_LEASE)
+        };
         for alarm in other.alarms.iter().filter(counts) {
             let same = |told: &Notice| {
                 let one = told.subject.is_some() && told.subject == alarm.subject;
@@ -78,16 +82,19 @@ pub fn elsewhere(here: &Status, others: &[Status]) -> Vec<Elsewhere> {
     all
 }
 
-/// Returns an alarm if `other` shows that a recovery has ended the generation of the node that answers.
+/// Returns an alarm if `other` shows that a recovery has ended the generation of the node that
+/// answers.
 fn later_generation(here: &Status, other: &Status) -> Option<Elsewhere> {
     // A new node has the state of an earlier generation until it has caught up.
     let old = here.node.map_or(here.federation.generation, verbund_model::NodeId::generation);
     let new = other.federation.generation;
 
     (new > old).then(|| {
-        let say = || t!("recover-generation-ended", site = here.site.to_string(), old = old, new = new);
+        let say =
+            || t!("recover-generation-ended", site = here.site.to_string(), old = old, new = new);
         let message = verbund_texts::both(say);
-        let alarm = Notice { name: GENERATION_ENDED.to_owned(), since: other.now, subject: None, message };
+        let alarm =
+            Notice { name: GENERATION_ENDED.to_owned(), since: other.now, subject: None, message };
         Elsewhere { site: other.site.clone(), alarm }
     })
 }
@@ -99,7 +106,8 @@ pub struct StatusIssue {
     pub bad: bool,
     /// The problem and its remedy.
     pub text: String,
-    /// The text for the page, if that differs: without the name under which the manual lists it, or without a command.
+    /// The text for the page, if that differs: without the name under which the manual lists it, or
+    /// without a command.
     pub plain: Option<String>,
     /// The resource that it concerns, if there is one.
     pub about: Option<(Kind, String)>,
@@ -115,7 +123,11 @@ impl StatusIssue {
     }
 
     fn told(bad: bool, told: &Notice) -> Self {
-        Self { name: Some(told.name.clone()), plain: Some(words(told)), ..Self::new(bad, notice(told)) }
+        Self {
+            name: Some(told.name.clone()),
+            plain: Some(words(told)),
+            ..Self::new(bad, notice(told))
+        }
     }
 
     fn wrong(text: String) -> Self {
@@ -142,13 +154,14 @@ impl StatusIssue {
     }
 }
 
-/// Returns everything that needs attention, the worst first. It comes from the status of the site that answers, from
-/// those of other sites, and from placements.
+/// Returns everything that needs attention, the worst first. It comes from the status of the site
+/// that answers, from those of other sites, and from placements.
 pub async fn assess(lists: &impl Lists, status: &Status, others: &[Status]) -> Vec<StatusIssue> {
     judge(status, &elsewhere(status, others), placings::issues(lists, status).await)
 }
 
-/// Returns true if the site that answers was excluded. What was waiting there then no longer waits for its users.
+/// Returns true if the site that answers was excluded. What was waiting there then no longer waits
+/// for its users.
 #[must_use]
 pub fn is_excluded(status: &Status) -> bool {
     status.alarms.iter().any(|alarm| alarm.name == EXCLUDED)
@@ -157,31 +170,49 @@ pub fn is_excluded(status: &Status) -> bool {
 /// Returns true if no writes would be possible without this site, because its votes are needed.
 #[must_use]
 pub fn stops_writes(status: &Status, site: &SiteStatus) -> bool {
-    let votes = site.nodes.iter().filter(|node| status.voters.contains(&node.node) && status.answers(node)).count();
+    let votes = site
+        .nodes
+        .iter()
+        .filter(|node| status.voters.contains(&node.node) && status.answers(node))
+        .count();
     votes > 0
         && status.quorum.held
         && (status.quorum.reachable as usize).saturating_sub(votes) < status.quorum.needed as usize
 }
 
-/// Returns an exclusion that waits for the reader's signature. Until that is decided, not all is well.
+/// Returns an exclusion that waits for the reader's signature. Until that is decided, not all is
+/// well.
 #[must_use]
 pub fn to_sign(waiting: &Waiting) -> Option<StatusIssue> {
     let waits = waiting.proposals.iter().find(|one| one.urgent && one.mine)?;
-    Some(StatusIssue::wrong(t!("status-exclusion-waits", what = waits.line())).about(Kind::Proposal, &waits.name))
+    Some(
+        StatusIssue::wrong(t!("status-exclusion-waits", what = waits.line()))
+            .about(Kind::Proposal, &waits.name),
+    )
 }
 
-/// Returns an issue if somebody has reported the reader's key as lost. The report ends once the reader proves the key.
+/// Returns an issue if somebody has reported the reader's key as lost. The report ends once the
+/// reader proves the key.
 #[must_use]
 pub fn to_prove(status: &Status, own: Option<KeyId>) -> Option<StatusIssue> {
     let own = format!("key {}", own?.0.short());
-    let is_own = |alarm: &&Notice| alarm.name == DECLARED_LOST && alarm.subject.as_deref() == Some(own.as_str());
+    let is_own = |alarm: &&Notice| {
+        alarm.name == DECLARED_LOST && alarm.subject.as_deref() == Some(own.as_str())
+    };
     let told = status.alarms.iter().find(is_own)?;
-    Some(StatusIssue { name: Some(told.name.clone()), ..StatusIssue::wrong(t!("status-own-key-lost")) })
+    Some(StatusIssue {
+        name: Some(told.name.clone()),
+        ..StatusIssue::wrong(t!("status-own-key-lost"))
+    })
 }
 
 /// Returns everything that needs attention, the worst first.
 #[must_use]
-pub fn judge(status: &Status, elsewhere: &[Elsewhere], placings: Vec<StatusIssue>) -> Vec<StatusIssue> {
+pub fn judge(
+    status: &Status,
+    elsewhere: &[Elsewhere],
+    placings: Vec<StatusIssue>,
+) -> Vec<StatusIssue> {
     let mut issues = issues(status, verbund_client::now());
     issues.extend(elsewhere.iter().map(Elsewhere::issue));
     // A node without a state knows no placements, and what an excluded site knows is outdated.
@@ -189,7 +220,8 @@ pub fn judge(status: &Status, elsewhere: &[Elsewhere], placings: Vec<StatusIssue
         issues.extend(placings);
     }
 
-    // An ended generation makes all other advice wrong. But it is only another site's word, so it must not hide anything.
+    // An ended generation makes all other advice wrong. But it is only another site's word, so it
+    // must not hide anything.
     issues.sort_by_key(|issue| (issue.name.as_deref() != Some(GENERATION_ENDED), !issue.bad));
     issues
 }
@@ -216,26 +248,37 @@ pub fn words(notice: &Notice) -> String {
     t!("status-words", text = text(notice), since = local(notice.since))
 }
 
-/// Returns a warning or an alarm in one line, with the name under which the manual lists it, in the language of the process.
+/// Returns a warning or an alarm in one line, with the name under which the manual lists it, in the
+/// language of the process.
 pub fn notice(notice: &Notice) -> String {
     // A kind and a name, such as `site nord`.
     let named = |subject: &String| {
-        let resource = subject.split_once(' ').and_then(|(kind, name)| Some((kind.parse().ok()?, name.to_owned())));
-        resource.map_or_else(|| subject.clone(), |(kind, name)| phrase(&Phrase::Resource(kind, name)))
+        let resource = subject
+            .split_once(' ')
+            .and_then(|(kind, name)| Some((kind.parse().ok()?, name.to_owned())));
+        resource
+            .map_or_else(|| subject.clone(), |(kind, name)| phrase(&Phrase::Resource(kind, name)))
     };
-    let subject = notice.subject.as_ref().map(|subject| format!(" {}", named(subject))).unwrap_or_default();
-    t!("status-notice", name = format!("{}{subject}", notice.name), text = text(notice), since = local(notice.since))
+    let subject =
+        notice.subject.as_ref().map(|subject| format!(" {}", named(subject))).unwrap_or_default();
+    t!(
+        "status-notice",
+        name = format!("{}{subject}", notice.name),
+        text = text(notice),
+        since = local(notice.since)
+    )
 }
 
 /// Returns the issues in the status of the node that answers. `now` is the time of our own clock.
 #[must_use]
 pub fn issues(status: &Status, now: u64) -> Vec<StatusIssue> {
-    // The other sites have excluded this one, so they no longer answer it. Report only that, because it causes the
-    // other issues.
+    // The other sites have excluded this one, so they no longer answer it. Report only that,
+    // because it causes the other issues.
     if let Some(alarm) = status.alarms.iter().find(|alarm| alarm.name == EXCLUDED) {
         return vec![StatusIssue::told(true, alarm)];
     }
-    let mut all: Vec<StatusIssue> = status.alarms.iter().map(|alarm| StatusIssue::told(true, alarm)).collect();
+    let mut all: Vec<StatusIssue> =
+        status.alarms.iter().map(|alarm| StatusIssue::told(true, alarm)).collect();
     let mut add = |bad, text| all.push(StatusIssue::new(bad, text));
     let quorum = &status.quorum;
     let lost = quorum.reachable < quorum.needed;
@@ -337,7 +380,10 @@ mod tests {
             message: verbund_texts::Localised::new("ausgeschlossen", "this site is excluded"),
         });
         let found = issues(&status, status.now);
-        assert!(found.len() == 1 && found[0].bad && found[0].text.contains("this site is excluded"), "{found:?}");
+        assert!(
+            found.len() == 1 && found[0].bad && found[0].text.contains("this site is excluded"),
+            "{found:?}"
+        );
     }
 
     #[test]
@@ -355,7 +401,8 @@ mod tests {
         west.alarms.push(alarm("fork"));
         let found = elsewhere(&here, &[sued.clone(), west.clone()]);
         assert_eq!(found.len(), 1, "{found:?}");
-        // Sites describe the same alarm of a node in different words. Alarms of two nodes are two alarms.
+        // Sites describe the same alarm of a node in different words. Alarms of two nodes are two
+        // alarms.
         let of = |node: &str, words: &str| Notice {
             subject: Some(format!("node {node}")),
             message: verbund_texts::Localised::new(words, words),
@@ -366,7 +413,10 @@ mod tests {
         let other = elsewhere(&here, &[sued, west]);
         assert!(other.len() == 1 && other[0].site.to_string() == "west", "{other:?}");
         let issue = found[0].issue();
-        assert!(issue.bad && issue.text.starts_with("sued: ") && issue.text.contains("full"), "{issue:?}");
+        assert!(
+            issue.bad && issue.text.starts_with("sued: ") && issue.text.contains("full"),
+            "{issue:?}"
+        );
     }
 
     #[test]
@@ -386,10 +436,16 @@ mod tests {
         (sued.site, sued.federation.generation) = ("sued".parse().unwrap(), 1);
         here.quorum.reachable = 1;
         let found = judge(&here, &elsewhere(&here, std::slice::from_ref(&sued)), Vec::new());
-        assert!(found.len() > 1 && found[0].bad && found[0].text.contains("can run twice"), "{found:?}");
+        assert!(
+            found.len() > 1 && found[0].bad && found[0].text.contains("can run twice"),
+            "{found:?}"
+        );
 
         here.node = Some(verbund_model::NodeId::mint(1, 2));
-        assert!(elsewhere(&here, &[sued]).is_empty(), "a node of the new generation is only catching up");
+        assert!(
+            elsewhere(&here, &[sued]).is_empty(),
+            "a node of the new generation is only catching up"
+        );
     }
 
     #[test]
@@ -399,12 +455,16 @@ mod tests {
         // After an exclusion, only one node votes, and the other one is a learner.
         (status.quorum.voters, status.quorum.reachable, status.quorum.needed) = (1, 1, 1);
         status.voters = [verbund_model::NodeId(1)].into();
-        assert!(stops_writes(&status, &status.sites[0]) && !stops_writes(&status, &status.sites[1]));
+        assert!(
+            stops_writes(&status, &status.sites[0]) && !stops_writes(&status, &status.sites[1])
+        );
     }
 
     #[test]
     fn new_node_without_state_does_not_count_as_removed() {
-        let texts = |status: &Status| issues(status, 1_000_000).into_iter().map(|issue| issue.text).collect::<String>();
+        let texts = |status: &Status| {
+            issues(status, 1_000_000).into_iter().map(|issue| issue.text).collect::<String>()
+        };
         let mut status = status();
         status.node = Some(verbund_model::NodeId(4));
         assert!(texts(&status).contains("removed permanently"), "{}", texts(&status));
@@ -415,9 +475,18 @@ mod tests {
     #[test]
     fn notices_are_translated_completely() {
         let message = verbund_texts::Localised::new("Die Uhr geht vor", "the clock is ahead");
-        let told = Notice { name: "clock-ahead".to_owned(), since: 1, subject: Some("node 0.3".to_owned()), message };
-        assert!(verbund_texts::within(Lang::De, || notice(&told)).contains("clock-ahead Knoten 0.3: "));
-        assert!(verbund_texts::within(Lang::En, || notice(&told)).contains("clock-ahead node 0.3: "));
+        let told = Notice {
+            name: "clock-ahead".to_owned(),
+            since: 1,
+            subject: Some("node 0.3".to_owned()),
+            message,
+        };
+        assert!(
+            verbund_texts::within(Lang::De, || notice(&told)).contains("clock-ahead Knoten 0.3: ")
+        );
+        assert!(
+            verbund_texts::within(Lang::En, || notice(&told)).contains("clock-ahead node 0.3: ")
+        );
     }
 
     #[test]
@@ -433,7 +502,11 @@ mod tests {
         assert_eq!(bad(|s| s.role = Role::Halted), Exit::CheckFailed);
         assert_eq!(bad(|s| s.certificate_not_after = Some(999_999)), Exit::CheckFailed);
         assert_eq!(bad(|s| s.certificate_not_after = Some(1_000_001)), Exit::Warnings);
-        assert_eq!(bad(|s| s.sites[1].nodes[0].connected = false), Exit::Ok, "the node answered 40 ms ago");
+        assert_eq!(
+            bad(|s| s.sites[1].nodes[0].connected = false),
+            Exit::Ok,
+            "the node answered 40 ms ago"
+        );
         assert_eq!(
             bad(|s| {
                 s.sites[1].nodes[0].connected = false;

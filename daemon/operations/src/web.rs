@@ -11,8 +11,13 @@ use verbund_model::HostName;
 use verbund_texts::t;
 use verbund_tls::{Proxy, ProxyAuth};
 
-/// Returns the settings of a proxy. Fails if its address or one of the exceptions has the wrong form.
-pub fn proxy(address: &str, credentials: Option<PathBuf>, except: &[String]) -> Result<Proxy, Failure> {
+/// Returns the settings of a proxy. Fails if its address or one of the exceptions has the wrong
+/// form.
+pub fn proxy(
+    address: &str,
+    credentials: Option<PathBuf>,
+    except: &[String],
+) -> Result<Proxy, Failure> {
     // The text is not quoted, because a URL may contain a password.
     let address = address.parse().map_err(|_| Failure::usage(t!("web-proxy-address")))?;
 
@@ -20,7 +25,9 @@ pub fn proxy(address: &str, credentials: Option<PathBuf>, except: &[String]) -> 
         let host = text.trim().to_ascii_lowercase();
         match host.parse::<IpAddr>() {
             Ok(address) => Ok(address.to_string()),
-            Err(_) if host.strip_prefix('.').unwrap_or(&host).parse::<HostName>().is_ok() => Ok(host),
+            Err(_) if host.strip_prefix('.').unwrap_or(&host).parse::<HostName>().is_ok() => {
+                Ok(host)
+            }
             Err(_) => Err(Failure::usage(t!("web-proxy-except", got = text.as_str()))),
         }
     };
@@ -29,7 +36,8 @@ pub fn proxy(address: &str, credentials: Option<PathBuf>, except: &[String]) -> 
     Ok(Proxy { address, auth: credentials.map(ProxyAuth::from_file), except })
 }
 
-/// A client that trusts the certification authorities of this machine. It opens a new connection for each request.
+/// A client that trusts the certification authorities of this machine. It opens a new connection
+/// for each request.
 #[derive(Clone)]
 pub struct WebClient {
     http: reqwest::Client,
@@ -42,21 +50,28 @@ impl WebClient {
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
 
-        let http = verbund_tls::web::client(roots, proxy.as_ref())?.pool_max_idle_per_host(0).build()?;
+        let http =
+            verbund_tls::web::client(roots, proxy.as_ref())?.pool_max_idle_per_host(0).build()?;
         Ok(Self { http, proxy })
     }
 
-    /// Sends a request. Fails with the reason, which never contains the URL, because its path may be a secret.
+    /// Sends a request. Fails with the reason, which never contains the URL, because its path may
+    /// be a secret.
     pub async fn send(&self, request: Request) -> Result<Response, String> {
         let url = request.url().clone();
-        self.http.execute(request).await.map_err(|error| self.explain(&url, first_cause(&error.without_url())))
+        self.http
+            .execute(request)
+            .await
+            .map_err(|error| self.explain(&url, first_cause(&error.without_url())))
     }
 
     /// Adds the proxy to the reason for a failure, if requests for `url` go through it.
     #[must_use]
     pub fn explain(&self, url: &Url, reason: String) -> String {
         match self.proxy.as_ref().filter(|proxy| proxy.carries(url)) {
-            Some(proxy) => t!("web-through-proxy", reason = reason, proxy = proxy.address.to_string()),
+            Some(proxy) => {
+                t!("web-through-proxy", reason = reason, proxy = proxy.address.to_string())
+            }
             None => reason,
         }
     }
@@ -73,7 +88,9 @@ mod tests {
 
     #[test]
     fn exception_must_be_a_host_or_a_domain() {
-        let except = |host: &str| proxy("proxy.example:3128", None, &[host.to_owned()]).map(|proxy| proxy.except);
+        let except = |host: &str| {
+            proxy("proxy.example:3128", None, &[host.to_owned()]).map(|proxy| proxy.except)
+        };
 
         assert_eq!(except(" .Nord.example").unwrap(), [".nord.example"]);
         assert_eq!(except("2001:DB8:0::1").unwrap(), ["2001:db8::1"]);
@@ -91,7 +108,8 @@ mod tests {
     #[test]
     fn missing_password_file_is_reported_at_once() {
         let file = tempfile::tempdir().unwrap().path().join("proxy-login");
-        let refused = WebClient::new(proxy("proxy.example:3128", Some(file), &[]).ok()).err().unwrap();
+        let refused =
+            WebClient::new(proxy("proxy.example:3128", Some(file), &[]).ok()).err().unwrap();
         assert!(refused.problem().contains("proxy-login"));
     }
 }

@@ -1,4 +1,5 @@
-//! Workloads and the clusters that run them: applying, moving, draining, and what a user needs to know before.
+//! Workloads and the clusters that run them: applying, moving, draining, and what a user needs to
+//! know before.
 
 pub mod apply;
 pub mod cluster;

@@ -18,7 +18,8 @@ use crate::exchange::{JSON, Reply};
 use crate::routing::handler;
 
 pub fn routes() -> Router {
-    let describe = |_| async { Ok(Reply::bytes(StatusCode::OK, JSON, DOCUMENT.to_string().into())) };
+    let describe =
+        |_| async { Ok(Reply::bytes(StatusCode::OK, JSON, DOCUMENT.to_string().into())) };
     let end = |call| orders::step(call, |_| Ok(OrderStep::End {}));
     let mut router = Router::new()
         .route("/v1/openapi.json", get(handler(describe)))
@@ -27,11 +28,15 @@ pub fn routes() -> Router {
         .route("/v1/statements", get(handler(lists::statements)));
     let mut by_name = vec![
         ("/v1/catalogue", get(handler(lists::service))),
-        ("/v1/orders", get(handler(orders::get)).patch(handler(orders::change)).delete(handler(end))),
+        (
+            "/v1/orders",
+            get(handler(orders::get)).patch(handler(orders::change)).delete(handler(end)),
+        ),
     ];
 
     for (path, kind) in [("/v1/incidents", Kind::Incident), ("/v1/changes", Kind::Change)] {
-        let (list, open) = (move |call| tickets::list(call, kind), move |call| tickets::open(call, kind));
+        let (list, open) =
+            (move |call| tickets::list(call, kind), move |call| tickets::open(call, kind));
         router = router.route(path, get(handler(list)).post(handler(open)));
         by_name.push((path, delete(handler(move |call| tickets::close(call, kind)))));
     }
@@ -43,7 +48,9 @@ pub fn routes() -> Router {
 
     // An empty name gets the same answer as any other invalid name.
     for (path, methods) in by_name {
-        router = router.route(&format!("{path}/"), methods.clone()).route(&format!("{path}/{{name}}"), methods);
+        router = router
+            .route(&format!("{path}/"), methods.clone())
+            .route(&format!("{path}/{{name}}"), methods);
     }
     router
 }

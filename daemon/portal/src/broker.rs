@@ -1,7 +1,8 @@
-//! The Open Service Broker API 2.17 below `/v2`. An instance is an order, and each binding returns its access data.
+//! The Open Service Broker API 2.17 below `/v2`. An instance is an order, and each binding returns
+//! its access data.
 //!
-//! The broker matches its paths itself. The names of stored orders are hashes of ids as they were sent, and axum would
-//! decode those ids.
+//! The broker matches its paths itself. The names of stored orders are hashes of ids as they were
+//! sent, and axum would decode those ids.
 
 mod catalog;
 
@@ -76,7 +77,8 @@ fn accepted(operation: &str) -> Reply {
 }
 
 fn required<T: AsRef<str>>(field: &str, value: Option<T>) -> Result<T, Failure> {
-    let missing = || Failure::new(t!("document-missing", field = field)).of_kind(ProblemKind::Malformed);
+    let missing =
+        || Failure::new(t!("document-missing", field = field)).of_kind(ProblemKind::Malformed);
     value.filter(|value| !value.as_ref().is_empty()).ok_or_else(missing)
 }
 
@@ -97,8 +99,15 @@ pub async fn answer(call: Arc<Call>) -> Result<Reply, Failure> {
     };
 
     let instance = Instance::read(&call, id).await?;
-    if method != "GET" && rest.is_empty() && instance.parameter("accepts_incomplete").as_deref() != Some("true") {
-        return Ok(refusal(Status::UNPROCESSABLE_ENTITY, Some("AsyncRequired"), &t!("broker-async")));
+    if method != "GET"
+        && rest.is_empty()
+        && instance.parameter("accepts_incomplete").as_deref() != Some("true")
+    {
+        return Ok(refusal(
+            Status::UNPROCESSABLE_ENTITY,
+            Some("AsyncRequired"),
+            &t!("broker-async"),
+        ));
     }
     if method == "DELETE" {
         ["service_id", "plan_id"]
@@ -127,9 +136,14 @@ struct Instance<'a> {
 impl<'a> Instance<'a> {
     async fn read(call: &'a Call, id: &str) -> Result<Self, Failure> {
         let (caller, client) = (&call.caller, call.client());
-        let hash = sha256(format!("{}\n{}\n{id}", caller.organisation, caller.name).as_bytes()).to_string();
+        let hash = sha256(format!("{}\n{}\n{id}", caller.organisation, caller.name).as_bytes())
+            .to_string();
         let name: OrderName = format!("osb-{hash:.32}").parse()?;
-        let found = client.get(Kind::Order, name.as_str()).await?.map(|read| Found::of(&read.value)).transpose()?;
+        let found = client
+            .get(Kind::Order, name.as_str())
+            .await?
+            .map(|read| Found::of(&read.value))
+            .transpose()?;
         let mut found = found.filter(|found| found.order.customer == caller.organisation);
         if let Some(Found { order, .. }) = &found
             && !call.shows_version(&order.entry, Some(&order.version)).await
@@ -152,13 +166,19 @@ impl<'a> Instance<'a> {
         let (body, client): (Body, _) = (self.call.json()?, self.call.client());
         required("organization_guid", body.organization_guid.as_ref())?;
         required("space_guid", body.space_guid.as_ref())?;
-        let (entry, version, plan) =
-            catalog::find(self.call, &body.service_id, required("plan_id", body.plan_id.as_ref())?)?;
+        let (entry, version, plan) = catalog::find(
+            self.call,
+            &body.service_id,
+            required("plan_id", body.plan_id.as_ref())?,
+        )?;
 
         let keys = OrderKeys::open(client).await?;
-        if let Some(Found { order, .. }) = self.found.as_ref().filter(|found| !found.order.state.is_abandoned()) {
-            let is_same =
-                keys.request(order, &order.request).is_some_and(|request| request.broker == Some(body.hash()));
+        if let Some(Found { order, .. }) =
+            self.found.as_ref().filter(|found| !found.order.state.is_abandoned())
+        {
+            let is_same = keys
+                .request(order, &order.request)
+                .is_some_and(|request| request.broker == Some(body.hash()));
             return Ok(match order.state {
                 OrderState::Active if is_same => empty(Status::OK),
                 OrderState::Providing if is_same => accepted("provision"),
@@ -171,7 +191,14 @@ impl<'a> Instance<'a> {
             parameters: body.parameters.unwrap_or_default(),
             ..OrderRequest::default()
         };
-        let spec = OrderSpec { customer: None, entry, version: Some(version), plan, consent: [].into(), request };
+        let spec = OrderSpec {
+            customer: None,
+            entry,
+            version: Some(version),
+            plan,
+            consent: [].into(),
+            request,
+        };
         if let Some(step) = spec.step(client, &keys, &self.name, self.found.as_ref()).await? {
             client.write_if(step).await?;
         }
@@ -186,14 +213,18 @@ impl<'a> Instance<'a> {
             .ok_or_else(|| Failure::new(t!("order-unreadable")).of_kind(ProblemKind::Conflict))?;
         catalog::check_service(self.call, &body.service_id, &spec.entry)?;
 
-        // The version stays, unless the plan changes. Then it is the one whose prices the catalog shows.
-        if let Some(id) = body.plan_id.filter(|id| *id != catalog::id(self.call, &spec.entry, Some(&spec.plan))) {
+        // The version stays, unless the plan changes. Then it is the one whose prices the catalog
+        // shows.
+        if let Some(id) =
+            body.plan_id.filter(|id| *id != catalog::id(self.call, &spec.entry, Some(&spec.plan)))
+        {
             let (_, version, plan) = catalog::find(self.call, &body.service_id, &id)?;
             let (_, offer) =
-                verbund_operations::services::catalogue::offer(client, &spec.entry, Some(&version)).await?;
-            spec.request
-                .parameters
-                .retain(|name, _| offer.plan(&plan).is_some_and(|plan| plan.parameters.properties.contains_key(name)));
+                verbund_operations::services::catalogue::offer(client, &spec.entry, Some(&version))
+                    .await?;
+            spec.request.parameters.retain(|name, _| {
+                offer.plan(&plan).is_some_and(|plan| plan.parameters.properties.contains_key(name))
+            });
             (spec.version, spec.plan) = (Some(version), plan);
         }
         spec.request.parameters.extend(body.parameters.unwrap_or_default());
@@ -216,9 +247,14 @@ impl<'a> Instance<'a> {
         if order.wanted.is_some() {
             return Err(busy());
         }
-        let request = OrderKeys::open(self.call.client()).await?.request(order, &order.request).unwrap_or_default();
-        let (service, plan) =
-            (catalog::id(self.call, &order.entry, None), catalog::id(self.call, &order.entry, Some(&order.plan)));
+        let request = OrderKeys::open(self.call.client())
+            .await?
+            .request(order, &order.request)
+            .unwrap_or_default();
+        let (service, plan) = (
+            catalog::id(self.call, &order.entry, None),
+            catalog::id(self.call, &order.entry, Some(&order.plan)),
+        );
         Ok(Reply::json(
             Status::OK,
             &json!({ "service_id": service, "plan_id": plan, "parameters": request.parameters }),
@@ -227,7 +263,9 @@ impl<'a> Instance<'a> {
 
     /// Returns the order, unless its service has stopped or has never run.
     fn remaining(&self) -> Option<&Found> {
-        self.found.as_ref().filter(|found| !found.order.state.is_final() && found.order.state != OrderState::Retained)
+        self.found.as_ref().filter(|found| {
+            !found.order.state.is_final() && found.order.state != OrderState::Retained
+        })
     }
 
     async fn deprovision(&self) -> Result<Reply, Failure> {
@@ -241,11 +279,21 @@ impl<'a> Instance<'a> {
     fn last_operation(&self) -> Reply {
         let operation = self.parameter("operation").unwrap_or_default();
         let Some(Found { order, .. }) = &self.found else {
-            return empty(if operation == "deprovision" { Status::GONE } else { Status::NOT_FOUND });
+            return empty(if operation == "deprovision" {
+                Status::GONE
+            } else {
+                Status::NOT_FOUND
+            });
         };
         let state = match order.state {
-            OrderState::Refused | OrderState::Failed | OrderState::Withdrawn if operation != "deprovision" => "failed",
-            _ if self.remaining().is_none() && matches!(&*operation, "provision" | "update") => "failed",
+            OrderState::Refused | OrderState::Failed | OrderState::Withdrawn
+                if operation != "deprovision" =>
+            {
+                "failed"
+            }
+            _ if self.remaining().is_none() && matches!(&*operation, "provision" | "update") => {
+                "failed"
+            }
             _ if self.remaining().is_none() => "succeeded",
             OrderState::Active if order.wanted.is_some() => "in progress",
             // An active order has a reason only if its last change was refused.
@@ -253,7 +301,8 @@ impl<'a> Instance<'a> {
             OrderState::Active => "succeeded",
             _ => "in progress",
         };
-        let description = order.reason.clone().unwrap_or_else(|| verbund_view::orders::meaning(order));
+        let description =
+            order.reason.clone().unwrap_or_else(|| verbund_view::orders::meaning(order));
         Reply::json(Status::OK, &json!({ "state": state, "description": description }))
     }
 
@@ -263,7 +312,9 @@ impl<'a> Instance<'a> {
 
         let status = match (method, stored) {
             ("DELETE", None) => return Ok(empty(Status::GONE)),
-            ("DELETE", Some(_)) => return store.set_binding(name, id, None).map(|()| empty(Status::OK)),
+            ("DELETE", Some(_)) => {
+                return store.set_binding(name, id, None).map(|()| empty(Status::OK));
+            }
             ("GET", stored) => stored.map(|_| Status::OK).ok_or_else(not_found)?,
             (_, stored) => {
                 let (body, order): (Body, _) = (self.call.json()?, &self.serving()?.order);
@@ -275,12 +326,17 @@ impl<'a> Instance<'a> {
                 match stored {
                     Some(stored) if stored == body.hash().to_string() => Status::OK,
                     Some(_) => return Ok(refusal(Status::CONFLICT, None, &t!("broker-exists"))),
-                    None => store.set_binding(name, id, Some(&body.hash().to_string())).map(|()| Status::CREATED)?,
+                    None => store
+                        .set_binding(name, id, Some(&body.hash().to_string()))
+                        .map(|()| Status::CREATED)?,
                 }
             }
         };
 
-        let access = OrderKeys::open(self.call.client()).await?.access(&self.serving()?.order).ok_or_else(busy)?;
+        let access = OrderKeys::open(self.call.client())
+            .await?
+            .access(&self.serving()?.order)
+            .ok_or_else(busy)?;
         Ok(Reply::json(status, &json!({ "credentials": access })))
     }
 }

@@ -120,10 +120,16 @@ fn default_state() -> PathBuf {
 
 impl PortalConfig {
     pub fn read(path: &Path) -> Result<Self, Failure> {
-        let wrong = |reason: String| Failure::new(t!("file-form", path = path.display().to_string(), reason = reason));
-        let [only] = &apply::documents(path)?[..] else { return Err(wrong(t!("delivery-one-document"))) };
+        let wrong = |reason: String| {
+            Failure::new(t!("file-form", path = path.display().to_string(), reason = reason))
+        };
+        let [only] = &apply::documents(path)?[..] else {
+            return Err(wrong(t!("delivery-one-document")));
+        };
         let config: Self = document::names::read("", only).map_err(wrong)?;
-        for (field, is_empty) in [("listen", config.listen.is_empty()), ("clients", config.clients.is_empty())] {
+        for (field, is_empty) in
+            [("listen", config.listen.is_empty()), ("clients", config.clients.is_empty())]
+        {
             if is_empty {
                 return Err(wrong(t!("portal-empty", field = field)));
             }
@@ -147,6 +153,8 @@ impl PortalConfig {
 
     /// Reads a file that this one names, without a byte order mark.
     pub(crate) fn text(&self, path: &Path) -> Result<String, Failure> {
-        Ok(verbund_client::read_argument(&self.path(path), MAX_FILE)?.trim_start_matches('\u{feff}').to_owned())
+        Ok(verbund_client::read_argument(&self.path(path), MAX_FILE)?
+            .trim_start_matches('\u{feff}')
+            .to_owned())
     }
 }

@@ -1,7 +1,8 @@
 //! Sends changes to the receivers in the configuration, as CloudEvents 1.0.
 //!
-//! The portal keeps no queue. It compares each resource's version with the one that was delivered, and sends the resource as
-//! it is now. So a receiver may miss intermediate states, but never the last one.
+//! The portal keeps no queue. It compares each resource's version with the one that was delivered,
+//! and sends the resource as it is now. So a receiver may miss intermediate states, but never the
+//! last one.
 
 mod receiver;
 mod schedule;
@@ -60,12 +61,20 @@ impl Subscription {
         callers: &BTreeMap<String, Arc<Caller>>,
         store: &Store,
     ) -> Result<Self, Failure> {
-        let unknown = || Failure::new(t!("portal-unknown-client", client = settings.client.as_str()));
+        let unknown =
+            || Failure::new(t!("portal-unknown-client", client = settings.client.as_str()));
         let id = sha256(format!("{}\n{}", settings.client, settings.url).as_bytes()).to_string();
-        if config.events.iter().filter(|other| (&other.client, &other.url) == (&settings.client, &settings.url)).count()
+        if config
+            .events
+            .iter()
+            .filter(|other| (&other.client, &other.url) == (&settings.client, &settings.url))
+            .count()
             > 1
         {
-            return Err(Failure::new(t!("portal-receiver-twice", client = settings.client.as_str())));
+            return Err(Failure::new(t!(
+                "portal-receiver-twice",
+                client = settings.client.as_str()
+            )));
         }
         if settings.reference.as_ref().is_some_and(|pointer| !pointer.starts_with('/')) {
             return Err(Failure::new(t!("portal-reference-form")));
@@ -77,7 +86,11 @@ impl Subscription {
             id,
             kinds: settings.kinds.iter().map(|kind| Kind::from(*kind)).collect(),
             receiver: Receiver::new(settings, config)?,
-            template: settings.template.as_ref().map(|path| Template::read(&config.path(path))).transpose()?,
+            template: settings
+                .template
+                .as_ref()
+                .map(|path| Template::read(&config.path(path)))
+                .transpose()?,
             reference: settings.reference.clone(),
             schedule: Mutex::default(),
             changed: Notify::new(),
@@ -86,10 +99,13 @@ impl Subscription {
 
     /// Notes that a resource has changed. With `None`, any may have.
     pub fn note(&self, portal: &Portal, change: Option<Subject>) {
-        let every = |kind: &Kind| std::iter::repeat(*kind).zip(portal.mirror.names(*kind, |_| true));
+        let every =
+            |kind: &Kind| std::iter::repeat(*kind).zip(portal.mirror.names(*kind, |_| true));
         let subjects: Vec<Subject> = match change {
             Some(one) => self.kinds.contains(&one.0).then_some(one).into_iter().collect(),
-            None => self.kinds.iter().flat_map(every).chain(self.delivered_subjects(portal)).collect(),
+            None => {
+                self.kinds.iter().flat_map(every).chain(self.delivered_subjects(portal)).collect()
+            }
         };
         subjects.into_iter().for_each(|subject| self.schedule.lock().add(subject, now()));
         self.changed.notify_one();
@@ -98,7 +114,10 @@ impl Subscription {
     /// These include resources that were deleted while the portal was stopped.
     fn delivered_subjects(&self, portal: &Portal) -> Vec<Subject> {
         let all = portal.store.subjects(&self.id).unwrap_or_else(|failure| {
-            tracing::error!(error = failure.problem(), "cannot read the delivered events; deletions may not be sent");
+            tracing::error!(
+                error = failure.problem(),
+                "cannot read the delivered events; deletions may not be sent"
+            );
             Vec::new()
         });
         let parsed = all.iter().filter_map(|subject| {
@@ -109,8 +128,13 @@ impl Subscription {
     }
 
     /// Returns the number that the receiver has given to a ticket.
-    pub fn reference(&self, portal: &Portal, resource: &Resource) -> Result<Option<String>, Failure> {
-        let delivered = portal.store.delivered(&self.id, &subject((resource.kind, &resource.metadata.name)))?;
+    pub fn reference(
+        &self,
+        portal: &Portal,
+        resource: &Resource,
+    ) -> Result<Option<String>, Failure> {
+        let delivered =
+            portal.store.delivered(&self.id, &subject((resource.kind, &resource.metadata.name)))?;
         Ok(delivered.and_then(|delivered| delivered.reference))
     }
 
@@ -121,28 +145,49 @@ impl Subscription {
             let (subject, failures) = match next {
                 Ok(next) => next,
                 Err(wait) => {
-                    let _due = tokio::time::timeout(Duration::from_millis(wait), self.changed.notified()).await;
+                    let _due =
+                        tokio::time::timeout(Duration::from_millis(wait), self.changed.notified())
+                            .await;
                     continue;
                 }
             };
 
             let outcome = self.deliver(portal, &subject).await.unwrap_or_else(|failure| {
-                Some(Outcome::Failed { reason: failure.problem().to_owned(), is_away: true, pause: 0 })
+                Some(Outcome::Failed {
+                    reason: failure.problem().to_owned(),
+                    is_away: true,
+                    pause: 0,
+                })
             });
 
             let (host, name) = (self.receiver.host(), self::subject((subject.0, &subject.1)));
             match outcome {
                 None => tokio::task::yield_now().await,
                 Some(Outcome::Delivered(_)) => self.schedule.lock().succeeded(now()),
-                Some(Outcome::Gone) => return tracing::warn!("{}", t!("portal-receiver-gone", host = host)),
+                Some(Outcome::Gone) => {
+                    return tracing::warn!("{}", t!("portal-receiver-gone", host = host));
+                }
                 Some(Outcome::Failed { reason, is_away, pause }) => {
-                    let next = self.schedule.lock().failed(subject, failures, now(), is_away, pause);
+                    let next =
+                        self.schedule.lock().failed(subject, failures, now(), is_away, pause);
                     let (at, reason) = (verbund_texts::local(next), clean_text(&reason));
                     if schedule::is_exhausted(failures) {
-                        let text = t!("portal-event-alarm", subject = name, host = host, reason = reason, at = at);
+                        let text = t!(
+                            "portal-event-alarm",
+                            subject = name,
+                            host = host,
+                            reason = reason,
+                            at = at
+                        );
                         tracing::error!("{text}");
                     } else {
-                        let text = t!("portal-event-failed", subject = name, host = host, reason = reason, at = at);
+                        let text = t!(
+                            "portal-event-failed",
+                            subject = name,
+                            host = host,
+                            reason = reason,
+                            at = at
+                        );
                         tracing::warn!("{text}");
                     }
                 }
@@ -151,7 +196,11 @@ impl Subscription {
     }
 
     /// Returns `None` if the receiver needs no event about this resource.
-    async fn deliver(&self, portal: &Portal, (kind, name): &Subject) -> Result<Option<Outcome>, Failure> {
+    async fn deliver(
+        &self,
+        portal: &Portal,
+        (kind, name): &Subject,
+    ) -> Result<Option<Outcome>, Failure> {
         let subject = subject((*kind, name));
         let before = portal.store.delivered(&self.id, &subject)?;
         let Some(resource) = portal.mirror.one(*kind, name) else {
@@ -161,7 +210,14 @@ impl Subscription {
             if let Some(mut ticket) = before.open {
                 (ticket["closed"], ticket["reference"]) = (json!(true), json!(before.reference));
                 outcome = Some(
-                    self.post(*kind, &subject, &format!("{} deleted", before.version), &utc(now()), &ticket).await,
+                    self.post(
+                        *kind,
+                        &subject,
+                        &format!("{} deleted", before.version),
+                        &utc(now()),
+                        &ticket,
+                    )
+                    .await,
                 );
             }
             if matches!(outcome, None | Some(Outcome::Delivered(_))) {
@@ -176,20 +232,38 @@ impl Subscription {
             return Ok(None);
         }
 
-        let Some(data) = self.data(portal, &resource, before.as_ref()).await? else { return Ok(None) };
-        let outcome = self.post(*kind, &subject, &version.to_string(), &resource.metadata.changed, &data).await;
+        let Some(data) = self.data(portal, &resource, before.as_ref()).await? else {
+            return Ok(None);
+        };
+        let outcome = self
+            .post(*kind, &subject, &version.to_string(), &resource.metadata.changed, &data)
+            .await;
         if let Outcome::Delivered(answer) = &outcome {
             let found = self.reference.as_ref().and_then(|at| answer.pointer(at));
-            let found = found.filter(|one| one.is_string() || one.is_number()).map(verbund_view::orders::value);
+            let found = found
+                .filter(|one| one.is_string() || one.is_number())
+                .map(verbund_view::orders::value);
             let reference = before.and_then(|before| before.reference).or(found);
-            let open =
-                Some(data).filter(|data| matches!(kind, Kind::Incident | Kind::Change) && data["closed"] == false);
-            portal.store.set_delivered(&self.id, &subject, Some(&Delivered { version, reference, open }))?;
+            let open = Some(data).filter(|data| {
+                matches!(kind, Kind::Incident | Kind::Change) && data["closed"] == false
+            });
+            portal.store.set_delivered(
+                &self.id,
+                &subject,
+                Some(&Delivered { version, reference, open }),
+            )?;
         }
         Ok(Some(outcome))
     }
 
-    async fn post(&self, kind: Kind, subject: &str, version: &str, time: &str, data: &Value) -> Outcome {
+    async fn post(
+        &self,
+        kind: Kind,
+        subject: &str,
+        version: &str,
+        time: &str,
+        data: &Value,
+    ) -> Outcome {
         let id = format!("{:.32}", sha256(format!("{subject}\n{version}").as_bytes()).to_string());
         let event = json!({
             "specversion": "1.0",
@@ -202,7 +276,9 @@ impl Subscription {
             "data": data,
         });
         match &self.template {
-            Some(template) => self.receiver.post(&id, "application/json", &template.filled(&event)).await,
+            Some(template) => {
+                self.receiver.post(&id, "application/json", &template.filled(&event)).await
+            }
             None => self.receiver.post(&id, "application/cloudevents+json", &event).await,
         }
     }
@@ -233,9 +309,11 @@ impl Subscription {
                 let mut ticket = Ticket::of(resource)?;
                 ticket.reference = before.and_then(|before| before.reference.clone());
                 // A new ticket system must not get tickets for all that was settled before.
-                let is_old = millis_of(&resource.metadata.changed).is_some_and(|changed| changed < self.started);
+                let is_old = millis_of(&resource.metadata.changed)
+                    .is_some_and(|changed| changed < self.started);
                 let is_history = self.template.is_some() && ticket.closed && is_old;
-                (api::is_visible(&portal.mirror, &ticket, own) && !is_history).then(|| json!(ticket))
+                (api::is_visible(&portal.mirror, &ticket, own) && !is_history)
+                    .then(|| json!(ticket))
             }
         };
 

@@ -5,7 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::response::{IntoResponse, Response};
-use http::header::{CACHE_CONTROL, CONTENT_TYPE, RETRY_AFTER, WWW_AUTHENTICATE, X_CONTENT_TYPE_OPTIONS};
+use http::header::{
+    CACHE_CONTROL, CONTENT_TYPE, RETRY_AFTER, WWW_AUTHENTICATE, X_CONTENT_TYPE_OPTIONS,
+};
 use http::request::Parts;
 use http::{HeaderName, HeaderValue, Request, StatusCode};
 use http_body_util::{BodyExt as _, Limited};
@@ -59,12 +61,17 @@ impl Call {
             return Err(Failure::new(t!("portal-browser")).of_kind(ProblemKind::CrossOrigin));
         }
 
-        let body = match tokio::time::timeout(READ_TIMEOUT, Limited::new(body, MAX_BODY).collect()).await {
+        let body = match tokio::time::timeout(READ_TIMEOUT, Limited::new(body, MAX_BODY).collect())
+            .await
+        {
             Ok(Ok(body)) => body.to_bytes(),
             Ok(Err(_)) => {
-                return Err(Failure::new(t!("portal-body-large", most = MAX_BODY)).of_kind(ProblemKind::TooLarge));
+                return Err(Failure::new(t!("portal-body-large", most = MAX_BODY))
+                    .of_kind(ProblemKind::TooLarge));
             }
-            Err(_) => return Err(Failure::new(t!("portal-body-slow")).of_kind(ProblemKind::BodyTimeout)),
+            Err(_) => {
+                return Err(Failure::new(t!("portal-body-slow")).of_kind(ProblemKind::BodyTimeout));
+            }
         };
         Ok(Self { portal, caller, head, id: id.to_owned(), network, body })
     }
@@ -104,10 +111,17 @@ impl Call {
         self.network != Network::Internet || offer.promises.networks.contains(&Network::Internet)
     }
 
-    /// Like [`Self::shows`], for a version of an entry. What is unknown is not shown to the internet.
-    pub async fn shows_version(&self, entry: &CatalogueName, version: Option<&OfferVersion>) -> bool {
+    /// Like [`Self::shows`], for a version of an entry. What is unknown is not shown to the
+    /// internet.
+    pub async fn shows_version(
+        &self,
+        entry: &CatalogueName,
+        version: Option<&OfferVersion>,
+    ) -> bool {
         self.network != Network::Internet
-            || catalogue::offer(&self.portal.mirror, entry, version).await.is_ok_and(|(_, offer)| self.shows(&offer))
+            || catalogue::offer(&self.portal.mirror, entry, version)
+                .await
+                .is_ok_and(|(_, offer)| self.shows(&offer))
     }
 
     /// Like [`Self::shows`], for what belongs to an order or a workload.
@@ -121,17 +135,24 @@ impl Call {
     /// Hides what concerns the portal's operator, such as paths and addresses, and logs it instead.
     pub fn explained(&self, failure: Failure) -> Failure {
         let (kind, text) = match failure.kind() {
-            Some(ProblemKind::Unauthenticated | ProblemKind::UnknownKey | ProblemKind::KeyRevoked) => {
-                (ProblemKind::NotAuthorised, t!("portal-user-refused"))
-            }
+            Some(
+                ProblemKind::Unauthenticated | ProblemKind::UnknownKey | ProblemKind::KeyRevoked,
+            ) => (ProblemKind::NotAuthorised, t!("portal-user-refused")),
             Some(kind) if kind.status().is_client_error() => return failure,
-            Some(ProblemKind::OutcomeUnknown) => (ProblemKind::OutcomeUnknown, t!("portal-outcome-unknown")),
+            Some(ProblemKind::OutcomeUnknown) => {
+                (ProblemKind::OutcomeUnknown, t!("portal-outcome-unknown"))
+            }
             Some(_) => (ProblemKind::NoQuorum, t!("portal-unavailable")),
             None => (ProblemKind::Internal, t!("portal-internal", id = self.id.as_str())),
         };
 
         let error = verbund_view::clean_text(&failure.to_string());
-        tracing::warn!(client = self.caller.name, request = self.id, error, "cannot answer a request");
+        tracing::warn!(
+            client = self.caller.name,
+            request = self.id,
+            error,
+            "cannot answer a request"
+        );
         Failure::new(text).of_kind(kind)
     }
 }
@@ -144,11 +165,12 @@ fn parameters(head: &Parts) -> impl Iterator<Item = (String, String)> {
     form_urlencoded::parse(head.uri.query().unwrap_or_default().as_bytes()).into_owned()
 }
 
-/// Reads the query strictly. Only the parameters in `NUMBERS` are numbers. Unlike axum's extractors, this function and
-/// [`read_json`] explain their errors in the client's language.
+/// Reads the query strictly. Only the parameters in `NUMBERS` are numbers. Unlike axum's
+/// extractors, this function and [`read_json`] explain their errors in the client's language.
 pub fn read_query<T: DeserializeOwned + JsonSchema>(head: &Parts) -> Result<T, Failure> {
     const NUMBERS: [&str; 2] = ["limit", "resourceVersion"];
-    let (bad, mut fields) = (|reason| Failure::new(reason).of_kind(ProblemKind::BadQuery), Map::new());
+    let (bad, mut fields) =
+        (|reason| Failure::new(reason).of_kind(ProblemKind::BadQuery), Map::new());
     for (name, text) in parameters(head) {
         // The description allows no number beyond int64.
         let number = text.parse::<i64>().ok().filter(|_| NUMBERS.contains(&name.as_str()));
@@ -160,13 +182,24 @@ pub fn read_query<T: DeserializeOwned + JsonSchema>(head: &Parts) -> Result<T, F
 }
 
 /// Reads the body, which must be a JSON object.
-pub fn read_json<T: DeserializeOwned + JsonSchema>(head: &Parts, body: &[u8]) -> Result<T, Failure> {
-    if !header(head, "content-type").split(';').next().is_some_and(|kind| kind.trim().eq_ignore_ascii_case(JSON)) {
-        return Err(Failure::new(t!("portal-media-type")).of_kind(ProblemKind::UnsupportedMediaType));
+pub fn read_json<T: DeserializeOwned + JsonSchema>(
+    head: &Parts,
+    body: &[u8],
+) -> Result<T, Failure> {
+    if !header(head, "content-type")
+        .split(';')
+        .next()
+        .is_some_and(|kind| kind.trim().eq_ignore_ascii_case(JSON))
+    {
+        return Err(
+            Failure::new(t!("portal-media-type")).of_kind(ProblemKind::UnsupportedMediaType)
+        );
     }
     let malformed = |reason| Failure::new(reason).of_kind(ProblemKind::Malformed);
     match serde_json::from_slice(body) {
-        Ok(Strict(object @ Value::Object(_))) => document::names::read("", &object).map_err(malformed),
+        Ok(Strict(object @ Value::Object(_))) => {
+            document::names::read("", &object).map_err(malformed)
+        }
         Ok(_) => Err(malformed(t!("portal-not-object"))),
         Err(error) => Err(malformed(verbund_texts::parse_error(&error.to_string()))),
     }
@@ -183,10 +216,15 @@ impl Reply {
         let mut response = Response::new(content.into());
         *response.status_mut() = status;
         let reply = Self(response).header(CONTENT_TYPE, media_type);
-        let reply = reply.header(CACHE_CONTROL, "no-store").header(X_CONTENT_TYPE_OPTIONS, "nosniff");
+        let reply =
+            reply.header(CACHE_CONTROL, "no-store").header(X_CONTENT_TYPE_OPTIONS, "nosniff");
         match status {
-            StatusCode::UNAUTHORIZED => reply.header(WWW_AUTHENTICATE, "Basic realm=\"verbund\", charset=\"UTF-8\""),
-            StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE => reply.header(RETRY_AFTER, "1"),
+            StatusCode::UNAUTHORIZED => {
+                reply.header(WWW_AUTHENTICATE, "Basic realm=\"verbund\", charset=\"UTF-8\"")
+            }
+            StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE => {
+                reply.header(RETRY_AFTER, "1")
+            }
             _ => reply,
         }
     }
@@ -196,16 +234,20 @@ impl Reply {
         Self::bytes(status, JSON, serde_json::to_vec(value).unwrap_or_default())
     }
 
-    /// Returns problem details (RFC 9457). Remedies are left out, because they name commands of `verbund`.
+    /// Returns problem details (RFC 9457). Remedies are left out, because they name commands of
+    /// `verbund`.
     pub fn problem(failure: &Failure, id: &str) -> Self {
         let kind = failure.kind().unwrap_or(ProblemKind::Internal);
-        let document = Problem::with_detail(kind, || failure.problem().to_owned()).document(verbund_texts::lang(), id);
+        let document = Problem::with_detail(kind, || failure.problem().to_owned())
+            .document(verbund_texts::lang(), id);
         Self::json(kind.status(), &document).header(CONTENT_TYPE, PROBLEM_TYPE)
     }
 
     #[must_use]
     pub fn header(mut self, name: HeaderName, value: &str) -> Self {
-        self.0.headers_mut().extend(HeaderValue::from_str(value).ok().map(|value| (Some(name), value)));
+        self.0
+            .headers_mut()
+            .extend(HeaderValue::from_str(value).ok().map(|value| (Some(name), value)));
         self
     }
 

@@ -5,7 +5,9 @@ use http::HeaderMap;
 use http::request::Parts;
 use verbund_api::preferred_language;
 
-use crate::api::wire::{CloseQuery, ListQuery, NewOrder, NewTicket, OrderPatch, Provided, Reason, StepQuery, Usage};
+use crate::api::wire::{
+    CloseQuery, ListQuery, NewOrder, NewTicket, OrderPatch, Provided, Reason, StepQuery, Usage,
+};
 use crate::exchange::{Reply, read_json, read_query};
 use crate::{broker, gate};
 
@@ -29,7 +31,11 @@ pub fn rejection(number: u8, head: &Parts, body: &[u8]) -> Option<Response> {
             6 => read_json::<Provided>(head, body).err(),
             7 => read_json::<Usage>(head, body).err(),
             8 => read_json::<NewTicket>(head, body).err(),
-            _ => return Some(broker::error(&read_json::<broker::Body>(head, body).err()?).into_response()),
+            _ => {
+                return Some(
+                    broker::error(&read_json::<broker::Body>(head, body).err()?).into_response(),
+                );
+            }
         };
         Some(Reply::problem(&failure?, "0").into_response())
     })

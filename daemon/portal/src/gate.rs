@@ -53,13 +53,27 @@ pub struct Caller {
 
 impl Caller {
     /// Opens the context's key. Fails unless it belongs to a user.
-    pub async fn new(name: &str, config: &ClientConfig, rate: NonZeroU32, client: Client) -> Result<Self, Failure> {
-        let secret =
-            config.secret.strip_prefix(PREFIX).and_then(|hash| hash.parse().ok()).filter(|_| !name.contains(':'));
+    pub async fn new(
+        name: &str,
+        config: &ClientConfig,
+        rate: NonZeroU32,
+        client: Client,
+    ) -> Result<Self, Failure> {
+        let secret = config
+            .secret
+            .strip_prefix(PREFIX)
+            .and_then(|hash| hash.parse().ok())
+            .filter(|_| !name.contains(':'));
         let secret = secret.ok_or_else(|| Failure::new(t!("portal-secret-form")))?;
         let (organisation, _) = key::user(&client).await?;
         let client = client.with_other_sites().await;
-        Ok(Self { name: name.to_owned(), organisation, client, secret, rate: Rate::new(rate, Instant::now()) })
+        Ok(Self {
+            name: name.to_owned(),
+            organisation,
+            client,
+            secret,
+            rate: Rate::new(rate, Instant::now()),
+        })
     }
 
     /// Counts a request. Fails if the client has sent too many.
@@ -68,7 +82,8 @@ impl Caller {
         self.rate.allows(Instant::now()).then_some(()).ok_or_else(too_many)
     }
 
-    /// Returns the keys for the orders of the client's organisation, or `None` if its user does not hold them.
+    /// Returns the keys for the orders of the client's organisation, or `None` if its user does not
+    /// hold them.
     pub async fn keys(&self) -> Result<Option<OrderKeys>, Failure> {
         let stored = self.client.named(Kind::OrganisationKey, self.organisation.as_str()).await?;
         let Some(stored) = stored else { return Ok(None) };
@@ -80,18 +95,26 @@ impl Caller {
 pub fn login(headers: &HeaderMap) -> Option<(String, String)> {
     let (scheme, login) = headers.get(AUTHORIZATION)?.to_str().ok()?.split_once(' ')?;
     let login = String::from_utf8(BASE64.decode(login.trim().as_bytes()).ok()?).ok()?;
-    let (name, password) = login.split_once(':').filter(|_| scheme.eq_ignore_ascii_case("basic"))?;
+    let (name, password) =
+        login.split_once(':').filter(|_| scheme.eq_ignore_ascii_case("basic"))?;
     Some((name.to_owned(), password.to_owned()))
 }
 
 /// Returns the client whose name and password a request has.
-pub fn identify(callers: &BTreeMap<String, Arc<Caller>>, headers: &HeaderMap) -> Result<Arc<Caller>, Failure> {
+pub fn identify(
+    callers: &BTreeMap<String, Arc<Caller>>,
+    headers: &HeaderMap,
+) -> Result<Arc<Caller>, Failure> {
     let known = || {
         let (name, password) = login(headers)?;
         let given = sha256(password.as_bytes());
-        callers.get(&name).filter(|caller| verify_slices_are_equal(&given.0, &caller.secret.0).is_ok())
+        callers
+            .get(&name)
+            .filter(|caller| verify_slices_are_equal(&given.0, &caller.secret.0).is_ok())
     };
-    known().cloned().ok_or_else(|| Failure::new(t!("portal-login")).of_kind(ProblemKind::Unauthenticated))
+    known()
+        .cloned()
+        .ok_or_else(|| Failure::new(t!("portal-login")).of_kind(ProblemKind::Unauthenticated))
 }
 
 /// Allows the requests of one second at once, and more as time passes.
@@ -125,7 +148,9 @@ mod tests {
     fn idle_time_does_not_raise_the_burst() {
         let start = Instant::now();
         let rate = Rate::new(NonZeroU32::new(20).unwrap(), start);
-        let allowed = |millis| (0..100).filter(|_| rate.allows(start + Duration::from_millis(millis))).count();
+        let allowed = |millis| {
+            (0..100).filter(|_| rate.allows(start + Duration::from_millis(millis))).count()
+        };
         assert_eq!([allowed(0), allowed(100), allowed(3_600_000)], [20, 2, 20]);
     }
 }

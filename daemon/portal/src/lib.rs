@@ -1,10 +1,11 @@
-//! The portal process. It serves the catalogue and orders to programs that have no key of the federation: a JSON API
-//! (`api`), the Open Service Broker API (`broker`), and signed `events`.
+//! The portal process. It serves the catalogue and orders to programs that have no key of the
+//! federation: a JSON API (`api`), the Open Service Broker API (`broker`), and signed `events`.
 //!
-//! It faces customers, so it runs apart from the daemon and has no key of a site. Each of its clients acts as an ordinary
-//! user, whose rights the log checks.
+//! It faces customers, so it runs apart from the daemon and has no key of a site. Each of its
+//! clients acts as an ordinary user, whose rights the log checks.
 //!
-//! **Never in this crate**: a rule about orders. Those are in the log, and in `verbund_operations::services::order`.
+//! **Never in this crate**: a rule about orders. Those are in the log, and in
+//! `verbund_operations::services::order`.
 
 mod api;
 mod broker;
@@ -51,13 +52,18 @@ struct Portal {
 }
 
 /// Serves until Ctrl-C or SIGTERM. `client_of` returns the client of a context.
-pub async fn run(config: PortalConfig, client_of: impl Fn(&str) -> Result<Client, Failure>) -> Result<(), Failure> {
+pub async fn run(
+    config: PortalConfig,
+    client_of: impl Fn(&str) -> Result<Client, Failure>,
+) -> Result<(), Failure> {
     init_logging();
 
     let mut callers = BTreeMap::new();
     for (name, settings) in &config.clients {
         let caller = Caller::new(name, settings, config.rate, client_of(&settings.context)?).await;
-        let caller = caller.map_err(|failure| failure.and_remedy(&t!("portal-of-client", client = name.as_str())))?;
+        let caller = caller.map_err(|failure| {
+            failure.and_remedy(&t!("portal-of-client", client = name.as_str()))
+        })?;
         callers.insert(name.clone(), Arc::new(caller));
     }
     let federation = |caller: &Arc<Caller>| caller.client.context().federation;
@@ -66,8 +72,11 @@ pub async fn run(config: PortalConfig, client_of: impl Fn(&str) -> Result<Client
     }
 
     let store = Store::open(&config.path(&config.state))?;
-    let subscriptions =
-        config.events.iter().map(|one| Subscription::new(one, &config, &callers, &store)).collect::<Result<_, _>>()?;
+    let subscriptions = config
+        .events
+        .iter()
+        .map(|one| Subscription::new(one, &config, &callers, &store))
+        .collect::<Result<_, _>>()?;
     let mut listeners = Vec::new();
     for settings in &config.listen {
         listeners.push(Listener::bind(settings, &config).await?);
@@ -85,7 +94,8 @@ pub async fn run(config: PortalConfig, client_of: impl Fn(&str) -> Result<Client
             while !portal.mirror.is_known() {
                 tokio::time::sleep(std::time::Duration::from_millis(20)).await;
             }
-            futures::future::join_all(listeners.into_iter().map(|listener| listener.serve(&portal))).await
+            futures::future::join_all(listeners.into_iter().map(|listener| listener.serve(&portal)))
+                .await
         };
         tokio::select! {
             () = portal.follow() => {}
@@ -103,11 +113,16 @@ pub async fn run(config: PortalConfig, client_of: impl Fn(&str) -> Result<Client
 impl Portal {
     async fn follow(&self) {
         let clients: Vec<&Client> = self.callers.values().map(|caller| &caller.client).collect();
-        let kinds = [&facts::KINDS[..], &[Kind::CatalogueEntry, Kind::Incident, Kind::Change]].concat();
-        let changed =
-            |change: Option<(Kind, String)>| self.subscriptions.iter().for_each(|one| one.note(self, change.clone()));
+        let kinds =
+            [&facts::KINDS[..], &[Kind::CatalogueEntry, Kind::Incident, Kind::Change]].concat();
+        let changed = |change: Option<(Kind, String)>| {
+            self.subscriptions.iter().for_each(|one| one.note(self, change.clone()))
+        };
         let failed = |failure: &Failure| {
-            tracing::warn!(error = clean_text(&failure.to_string()), "cannot watch the federation; retrying");
+            tracing::warn!(
+                error = clean_text(&failure.to_string()),
+                "cannot watch the federation; retrying"
+            );
         };
         self.mirror.keep_following(&clients, &kinds, changed, failed).await;
     }

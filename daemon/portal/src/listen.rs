@@ -1,6 +1,7 @@
 //! Accepts connections, and limits their number.
 //!
-//! `axum::serve` has no limits for connections or headers, and would move requests off the mirror's thread.
+//! `axum::serve` has no limits for connections or headers, and would move requests off the mirror's
+//! thread.
 
 use std::cell::Cell;
 use std::convert::Infallible;
@@ -30,7 +31,8 @@ use crate::{Portal, routing};
 
 /// Open connections of one listener. Further ones wait.
 const MAX_CONNECTIONS: usize = 512;
-/// Open connections of one address on which no client has logged in. Further ones are closed at once.
+/// Open connections of one address on which no client has logged in. Further ones are closed at
+/// once.
 const MAX_ANONYMOUS_PER_ADDRESS: usize = MAX_CONNECTIONS / 2;
 
 pub struct Listener {
@@ -43,22 +45,32 @@ impl Listener {
     /// Fails for plain HTTP outside loopback, because clients send their passwords.
     pub async fn bind(settings: &ListenConfig, config: &PortalConfig) -> Result<Self, Failure> {
         let address = settings.address.to_string();
-        let failed = |reason: String| Failure::new(t!("portal-listen", address = address.as_str(), reason = reason));
+        let failed = |reason: String| {
+            Failure::new(t!("portal-listen", address = address.as_str(), reason = reason))
+        };
         let tls = match (&settings.certificate, &settings.key) {
             (Some(certificate), Some(key)) => {
                 let tls = acceptor(&config.text(certificate)?, &config.text(key)?);
-                Some(tls.map_err(|failure| failed(t!("portal-certificate", reason = failure.problem())))?)
+                Some(tls.map_err(|failure| {
+                    failed(t!("portal-certificate", reason = failure.problem()))
+                })?)
             }
             (None, None) if settings.address.ip().is_loopback() => None,
             _ => return Err(failed(t!("portal-needs-tls"))),
         };
-        let socket = TcpListener::bind(settings.address).await.map_err(|error| failed(verbund_errors::io(&error)))?;
+        let socket = TcpListener::bind(settings.address)
+            .await
+            .map_err(|error| failed(verbund_errors::io(&error)))?;
         Ok(Self { socket, tls, network: settings.network })
     }
 
     pub async fn serve(self, portal: &Arc<Portal>) {
         let scheme = if self.tls.is_some() { "https" } else { "http" };
-        let url = self.socket.local_addr().map(|address| format!("{scheme}://{address}")).unwrap_or_default();
+        let url = self
+            .socket
+            .local_addr()
+            .map(|address| format!("{scheme}://{address}"))
+            .unwrap_or_default();
         tracing::info!("{}", t!("portal-listening", url = url, network = self.network.as_str()));
 
         let (places, addresses) = (Arc::new(Semaphore::new(MAX_CONNECTIONS)), AddressLimit::new());
@@ -92,8 +104,8 @@ impl Listener {
 
 /// The limit that stops one address from taking all connections.
 ///
-/// A reverse proxy has one address for all its clients. So loopback has no limit, and a connection counts only until a
-/// client logs in on it.
+/// A reverse proxy has one address for all its clients. So loopback has no limit, and a connection
+/// counts only until a client logs in on it.
 struct AddressLimit(Arc<Gate>);
 
 struct TooManyConnections;
@@ -119,11 +131,14 @@ impl AddressLimit {
 }
 
 fn acceptor(certificates: &str, key: &str) -> Result<TlsAcceptor, Failure> {
-    let chain = CertificateDer::pem_slice_iter(certificates.as_bytes()).collect::<Result<_, _>>()?;
+    let chain =
+        CertificateDer::pem_slice_iter(certificates.as_bytes()).collect::<Result<_, _>>()?;
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
-    let builder = ServerConfig::builder_with_provider(provider).with_protocol_versions(&[&rustls::version::TLS13])?;
-    let config =
-        builder.with_no_client_auth().with_single_cert(chain, PrivateKeyDer::from_pem_slice(key.as_bytes())?)?;
+    let builder = ServerConfig::builder_with_provider(provider)
+        .with_protocol_versions(&[&rustls::version::TLS13])?;
+    let config = builder
+        .with_no_client_auth()
+        .with_single_cert(chain, PrivateKeyDer::from_pem_slice(key.as_bytes())?)?;
     Ok(Arc::new(config).into())
 }
 

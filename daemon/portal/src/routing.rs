@@ -24,20 +24,24 @@ const BROKER: &str = "/v2/";
 
 static ROUTER: LazyLock<Router> = LazyLock::new(|| {
     let broker = any(handler(broker::answer));
-    let unknown = handler(|_| async { Err(Failure::new(t!("problem-no-such-path")).of_kind(ProblemKind::NoSuchPath)) });
+    let unknown = handler(|_| async {
+        Err(Failure::new(t!("problem-no-such-path")).of_kind(ProblemKind::NoSuchPath))
+    });
     api::routes().route(BROKER, broker.clone()).route("/v2/{*rest}", broker).fallback(unknown)
 });
 
 /// Answers a request in its language. Calls `logged_in` if its name and password are right.
 ///
-/// The checks come before the router, so that a stranger cannot learn which paths and methods exist.
+/// The checks come before the router, so that a stranger cannot learn which paths and methods
+/// exist.
 pub async fn answer(
     portal: &Arc<Portal>,
     network: Network,
     request: Request<Incoming>,
     logged_in: impl FnOnce(),
 ) -> Response {
-    let (language, id) = (preferred_language(request.headers()), format!("{:016x}", rand::random::<u64>()));
+    let (language, id) =
+        (preferred_language(request.headers()), format!("{:016x}", rand::random::<u64>()));
     let uri = request.uri().clone();
 
     let checked = async {
@@ -55,11 +59,13 @@ pub async fn answer(
         Ok::<_, Failure>(route(request, &id).await)
     };
 
-    let reply = async { checked.await.unwrap_or_else(|failure| refusal(uri.path(), &failure, &id)) };
+    let reply =
+        async { checked.await.unwrap_or_else(|failure| refusal(uri.path(), &failure, &id)) };
     in_language(|| language, reply).await.header(VERBUND_REQUEST, &id).into_response()
 }
 
-/// Runs the handler of a request. Returns a problem document if the path does not have the request's method.
+/// Runs the handler of a request. Returns a problem document if the path does not have the
+/// request's method.
 async fn route(mut request: Request<Body>, id: &str) -> Reply {
     // axum treats HEAD as GET, but the API has no HEAD. No route has OPTIONS either.
     if request.method() == Method::HEAD {
@@ -68,16 +74,18 @@ async fn route(mut request: Request<Body>, id: &str) -> Reply {
     let Ok(response) = ROUTER.clone().oneshot(request).await;
     let Some(allow) = response.headers().get(ALLOW) else { return Reply(response) };
 
-    let mut methods: Vec<&str> = allow.to_str().unwrap_or_default().split(',').filter(|one| *one != "HEAD").collect();
+    let mut methods: Vec<&str> =
+        allow.to_str().unwrap_or_default().split(',').filter(|one| *one != "HEAD").collect();
     methods.sort_unstable();
-    let failure = Failure::new(t!("problem-method-not-allowed")).of_kind(ProblemKind::MethodNotAllowed);
+    let failure =
+        Failure::new(t!("problem-method-not-allowed")).of_kind(ProblemKind::MethodNotAllowed);
     Reply::problem(&failure, id).header(ALLOW, &methods.join(", "))
 }
 
 /// Makes a handler for axum from a function that answers a call or fails.
 ///
-/// The function runs as a local task. So it stays on the mirror's thread, and its future need not be `Send`, which those
-/// of the client are not. The task ends when the connection closes.
+/// The function runs as a local task. So it stays on the mirror's thread, and its future need not
+/// be `Send`, which those of the client are not. The task ends when the connection closes.
 pub fn handler<F>(
     handle: impl Fn(Arc<Call>) -> F + Clone + Send + Sync + 'static,
 ) -> impl Fn(Extension<Arc<Call>>) -> RemoteHandle<Reply> + Clone + Send + Sync + 'static
@@ -85,9 +93,12 @@ where
     F: Future<Output = Result<Reply, Failure>> + 'static,
 {
     move |Extension(call)| {
-        let (language, answer) = (preferred_language(&call.head.headers), handle(Arc::clone(&call)));
+        let (language, answer) =
+            (preferred_language(&call.head.headers), handle(Arc::clone(&call)));
         let reply = async move {
-            answer.await.unwrap_or_else(|failure| refusal(call.head.uri.path(), &call.explained(failure), &call.id))
+            answer.await.unwrap_or_else(|failure| {
+                refusal(call.head.uri.path(), &call.explained(failure), &call.id)
+            })
         };
 
         let (task, reply) = in_language(move || language, reply).remote_handle();
@@ -116,7 +127,8 @@ mod tests {
     #[tokio::test]
     async fn each_path_has_exactly_its_described_methods() {
         for (path, item) in api::DOCUMENT["paths"].as_object().unwrap() {
-            let mut described: Vec<String> = item.as_object().unwrap().keys().map(|one| one.to_uppercase()).collect();
+            let mut described: Vec<String> =
+                item.as_object().unwrap().keys().map(|one| one.to_uppercase()).collect();
             described.sort_unstable();
 
             for method in [Method::PUT, Method::HEAD] {
@@ -128,7 +140,10 @@ mod tests {
 
     #[tokio::test]
     async fn empty_name_has_the_methods_of_a_name() {
-        assert_eq!(allowed(Method::PUT, "/v1/orders/").await.as_deref(), Some("DELETE, GET, PATCH"));
+        assert_eq!(
+            allowed(Method::PUT, "/v1/orders/").await.as_deref(),
+            Some("DELETE, GET, PATCH")
+        );
     }
 
     #[tokio::test]

@@ -1,4 +1,5 @@
-//! The file with what the federation does not know: delivered events, ticket references and bindings.
+//! The file with what the federation does not know: delivered events, ticket references and
+//! bindings.
 
 use std::fs::OpenOptions;
 use std::os::unix::fs::OpenOptionsExt as _;
@@ -43,19 +44,31 @@ impl Store {
             Ok(Self(database))
         };
         let path = path.display().to_string();
-        open().map_err(|failure| Failure::new(t!("portal-state", path = path, reason = failure.problem())))
+        open().map_err(|failure| {
+            Failure::new(t!("portal-state", path = path, reason = failure.problem()))
+        })
     }
 
-    pub fn delivered(&self, subscription: &str, subject: &str) -> Result<Option<Delivered>, Failure> {
+    pub fn delivered(
+        &self,
+        subscription: &str,
+        subject: &str,
+    ) -> Result<Option<Delivered>, Failure> {
         let table = self.0.begin_read()?.open_table(DELIVERED)?;
-        Ok(table.get((subscription, subject))?.map(|found| serde_json::from_str(found.value())).transpose()?)
+        Ok(table
+            .get((subscription, subject))?
+            .map(|found| serde_json::from_str(found.value()))
+            .transpose()?)
     }
 
     /// Returns the subjects that a subscription has delivered.
     pub fn subjects(&self, subscription: &str) -> Result<Vec<String>, Failure> {
         let mut all = Vec::new();
-        for row in
-            self.0.begin_read()?.open_table(DELIVERED)?.range((subscription, "")..(subscription, "\u{10ffff}"))?
+        for row in self
+            .0
+            .begin_read()?
+            .open_table(DELIVERED)?
+            .range((subscription, "")..(subscription, "\u{10ffff}"))?
         {
             all.push(row?.0.value().1.to_owned());
         }
@@ -81,14 +94,21 @@ impl Store {
     ) -> Result<(), Failure> {
         let (transaction, key) = (self.0.begin_write()?, (subscription, subject));
         match delivered {
-            Some(one) => drop(transaction.open_table(DELIVERED)?.insert(key, &*serde_json::to_string(one)?)?),
+            Some(one) => drop(
+                transaction.open_table(DELIVERED)?.insert(key, &*serde_json::to_string(one)?)?,
+            ),
             None => drop(transaction.open_table(DELIVERED)?.remove(key)?),
         }
         Ok(transaction.commit()?)
     }
 
     pub fn binding(&self, order: &str, id: &str) -> Result<Option<String>, Failure> {
-        Ok(self.0.begin_read()?.open_table(BINDINGS)?.get((order, id))?.map(|found| found.value().to_owned()))
+        Ok(self
+            .0
+            .begin_read()?
+            .open_table(BINDINGS)?
+            .get((order, id))?
+            .map(|found| found.value().to_owned()))
     }
 
     pub fn set_binding(&self, order: &str, id: &str, request: Option<&str>) -> Result<(), Failure> {

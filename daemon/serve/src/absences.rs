@@ -11,7 +11,9 @@ use crate::notice::notice;
 pub fn notes(state: &State, now: Millis) -> impl Iterator<Item = Notice> + '_ {
     state.absences().filter(move |held| now < held.value.until).filter_map(|held| {
         let (node, site) = state.active_node(&held.value.node)?;
-        let say = || t!("notice-node-away", site = site.value.name.as_str(), until = local(held.value.until));
+        let say = || {
+            t!("notice-node-away", site = site.value.name.as_str(), until = local(held.value.until))
+        };
         Some(notice(NODE_AWAY, held.changed, Some(format!("node {}", node.value.id)), say))
     })
 }

@@ -12,8 +12,8 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use verbund_agent_core::Desired;
 use verbund_agent_link::{
-    AgentService, AgentServiceError, Certified, Membership, OpenSession, Refusal, RenewalMessage, RenewalMessages,
-    Sessions,
+    AgentService, AgentServiceError, Certified, Membership, OpenSession, Refusal, RenewalMessage,
+    RenewalMessages, Sessions,
 };
 use verbund_identity::{Envelope, LoginRequest};
 use verbund_keys::SiteKeys;
@@ -30,8 +30,8 @@ use secrets::SecretOpener;
 const BATCH_DELAY: Duration = Duration::from_millis(50);
 /// Maximum time until a waiting agent gets the latest index, even without a change.
 const MAX_WAIT: Duration = Duration::from_secs(10);
-/// Interval at which connected agents without a lease are announced to the voters, so that a new lease generation is
-/// opened.
+/// Interval at which connected agents without a lease are announced to the voters, so that a new
+/// lease generation is opened.
 const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(1);
 
 pub struct SiteAgents {
@@ -40,7 +40,8 @@ pub struct SiteAgents {
     keys: Arc<Mutex<SiteKeys>>,
     copies: Mutex<BTreeMap<ClusterName, Copies>>,
     opening: SecretOpener,
-    /// Number of waiting calls of each cluster's agent. An agent without one is not connected to this node.
+    /// Number of waiting calls of each cluster's agent. An agent without one is not connected to
+    /// this node.
     waiting: Mutex<BTreeMap<ClusterName, usize>>,
 }
 
@@ -50,14 +51,16 @@ impl SiteAgents {
         Self { node, site, keys, copies: Mutex::default(), opening, waiting: Mutex::default() }
     }
 
-    /// Announces connected agents without a lease to the voters, until it is dropped. A voter never grants generation 0,
-    /// which was never opened. It only notes that the agent is alive.
+    /// Announces connected agents without a lease to the voters, until it is dropped. A voter never
+    /// grants generation 0, which was never opened. It only notes that the agent is alive.
     pub async fn announce_waiting(self: Arc<Self>) {
         loop {
             tokio::time::sleep(ANNOUNCE_INTERVAL).await;
             let state = self.node.read_stale().0;
             let waiting = self.waiting.lock().unwrap_or_else(PoisonError::into_inner).clone();
-            let without = |cluster: &&ClusterName| !state.lease(cluster).is_some_and(|lease| lease.value.open);
+            let without = |cluster: &&ClusterName| {
+                !state.lease(cluster).is_some_and(|lease| lease.value.open)
+            };
             let renewals: Vec<Renewal> = waiting.keys().filter(without).map(announcement).collect();
             if !renewals.is_empty() {
                 self.node.renew(&renewals).await;
@@ -66,7 +69,11 @@ impl SiteAgents {
     }
 
     /// Returns the cluster, or an error if it does not belong to this site.
-    fn own<'a>(&self, state: &'a State, cluster: &ClusterName) -> Result<&'a Held<Cluster>, AgentServiceError> {
+    fn own<'a>(
+        &self,
+        state: &'a State,
+        cluster: &ClusterName,
+    ) -> Result<&'a Held<Cluster>, AgentServiceError> {
         let found = state.cluster(cluster).filter(|found| found.value.site == self.site);
         found.ok_or_else(|| AgentServiceError::Unknown(cluster.clone()))
     }
@@ -79,7 +86,12 @@ impl SiteAgents {
     ) -> Result<Desired, AgentServiceError> {
         let found = self.own(state, cluster)?;
         let mut copies = self.copies.lock().unwrap_or_else(PoisonError::into_inner);
-        Ok(copies.entry(cluster.clone()).or_default().desired(state, &found.value, known, &self.opening))
+        Ok(copies.entry(cluster.clone()).or_default().desired(
+            state,
+            &found.value,
+            known,
+            &self.opening,
+        ))
     }
 }
 
@@ -117,8 +129,16 @@ impl Drop for WaitingCall<'_> {
 }
 
 impl AgentService for SiteAgents {
-    async fn read(&self, cluster: &ClusterName, known: &BTreeSet<WorkloadName>) -> Result<Desired, AgentServiceError> {
-        let state = self.node.read().await.map_err(|error| AgentServiceError::Unavailable(error.to_string()))?;
+    async fn read(
+        &self,
+        cluster: &ClusterName,
+        known: &BTreeSet<WorkloadName>,
+    ) -> Result<Desired, AgentServiceError> {
+        let state = self
+            .node
+            .read()
+            .await
+            .map_err(|error| AgentServiceError::Unavailable(error.to_string()))?;
         self.desired(&state, cluster, known)
     }
 
@@ -134,11 +154,18 @@ impl AgentService for SiteAgents {
         self.desired(&self.node.read_stale().0, cluster, known)
     }
 
-    async fn renew(&self, cluster: &ClusterName, renewal: Renewal) -> Result<RenewalMessages, AgentServiceError> {
+    async fn renew(
+        &self,
+        cluster: &ClusterName,
+        renewal: Renewal,
+    ) -> Result<RenewalMessages, AgentServiceError> {
         let state = self.node.read_stale().0;
         self.own(&state, cluster)?;
         if renewal.cluster != *cluster {
-            return Err(AgentServiceError::Refused(format!("the renewal is for cluster {}", renewal.cluster)));
+            return Err(AgentServiceError::Refused(format!(
+                "the renewal is for cluster {}",
+                renewal.cluster
+            )));
         }
         let (membership, id) = state.membership();
         let id = MembershipId { term: id.term, node: id.node, index: id.index };
@@ -151,9 +178,14 @@ impl AgentService for SiteAgents {
         Ok(first.chain(answers).boxed())
     }
 
-    async fn submit(&self, cluster: &ClusterName, envelope: Vec<u8>) -> Result<Outcome, AgentServiceError> {
+    async fn submit(
+        &self,
+        cluster: &ClusterName,
+        envelope: Vec<u8>,
+    ) -> Result<Outcome, AgentServiceError> {
         let agent = self.own(&self.node.read_stale().0, cluster)?.value.agent;
-        let read = Envelope::from_bytes(&envelope).map_err(|error| AgentServiceError::Refused(error.to_string()))?;
+        let read = Envelope::from_bytes(&envelope)
+            .map_err(|error| AgentServiceError::Refused(error.to_string()))?;
         if read.key != agent {
             return Err(AgentServiceError::Refused(format!(
                 "the key {} does not belong to the agent of cluster {cluster}",
@@ -168,12 +200,17 @@ impl AgentService for SiteAgents {
     }
 
     async fn sessions(&self, cluster: &ClusterName) -> Result<Sessions, AgentServiceError> {
-        let state = self.node.read().await.map_err(|error| AgentServiceError::Unavailable(error.to_string()))?;
+        let state = self
+            .node
+            .read()
+            .await
+            .map_err(|error| AgentServiceError::Unavailable(error.to_string()))?;
         let agent = self.own(&state, cluster)?.value.agent;
         let federation = &state.federation().value;
         let last = state.last_session(&agent);
-        let open =
-            |last: verbund_machine::SessionInfo| last.highest.map(|highest| OpenSession { until: last.until, highest });
+        let open = |last: verbund_machine::SessionInfo| {
+            last.highest.map(|highest| OpenSession { until: last.until, highest })
+        };
         Ok(Sessions {
             federation: federation.id,
             generation: federation.generation,
@@ -187,7 +224,8 @@ impl AgentService for SiteAgents {
         let state = self.node.read_stale().0;
         let cluster = certify::check(&state, &request)?;
         self.own(&state, &cluster)?;
-        let anchors = state.site(&self.site).map(|site| site.value.anchors.as_slice()).unwrap_or_default();
+        let anchors =
+            state.site(&self.site).map(|site| site.value.anchors.as_slice()).unwrap_or_default();
         certify::issue(&self.keys, anchors, &cluster, &request)
     }
 }

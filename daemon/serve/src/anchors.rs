@@ -1,4 +1,5 @@
-//! Confirms the new trust anchor of a site in the state. Nothing is issued below a new anchor before every node trusts it.
+//! Confirms the new trust anchor of a site in the state. Nothing is issued below a new anchor
+//! before every node trusts it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -45,13 +46,17 @@ pub async fn confirm(
 
 /// Returns the anchors that this node has not confirmed yet.
 fn awaited(state: &State, id: NodeId) -> Vec<(SiteName, KeyId)> {
-    let successions = state.sites().filter_map(|site| Some((&site.value.name, site.value.succession.as_ref()?)));
+    let successions =
+        state.sites().filter_map(|site| Some((&site.value.name, site.value.succession.as_ref()?)));
     let own = successions.filter(|(_, succession)| succession.awaited.contains(&id));
     own.map(|(site, succession)| (site.clone(), succession.anchor)).collect()
 }
 
 fn trusts(state: &State, trust: &Trust, site: &SiteName, anchor: &KeyId) -> bool {
-    let domain = TrustDomain { site: site.clone(), federation: state.federation().value.name.clone() };
-    let is = |der: &Vec<u8>| CaCertificate::from_der(der).is_ok_and(|known| key_id(&known.key) == *anchor);
+    let domain =
+        TrustDomain { site: site.clone(), federation: state.federation().value.name.clone() };
+    let is = |der: &Vec<u8>| {
+        CaCertificate::from_der(der).is_ok_and(|known| key_id(&known.key) == *anchor)
+    };
     trust.bundle().domains.get(&domain).is_some_and(|domain| domain.anchors.iter().any(is))
 }

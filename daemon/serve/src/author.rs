@@ -47,7 +47,8 @@ impl NodeAuthor {
         Self { node, federation, key, signer, session: Mutex::new(None) }
     }
 
-    /// Submits a command and returns its result. Fails if the command is refused or its outcome is unknown.
+    /// Submits a command and returns its result. Fails if the command is refused or its outcome is
+    /// unknown.
     pub async fn submit(&self, command: Command) -> Result<Accepted, AuthorError> {
         match self.try_submit(command.clone()).await {
             // The session has ended, or belonged to another process. Retry once in a new one.
@@ -76,7 +77,8 @@ impl NodeAuthor {
     }
 
     async fn open(&self) -> Result<Session, AuthorError> {
-        let last = self.node.read_stale().0.last_session(&self.key).map_or(0, |session| session.number);
+        let last =
+            self.node.read_stale().0.last_session(&self.key).map_or(0, |session| session.number);
         let number = last + 1;
         match self.submit_numbered(number, 0, Command::OpenSession {}).await? {
             Accepted::SessionOpened { until } => Ok(Session { number, until, next: 1 }),
@@ -85,7 +87,12 @@ impl NodeAuthor {
         }
     }
 
-    async fn submit_numbered(&self, session: u64, sequence: u64, command: Command) -> Result<Accepted, AuthorError> {
+    async fn submit_numbered(
+        &self,
+        session: u64,
+        sequence: u64,
+        command: Command,
+    ) -> Result<Accepted, AuthorError> {
         let state = self.node.read_stale().0;
         let statement = Statement::new(
             (self.federation, state.federation().value.generation),
@@ -94,7 +101,9 @@ impl NodeAuthor {
             state.time().max(SystemClock.now()) + VALID,
             command,
         );
-        let envelope = super::start::waiting(|| Envelope::direct(&statement, |message| self.signer.sign(message)))?;
+        let envelope = super::start::waiting(|| {
+            Envelope::direct(&statement, |message| self.signer.sign(message))
+        })?;
         match self.node.submit(envelope.to_bytes()).await?.outcome {
             Outcome::Accepted(accepted) => Ok(accepted),
             Outcome::Refused(refusal) => Err(refusal.into()),

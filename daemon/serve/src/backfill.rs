@@ -1,5 +1,5 @@
-//! Fetches audit records that this node lacks because it received a snapshot instead. Any other node can send them, because
-//! the chain proves that they are authentic.
+//! Fetches audit records that this node lacks because it received a snapshot instead. Any other
+//! node can send them, because the chain proves that they are authentic.
 
 use std::fs::File;
 use std::io::{self, BufReader, Read as _, Seek as _, Write as _};
@@ -21,14 +21,24 @@ const POLL_INTERVAL: Duration = Duration::from_secs(2);
 const BATCH: u64 = 8192;
 
 /// Fills gaps in the archive until the daemon stops.
-pub async fn run(node: NodeHandle, genesis: Vec<u8>, dir: PathBuf, mut stop: watch::Receiver<bool>) {
+pub async fn run(
+    node: NodeHandle,
+    genesis: Vec<u8>,
+    dir: PathBuf,
+    mut stop: watch::Receiver<bool>,
+) {
     loop {
         let gaps = node.archive_start().gaps();
         if !gaps.is_empty() {
             match fill(&node, &genesis, &dir, &gaps).await {
-                Ok(Some(records)) => tracing::info!(records, "fetched missing audit records from other nodes"),
+                Ok(Some(records)) => {
+                    tracing::info!(records, "fetched missing audit records from other nodes")
+                }
                 Ok(None) => begin_here(&node).await,
-                Err(why) => tracing::warn!(why, "cannot fetch missing audit records from other nodes; retrying"),
+                Err(why) => tracing::warn!(
+                    why,
+                    "cannot fetch missing audit records from other nodes; retrying"
+                ),
             }
         }
         tokio::select! {
@@ -38,10 +48,15 @@ pub async fn run(node: NodeHandle, genesis: Vec<u8>, dir: PathBuf, mut stop: wat
     }
 }
 
-/// Starts the archive at the current state, because no other node has the missing records any longer.
+/// Starts the archive at the current state, because no other node has the missing records any
+/// longer.
 async fn begin_here(node: &NodeHandle) {
     let beginning = node.clone();
-    match tokio::task::spawn_blocking(move || beginning.archive_start().set(&beginning.read_stale().0)).await {
+    match tokio::task::spawn_blocking(move || {
+        beginning.archive_start().set(&beginning.read_stale().0)
+    })
+    .await
+    {
         Ok(Ok(())) => {
             tracing::warn!(
                 "no node has the missing audit records any longer; this node's audit archive begins with the current \
@@ -55,11 +70,20 @@ async fn begin_here(node: &NodeHandle) {
     }
 }
 
-/// Fetches the missing records and returns their number. Returns `None` if all other nodes have deleted them.
-async fn fill(node: &NodeHandle, genesis: &[u8], dir: &Path, gaps: &[Range<u64>]) -> Result<Option<u64>, String> {
+/// Fetches the missing records and returns their number. Returns `None` if all other nodes have
+/// deleted them.
+async fn fill(
+    node: &NodeHandle,
+    genesis: &[u8],
+    dir: &Path,
+    gaps: &[Range<u64>],
+) -> Result<Option<u64>, String> {
     let (state, _) = node.read_stale();
     let (head, own) = (state.head(), node.id());
-    let others = state.nodes().map(|n| &n.value).filter(|n| n.standing == NodeStanding::Active && n.id != own);
+    let others = state
+        .nodes()
+        .map(|n| &n.value)
+        .filter(|n| n.standing == NodeStanding::Active && n.id != own);
     let (mut last, mut lacking) = ("no other node exists".to_owned(), 0);
     let others: Vec<NodeId> = others.map(|n| n.id).collect();
     for other in others.iter().copied() {
@@ -99,7 +123,8 @@ async fn fill_from(
     let (node, start) = (node.clone(), Chain { hash: chain_start(genesis), next: 0 });
     let put_in = tokio::task::spawn_blocking(move || {
         let archive = node.archive();
-        let later = node.archive_start().state().map_err(|e| e.to_string())?.map(|state| state.head());
+        let later =
+            node.archive_start().state().map_err(|e| e.to_string())?.map(|state| state.head());
         let start = later.map_or(start, |head| Chain { hash: head.chain, next: head.index + 1 });
         check(&archive, start, &mut spools, head)?;
         spools.iter_mut().try_fold(0, |sum, spool| Ok(sum + spool.put_into(&archive)?)).map(Some)
@@ -107,14 +132,22 @@ async fn fill_from(
     put_in.await.map_err(|e| e.to_string())?
 }
 
-/// Follows the chain from the start of the archive through stored and fetched records. Fails if it does not lead to the
-/// head of this node's state.
-fn check(archive: &Archive, mut chain: Chain, spools: &mut [Spool], head: Head) -> Result<(), String> {
+/// Follows the chain from the start of the archive through stored and fetched records. Fails if it
+/// does not lead to the head of this node's state.
+fn check(
+    archive: &Archive,
+    mut chain: Chain,
+    spools: &mut [Spool],
+    head: Head,
+) -> Result<(), String> {
     for spool in spools {
         chain.through(archive, spool.gap.start)?;
         spool.each(|record| chain.take(record))?;
         if chain.next != spool.gap.end {
-            return Err(format!("it sent {} records too many or too few", chain.next.abs_diff(spool.gap.end)));
+            return Err(format!(
+                "it sent {} records too many or too few",
+                chain.next.abs_diff(spool.gap.end)
+            ));
         }
     }
     chain.through(archive, head.index + 1)?;
@@ -136,7 +169,11 @@ impl Chain {
         for record in archive.read(self.next..end).map_err(|e| e.to_string())? {
             self.take(&record.map_err(|e| e.to_string())?.1)?;
         }
-        if self.next == end { Ok(()) } else { Err(format!("record {} of this node is not archived yet", self.next)) }
+        if self.next == end {
+            Ok(())
+        } else {
+            Err(format!("record {} of this node is not archived yet", self.next))
+        }
     }
 
     fn take(&mut self, bytes: &[u8]) -> Result<(), String> {

@@ -1,5 +1,6 @@
-//! Compares the clocks of this node and the others. Certificates and revocation lists are valid for a limited time. If
-//! clocks differ by minutes, no connection is possible, and each side would only see that the other does not answer.
+//! Compares the clocks of this node and the others. Certificates and revocation lists are valid for
+//! a limited time. If clocks differ by minutes, no connection is possible, and each side would only
+//! see that the other does not answer.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -19,8 +20,8 @@ use verbund_tls::Dialer;
 use super::notice::notice;
 use super::standing::members;
 
-/// Interval between queries to nodes that are not connected. It is shorter than the time after which a node is reported as
-/// unresponsive.
+/// Interval between queries to nodes that are not connected. It is shorter than the time after
+/// which a node is reported as unresponsive.
 const INTERVAL: Duration = Duration::from_secs(5);
 /// Delay of the first queries after the start. The status must soon show why no node is connected.
 const INITIAL_DELAY: Duration = Duration::from_secs(1);
@@ -34,7 +35,8 @@ const fn differs(ahead: i64) -> bool {
 }
 
 impl Clocks {
-    /// Stores how far the clocks differ. `None` means that the site did not answer, so the previous value stays.
+    /// Stores how far the clocks differ. `None` means that the site did not answer, so the previous
+    /// value stays.
     fn note(&self, site: &SiteName, ahead: Option<i64>, now: Millis) {
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         match ahead {
@@ -58,8 +60,8 @@ impl Clocks {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).retain(|site, _| takes_part(site));
     }
 
-    /// Returns a warning for each site whose clock differs. The majority of all clocks, including this one, decides which
-    /// is wrong.
+    /// Returns a warning for each site whose clock differs. The majority of all clocks, including
+    /// this one, decides which is wrong.
     pub fn warnings(&self) -> Vec<Notice> {
         let all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let differing = all.values().filter(|(ahead, _)| differs(*ahead)).count();
@@ -71,11 +73,19 @@ impl Clocks {
                 let is_ahead = *ahead > 0;
                 match agreeing.cmp(&differing) {
                     // The other clock is wrong.
-                    Ordering::Greater if is_ahead => t!("clocks-theirs-behind", site = site, difference = difference),
-                    Ordering::Greater => t!("clocks-theirs-ahead", site = site, difference = difference),
-                    Ordering::Less if is_ahead => t!("clocks-own-ahead", site = site, difference = difference),
+                    Ordering::Greater if is_ahead => {
+                        t!("clocks-theirs-behind", site = site, difference = difference)
+                    }
+                    Ordering::Greater => {
+                        t!("clocks-theirs-ahead", site = site, difference = difference)
+                    }
+                    Ordering::Less if is_ahead => {
+                        t!("clocks-own-ahead", site = site, difference = difference)
+                    }
                     Ordering::Less => t!("clocks-own-behind", site = site, difference = difference),
-                    Ordering::Equal if is_ahead => t!("clocks-ahead", site = site, difference = difference),
+                    Ordering::Equal if is_ahead => {
+                        t!("clocks-ahead", site = site, difference = difference)
+                    }
                     Ordering::Equal => t!("clocks-behind", site = site, difference = difference),
                 }
             })
@@ -84,9 +94,14 @@ impl Clocks {
     }
 }
 
-/// Compares clocks until the daemon stops. Connected nodes send their time anyway. The others are asked without a client
-/// certificate.
-pub async fn run(node: NodeHandle, dialer: Dialer, clocks: Clocks, mut stop: watch::Receiver<bool>) {
+/// Compares clocks until the daemon stops. Connected nodes send their time anyway. The others are
+/// asked without a client certificate.
+pub async fn run(
+    node: NodeHandle,
+    dialer: Dialer,
+    clocks: Clocks,
+    mut stop: watch::Receiver<bool>,
+) {
     let mut pause = INITIAL_DELAY;
     loop {
         tokio::select! {
@@ -110,7 +125,9 @@ pub async fn run(node: NodeHandle, dialer: Dialer, clocks: Clocks, mut stop: wat
             if !heard.contains_key(&site) {
                 let told = clock_of(&dialer, &addresses, &pinned).await.ok();
                 let now = SystemClock.now();
-                let ahead = |theirs: Millis| i64::try_from(now).ok()?.checked_sub(i64::try_from(theirs).ok()?);
+                let ahead = |theirs: Millis| {
+                    i64::try_from(now).ok()?.checked_sub(i64::try_from(theirs).ok()?)
+                };
                 clocks.note(&site, told.and_then(ahead), now);
             }
         }
@@ -131,8 +148,13 @@ mod tests {
         // Without an answer, the known difference stays.
         clocks.note(&site, None, 30);
         let warnings = clocks.warnings();
-        assert_eq!((warnings.len(), warnings[0].since, warnings[0].subject.as_deref()), (1, 10, Some("site nord")));
-        assert!(warnings[0].message.en.contains("10 min") && warnings[0].message.de.contains("10 min"));
+        assert_eq!(
+            (warnings.len(), warnings[0].since, warnings[0].subject.as_deref()),
+            (1, 10, Some("site nord"))
+        );
+        assert!(
+            warnings[0].message.en.contains("10 min") && warnings[0].message.de.contains("10 min")
+        );
         clocks.note(&site, Some(1_000), 40);
         assert!(clocks.warnings().is_empty());
     }
@@ -146,7 +168,11 @@ mod tests {
             }
             clocks.warnings().remove(0).message.en
         };
-        assert!(said(&[0, -600_000]).contains("clock of sued is 10 min ahead"), "{}", said(&[0, -600_000]));
+        assert!(
+            said(&[0, -600_000]).contains("clock of sued is 10 min ahead"),
+            "{}",
+            said(&[0, -600_000])
+        );
         assert!(said(&[600_000, 600_000]).contains("This site's clock is 10 min ahead"));
         // Two clocks have no majority.
         assert!(said(&[600_000]).contains("which of the two"), "{}", said(&[600_000]));

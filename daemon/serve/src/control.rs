@@ -35,7 +35,12 @@ impl Port for ControlPort {
     async fn observations(&self) -> LocalObservations {
         let directives = directives::recordable(&self.node, &AwsVerifier);
         let (standings, asked) = (self.node.standings().await, self.node.asked().await);
-        LocalObservations { standings, asked, reports: self.node.expiry_reports().await, directives }
+        LocalObservations {
+            standings,
+            asked,
+            reports: self.node.expiry_reports().await,
+            directives,
+        }
     }
 
     async fn find(&self, finding: &VoterFinding) -> Vec<SignedFinding> {

@@ -25,7 +25,8 @@ pub struct CoordinatorNotices {
 enum Concern {
     /// The key expires soon.
     Expires(CoordinatorLife),
-    /// The key has expired and was not replaced. The flag is true if enough coordinators are left to replace it.
+    /// The key has expired and was not replaced. The flag is true if enough coordinators are left
+    /// to replace it.
     Lapsed(CoordinatorLife, bool),
     /// At most one more coordinator may be lost.
     Few(Count),
@@ -44,7 +45,11 @@ struct Count {
 /// Returns the coordinators as the status shows them.
 pub fn coordinators(state: &State) -> Coordinators {
     let set = &state.federation().value.coordinators;
-    Coordinators { version: set.version, threshold: set.threshold, keys: state.coordinators().collect() }
+    Coordinators {
+        version: set.version,
+        threshold: set.threshold,
+        keys: state.coordinators().collect(),
+    }
 }
 
 /// Returns the notices about the coordinators' keys at `now`.
@@ -56,7 +61,9 @@ pub fn notices(state: &State, now: Millis) -> CoordinatorNotices {
     let too_few = leaves_too_few(&coordinators, &lost, now);
     notices.alarms.extend(lost.iter().map(|one| declared(state, &coordinators, one, too_few, now)));
 
-    let is_told = |life: &CoordinatorLife| lost.iter().any(|lost| lost.key == life.key && lost.lapses.is_some());
+    let is_told = |life: &CoordinatorLife| {
+        lost.iter().any(|lost| lost.key == life.key && lost.lapses.is_some())
+    };
     for concern in concerns(&coordinators, state.federation().changed, now) {
         // The alarms about lost keys already report that too few will be left.
         let few = matches!(concern, Concern::Few(_)) && too_few;
@@ -66,9 +73,12 @@ pub fn notices(state: &State, now: Millis) -> CoordinatorNotices {
         let notice = of_concern(&concern);
         match concern {
             Concern::TooFew(_) => notices.alarms.push(notice),
-            // If no key has expired, the federation chose this number itself, and there is nothing to do.
+            // If no key has expired, the federation chose this number itself, and there is nothing
+            // to do.
             Concern::Few(count) if count.living == count.all => notices.notes.push(notice),
-            Concern::Expires(_) | Concern::Lapsed(..) | Concern::Few(_) => notices.warnings.push(notice),
+            Concern::Expires(_) | Concern::Lapsed(..) | Concern::Few(_) => {
+                notices.warnings.push(notice)
+            }
         }
     }
 
@@ -76,8 +86,8 @@ pub fn notices(state: &State, now: Millis) -> CoordinatorNotices {
     notices
 }
 
-/// Reports an appointment of coordinators by sites from its first signature on, because only those who know of it can stop
-/// it.
+/// Reports an appointment of coordinators by sites from its first signature on, because only those
+/// who know of it can stop it.
 fn appointed(state: &State, held: &Held<Appointment>) -> Option<Notice> {
     let appointment = &held.value;
     if appointment.stopped || appointment.sites.is_empty() {
@@ -99,17 +109,30 @@ fn appointed(state: &State, held: &Held<Appointment>) -> Option<Notice> {
 
 /// Returns true if too few coordinators are left once the lost keys lapse.
 fn leaves_too_few(coordinators: &Coordinators, lost: &[DeclaredLost], now: Millis) -> bool {
-    let is_there =
-        |life: &&CoordinatorLife| life.lives(now) && lost.iter().all(|one| one.key != life.key || one.lapses.is_none());
+    let is_there = |life: &&CoordinatorLife| {
+        life.lives(now) && lost.iter().all(|one| one.key != life.key || one.lapses.is_none())
+    };
     coordinators.keys.iter().filter(is_there).count() < coordinators.threshold as usize
 }
 
-/// Reports that somebody declares a key lost. Its owner must learn of it, whichever status they read.
-fn declared(state: &State, coordinators: &Coordinators, lost: &DeclaredLost, too_few: bool, now: Millis) -> Notice {
+/// Reports that somebody declares a key lost. Its owner must learn of it, whichever status they
+/// read.
+fn declared(
+    state: &State,
+    coordinators: &Coordinators,
+    lost: &DeclaredLost,
+    too_few: bool,
+    now: Millis,
+) -> Notice {
     let who = |key: &KeyId| {
-        let number = coordinators.keys.iter().position(|life| life.key == *key).map_or(0, |at| at + 1);
+        let number =
+            coordinators.keys.iter().position(|life| life.key == *key).map_or(0, |at| at + 1);
         match state.coordinator_name(key) {
-            Some(named) => t!("notice-coordinator-named", name = named.value.display_name.as_str(), number = number),
+            Some(named) => t!(
+                "notice-coordinator-named",
+                name = named.value.display_name.as_str(),
+                number = number
+            ),
             None => t!("notice-coordinator", number = number),
         }
     };
@@ -118,7 +141,8 @@ fn declared(state: &State, coordinators: &Coordinators, lost: &DeclaredLost, too
     let since = lost.lapses.map_or(now, |at| at.saturating_sub(LOSS_NOTICE));
     notice("coordinator-declared-lost", since, Some(format!("key {}", lost.key.0.short())), || {
         let by = lost.coordinators.iter().map(who);
-        let by_sites = (!sites.is_empty()).then(|| t!("notice-declared-by-sites", sites = sites.join(", ")));
+        let by_sites =
+            (!sites.is_empty()).then(|| t!("notice-declared-by-sites", sites = sites.join(", ")));
         let (by, whose) = (by.chain(by_sites).collect::<Vec<_>>().join("; "), who(&lost.key));
         match lost.lapses {
             Some(at) => {
@@ -158,7 +182,9 @@ fn concerns(coordinators: &Coordinators, changed: Millis, now: Millis) -> Vec<Co
 
 fn of_concern(concern: &Concern) -> Notice {
     let (name, since, life) = match concern {
-        Concern::Expires(life) => ("coordinator-expires", life.expires.saturating_sub(EXPIRES_SOON), Some(life)),
+        Concern::Expires(life) => {
+            ("coordinator-expires", life.expires.saturating_sub(EXPIRES_SOON), Some(life))
+        }
         Concern::Lapsed(life, _) => ("coordinator-lapsed", life.expires, Some(life)),
         Concern::Few(count) => ("coordinators-few", count.since, None),
         Concern::TooFew(count) => ("coordinators-too-few", count.since, None),
@@ -169,8 +195,16 @@ fn of_concern(concern: &Concern) -> Notice {
             t!("notice-coordinator-expires", proven = day(life.proven), expires = day(life.expires))
         }
         Concern::Lapsed(life, can_be_replaced) => {
-            let told = t!("notice-coordinator-lapsed", expired = day(life.expires), leaves = day(life.leaves));
-            if *can_be_replaced { format!("{told} {}", t!("notice-coordinator-replace")) } else { told }
+            let told = t!(
+                "notice-coordinator-lapsed",
+                expired = day(life.expires),
+                leaves = day(life.leaves)
+            );
+            if *can_be_replaced {
+                format!("{told} {}", t!("notice-coordinator-replace"))
+            } else {
+                told
+            }
         }
         Concern::Few(Count { living, need, .. }) => {
             t!("notice-coordinators-few", living = *living, need = *need, spare = living - need)
@@ -216,7 +250,10 @@ mod tests {
         let days = [400, 400, 400, 400, 365];
         assert_eq!(said(&days, 304), []);
         assert_eq!(said(&days, 305), [("coordinator-expires".to_owned(), 305)]);
-        assert_eq!(said(&[500, 500, 500, 500, 365], 364), [("coordinator-expires".to_owned(), 305)]);
+        assert_eq!(
+            said(&[500, 500, 500, 500, 365], 364),
+            [("coordinator-expires".to_owned(), 305)]
+        );
         assert_eq!(said(&[500, 500, 500, 500, 365], 365), [("coordinator-lapsed".to_owned(), 365)]);
     }
 
@@ -245,8 +282,17 @@ mod tests {
 
     #[test]
     fn notice_contains_the_number_of_spare_coordinators() {
-        let text = |living| of_concern(&Concern::Few(Count { living, all: 5, need: 2, since: 0 })).message;
-        assert!(text(3).de.contains("darf nur einer") && text(3).en.contains("only one may"), "{:?}", text(3));
-        assert!(text(2).de.contains("darf keiner") && text(2).en.contains("none may"), "{:?}", text(2));
+        let text =
+            |living| of_concern(&Concern::Few(Count { living, all: 5, need: 2, since: 0 })).message;
+        assert!(
+            text(3).de.contains("darf nur einer") && text(3).en.contains("only one may"),
+            "{:?}",
+            text(3)
+        );
+        assert!(
+            text(2).de.contains("darf keiner") && text(2).en.contains("none may"),
+            "{:?}",
+            text(2)
+        );
     }
 }

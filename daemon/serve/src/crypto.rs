@@ -1,5 +1,6 @@
-//! Reports this node's crypto algorithms to the federation, so that a change of the crypto profile shows in advance which
-//! nodes it would exclude. Also warns before an algorithm of the profile becomes outdated.
+//! Reports this node's crypto algorithms to the federation, so that a change of the crypto profile
+//! shows in advance which nodes it would exclude. Also warns before an algorithm of the profile
+//! becomes outdated.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,8 +19,9 @@ use super::notice::notice;
 
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
-/// Reports the algorithms unless the state already contains them. Returns once it does, or on `stop`. They depend only on
-/// the build and the configuration, so they stay the same while the process runs.
+/// Reports the algorithms unless the state already contains them. Returns once it does, or on
+/// `stop`. They depend only on the build and the configuration, so they stay the same while the
+/// process runs.
 pub async fn report(
     node: NodeHandle,
     id: NodeId,
@@ -42,7 +44,9 @@ pub async fn report(
                 Ok(_) => {
                     tracing::info!(groups = ?can.groups, "reported the supported crypto algorithms to the federation")
                 }
-                Err(error) => tracing::debug!(%error, "cannot report the supported crypto algorithms; retrying"),
+                Err(error) => {
+                    tracing::debug!(%error, "cannot report the supported crypto algorithms; retrying")
+                }
             }
         }
 
@@ -53,8 +57,8 @@ pub async fn report(
     }
 }
 
-/// Warns of groups in the profile that the BSI recommends only until the end of this year, or of an earlier one, for data
-/// with this protection requirement (TR-02102-2).
+/// Warns of groups in the profile that the BSI recommends only until the end of this year, or of an
+/// earlier one, for data with this protection requirement (TR-02102-2).
 pub fn ending(profile: &CryptoProfile, protection: Schutzbedarf, now: Millis) -> Option<Notice> {
     let year = profile.groups.iter().filter_map(|group| group.use_until(protection)).min()?;
     let since = format!("{year}-01-01T00:00:00Z").parse::<Timestamp>().ok()?;
@@ -75,7 +79,9 @@ mod tests {
 
     #[test]
     fn outdated_groups_are_reported_in_their_last_year() {
-        let at = |text: &str| Millis::try_from(text.parse::<Timestamp>().unwrap().as_millisecond()).unwrap();
+        let at = |text: &str| {
+            Millis::try_from(text.parse::<Timestamp>().unwrap().as_millisecond()).unwrap()
+        };
         let founding = CryptoProfile::default();
         let (high, highest) = (Schutzbedarf::Hoch, Schutzbedarf::SehrHoch);
         assert_eq!(ending(&founding, high, at("2030-12-31T23:59:59Z")), None);
@@ -84,7 +90,9 @@ mod tests {
         let said = ending(&founding, high, at("2031-01-01T00:00:00Z")).unwrap();
         assert!(said.message.en.contains("secp384r1,secp256r1 until 2031"), "{said:?}");
         assert!(
-            said.message.de.ends_with("verbund federation set-crypto --groups SECP256R1MLKEM768 --dry-run"),
+            said.message
+                .de
+                .ends_with("verbund federation set-crypto --groups SECP256R1MLKEM768 --dry-run"),
             "{said:?}"
         );
         let hybrid = CryptoProfile { groups: vec![Group::Secp256r1MlKem768], ..founding };

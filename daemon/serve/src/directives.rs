@@ -15,7 +15,9 @@ pub async fn take(node: &NodeHandle, signed: &[u8]) -> Result<DirectiveView, Tak
         NotTaken::Invalid(error) => TakeError::Invalid(error),
         NotTaken::Ahead { found, known } => TakeError::Ahead { found, known },
         NotTaken::NotRecovered { why } => TakeError::NotRecovered { reason: why },
-        NotTaken::Full { .. } | NotTaken::Disk { .. } => TakeError::Failed { reason: error.to_string() },
+        NotTaken::Full { .. } | NotTaken::Disk { .. } => {
+            TakeError::Failed { reason: error.to_string() }
+        }
     })?;
     let lost = || TakeError::Failed { reason: "the node no longer has it".to_owned() };
     views(node).into_iter().find(|view| view.hash == taken.hash).ok_or_else(lost)
@@ -27,7 +29,9 @@ pub async fn log_end(node: &NodeHandle) -> Result<LogEndView, String> {
     let (state, seen) = node.members_at_end().await?;
     let coordinators = &state.federation().value.coordinators;
     let nodes = state.active_nodes();
-    let nodes = nodes.map(|(node, site)| Awaited { site: site.value.name.clone(), node: node.value.id }).collect();
+    let nodes = nodes
+        .map(|(node, site)| Awaited { site: site.value.name.clone(), node: node.value.id })
+        .collect();
 
     // A restored node has the directives of its backup only in its log.
     let recorded = state.directives().map(|held| (held.value.number, held.value.hash));
@@ -53,17 +57,25 @@ pub fn views(node: &NodeHandle) -> Vec<DirectiveView> {
     held.into_iter().map(|one| view(&state, &out, one)).collect()
 }
 
-/// Returns the directives in force here that the log could record now. The current coordinators must have signed them, and
-/// the directive before must be recorded.
-pub fn recordable(node: &NodeHandle, verifier: &dyn SignatureVerifier) -> BTreeMap<Hash, SignedDirective> {
+/// Returns the directives in force here that the log could record now. The current coordinators
+/// must have signed them, and the directive before must be recorded.
+pub fn recordable(
+    node: &NodeHandle,
+    verifier: &dyn SignatureVerifier,
+) -> BTreeMap<Hash, SignedDirective> {
     let state = node.read_stale().0;
     let federation = &state.federation().value;
-    let open = node.directives().into_iter().filter(|held| !held.recorded && held.directive.order.recovery().is_none());
+    let open = node
+        .directives()
+        .into_iter()
+        .filter(|held| !held.recorded && held.directive.order.recovery().is_none());
     let follows = |held: &HeldDirective| {
-        let before = state.directive(&held.directive.predecessor).map(|before| before.value.number + 1);
+        let before =
+            state.directive(&held.directive.predecessor).map(|before| before.value.number + 1);
         held.directive.number == 1 || before == Some(held.directive.number)
     };
-    let counts = |held: &HeldDirective| Directive::verify(&held.signed, federation, verifier).is_ok();
+    let counts =
+        |held: &HeldDirective| Directive::verify(&held.signed, federation, verifier).is_ok();
     open.filter(|held| follows(held) && counts(held)).map(|held| (held.hash, held.signed)).collect()
 }
 
@@ -73,12 +85,14 @@ fn sites(held: &HeldDirective) -> Vec<SiteName> {
 
 fn view(state: &State, out: &BTreeSet<SiteName>, held: HeldDirective) -> DirectiveView {
     let own: Vec<SiteName> = sites(&held);
-    let answered: BTreeSet<NodeId> = held.receipts.iter().map(|signed| signed.receipt.node).collect();
+    let answered: BTreeSet<NodeId> =
+        held.receipts.iter().map(|signed| signed.receipt.node).collect();
     let awaited = state.active_nodes().filter(|(node, site)| {
         let site = &site.value.name;
         !answered.contains(&node.value.id) && !out.contains(site) && !own.contains(site)
     });
-    let awaited = awaited.map(|(node, site)| Awaited { site: site.value.name.clone(), node: node.value.id });
+    let awaited =
+        awaited.map(|(node, site)| Awaited { site: site.value.name.clone(), node: node.value.id });
     let awaited = match held.directive.order.recovery() {
         // Only its founder sends a receipt for a recovery.
         Some(recovery) => {

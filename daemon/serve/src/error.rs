@@ -73,14 +73,17 @@ impl From<OpenKeysError> for ServeError {
 }
 
 impl ServeError {
-    /// Returns true if the passphrase or the PIN of the site's keys was rejected, so a restart would fail, too.
+    /// Returns true if the passphrase or the PIN of the site's keys was rejected, so a restart
+    /// would fail, too.
     #[must_use]
     pub const fn refuses_secret(&self) -> bool {
         matches!(
             self,
             Self::Keys(SiteKeysError::Unlock(
                 UnlockError::WrongPassphrase { .. }
-                    | UnlockError::Token(TokenError::PinWrong { .. } | TokenError::PinLocked { .. })
+                    | UnlockError::Token(
+                        TokenError::PinWrong { .. } | TokenError::PinLocked { .. }
+                    )
             ))
         )
     }

@@ -1,4 +1,5 @@
-//! Notices about exclusions. Without them, the daemon of an excluded site would only show that no other site answers.
+//! Notices about exclusions. Without them, the daemon of an excluded site would only show that no
+//! other site answers.
 
 use verbund_api::status::Notice;
 use verbund_model::resource::{DirectiveAction, Millis};
@@ -18,8 +19,8 @@ pub fn alarm(node: &NodeHandle, site: &SiteName) -> Option<Notice> {
     Some(excluded(held.directive.number, held.directive.order.reason(), held.heard))
 }
 
-/// Returns the exclusions of the last days, and where to find their reports. Coordinators who were not the last to sign
-/// learn here that the exclusion is in force.
+/// Returns the exclusions of the last days, and where to find their reports. Coordinators who were
+/// not the last to sign learn here that the exclusion is in force.
 pub fn recent(node: &NodeHandle, now: Millis) -> Vec<Notice> {
     let is_new = |held: &HeldDirective| held.recorded && now.saturating_sub(held.heard) < RECENT;
     let told = |held: HeldDirective| {
@@ -45,7 +46,8 @@ pub fn directive(node: &NodeHandle, site: &SiteName) -> Option<HeldDirective> {
 
 fn excludes(order: &DirectiveAction, site: &SiteName, organisation: Option<&OrgName>) -> bool {
     let organisations = order.organisations();
-    order.sites().iter().any(|out| out.site == *site) || organisation.is_some_and(|own| organisations.contains(own))
+    order.sites().iter().any(|out| out.site == *site)
+        || organisation.is_some_and(|own| organisations.contains(own))
 }
 
 fn excluded(number: u64, reason: &str, since: Millis) -> Notice {
@@ -61,15 +63,29 @@ mod tests {
     #[test]
     fn exclusion_of_an_organisation_covers_its_sites() {
         let (nord, ost) = ("nord".parse::<SiteName>().unwrap(), "ost".parse::<SiteName>().unwrap());
-        let (dataport, fitko) = ("dataport".parse::<OrgName>().unwrap(), "fitko".parse::<OrgName>().unwrap());
+        let (dataport, fitko) =
+            ("dataport".parse::<OrgName>().unwrap(), "fitko".parse::<OrgName>().unwrap());
         let reason = "key copied".to_owned();
         let (nodes, keys) = (BTreeSet::new(), BTreeSet::new());
         let order = DirectiveAction::ExcludeSite { site: nord.clone(), nodes, keys, reason };
-        assert!(excludes(&order, &nord, Some(&dataport)) && !excludes(&order, &ost, Some(&dataport)));
-        let (below, sites, keys, reason) = (BTreeSet::new(), Vec::new(), BTreeSet::new(), "all of it".to_owned());
-        let order = DirectiveAction::ExcludeOrganisation { organisation: dataport.clone(), below, sites, keys, reason };
+        assert!(
+            excludes(&order, &nord, Some(&dataport)) && !excludes(&order, &ost, Some(&dataport))
+        );
+        let (below, sites, keys, reason) =
+            (BTreeSet::new(), Vec::new(), BTreeSet::new(), "all of it".to_owned());
+        let order = DirectiveAction::ExcludeOrganisation {
+            organisation: dataport.clone(),
+            below,
+            sites,
+            keys,
+            reason,
+        };
         assert!(excludes(&order, &ost, Some(&dataport)) && !excludes(&order, &ost, Some(&fitko)));
         let told = excluded(3, "key copied", 5).message;
-        assert!(told.de.contains("Anordnung 3") && told.de.contains("key copied") && told.en.contains("directive 3"));
+        assert!(
+            told.de.contains("Anordnung 3")
+                && told.de.contains("key copied")
+                && told.en.contains("directive 3")
+        );
     }
 }

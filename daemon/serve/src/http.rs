@@ -19,12 +19,18 @@ use verbund_tls::{Acceptor, Gate, Incoming};
 
 /// Maximum size of a request's headers in bytes. Our own clients send less.
 const MAX_HEADERS: u32 = 64 * 1024;
-/// Time limit for the head of a request to arrive, also of the first one. It ends idle connections of HTTP/1.1.
+/// Time limit for the head of a request to arrive, also of the first one. It ends idle connections
+/// of HTTP/1.1.
 const ARRIVAL: Duration = Duration::from_secs(15);
 
-/// Serves the administration listener until `stop`, then waits for open connections to end. Each request carries its
-/// [`Caller`]. `streams` limits the open requests of a connection.
-pub async fn serve_admin(mut acceptor: Acceptor, router: Router, streams: u32, mut stop: watch::Receiver<bool>) {
+/// Serves the administration listener until `stop`, then waits for open connections to end. Each
+/// request carries its [`Caller`]. `streams` limits the open requests of a connection.
+pub async fn serve_admin(
+    mut acceptor: Acceptor,
+    router: Router,
+    streams: u32,
+    mut stop: watch::Receiver<bool>,
+) {
     let open = GracefulShutdown::new();
     loop {
         let accepted = tokio::select! {
@@ -49,7 +55,12 @@ pub async fn serve_admin(mut acceptor: Acceptor, router: Router, streams: u32, m
 }
 
 /// Serves joining sites until `stop`. Each request carries its source as an [`IpAddr`].
-pub async fn serve_joins(mut joins: Incoming, router: Router, streams: u32, mut stop: watch::Receiver<bool>) {
+pub async fn serve_joins(
+    mut joins: Incoming,
+    router: Router,
+    streams: u32,
+    mut stop: watch::Receiver<bool>,
+) {
     let open = GracefulShutdown::new();
     loop {
         let connection = tokio::select! {
@@ -59,7 +70,14 @@ pub async fn serve_joins(mut joins: Incoming, router: Router, streams: u32, mut 
         let Some(Ok(connection)) = connection else { break };
         let source = connection.caller().remote.ip();
         let bounds = Bounds { arrival: ARRIVAL, streams, lifetime: None };
-        serve_connection(connection, router.clone(), Extensions { caller: None, source }, bounds, &open, ());
+        serve_connection(
+            connection,
+            router.clone(),
+            Extensions { caller: None, source },
+            bounds,
+            &open,
+            (),
+        );
     }
     open.shutdown().await;
 }
@@ -67,11 +85,11 @@ pub async fn serve_joins(mut joins: Incoming, router: Router, streams: u32, mut 
 /// Bounds of a listener without TLS.
 #[derive(Clone, Copy)]
 pub struct PlainLimits {
-    /// Maximum number of open connections. Further clients wait in the kernel's accept queue, which uses no file
-    /// descriptor of this process.
+    /// Maximum number of open connections. Further clients wait in the kernel's accept queue, which
+    /// uses no file descriptor of this process.
     pub connections: usize,
-    /// Maximum number of open connections of one address. Further ones are closed at once, so that one client cannot
-    /// use up all connections.
+    /// Maximum number of open connections of one address. Further ones are closed at once, so that
+    /// one client cannot use up all connections.
     pub connections_per_source: usize,
     /// Time limit for the head of a request to arrive.
     pub arrival: Duration,
@@ -91,7 +109,12 @@ impl Default for PlainLimits {
 }
 
 /// Serves a listener without TLS until `stop`: metrics, probes, revocation lists.
-pub async fn serve_plain(listener: TcpListener, router: Router, limits: PlainLimits, mut stop: watch::Receiver<bool>) {
+pub async fn serve_plain(
+    listener: TcpListener,
+    router: Router,
+    limits: PlainLimits,
+    mut stop: watch::Receiver<bool>,
+) {
     let (open, places) = (GracefulShutdown::new(), Arc::new(Semaphore::new(limits.connections)));
     let gate = Gate::new(verbund_tls::Limits {
         connections: usize::MAX,
@@ -116,7 +139,8 @@ pub async fn serve_plain(listener: TcpListener, router: Router, limits: PlainLim
                 let Some(mut slot) = gate.enter(remote.ip()) else { continue };
                 // There is no handshake to wait for.
                 slot.settle();
-                let bounds = Bounds { arrival: limits.arrival, streams: 8, lifetime: Some(limits.lifetime) };
+                let bounds =
+                    Bounds { arrival: limits.arrival, streams: 8, lifetime: Some(limits.lifetime) };
                 let extensions = Extensions { caller: None, source: remote.ip() };
                 serve_connection(stream, router.clone(), extensions, bounds, &open, (place, slot));
             }
@@ -157,14 +181,15 @@ fn serve_connection(
     let extensions = Arc::new(extensions);
     let asked = Arc::new(AtomicBool::new(false));
     let has_asked = asked.clone();
-    let service = hyper::service::service_fn(move |mut request: hyper::Request<hyper::body::Incoming>| {
-        asked.store(true, Ordering::Relaxed);
-        if let Some(caller) = &extensions.caller {
-            request.extensions_mut().insert(caller.clone());
-        }
-        request.extensions_mut().insert(extensions.source);
-        router.clone().call(request)
-    });
+    let service =
+        hyper::service::service_fn(move |mut request: hyper::Request<hyper::body::Incoming>| {
+            asked.store(true, Ordering::Relaxed);
+            if let Some(caller) = &extensions.caller {
+                request.extensions_mut().insert(caller.clone());
+            }
+            request.extensions_mut().insert(extensions.source);
+            router.clone().call(request)
+        });
 
     let mut builder = Builder::new(TokioExecutor::new());
     builder.http1().timer(TokioTimer::new()).header_read_timeout(arrival);
@@ -177,7 +202,8 @@ fn serve_connection(
         .keep_alive_interval(Duration::from_secs(30))
         .keep_alive_timeout(Duration::from_secs(20));
 
-    let connection = builder.serve_connection_with_upgrades(TokioIo::new(connection), service).into_owned();
+    let connection =
+        builder.serve_connection_with_upgrades(TokioIo::new(connection), service).into_owned();
     let watched = open.watch(connection);
     tokio::spawn(async move {
         let _place = place;
@@ -217,7 +243,12 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         let (stop, stopped) = watch::channel(false);
-        tokio::spawn(serve_plain(listener, Router::new().route("/", get(|| async { "ok" })), limits, stopped));
+        tokio::spawn(serve_plain(
+            listener,
+            Router::new().route("/", get(|| async { "ok" })),
+            limits,
+            stopped,
+        ));
         (address, stop)
     }
 
@@ -232,21 +263,27 @@ mod tests {
     async fn connections_without_a_whole_request_are_closed() {
         let limits = PlainLimits { arrival: Duration::from_millis(50), ..PlainLimits::default() };
         let (address, _stop) = serve(limits).await;
-        for (sent, closed_with) in [(&b""[..], ""), (&REQUEST[..20], ""), (b"GET / HTTP/1.1\r\nHost: x\r\n\r\n", "ok")]
+        for (sent, closed_with) in
+            [(&b""[..], ""), (&REQUEST[..20], ""), (b"GET / HTTP/1.1\r\nHost: x\r\n\r\n", "ok")]
         {
             let mut stream = TcpStream::connect(address).await.unwrap();
             stream.write_all(sent).await.unwrap();
             // Without the limit it would stay open.
-            let answer = tokio::time::timeout(Duration::from_secs(20), answer(stream)).await.unwrap();
+            let answer =
+                tokio::time::timeout(Duration::from_secs(20), answer(stream)).await.unwrap();
             assert!(answer.ends_with(closed_with), "{answer}");
         }
     }
 
     #[tokio::test]
     async fn one_address_cannot_take_all_connections() {
-        let limits = PlainLimits { connections: 3, connections_per_source: 2, ..PlainLimits::default() };
+        let limits =
+            PlainLimits { connections: 3, connections_per_source: 2, ..PlainLimits::default() };
         let (address, _stop) = serve(limits).await;
-        let _idle = [TcpStream::connect(address).await.unwrap(), TcpStream::connect(address).await.unwrap()];
+        let _idle = [
+            TcpStream::connect(address).await.unwrap(),
+            TcpStream::connect(address).await.unwrap(),
+        ];
         let refused = TcpStream::connect(address).await.unwrap();
         assert_eq!(answer(refused).await, "");
         let other = TcpSocket::new_v4().unwrap();
@@ -258,9 +295,16 @@ mod tests {
 
     #[tokio::test]
     async fn further_connections_wait_for_a_place() {
-        let limits = PlainLimits { connections: 2, arrival: Duration::from_secs(60), ..PlainLimits::default() };
+        let limits = PlainLimits {
+            connections: 2,
+            arrival: Duration::from_secs(60),
+            ..PlainLimits::default()
+        };
         let (address, _stop) = serve(limits).await;
-        let idle = [TcpStream::connect(address).await.unwrap(), TcpStream::connect(address).await.unwrap()];
+        let idle = [
+            TcpStream::connect(address).await.unwrap(),
+            TcpStream::connect(address).await.unwrap(),
+        ];
         let mut third = TcpStream::connect(address).await.unwrap();
         third.write_all(REQUEST).await.unwrap();
         let mut answered = std::pin::pin!(answer(third));

@@ -17,8 +17,8 @@ use rand::Rng as _;
 use verbund_api::ProblemKind;
 use verbund_identity::{Directive, SignatureVerifier as _, Statement, sha256};
 use verbund_join::protocol::{
-    AdmissionStatus, Admitted, CHALLENGE_INFO, Challenge, ChallengeRequest, ExclusionRequest, Hello, JoinRefusal,
-    JoinRequest, MAX_MESSAGE, Member, Membership, Time,
+    AdmissionStatus, Admitted, CHALLENGE_INFO, Challenge, ChallengeRequest, ExclusionRequest,
+    Hello, JoinRefusal, JoinRequest, MAX_MESSAGE, Member, Membership, Time,
 };
 use verbund_keys::AwsVerifier;
 use verbund_machine::State as Machine;
@@ -30,7 +30,8 @@ use self::challenge::Challenges;
 use self::limiter::Limiter;
 use crate::excluded;
 
-/// Limits for the attempts in a time window, per address and in total. Polling for approvals counts, too, but is slower.
+/// Limits for the attempts in a time window, per address and in total. Polling for approvals
+/// counts, too, but is slower.
 const WINDOW: Duration = Duration::from_secs(10);
 const PER_ADDRESS: u32 = 200;
 const IN_ALL: u32 = 1_000;
@@ -42,7 +43,8 @@ struct Contact {
     challenges: Mutex<Challenges>,
 }
 
-/// Returns the routes of the join protocol. Each request carries its source address as an extension of type [`IpAddr`].
+/// Returns the routes of the join protocol. Each request carries its source address as an extension
+/// of type [`IpAddr`].
 pub fn router(node: NodeHandle, genesis: Vec<u8>) -> Router {
     let contact = Contact {
         node,
@@ -87,7 +89,9 @@ impl IntoResponse for Refused {
         };
         let seconds = if let R::TooMany { seconds } = &refusal { Some(*seconds) } else { None };
         let mut response = (status, Json(refusal)).into_response();
-        response.headers_mut().extend(seconds.map(|seconds| (RETRY_AFTER, HeaderValue::from(seconds))));
+        response
+            .headers_mut()
+            .extend(seconds.map(|seconds| (RETRY_AFTER, HeaderValue::from(seconds))));
         response
     }
 }
@@ -96,7 +100,9 @@ impl Contact {
     fn admit(&self, source: IpAddr) -> Result<(), JoinRefusal> {
         // The counters are still usable if a thread panicked while it held the lock.
         let mut limiter = self.limiter.lock().unwrap_or_else(PoisonError::into_inner);
-        limiter.admit(source, Instant::now()).map_err(|left| JoinRefusal::TooMany { seconds: left.as_secs() + 1 })
+        limiter
+            .admit(source, Instant::now())
+            .map_err(|left| JoinRefusal::TooMany { seconds: left.as_secs() + 1 })
     }
 }
 
@@ -107,7 +113,11 @@ async fn hello(
     contact.admit(source)?;
     let (state, _) = contact.node.read_stale();
     let federation = &state.federation().value;
-    Ok(Json(Hello { federation: federation.id, name: federation.name.clone(), generation: federation.generation }))
+    Ok(Json(Hello {
+        federation: federation.id,
+        name: federation.name.clone(),
+        generation: federation.generation,
+    }))
 }
 
 /// Returns this node's clock. There is no rate limit, because a refusal would cost as much.
@@ -148,18 +158,25 @@ async fn request(
         .challenges
         .lock()
         .unwrap_or_else(PoisonError::into_inner)
-        .answer(&join.challenge, &join.answer, &join.envelope.key, &request.sealing_key, Instant::now())
+        .answer(
+            &join.challenge,
+            &join.answer,
+            &join.envelope.key,
+            &request.sealing_key,
+            Instant::now(),
+        )
         .map_err(|reason| JoinRefusal::Challenge { reason: reason.to_owned() })?;
 
     let subject = sha256(&join.envelope.payload);
     match contact.node.submit(join.envelope.to_bytes()).await {
-        Ok(Submitted { outcome: Outcome::Refused(refusal), .. }) | Err(SubmitError::Refused(refusal)) => {
-            Err(JoinRefusal::Refused { refusal }.into())
+        Ok(Submitted { outcome: Outcome::Refused(refusal), .. })
+        | Err(SubmitError::Refused(refusal)) => Err(JoinRefusal::Refused { refusal }.into()),
+        Ok(Submitted {
+            outcome: Outcome::Accepted(Accepted::Waiting { have, need, .. }), ..
+        }) => Ok(Json(AdmissionStatus { subject, have, need, admitted: None })),
+        Ok(Submitted { outcome: Outcome::Accepted(_), .. }) => {
+            Ok(Json(status_of(&contact, subject).await?))
         }
-        Ok(Submitted { outcome: Outcome::Accepted(Accepted::Waiting { have, need, .. }), .. }) => {
-            Ok(Json(AdmissionStatus { subject, have, need, admitted: None }))
-        }
-        Ok(Submitted { outcome: Outcome::Accepted(_), .. }) => Ok(Json(status_of(&contact, subject).await?)),
         Err(error) => Err(JoinRefusal::Unavailable { reason: error.to_string() }.into()),
     }
 }
@@ -170,13 +187,14 @@ async fn admission(
     Path(hash): Path<String>,
 ) -> Result<Json<AdmissionStatus>, Refused> {
     contact.admit(source)?;
-    let subject =
-        hash.parse().map_err(|e: verbund_model::id::HashError| JoinRefusal::Malformed { reason: e.to_string() })?;
+    let subject = hash.parse().map_err(|e: verbund_model::id::HashError| {
+        JoinRefusal::Malformed { reason: e.to_string() }
+    })?;
     Ok(Json(status_of(&contact, subject).await?))
 }
 
-/// Returns whether a node was removed, as far as this node knows. A removal is permanent, so an old state can lack it, but is
-/// never wrong about it.
+/// Returns whether a node was removed, as far as this node knows. A removal is permanent, so an old
+/// state can lack it, but is never wrong about it.
 async fn membership(
     State(contact): State<Arc<Contact>>,
     Extension(source): Extension<IpAddr>,
@@ -189,7 +207,8 @@ async fn membership(
     Ok(Json(Membership { node, removed: known.value.standing == NodeStanding::Removed }))
 }
 
-/// Returns the directive that excluded the site of a node, only to that node. Strangers must not learn the reason.
+/// Returns the directive that excluded the site of a node, only to that node. Strangers must not
+/// learn the reason.
 async fn exclusion(
     State(contact): State<Arc<Contact>>,
     Extension(source): Extension<IpAddr>,
@@ -210,11 +229,17 @@ async fn exclusion(
 }
 
 fn parse(node: &str) -> Result<NodeId, JoinRefusal> {
-    node.parse().map_err(|e: verbund_model::id::NodeIdError| JoinRefusal::Malformed { reason: e.to_string() })
+    node.parse().map_err(|e: verbund_model::id::NodeIdError| JoinRefusal::Malformed {
+        reason: e.to_string(),
+    })
 }
 
 async fn status_of(contact: &Contact, subject: Hash) -> Result<AdmissionStatus, JoinRefusal> {
-    let state = contact.node.read().await.map_err(|e| JoinRefusal::Unavailable { reason: e.to_string() })?;
+    let state = contact
+        .node
+        .read()
+        .await
+        .map_err(|e| JoinRefusal::Unavailable { reason: e.to_string() })?;
     let admission = &state.admission(&subject).ok_or(JoinRefusal::NotFound)?.value;
     if let Some(refused) = &admission.refused {
         return Err(JoinRefusal::TurnedDown { by: refused.by, reason: refused.reason.clone() });
@@ -231,7 +256,12 @@ async fn status_of(contact: &Contact, subject: Hash) -> Result<AdmissionStatus, 
 
 fn admitted(state: &Machine, admission: &Admission, genesis: &[u8]) -> Option<Admitted> {
     let node = admission.admitted?;
-    Some(Admitted { node, index: state.applied().index, genesis: Der(genesis.to_vec()), members: members(state) })
+    Some(Admitted {
+        node,
+        index: state.applied().index,
+        genesis: Der(genesis.to_vec()),
+        members: members(state),
+    })
 }
 
 /// Returns the active nodes of the federation, with what is needed to authenticate and reach them.

@@ -10,8 +10,8 @@
 //!                                                                              └▶ renewal of the node's certificate
 //! ```
 //!
-//! **Never in this crate**: rules of the replicated state, of placement or of leases, which belong to the pure crates;
-//! the command line; pages for people.
+//! **Never in this crate**: rules of the replicated state, of placement or of leases, which belong
+//! to the pure crates; the command line; pages for people.
 
 mod absences;
 mod administrators;
@@ -95,27 +95,33 @@ pub fn ready() {
 const DIRECTIVES_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long the addresses of a previous run may still be in use.
 const REBIND: Duration = Duration::from_secs(10);
-/// Time limit for open requests when the daemon stops. Longer ones, such as watches, calls of agents and long reads, end
-/// with their connection.
+/// Time limit for open requests when the daemon stops. Longer ones, such as watches, calls of
+/// agents and long reads, end with their connection.
 const CLOSE_TIMEOUT: Duration = Duration::from_millis(250);
 
 /// A disk with fewer free bytes counts as full, because a single write may need more.
 const FULL_DISK: u64 = 4 << 20;
 
-/// Runs the daemon until SIGTERM, SIGINT, or until the node no longer takes part. Also fails if the node halted by itself.
+/// Runs the daemon until SIGTERM, SIGINT, or until the node no longer takes part. Also fails if the
+/// node halted by itself.
 pub async fn run(config: Config) -> Result<(), ServeError> {
     logging::init(config.log);
     raise_file_limit();
     let mut timeout = Duration::ZERO;
-    while let Ended::Survived = once(&config, timeout).await.map_err(|error| by_full_disk(error, &config.data_dir))? {
+    while let Ended::Survived =
+        once(&config, timeout).await.map_err(|error| by_full_disk(error, &config.data_dir))?
+    {
         // The listeners of the previous run are closed by separate tasks.
         timeout = REBIND;
-        tracing::warn!("this site founds the next federation generation; restarting the node under its new id");
+        tracing::warn!(
+            "this site founds the next federation generation; restarting the node under its new id"
+        );
     }
     Ok(())
 }
 
-/// Raises the limit of open files to the maximum. Each connection needs one, and shells often allow only 1024.
+/// Raises the limit of open files to the maximum. Each connection needs one, and shells often allow
+/// only 1024.
 fn raise_file_limit() {
     let limit = getrlimit(Resource::Nofile);
     let raised = Rlimit { current: limit.maximum, ..limit };
@@ -155,8 +161,9 @@ async fn once(config: &Config, timeout: Duration) -> Result<Ended, ServeError> {
         endless.spawn(async move { connections.serve(acceptor).await });
     }
 
-    // Wait for directives before serving users and agents, because their site may have been excluded while this node was down.
-    // Limit the wait, because a disconnected site must still serve its own users. The node itself makes peers wait.
+    // Wait for directives before serving users and agents, because their site may have been
+    // excluded while this node was down. Limit the wait, because a disconnected site must still
+    // serve its own users. The node itself makes peers wait.
     if !started.node.heard_directives(DIRECTIVES_TIMEOUT).await {
         tracing::warn!(waited = ?DIRECTIVES_TIMEOUT,
             "no answer about directives from enough sites; serving users and agents with the known directives");
@@ -191,10 +198,17 @@ fn by_full_disk(error: ServeError, directory: &Path) -> ServeError {
     use ServeError as E;
     let writes = matches!(
         error,
-        E::Halted { ended: None, .. } | E::Store(_) | E::Tables(_) | E::Io { .. } | E::Node(_) | E::Recovery(_)
+        E::Halted { ended: None, .. }
+            | E::Store(_)
+            | E::Tables(_)
+            | E::Io { .. }
+            | E::Node(_)
+            | E::Recovery(_)
     );
-    let is_full =
-        || rustix::fs::statvfs(directory).is_ok_and(|disk| disk.f_bavail.saturating_mul(disk.f_frsize) < FULL_DISK);
+    let is_full = || {
+        rustix::fs::statvfs(directory)
+            .is_ok_and(|disk| disk.f_bavail.saturating_mul(disk.f_frsize) < FULL_DISK)
+    };
     if writes && is_full() { E::DiskFull { dir: directory.to_owned() } } else { error }
 }
 
@@ -209,7 +223,8 @@ fn spawn_services(
     tasks: &mut JoinSet<()>,
 ) -> Result<(), ServeError> {
     let port = Arc::new(Port::new(started, config, inquirer));
-    let settings = verbund_api::Settings { shutdown: shutdown.clone(), ..verbund_api::Settings::default() };
+    let settings =
+        verbund_api::Settings { shutdown: shutdown.clone(), ..verbund_api::Settings::default() };
     let closing = Closing { trust: started.trust.clone(), own: started.identity.id().trust_domain };
     let api = verbund_api::router(port.clone(), settings);
     let api = api.layer(axum::middleware::from_fn_with_state(closing, lists::closed));
@@ -243,13 +258,29 @@ fn spawn_services(
     // A panic while the lock was held leaves the keys as they were.
     let signer = started.keys.lock().unwrap_or_else(PoisonError::into_inner).node_key();
     let given_up = started.given_up.clone();
-    tasks.spawn(standing::run(started.node.clone(), start::dialer(config)?, signer, given_up, stop.clone()));
+    tasks.spawn(standing::run(
+        started.node.clone(),
+        start::dialer(config)?,
+        signer,
+        given_up,
+        stop.clone(),
+    ));
     let clocks = started.clocks.clone();
     tasks.spawn(clocks::run(started.node.clone(), start::dialer(config)?, clocks, stop.clone()));
     let directory = config.data_dir.clone();
-    tasks.spawn(backfill::run(started.node.clone(), started.genesis.clone(), directory, stop.clone()));
+    tasks.spawn(backfill::run(
+        started.node.clone(),
+        started.genesis.clone(),
+        directory,
+        stop.clone(),
+    ));
     if let Some(days) = config.archive_days {
-        tasks.spawn(retention::run(started.node.clone(), started.genesis.clone(), days, stop.clone()));
+        tasks.spawn(retention::run(
+            started.node.clone(),
+            started.genesis.clone(),
+            days,
+            stop.clone(),
+        ));
     }
 
     if let Some((settings, delivery)) = config.syslog.clone().zip(started.delivery.clone()) {
@@ -257,7 +288,10 @@ fn spawn_services(
             cursor: syslog::Cursor::new(started.tables.clone(), settings.cursor_file.clone()),
             settings,
             origin: started.origin(),
-            records: Arc::new(records::Archived::new(started.node.archive(), started.node.archive_start().clone())),
+            records: Arc::new(records::Archived::new(
+                started.node.archive(),
+                started.node.archive_start().clone(),
+            )),
             applied: records::applied(started.node.clone(), stop.clone()),
             delivery,
         };
@@ -266,8 +300,8 @@ fn spawn_services(
     Ok(())
 }
 
-/// Starts the listeners for public data (revocation lists, CA certificates, trust bundles), the renewal of keys and lists,
-/// and the exchange of lists with other nodes.
+/// Starts the listeners for public data (revocation lists, CA certificates, trust bundles), the
+/// renewal of keys and lists, and the exchange of lists with other nodes.
 fn spawn_publishing(
     config: &Config,
     started: &Started,
@@ -295,12 +329,18 @@ fn spawn_publishing(
     Ok(())
 }
 
-/// Starts the controller on every node, because each can become the leader, and the tasks by which a node reports about
-/// itself.
-fn spawn_control(started: &Started, stop: &watch::Receiver<bool>, endless: &mut JoinSet<()>, tasks: &mut JoinSet<()>) {
+/// Starts the controller on every node, because each can become the leader, and the tasks by which
+/// a node reports about itself.
+fn spawn_control(
+    started: &Started,
+    stop: &watch::Receiver<bool>,
+    endless: &mut JoinSet<()>,
+    tasks: &mut JoinSet<()>,
+) {
     // A panic while the lock was held leaves the keys as they were.
     let signer = started.keys.lock().unwrap_or_else(PoisonError::into_inner).node_key();
-    let author = Arc::new(NodeAuthor::new(started.node.clone(), started.enrolment.federation, signer));
+    let author =
+        Arc::new(NodeAuthor::new(started.node.clone(), started.enrolment.federation, signer));
     let (id, can) = (started.enrolment.node, started.trust.abilities());
     tasks.spawn(crypto::report(started.node.clone(), id, can, author.clone(), stop.clone()));
     let (node, trust) = (started.node.clone(), started.trust.clone());
@@ -330,7 +370,8 @@ fn spawn_agents(
     for listener in listeners {
         let acceptor = acceptor(started, listener, Listener::Admin, config)?;
         let incoming = acceptor.map(|accepted| Ok::<_, std::io::Error>(accepted.stream));
-        let (agents, own, questions) = (agents.clone(), started.identity.id().trust_domain, questions.clone());
+        let (agents, own, questions) =
+            (agents.clone(), started.identity.id().trust_domain, questions.clone());
         let mut stop = stop.clone();
         tasks.spawn(async move {
             let told = async move { drop(stop.wait_for(|stop| *stop).await) };
@@ -368,7 +409,10 @@ async fn bind_with<T, F: Future<Output = std::io::Result<T>>>(
         let listener = loop {
             match open(*address).await {
                 Ok(listener) => break listener,
-                Err(error) if error.kind() == std::io::ErrorKind::AddrInUse && since.elapsed() < timeout => {
+                Err(error)
+                    if error.kind() == std::io::ErrorKind::AddrInUse
+                        && since.elapsed() < timeout =>
+                {
                     tokio::time::sleep(Duration::from_millis(20)).await;
                 }
                 Err(source) => return Err(ServeError::Bind { setting, address: *address, source }),
@@ -379,17 +423,25 @@ async fn bind_with<T, F: Future<Output = std::io::Result<T>>>(
     Ok(listeners)
 }
 
-fn acceptor(started: &Started, listener: TcpListener, kind: Listener, config: &Config) -> Result<Acceptor, ServeError> {
+fn acceptor(
+    started: &Started,
+    listener: TcpListener,
+    kind: Listener,
+    config: &Config,
+) -> Result<Acceptor, ServeError> {
     let limits = start::limits(&config.limits);
-    Acceptor::start(listener, kind, started.trust.clone(), &started.identity, limits).map_err(ServeError::Tls)
+    Acceptor::start(listener, kind, started.trust.clone(), &started.identity, limits)
+        .map_err(ServeError::Tls)
 }
 
-/// Waits until a task panics, and returns why. Without this, the daemon would look healthy and, for example, never send
-/// another audit record.
+/// Waits until a task panics, and returns why. Without this, the daemon would look healthy and, for
+/// example, never send another audit record.
 async fn panicked(tasks: &mut JoinSet<()>) -> String {
     loop {
         match tasks.join_next().await {
-            Some(Err(error)) if error.is_panic() => return format!("a background task panicked: {error}"),
+            Some(Err(error)) if error.is_panic() => {
+                return format!("a background task panicked: {error}");
+            }
             Some(_) => {}
             None => std::future::pending().await,
         }
@@ -413,10 +465,15 @@ async fn wait(
 
 async fn end_within(tasks: &mut JoinSet<()>, wait: Duration) {
     // Tasks that take longer are ended later.
-    let _late = tokio::time::timeout(wait, async { while tasks.join_next().await.is_some() {} }).await;
+    let _late =
+        tokio::time::timeout(wait, async { while tasks.join_next().await.is_some() {} }).await;
 }
 
-async fn finish(started: Started, mut tasks: JoinSet<()>, ended: Option<String>) -> Result<Ended, ServeError> {
+async fn finish(
+    started: Started,
+    mut tasks: JoinSet<()>,
+    ended: Option<String>,
+) -> Result<Ended, ServeError> {
     let for_good = started.node.ended();
     let survived = matches!(for_good, Some(verbund_node::Ended::Survives { .. }));
 

@@ -1,7 +1,9 @@
-//! Revocation lists. This site signs its own when they are due, and gets those of other sites. Nodes exchange all of them.
+//! Revocation lists. This site signs its own when they are due, and gets those of other sites.
+//! Nodes exchange all of them.
 //!
-//! The lists are signed, so nodes exchange them over connections without a client certificate, as in the join protocol.
-//! Otherwise, a site whose list expired while it was offline could not return.
+//! The lists are signed, so nodes exchange them over connections without a client certificate, as
+//! in the join protocol. Otherwise, a site whose list expired while it was offline could not
+//! return.
 
 mod closed;
 mod exchange;
@@ -39,8 +41,8 @@ pub struct Lists {
 }
 
 impl Lists {
-    /// Loads the lists of earlier runs, before the first handshake. Also imports those in `old`, where earlier releases
-    /// stored them.
+    /// Loads the lists of earlier runs, before the first handshake. Also imports those in `old`,
+    /// where earlier releases stored them.
     pub fn open(
         trust: Arc<Trust>,
         keys: Arc<Mutex<SiteKeys>>,
@@ -65,9 +67,17 @@ impl Lists {
     }
 
     /// Adds a list from any source. Returns true if it is new. Fails if it is invalid or a replay.
-    pub fn take(&self, domain: &TrustDomain, list: &[u8], issuer: &[u8]) -> Result<bool, RevocationError> {
-        let ListUpdate::New(ca) = self.trust.take_list(domain, list, issuer)? else { return Ok(false) };
-        let held: Vec<HeldList> = self.trust.lists().into_iter().filter(|held| held.list.issuer == ca).collect();
+    pub fn take(
+        &self,
+        domain: &TrustDomain,
+        list: &[u8],
+        issuer: &[u8],
+    ) -> Result<bool, RevocationError> {
+        let ListUpdate::New(ca) = self.trust.take_list(domain, list, issuer)? else {
+            return Ok(false);
+        };
+        let held: Vec<HeldList> =
+            self.trust.lists().into_iter().filter(|held| held.list.issuer == ca).collect();
         if let Err(error) = rows::keep(&self.tables, &ca, &held) {
             // The list is in force. After a restart, it is fetched again.
             tracing::warn!(%domain, %error,
@@ -77,11 +87,14 @@ impl Lists {
         if *domain == self.own
             && let Ok(list) = RevocationList::from_der(list)
         {
-            // Signed by another node of this site, or by this one before its data directory was restored.
+            // Signed by another node of this site, or by this one before its data directory was
+            // restored.
             let keys = self.keys.lock().unwrap_or_else(PoisonError::into_inner);
             match keys.adopt(ca, &list, OffsetDateTime::now_utc()) {
                 Ok(0) => {}
-                Ok(count) => tracing::info!(count, "adopted revocations of another node of this site"),
+                Ok(count) => {
+                    tracing::info!(count, "adopted revocations of another node of this site")
+                }
                 Err(error) => {
                     tracing::error!(%error,
                         "cannot store revocations of another node of this site; check the disk, then revoke them here \
@@ -95,8 +108,8 @@ impl Lists {
         Ok(true)
     }
 
-    /// Signs the lists that are due and puts them in force. Blocks on the CA's key and on the disk, and fails if one of
-    /// them does.
+    /// Signs the lists that are due and puts them in force. Blocks on the CA's key and on the disk,
+    /// and fails if one of them does.
     pub fn renew(&self) -> Result<(), verbund_keys::SiteKeysError> {
         let (renewed, lists) = {
             let keys = self.keys.lock().unwrap_or_else(PoisonError::into_inner);

@@ -12,7 +12,9 @@ pub fn init(log: Log) {
     let registry = tracing_subscriber::registry();
     let set = match log.format {
         LogFormat::Text => registry.with(layer.with_ansi(false).with_filter(targets)).try_init(),
-        LogFormat::Json => registry.with(layer.json().flatten_event(true).with_filter(targets)).try_init(),
+        LogFormat::Json => {
+            registry.with(layer.json().flatten_event(true).with_filter(targets)).try_init()
+        }
     };
     // A subscriber that already exists is kept.
     drop(set);
@@ -22,10 +24,11 @@ pub fn init(log: Log) {
 fn targets(level: LevelFilter) -> Targets {
     // Libraries only log warnings, unless the level is TRACE.
     let libraries = if level == LevelFilter::TRACE { level } else { level.min(LevelFilter::WARN) };
-    // openraft logs a warning at each heartbeat of an absent peer, several times a second. The status shows such peers
-    // anyway.
+    // openraft logs a warning at each heartbeat of an absent peer, several times a second. The
+    // status shows such peers anyway.
     let raft = if level > LevelFilter::INFO { level } else { level.min(LevelFilter::ERROR) };
-    // kube's client logs each failed request as an error. The agent itself logs what it could not do.
+    // kube's client logs each failed request as an error. The agent itself logs what it could not
+    // do.
     let requests = if level > LevelFilter::INFO { level } else { LevelFilter::OFF };
     Targets::new()
         .with_default(libraries)

@@ -1,4 +1,5 @@
-//! The daemon's metrics, on their own listener. Each help text explains the metric, and what to do about a bad value.
+//! The daemon's metrics, on their own listener. Each help text explains the metric, and what to do
+//! about a bad value.
 
 mod counts;
 mod requests;
@@ -206,8 +207,11 @@ fn disk(page: &mut Page, sources: &Sources, status: &Status) {
         sources.node.status().writes_stopped,
     );
 
-    let made = std::fs::metadata(sources.data_dir.join(BACKED_UP)).and_then(|mark| mark.modified()).ok();
-    let made = made.and_then(|time| time.duration_since(UNIX_EPOCH).ok()).map_or(0, |since| since.as_secs());
+    let made =
+        std::fs::metadata(sources.data_dir.join(BACKED_UP)).and_then(|mark| mark.modified()).ok();
+    let made = made
+        .and_then(|time| time.duration_since(UNIX_EPOCH).ok())
+        .map_or(0, |since| since.as_secs());
     page.gauge(
         "verbund_backup_timestamp_seconds",
         "Unix time of the last complete backup that this node delivered; 0: never. The latest backup of all sites \
@@ -246,7 +250,8 @@ fn certificates(page: &mut Page, sources: &Sources) {
     );
 }
 
-/// Writes alarms and warnings by name. For alarms of the node itself, the value is how often they occurred.
+/// Writes alarms and warnings by name. For alarms of the node itself, the value is how often they
+/// occurred.
 fn notices(page: &mut Page, node: &NodeHandle, status: &Status) {
     let mut alarms = count(&status.alarms);
     let mut own: BTreeMap<&str, u64> = BTreeMap::new();
@@ -257,7 +262,8 @@ fn notices(page: &mut Page, node: &NodeHandle, status: &Status) {
     alarms.extend(own);
 
     let labelled = |label: &'static str, counts: BTreeMap<&str, u64>| {
-        let values = counts.into_iter().map(move |(name, count)| (vec![(label, name.to_owned())], count));
+        let values =
+            counts.into_iter().map(move |(name, count)| (vec![(label, name.to_owned())], count));
         values.collect::<Vec<_>>()
     };
     page.gauges(
@@ -316,8 +322,12 @@ mod tests {
 
     #[test]
     fn notices_are_counted_by_name() {
-        let notice =
-            |name: &str| Notice { name: name.to_owned(), since: 1, subject: None, message: Localised::new("", "") };
+        let notice = |name: &str| Notice {
+            name: name.to_owned(),
+            since: 1,
+            subject: None,
+            message: Localised::new("", ""),
+        };
         let all = [notice("clocks-differ"), notice("no-leader"), notice("clocks-differ")];
         assert_eq!(count(&all), [("clocks-differ", 2), ("no-leader", 1)].into());
     }

@@ -42,7 +42,8 @@ impl Names {
         let reader = Reader::new(node.clone());
         tasks.spawn(reader.clone().keep_current());
 
-        let (connections, connections_per_source) = (config.limits.connections, config.limits.connections_per_address);
+        let (connections, connections_per_source) =
+            (config.limits.connections, config.limits.connections_per_address);
         let limits = Limits { connections, connections_per_source, ..Limits::default() };
         let directory = move || reader.directory();
 
@@ -63,8 +64,15 @@ impl Names {
     pub fn warnings(&self) -> Vec<Notice> {
         let warning = |Failing { zone, server, since, failure }: &Failing| {
             notice("name-updates-fail", *since, Some(format!("zone {zone}")), || {
-                let (zone, server, reason) = (zone.as_str(), server.as_str(), failure.fault.explain());
-                t!("notice-name-updates-fail", count = failure.names, zone = zone, server = server, reason = reason)
+                let (zone, server, reason) =
+                    (zone.as_str(), server.as_str(), failure.fault.explain());
+                t!(
+                    "notice-name-updates-fail",
+                    count = failure.names,
+                    zone = zone,
+                    server = server,
+                    reason = reason
+                )
             })
         };
         self.progress.failing().values().map(warning).collect()

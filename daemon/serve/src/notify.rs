@@ -1,13 +1,13 @@
-//! Reports the daemon's state to systemd (sd_notify: a datagram to the socket in `NOTIFY_SOCKET`). Does nothing outside
-//! systemd.
+//! Reports the daemon's state to systemd (sd_notify: a datagram to the socket in `NOTIFY_SOCKET`).
+//! Does nothing outside systemd.
 
 use std::ffi::OsStr;
 use std::os::linux::net::SocketAddrExt as _;
 use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::net::{SocketAddr, UnixDatagram};
 
-/// Sends `state`, such as `READY=1` or `STOPPING=1`. A failure is only logged, because the daemon also works without
-/// systemd.
+/// Sends `state`, such as `READY=1` or `STOPPING=1`. A failure is only logged, because the daemon
+/// also works without systemd.
 pub fn notify(state: &str) {
     let Some(path) = std::env::var_os("NOTIFY_SOCKET") else { return };
     if let Err(error) = send(&path, state) {

@@ -9,9 +9,9 @@ use futures::stream::{self, BoxStream};
 use time::OffsetDateTime;
 use verbund_api::Status;
 use verbund_api::port::{
-    AuditError, CertificateOrder, Consistency, CopyAnswer, DirectiveView, ExportRange, Federation, Formats, IssueError,
-    IssuedCertificate, LogEndView, ReadError, SignedQuestion, StateReader, SubmitError, Submitted, TakeError, View,
-    WatchError, WatchInterrupted, WatchItem, WatchResult,
+    AuditError, CertificateOrder, Consistency, CopyAnswer, DirectiveView, ExportRange, Federation,
+    Formats, IssueError, IssuedCertificate, LogEndView, ReadError, SignedQuestion, StateReader,
+    SubmitError, Submitted, TakeError, View, WatchError, WatchInterrupted, WatchItem, WatchResult,
 };
 use verbund_config::Config;
 use verbund_identity::asked::ASKING_LIFETIME;
@@ -81,7 +81,9 @@ impl Federation for Port {
                 if state.applied().index < self.admitted {
                     // The node receives no state until the clocks agree.
                     let clocks = self.about.clocks.warnings().into_iter().next();
-                    return Err(clocks.map_or(ReadError::Starting, |told| ReadError::Clocks { told: told.message }));
+                    return Err(clocks.map_or(ReadError::Starting, |told| ReadError::Clocks {
+                        told: told.message,
+                    }));
                 }
                 Ok(self.view(state, age.unwrap_or(Duration::MAX)))
             }
@@ -102,7 +104,11 @@ impl Federation for Port {
         status::status(&self.node, &self.about).await
     }
 
-    async fn watch(&self, from: u64, kinds: &[Kind]) -> Result<BoxStream<'static, WatchResult>, WatchError> {
+    async fn watch(
+        &self,
+        from: u64,
+        kinds: &[Kind],
+    ) -> Result<BoxStream<'static, WatchResult>, WatchError> {
         let watch = self.node.watch(from.saturating_sub(1));
         let watch = watch.map_err(|gone| WatchError::Gone { oldest: gone.oldest + 1 })?;
         let kinds = kinds.to_vec();
@@ -126,13 +132,19 @@ impl Federation for Port {
         records::export(&self.node, wanted, maker).await
     }
 
-    async fn issue_certificate(&self, order: CertificateOrder) -> Result<IssuedCertificate, IssueError> {
+    async fn issue_certificate(
+        &self,
+        order: CertificateOrder,
+    ) -> Result<IssuedCertificate, IssueError> {
         let refused = |e: verbund_keys::CsrError| IssueError::Csr { reason: e.to_string() };
         let key = ProvenKey::from_csr(order.csr.as_bytes()).map_err(refused)?;
 
         // A panic while the lock was held leaves the keys as they were.
         let mut keys = self.keys.lock().unwrap_or_else(PoisonError::into_inner);
-        let id = SpiffeId { trust_domain: keys.trust_domain().clone(), subject: Subject::User(order.name) };
+        let id = SpiffeId {
+            trust_domain: keys.trust_domain().clone(),
+            subject: Subject::User(order.name),
+        };
         let request = LeafRequest {
             spiffe_id: id.clone(),
             key,
@@ -194,10 +206,14 @@ impl Federation for Port {
 }
 
 impl Port {
-    /// Returns a state as the API reads it. The node may know of directives that the state does not.
+    /// Returns a state as the API reads it. The node may know of directives that the state does
+    /// not.
     fn view(&self, state: Arc<State>, age: Duration) -> View {
         let node = self.node.clone();
-        View { state: Arc::new(StateReader::new(state, move |key: &KeyId| node.distrusts_key(key))), age }
+        View {
+            state: Arc::new(StateReader::new(state, move |key: &KeyId| node.distrusts_key(key))),
+            age,
+        }
     }
 
     fn submit_error(&self, error: verbund_node::SubmitError) -> SubmitError {
@@ -207,7 +223,10 @@ impl Port {
             Node::Refused(refusal) => SubmitError::Refused(refusal),
             Node::NoLeader => SubmitError::NoLeader,
             Node::OutcomeUnknown { why } => {
-                tracing::info!(why, "outcome of a submitted change unknown; the client may submit it again");
+                tracing::info!(
+                    why,
+                    "outcome of a submitted change unknown; the client may submit it again"
+                );
                 SubmitError::OutcomeUnknown
             }
             Node::LowDisk { node } if node != self.node.id() => SubmitError::LeaderLowDisk { node },
@@ -231,7 +250,9 @@ async fn next_batch(mut watch: verbund_node::Watch, kinds: &[Kind]) -> Option<Ba
         None => Some((vec![Err(WatchInterrupted::Stopping)], None)),
         Some(Err(_)) => Some((vec![Err(WatchInterrupted::Lagged)], None)),
         Some(Ok(events)) => {
-            let wanted = events.iter().filter(|event| kinds.is_empty() || kinds.contains(&event.object.kind()));
+            let wanted = events
+                .iter()
+                .filter(|event| kinds.is_empty() || kinds.contains(&event.object.kind()));
             let mut items: Vec<WatchResult> =
                 wanted.map(|event| Ok(WatchItem::Event(Box::new(event.render())))).collect();
             items.push(Ok(WatchItem::Progress(watch.position())));

@@ -4,8 +4,8 @@ use std::fmt;
 
 use prometheus_client::collector::Collector;
 use prometheus_client::encoding::{
-    CounterValueEncoder, DescriptorEncoder, EncodeCounterValue, EncodeGaugeValue, GaugeValueEncoder, NoLabelSet,
-    prometheus_text,
+    CounterValueEncoder, DescriptorEncoder, EncodeCounterValue, EncodeGaugeValue,
+    GaugeValueEncoder, NoLabelSet, prometheus_text,
 };
 use prometheus_client::metrics::MetricType;
 use prometheus_client::registry::Registry;
@@ -35,15 +35,30 @@ impl Page {
     }
 
     /// Adds a metric with one value for each set of labels.
-    pub fn gauges<N: Into<Number>>(&mut self, name: &str, help: &str, values: impl IntoIterator<Item = (Labels, N)>) {
+    pub fn gauges<N: Into<Number>>(
+        &mut self,
+        name: &str,
+        help: &str,
+        values: impl IntoIterator<Item = (Labels, N)>,
+    ) {
         let values = values.into_iter().map(|(labels, value)| (labels, value.into())).collect();
-        self.0.push(Metric { name: name.to_owned(), help: help.to_owned(), kind: MetricType::Gauge, values });
+        self.0.push(Metric {
+            name: name.to_owned(),
+            help: help.to_owned(),
+            kind: MetricType::Gauge,
+            values,
+        });
     }
 
     /// Adds a counter since the start of the process. `name` gets the suffix `_total`.
     pub fn counter(&mut self, name: &str, help: &str, value: u64) {
         let values = vec![(Labels::new(), value.into())];
-        self.0.push(Metric { name: name.to_owned(), help: help.to_owned(), kind: MetricType::Counter, values });
+        self.0.push(Metric {
+            name: name.to_owned(),
+            help: help.to_owned(),
+            kind: MetricType::Counter,
+            values,
+        });
     }
 
     /// Returns the text of the page.
@@ -139,7 +154,11 @@ mod tests {
     #[test]
     fn page_is_in_prometheus_text_format() {
         let mut page = Page::default();
-        page.gauges("x", "help", [(vec![("a", "b\"c\\d\ne".to_owned()), ("f", "g".to_owned())], 1_u64)]);
+        page.gauges(
+            "x",
+            "help",
+            [(vec![("a", "b\"c\\d\ne".to_owned()), ("f", "g".to_owned())], 1_u64)],
+        );
         page.gauges::<u64>("none", "nothing yet", []);
         page.gauge("half", "a half", 0.5);
         page.counter("done", "what was done", u64::MAX);

@@ -1,6 +1,7 @@
-//! Publishes data for everyone. Plain HTTP serves the revocation lists and CA certificates to which certificates point (RFC
-//! 5280, 4.2.1.13, 4.2.2.1 and 8). HTTPS with the node's own certificate serves the bundle of each known trust domain
-//! (SPIFFE Trust Domain and Bundle, 5.2: profile `https_spiffe`).
+//! Publishes data for everyone. Plain HTTP serves the revocation lists and CA certificates to which
+//! certificates point (RFC 5280, 4.2.1.13, 4.2.2.1 and 8). HTTPS with the node's own certificate
+//! serves the bundle of each known trust domain (SPIFFE Trust Domain and Bundle, 5.2: profile
+//! `https_spiffe`).
 
 mod bundle;
 
@@ -44,13 +45,17 @@ impl Published {
 
 /// Returns the routes of the plain listener.
 pub fn plain(published: Published) -> Router {
-    let router = Router::new().route("/crl/{file}", get(list)).route("/ca/{file}", get(certificate));
+    let router =
+        Router::new().route("/crl/{file}", get(list)).route("/ca/{file}", get(certificate));
     router.fallback(|| async { missing() }).with_state(published)
 }
 
 /// Returns the routes of the bundle listener.
 pub fn bundles(published: Published) -> Router {
-    Router::new().route("/bundle/{domain}", get(bundle)).fallback(|| async { missing() }).with_state(published)
+    Router::new()
+        .route("/bundle/{domain}", get(bundle))
+        .fallback(|| async { missing() })
+        .with_state(published)
 }
 
 async fn list(State(published): State<Published>, Path(file): Path<String>) -> Response {
@@ -73,7 +78,8 @@ async fn certificate(State(published): State<Published>, Path(file): Path<String
 }
 
 impl Sources {
-    /// Returns the certificates of this site's CAs, of the CAs whose lists are known here, and all anchors.
+    /// Returns the certificates of this site's CAs, of the CAs whose lists are known here, and all
+    /// anchors.
     fn authorities(&self) -> Vec<Vec<u8>> {
         // A panic while the lock was held leaves the keys as they were.
         let keys = self.keys.lock().unwrap_or_else(PoisonError::into_inner);
@@ -82,27 +88,35 @@ impl Sources {
         drop(keys);
         all.extend(self.lists.all().into_iter().map(|held| held.issuer));
         let (state, _) = self.node.read_stale();
-        all.extend(state.sites().flat_map(|site| &site.value.anchors).map(|anchor| anchor.0.clone()));
+        all.extend(
+            state.sites().flat_map(|site| &site.value.anchors).map(|anchor| anchor.0.clone()),
+        );
         all
     }
 }
 
-/// Serves the bundle of one trust domain, as this node's state has it. It is never merged with another domain's.
+/// Serves the bundle of one trust domain, as this node's state has it. It is never merged with
+/// another domain's.
 async fn bundle(State(published): State<Published>, Path(domain): Path<String>) -> Response {
     let (state, _) = published.0.node.read_stale();
     let federation = &state.federation().value.name;
-    let of_domain = |name: &verbund_model::SiteName| TrustDomain { site: name.clone(), federation: federation.clone() };
-    let Some(site) = state.sites().find(|site| of_domain(&site.value.name).to_string() == domain) else {
+    let of_domain = |name: &verbund_model::SiteName| TrustDomain {
+        site: name.clone(),
+        federation: federation.clone(),
+    };
+    let Some(site) = state.sites().find(|site| of_domain(&site.value.name).to_string() == domain)
+    else {
         return missing();
     };
 
     // This node's trust follows a directive at once, before the log contains it.
-    let is_out =
-        !site.value.standing.is_member() || published.0.trust.bundle().excluded_sites.contains(&site.value.name);
-    // For clients, a bundle without keys means that the domain is no longer trusted (SPIFFE Trust Domain and Bundle,
-    // 4.1.3). After an error, they would continue to use their last one.
+    let is_out = !site.value.standing.is_member()
+        || published.0.trust.bundle().excluded_sites.contains(&site.value.name);
+    // For clients, a bundle without keys means that the domain is no longer trusted (SPIFFE Trust
+    // Domain and Bundle, 4.1.3). After an error, they would continue to use their last one.
     let anchors = site.value.anchors.iter().filter(|_| !is_out).map(|anchor| anchor.0.as_slice());
-    // The founding site's version is 0 until its first change, but a sequence starts at 1. An exclusion counts as a change.
+    // The founding site's version is 0 until its first change, but a sequence starts at 1. An
+    // exclusion counts as a change.
     let sequence = site.version + 1 + u64::from(is_out);
 
     match bundle::document(sequence, &anchors.collect::<Vec<_>>()) {
@@ -117,7 +131,11 @@ async fn bundle(State(published): State<Published>, Path(domain): Path<String>) 
 
 fn body(kind: &'static str, age: &'static str, bytes: Vec<u8>) -> Response {
     let header = |name: HeaderName, value: &'static str| (name, HeaderValue::from_static(value));
-    let headers = [header(CONTENT_TYPE, kind), header(CACHE_CONTROL, age), header(X_CONTENT_TYPE_OPTIONS, "nosniff")];
+    let headers = [
+        header(CONTENT_TYPE, kind),
+        header(CACHE_CONTROL, age),
+        header(X_CONTENT_TYPE_OPTIONS, "nosniff"),
+    ];
     (headers, bytes).into_response()
 }
 

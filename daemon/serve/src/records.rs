@@ -25,7 +25,8 @@ use verbund_audit::ExportWriter;
 /// Interval between two reads of the applied index. The sink is never in a hurry.
 const POLL_INTERVAL: std::time::Duration = std::time::Duration::from_millis(250);
 
-/// Records from the archive, beginning with its first. Earlier ones are no longer on any node, or too old to be kept.
+/// Records from the archive, beginning with its first. Earlier ones are no longer on any node, or
+/// too old to be kept.
 pub struct Archived {
     archive: Arc<Archive>,
     start: ArchiveStart,
@@ -96,8 +97,15 @@ impl Maker {
         }
     }
 
-    /// Signs the manifest of a backup that ends with `head`, at this time of the log. Blocks on the key.
-    fn sign(&self, head: &SignedHead, time: Millis, bytes: u64, sha256: Hash) -> std::io::Result<SignedManifest> {
+    /// Signs the manifest of a backup that ends with `head`, at this time of the log. Blocks on the
+    /// key.
+    fn sign(
+        &self,
+        head: &SignedHead,
+        time: Millis,
+        bytes: u64,
+        sha256: Hash,
+    ) -> std::io::Result<SignedManifest> {
         let manifest = BackupManifest {
             v: verbund_identity::backup::SCHEMA,
             federation: head.federation,
@@ -124,9 +132,9 @@ pub(super) enum Begin {
     Behind(u64, Hash),
 }
 
-/// Streams an export. It begins where the archive begins, or after the records that the reader already has. It ends at the
-/// newest index for which a majority of sites signed the head. `from` may be absent or the first record. With a `maker`,
-/// the export is a backup.
+/// Streams an export. It begins where the archive begins, or after the records that the reader
+/// already has. It ends at the newest index for which a majority of sites signed the head. `from`
+/// may be absent or the first record. With a `maker`, the export is a backup.
 pub async fn export(
     node: &NodeHandle,
     ExportRange { from, to, after, .. }: ExportRange,
@@ -155,7 +163,9 @@ pub async fn export(
         return Err(AuditError::NotHeld { oldest: oldest.max(first), newest });
     }
 
-    let vouched = waiting(|| vouched(node, &archive, most)).map_err(failed)?.filter(|(last, _)| *last >= least);
+    let vouched = waiting(|| vouched(node, &archive, most))
+        .map_err(failed)?
+        .filter(|(last, _)| *last >= least);
     let Some((last, heads)) = vouched else {
         let first = waiting(|| first_vouched(node, &archive, most, newest)).map_err(failed)?;
         return Err(AuditError::NotVouched { wanted: most, first });
@@ -192,22 +202,31 @@ impl Begin {
 
 type Vouched = Option<(u64, Vec<SignedHead>)>;
 
-/// Returns the newest index up to `most` for which a majority of sites signed the head, with these heads.
+/// Returns the newest index up to `most` for which a majority of sites signed the head, with these
+/// heads.
 fn vouched(node: &NodeHandle, archive: &Archive, most: u64) -> Result<Vouched, String> {
     let live = node.vouched_heads(most);
     let checkpoints = archive.checkpoints().map_err(|e| e.to_string())?;
     let newest = checkpoints.into_iter().filter(|index| *index <= most).max();
-    let Some(index) = newest.filter(|index| live.as_ref().is_none_or(|(live, _)| live < index)) else {
+    let Some(index) = newest.filter(|index| live.as_ref().is_none_or(|(live, _)| live < index))
+    else {
         return Ok(live);
     };
-    let Some(bytes) = archive.checkpoint(index).map_err(|e| e.to_string())? else { return Ok(live) };
+    let Some(bytes) = archive.checkpoint(index).map_err(|e| e.to_string())? else {
+        return Ok(live);
+    };
     let heads = serde_json::from_slice(&bytes).map_err(|e| format!("checkpoint {index}: {e}"))?;
     Ok(Some((index, heads)))
 }
 
-/// Returns the first index above `most` at which an export can end. That is only possible where sites have exchanged their
-/// heads.
-fn first_vouched(node: &NodeHandle, archive: &Archive, most: u64, newest: u64) -> Result<Option<u64>, String> {
+/// Returns the first index above `most` at which an export can end. That is only possible where
+/// sites have exchanged their heads.
+fn first_vouched(
+    node: &NodeHandle,
+    archive: &Archive,
+    most: u64,
+    newest: u64,
+) -> Result<Option<u64>, String> {
     let checkpoints = archive.checkpoints().map_err(|e| e.to_string())?;
     let live = node.vouched_heads(newest).map(|(index, _)| index);
     Ok(checkpoints.into_iter().chain(live).filter(|index| *index > most).min())
@@ -230,7 +249,8 @@ pub(super) fn write(
         Begin::Behind(_, chain) => ExportWriter::behind(out, genesis, chain)?,
         Begin::State(state) => {
             time = state.time();
-            let mut export = ExportWriter::from_snapshot(out, genesis, &state.head(), state.records())?;
+            let mut export =
+                ExportWriter::from_snapshot(out, genesis, &state.head(), state.records())?;
             signed(first - 1)?.iter().try_for_each(|head| export.head(head))?;
             export
         }
@@ -274,6 +294,8 @@ impl std::io::Write for Sink {
             return Ok(());
         }
         let chunk = std::mem::replace(&mut self.buffer, Vec::with_capacity(CHUNK));
-        self.sender.blocking_send(Ok(chunk.into())).map_err(|_| std::io::ErrorKind::BrokenPipe.into())
+        self.sender
+            .blocking_send(Ok(chunk.into()))
+            .map_err(|_| std::io::ErrorKind::BrokenPipe.into())
     }
 }

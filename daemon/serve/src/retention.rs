@@ -1,7 +1,8 @@
 //! Deletes old records from the audit archive, if an operator wants that.
 //!
-//! Before old records are deleted, they are replayed up to a checkpoint. The result must have the head that a majority of
-//! sites signed there. So only proven records are deleted, and the archive then begins with the replayed state.
+//! Before old records are deleted, they are replayed up to a checkpoint. The result must have the
+//! head that a majority of sites signed there. So only proven records are deleted, and the archive
+//! then begins with the replayed state.
 
 use std::io;
 use std::time::Duration;
@@ -19,21 +20,28 @@ use verbund_audit::carry_out;
 /// Interval between two checks for old records.
 const POLL_INTERVAL: Duration = Duration::from_secs(3600);
 const DAY: Millis = 24 * 3600 * 1000;
-/// Number of records that are read together. Between two batches, the task notices if the store was closed.
+/// Number of records that are read together. Between two batches, the task notices if the store was
+/// closed.
 const BATCH: u64 = 1024;
 
 /// Deletes audit records that are older than `days`, until the daemon stops.
 pub async fn run(node: NodeHandle, genesis: Vec<u8>, days: u64, mut stop: watch::Receiver<bool>) {
     loop {
-        let (archive, start, genesis) = (node.archive(), node.archive_start().clone(), genesis.clone());
+        let (archive, start, genesis) =
+            (node.archive(), node.archive_start().clone(), genesis.clone());
         let before = SystemClock.now().saturating_sub(days * DAY);
-        match tokio::task::spawn_blocking(move || forget(&archive, &start, &genesis, before)).await {
+        match tokio::task::spawn_blocking(move || forget(&archive, &start, &genesis, before)).await
+        {
             Ok(Ok(None)) => {}
             Ok(Ok(Some(index))) => {
                 tracing::info!(index, days, "removed old audit records up to this index")
             }
-            Ok(Err(error)) => tracing::error!(%error, "cannot remove old audit records; retrying in an hour"),
-            Err(error) => tracing::error!(%error, "removing old audit records panicked; retrying in an hour"),
+            Ok(Err(error)) => {
+                tracing::error!(%error, "cannot remove old audit records; retrying in an hour")
+            }
+            Err(error) => {
+                tracing::error!(%error, "removing old audit records panicked; retrying in an hour")
+            }
         }
         tokio::select! {
             () = tokio::time::sleep(POLL_INTERVAL) => {}
@@ -42,12 +50,22 @@ pub async fn run(node: NodeHandle, genesis: Vec<u8>, days: u64, mut stop: watch:
     }
 }
 
-/// Deletes the records from before a time, in whole segments and up to a checkpoint. Returns the checkpoint's index, or
-/// `None` if there was nothing to do. Fails, without deleting anything, if the records do not result in the signed heads.
-fn forget(archive: &Archive, start: &ArchiveStart, genesis: &[u8], before: Millis) -> io::Result<Option<u64>> {
-    let Some(last) = last_before(archive, before)?.filter(|_| start.gaps().is_empty()) else { return Ok(None) };
+/// Deletes the records from before a time, in whole segments and up to a checkpoint. Returns the
+/// checkpoint's index, or `None` if there was nothing to do. Fails, without deleting anything, if
+/// the records do not result in the signed heads.
+fn forget(
+    archive: &Archive,
+    start: &ArchiveStart,
+    genesis: &[u8],
+    before: Millis,
+) -> io::Result<Option<u64>> {
+    let Some(last) = last_before(archive, before)?.filter(|_| start.gaps().is_empty()) else {
+        return Ok(None);
+    };
     let checkpoints = archive.checkpoints().map_err(io::Error::other)?;
-    let Some(at) = checkpoints.into_iter().filter(|index| *index <= last).max() else { return Ok(None) };
+    let Some(at) = checkpoints.into_iter().filter(|index| *index <= last).max() else {
+        return Ok(None);
+    };
     let is_new = start.index().is_none_or(|begins| begins < at);
     if is_new {
         start.set(&state_at(archive, start, genesis, at)?)?;
@@ -73,7 +91,12 @@ fn last_before(archive: &Archive, time: Millis) -> io::Result<Option<u64>> {
 }
 
 /// Returns the state at a checkpoint, calculated from the records before it.
-fn state_at(archive: &Archive, start: &ArchiveStart, genesis: &[u8], checkpoint: u64) -> io::Result<State> {
+fn state_at(
+    archive: &Archive,
+    start: &ArchiveStart,
+    genesis: &[u8],
+    checkpoint: u64,
+) -> io::Result<State> {
     let (mut state, mut next) = match start.state()? {
         Some(state) => (state.clone(), state.applied().index + 1),
         None => (State::from_genesis(genesis).map_err(io::Error::other)?, first(archive)),
@@ -85,7 +108,9 @@ fn state_at(archive: &Archive, start: &ArchiveStart, genesis: &[u8], checkpoint:
             let (index, bytes) = record.map_err(io::Error::other)?;
             let record = AuditRecord::from_bytes(&bytes).map_err(io::Error::other)?;
             if !carry_out(&mut state, &record, &AwsVerifier) {
-                return Err(io::Error::other(format!("record {index} does not match the result of its entry")));
+                return Err(io::Error::other(format!(
+                    "record {index} does not match the result of its entry"
+                )));
             }
         }
         next = end;
@@ -94,7 +119,9 @@ fn state_at(archive: &Archive, start: &ArchiveStart, genesis: &[u8], checkpoint:
     let signed = archive.checkpoint(checkpoint).map_err(io::Error::other)?.unwrap_or_default();
     let heads: Vec<SignedHead> = serde_json::from_slice(&signed)?;
     if heads.is_empty() || heads.iter().any(|head| head.head != state.head()) {
-        return Err(io::Error::other(format!("the records do not match the checkpoint signed at index {checkpoint}")));
+        return Err(io::Error::other(format!(
+            "the records do not match the checkpoint signed at index {checkpoint}"
+        )));
     }
     Ok(state)
 }
@@ -114,10 +141,14 @@ mod tests {
     use verbund_audit::world::World;
     use verbund_audit::{Anchored, Options, verify};
 
-    /// Creates a store with the records of a real federation, in segments of eight and with a checkpoint at every fourth.
+    /// Creates a store with the records of a real federation, in segments of eight and with a
+    /// checkpoint at every fourth.
     fn filled(world: &World) -> (tempfile::TempDir, Store) {
         let (dir, header) = (tempfile::tempdir().unwrap(), Header { node: 1, federation: [0; 32] });
-        let options = StoreOptions { archive: ArchiveOptions { segment_records: 8 }, ..StoreOptions::default() };
+        let options = StoreOptions {
+            archive: ArchiveOptions { segment_records: 8 },
+            ..StoreOptions::default()
+        };
         let store = Store::create(dir.path(), header, options).unwrap();
         store.archive().start_at(1).unwrap();
         for (index, record) in (1..).zip(&world.history.records) {
@@ -134,7 +165,11 @@ mod tests {
         let world = World::shared();
         let (_dir, store) = filled(world);
         let (archive, start) = (store.archive(), ArchiveStart::of(&store, world.federation));
-        assert_eq!(forget(archive, &start, &world.genesis, 1).unwrap(), None, "no record is old enough");
+        assert_eq!(
+            forget(archive, &start, &world.genesis, 1).unwrap(),
+            None,
+            "no record is old enough"
+        );
         assert!(start.state().unwrap().is_none() && start.gaps().is_empty());
         let behind_16 = world.history.at(16).unwrap().time() + 1;
         assert_eq!(forget(archive, &start, &world.genesis, behind_16).unwrap(), Some(16));
@@ -155,8 +190,14 @@ mod tests {
         let (last, mut export) = (world.last(), Vec::new());
         let state = start.state().unwrap().unwrap();
         let head = state.head();
-        write(&mut export, archive, (&world.genesis, Begin::State(Box::new(state))), (last, &world.heads[&last]), None)
-            .unwrap();
+        write(
+            &mut export,
+            archive,
+            (&world.genesis, Begin::State(Box::new(state))),
+            (last, &world.heads[&last]),
+            None,
+        )
+        .unwrap();
         let report = verify(&export[..], &Options::default(), &AwsVerifier).unwrap();
         assert_eq!((report.anchored, report.records), (Anchored::Head(head), last - 16));
         assert_eq!(report.head, world.state.head());
@@ -168,7 +209,9 @@ mod tests {
         let (_dir, store) = filled(world);
         let (archive, start) = (store.archive(), ArchiveStart::of(&store, world.federation));
         archive.put_checkpoint(16, &archive.checkpoint(8).unwrap().unwrap()).unwrap();
-        let refused = forget(archive, &start, &world.genesis, world.history.at(16).unwrap().time() + 1).unwrap_err();
+        let refused =
+            forget(archive, &start, &world.genesis, world.history.at(16).unwrap().time() + 1)
+                .unwrap_err();
         assert!(refused.to_string().contains("index 16"), "{refused}");
         assert!(archive.segments()[0].first == 1 && start.index().is_none());
     }

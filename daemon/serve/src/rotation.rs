@@ -1,8 +1,9 @@
-//! Follows the rotation of the site's issuing CA and root, as the log contains it. The new CA issues certificates within a
-//! second, first a new one for this node. Retired keys are deleted. Connections stay open.
+//! Follows the rotation of the site's issuing CA and root, as the log contains it. The new CA
+//! issues certificates within a second, first a new one for this node. Retired keys are deleted.
+//! Connections stay open.
 //!
-//! A node that was off during a rotation cannot read it in the log, because the others refuse its old CA. It tries the
-//! other CAs in its directory.
+//! A node that was off during a rotation cannot read it in the log, because the others refuse its
+//! old CA. It tries the other CAs in its directory.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -30,7 +31,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 const RETRY_DELAY: Duration = Duration::from_secs(30);
 /// Maximum age of the state. An older one may not contain the current CA.
 const FRESH: Duration = Duration::from_secs(5);
-/// How long a node goes without a fresh state before it suspects its CA, and how long it tries each other one.
+/// How long a node goes without a fresh state before it suspects its CA, and how long it tries each
+/// other one.
 const TRIAL: Duration = Duration::from_secs(10);
 
 #[derive(Debug, thiserror::Error)]
@@ -59,7 +61,8 @@ pub struct Rotation {
     dialer: Dialer,
     config: Config,
     dir: PathBuf,
-    /// True while the active CA is a guess. The state may then look fresh before it has caught up, and name the refused CA.
+    /// True while the active CA is a guess. The state may then look fresh before it has caught up,
+    /// and name the refused CA.
     has_guessed: bool,
     /// True until the active CA has issued this node's certificate and the revocation list.
     must_issue: bool,
@@ -170,13 +173,14 @@ impl Rotation {
             tracing::info!("deleted a retired root of this site");
         }
 
-        // This comes last, so that everything else is done before. It is an error, so that the keys are not opened twice a
-        // second.
+        // This comes last, so that everything else is done before. It is an error, so that the keys
+        // are not opened twice a second.
         let keys = self.keys.lock().unwrap_or_else(PoisonError::into_inner);
         Ok(keys.expect_opener(&site.sealing_key)?)
     }
 
-    /// Switches to another CA if the others seem to refuse this one. The next fresh state corrects a wrong guess.
+    /// Switches to another CA if the others seem to refuse this one. The next fresh state corrects
+    /// a wrong guess.
     async fn try_next_ca(&mut self, site: &Site) -> Result<(), RotationError> {
         let Some(next) = waiting(|| self.next_ca(site))? else { return Ok(()) };
         if !self.is_refused().await {
@@ -198,24 +202,33 @@ impl Rotation {
         })
     }
 
-    /// Returns the CA in the directory that comes after the active one. Leaves out those that are known to be unfit.
+    /// Returns the CA in the directory that comes after the active one. Leaves out those that are
+    /// known to be unfit.
     fn next_ca(&self, site: &Site) -> Result<Option<KeyId>, RotationError> {
         let active = self.keys.lock().unwrap_or_else(PoisonError::into_inner).ca().id();
         let tainted = site.authorities.iter().filter(|ca| ca.phase == AuthorityPhase::Tainted);
-        let unfit: BTreeSet<KeyId> = tainted.map(|ca| key_id(&ca.key)).chain(site.retired.iter().copied()).collect();
-        let is_valid =
-            |certificate: &Certificate| certificate.info().is_ok_and(|info| info.not_after > OffsetDateTime::now_utc());
+        let unfit: BTreeSet<KeyId> =
+            tainted.map(|ca| key_id(&ca.key)).chain(site.retired.iter().copied()).collect();
+        let is_valid = |certificate: &Certificate| {
+            certificate.info().is_ok_and(|info| info.not_after > OffsetDateTime::now_utc())
+        };
 
-        let valid = SiteKeys::authorities(&self.dir)?.into_iter().filter(|ca| ca.certificate.iter().any(is_valid));
+        let valid = SiteKeys::authorities(&self.dir)?
+            .into_iter()
+            .filter(|ca| ca.certificate.iter().any(is_valid));
         let others = valid.map(|ca| ca.id).filter(|id| *id != active && !unfit.contains(id));
         Ok(others.min_by_key(|id| (*id < active, *id)))
     }
 
-    /// Returns true if a site does not talk to this node, although it answers a question that needs no certificate.
+    /// Returns true if a site does not talk to this node, although it answers a question that needs
+    /// no certificate.
     async fn is_refused(&self) -> bool {
         let status = self.node.status();
         let talks = |site: &SiteName| {
-            status.peers.iter().any(|peer| peer.site == *site && peer.heard.is_some_and(|ago| ago < FRESH))
+            status
+                .peers
+                .iter()
+                .any(|peer| peer.site == *site && peer.heard.is_some_and(|ago| ago < FRESH))
         };
 
         for (site, addresses, pinned) in members(&self.node.read_stale().0, status.node) {
@@ -237,13 +250,20 @@ impl Rotation {
 
     /// Opens the keys that were added to the directory since the start.
     fn load(&self, keys: &mut SiteKeys) -> Result<(), RotationError> {
-        let sealed = self.config.custody.is_none() && SiteKeys::stored(&self.dir)?.iter().any(needs_passphrase);
+        let sealed = self.config.custody.is_none()
+            && SiteKeys::stored(&self.dir)?.iter().any(needs_passphrase);
         let passphrase = match (&self.config.passphrase, sealed) {
             (_, false) => None,
             (PassphraseSource::Prompt, true) => return Err(RotationError::Prompt),
-            (source, true) => Some(source.obtain(&format!("the keys of {}", self.site), Asking::Existing)?),
+            (source, true) => {
+                Some(source.obtain(&format!("the keys of {}", self.site), Asking::Existing)?)
+            }
         };
-        let access = Access::new(passphrase.as_ref(), self.config.custody.clone(), self.config.passphrase.clone());
+        let access = Access::new(
+            passphrase.as_ref(),
+            self.config.custody.clone(),
+            self.config.passphrase.clone(),
+        );
         let opened = keys.load_authorities(&access)?;
         keys.load_sealing(&access)?;
         tracing::info!(opened, "loaded new CA and sealing keys of this site");

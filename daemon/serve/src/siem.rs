@@ -65,7 +65,8 @@ impl Delivery {
             return None;
         }
         self.seen(|seen| {
-            let (since, error) = seen.failing.as_ref().filter(|(since, _)| now >= since + GRACE_PERIOD)?;
+            let (since, error) =
+                seen.failing.as_ref().filter(|(since, _)| now >= since + GRACE_PERIOD)?;
             let address = self.address.to_string();
             Some(notice("siem-behind", *since, None, || {
                 t!("notice-siem-behind", address = address.as_str(), reason = error.reason())

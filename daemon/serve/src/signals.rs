@@ -5,7 +5,8 @@ use std::sync::LazyLock;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 
-/// Is cancelled by the first signal. So a signal also counts if it arrives while nothing waits for it.
+/// Is cancelled by the first signal. So a signal also counts if it arrives while nothing waits for
+/// it.
 static RECEIVED: LazyLock<CancellationToken> = LazyLock::new(|| {
     for kind in [SignalKind::terminate(), SignalKind::interrupt()] {
         // If a signal cannot be caught, it still ends the process.
@@ -18,9 +19,11 @@ static RECEIVED: LazyLock<CancellationToken> = LazyLock::new(|| {
     CancellationToken::new()
 });
 
-/// Catches SIGTERM and SIGINT from this call on, not only from the first poll. The future ends once one of them has arrived.
+/// Catches SIGTERM and SIGINT from this call on, not only from the first poll. The future ends once
+/// one of them has arrived.
 ///
-/// Call it before the process reports that it is ready, because a service manager may stop it right after that.
+/// Call it before the process reports that it is ready, because a service manager may stop it right
+/// after that.
 pub fn stop_signal() -> impl Future<Output = ()> {
     RECEIVED.cancelled()
 }

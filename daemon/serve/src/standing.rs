@@ -1,6 +1,6 @@
-//! Finds out whether this node was removed, or its site excluded. The node cannot learn this from its log, because the
-//! other nodes reject it. It would continue as a voter that finds no quorum. So while there is no leader, it asks the other
-//! members without its certificate.
+//! Finds out whether this node was removed, or its site excluded. The node cannot learn this from
+//! its log, because the other nodes reject it. It would continue as a voter that finds no quorum.
+//! So while there is no leader, it asks the other members without its certificate.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -17,10 +17,12 @@ use verbund_tls::{Address, Dialer, Pin, Pinned};
 
 use verbund_join::client::{excluded_by, was_removed};
 
-/// Interval between two queries, and how long there must be no leader before the first one. An election takes less time.
+/// Interval between two queries, and how long there must be no leader before the first one. An
+/// election takes less time.
 const INTERVAL: Duration = Duration::from_secs(5);
 
-/// The site that reported the removal of this node, if any. A removal is permanent, so this never changes back.
+/// The site that reported the removal of this node, if any. A removal is permanent, so this never
+/// changes back.
 #[derive(Clone, Default)]
 pub struct GivenUp(Arc<Mutex<Option<(SiteName, Millis)>>>);
 
@@ -32,12 +34,15 @@ impl GivenUp {
     }
 
     fn note(&self, site: SiteName) {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).get_or_insert_with(|| (site, SystemClock.now()));
+        self.0
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .get_or_insert_with(|| (site, SystemClock.now()));
     }
 }
 
-/// Asks until a member reports the removal or exclusion, or until the daemon stops. A directive is signed, so it takes
-/// effect. Other reports are only shown, because a single member could lie.
+/// Asks until a member reports the removal or exclusion, or until the daemon stops. A directive is
+/// signed, so it takes effect. Other reports are only shown, because a single member could lie.
 pub async fn run(
     node: NodeHandle,
     dialer: Dialer,
@@ -87,8 +92,10 @@ pub fn members(state: &State, me: NodeId) -> Vec<(SiteName, Vec<Address>, Pinned
     let federation = &state.federation().value.name;
     let mut all = Vec::new();
     for (node, site) in state.active_nodes().filter(|(node, _)| node.value.id != me) {
-        let for_peers = node.value.addresses.iter().filter(|address| address.network != API_NETWORK);
-        let addresses: Vec<Address> = for_peers.filter_map(|address| address.authority().parse().ok()).collect();
+        let for_peers =
+            node.value.addresses.iter().filter(|address| address.network != API_NETWORK);
+        let addresses: Vec<Address> =
+            for_peers.filter_map(|address| address.authority().parse().ok()).collect();
         if addresses.is_empty() {
             continue;
         }

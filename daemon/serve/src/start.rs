@@ -13,11 +13,13 @@ use verbund_join::open_keys;
 use verbund_join::protocol::Member;
 use verbund_keys::{AwsVerifier, Signer, SiteKeys};
 use verbund_model::NodeId;
-use verbund_node::{HeadSettings, HeadSigner, NodeConfig, NodeHandle, NodeParts, SystemClock, Timing, route_to};
+use verbund_node::{
+    HeadSettings, HeadSigner, NodeConfig, NodeHandle, NodeParts, SystemClock, Timing, route_to,
+};
 use verbund_store::{Header, Store, StoreOptions, Tables};
 use verbund_tls::{
-    Abilities, Bundle, Dialer, Domain, Incoming, LiveIdentity, PeerConnections, PeerConnectionsSettings, Proxy,
-    ProxyAuth, Route, TlsCredentials, Trust,
+    Abilities, Bundle, Dialer, Domain, Incoming, LiveIdentity, PeerConnections,
+    PeerConnectionsSettings, Proxy, ProxyAuth, Route, TlsCredentials, Trust,
 };
 
 use super::clocks::Clocks;
@@ -33,7 +35,8 @@ use super::syslog::Origin;
 const STATE: &str = "state";
 /// Folder in which earlier releases stored the revocation lists of all sites.
 const OLD_LISTS: &str = "revocations";
-/// File that shows that the store was created. Without it, a lost store could be replaced by a new one.
+/// File that shows that the store was created. Without it, a lost store could be replaced by a new
+/// one.
 const STATE_MADE: &str = "state.made";
 
 /// A running node, with everything that belongs to it.
@@ -97,18 +100,23 @@ pub async fn start(config: &Config) -> Result<Started, ServeError> {
         enrolment.replace(&config.data_dir)?;
     }
 
-    // This may block: passphrases are slow to check on purpose, and tokens are slow. No other task runs yet.
+    // This may block: passphrases are slow to check on purpose, and tokens are slow. No other task
+    // runs yet.
     let keys = open_keys(config, &enrolment)?;
     let (node_key, keys) = (keys.node_key(), Arc::new(Mutex::new(keys)));
-    let certified =
-        Certified { node: enrolment.node, addresses: config.advertise.clone(), lifetime: identity::LIFETIME };
+    let certified = Certified {
+        node: enrolment.node,
+        addresses: config.advertise.clone(),
+        lifetime: identity::LIFETIME,
+    };
     let identity = identity::first(&keys, &certified)?;
 
     let trust = Trust::new(first_bundle(&enrolment));
     trust.set_abilities(Abilities { groups: config.groups.clone(), ..Abilities::default() });
     let store = open_store(config, &enrolment)?;
     let tables = store.tables().clone();
-    let lists = Lists::open(trust.clone(), keys.clone(), tables.clone(), &config.data_dir.join(OLD_LISTS))?;
+    let lists =
+        Lists::open(trust.clone(), keys.clone(), tables.clone(), &config.data_dir.join(OLD_LISTS))?;
 
     let credentials = TlsCredentials { trust: trust.clone(), identity: identity.clone() };
     let (connections, inbound) = PeerConnections::new(credentials, connections_settings(config)?);
@@ -169,7 +177,8 @@ fn node_config(config: &Config, enrolment: &Enrolment, genesis: Vec<u8>) -> Node
     let millis = Duration::from_millis;
 
     NodeConfig {
-        // Only the node in the genesis document founds the federation. All others wait for the leader.
+        // Only the node in the genesis document founds the federation. All others wait for the
+        // leader.
         found: enrolment.node == NodeId::mint(0, 1),
         timing: Timing {
             heartbeat: millis(config.raft.heartbeat_ms),
@@ -190,12 +199,17 @@ fn node_config(config: &Config, enrolment: &Enrolment, genesis: Vec<u8>) -> Node
     }
 }
 
-/// Returns the trust anchors that the contact sent at admission. They are replaced once the node's own state is newer.
+/// Returns the trust anchors that the contact sent at admission. They are replaced once the node's
+/// own state is newer.
 fn first_bundle(enrolment: &Enrolment) -> Bundle {
     let mut domains: BTreeMap<TrustDomain, Domain> = BTreeMap::new();
     for member in &enrolment.members {
-        let domain = TrustDomain { site: member.site.clone(), federation: enrolment.federation_name.clone() };
-        domains.entry(domain).or_default().anchors = member.anchors.iter().map(|anchor| anchor.0.clone()).collect();
+        let domain = TrustDomain {
+            site: member.site.clone(),
+            federation: enrolment.federation_name.clone(),
+        };
+        domains.entry(domain).or_default().anchors =
+            member.anchors.iter().map(|anchor| anchor.0.clone()).collect();
     }
     // One above the index, as the node itself counts.
     Bundle { sequence: enrolment.index + 1, domains, ..Bundle::default() }
@@ -204,7 +218,10 @@ fn first_bundle(enrolment: &Enrolment) -> Bundle {
 fn first_routes(enrolment: &Enrolment) -> BTreeMap<NodeId, Route> {
     let others = enrolment.members.iter().filter(|member| member.node != enrolment.node);
     let route = |member: &Member| {
-        let trust_domain = TrustDomain { site: member.site.clone(), federation: enrolment.federation_name.clone() };
+        let trust_domain = TrustDomain {
+            site: member.site.clone(),
+            federation: enrolment.federation_name.clone(),
+        };
         (member.node, route_to(trust_domain, member.node, &member.addresses, &BTreeSet::new()))
     };
     others.map(route).collect()
@@ -219,13 +236,22 @@ fn connections_settings(config: &Config) -> Result<PeerConnectionsSettings, Serv
     let proxy = match &config.proxy {
         None => None,
         Some(proxy) => {
-            let unusable = |reason: String| ServeError::Trust { data_dir: config.data_dir.clone(), reason };
+            let unusable =
+                |reason: String| ServeError::Trust { data_dir: config.data_dir.clone(), reason };
             let address = proxy.address.to_string();
-            let address = address.parse().map_err(|e: verbund_tls::AddressError| unusable(e.to_string()))?;
-            Some(Proxy { address, auth: proxy.credentials_file.clone().map(ProxyAuth::from_file), except: Vec::new() })
+            let address =
+                address.parse().map_err(|e: verbund_tls::AddressError| unusable(e.to_string()))?;
+            Some(Proxy {
+                address,
+                auth: proxy.credentials_file.clone().map(ProxyAuth::from_file),
+                except: Vec::new(),
+            })
         }
     };
-    Ok(PeerConnectionsSettings { dialer: Dialer { proxy, ..Dialer::default() }, ..PeerConnectionsSettings::default() })
+    Ok(PeerConnectionsSettings {
+        dialer: Dialer { proxy, ..Dialer::default() },
+        ..PeerConnectionsSettings::default()
+    })
 }
 
 fn open_store(config: &Config, enrolment: &Enrolment) -> Result<Store, ServeError> {
@@ -235,7 +261,8 @@ fn open_store(config: &Config, enrolment: &Enrolment) -> Result<Store, ServeErro
     let options = StoreOptions {
         low_water: config.low_disk_bytes,
         on_fatal: Some(Box::new(|failure| {
-            // The store can guarantee nothing any longer, so the process ends. Its next start copies the log.
+            // The store can guarantee nothing any longer, so the process ends. Its next start
+            // copies the log.
             tracing::error!(%failure, "disk failure; exiting, check the disk");
             std::process::exit(1);
         })),
@@ -245,7 +272,11 @@ fn open_store(config: &Config, enrolment: &Enrolment) -> Result<Store, ServeErro
     if made.exists() {
         return match Store::header_of(&dir)? {
             Some(_) => Ok(Store::open(&dir, header, options)?),
-            None => Err(ServeError::StoreLost { dir, node: enrolment.node, site: enrolment.site.clone() }),
+            None => Err(ServeError::StoreLost {
+                dir,
+                node: enrolment.node,
+                site: enrolment.site.clone(),
+            }),
         };
     }
 

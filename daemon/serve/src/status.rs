@@ -9,7 +9,9 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use verbund_api::status::{Disk, FederationRef, Loss, NodeStatus, Notice, Role, SiteStatus, Status};
+use verbund_api::status::{
+    Disk, FederationRef, Loss, NodeStatus, Notice, Role, SiteStatus, Status,
+};
 use verbund_identity::{Subject, TrustDomain};
 use verbund_keys::SiteKeys;
 use verbund_machine::{State, VoterWarning};
@@ -51,7 +53,8 @@ pub struct About {
     pub volumes: Volumes,
 }
 
-/// A site that was found lost within this time after its admission, in milliseconds, had not been started.
+/// A site that was found lost within this time after its admission, in milliseconds, had not been
+/// started.
 const JUST_ADMITTED: Millis = 60_000;
 /// A leader that did not answer for this long no longer counts. An election takes less time.
 const FRESH: Duration = Duration::from_secs(5);
@@ -69,7 +72,8 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
     let free = seen.free_bytes;
     let given_up = about.given_up.said_by();
     let role_of = |role_seen| if given_up.is_some() { Role::Halted } else { role(role_seen) };
-    let (total, checkpoints) = waiting(|| (total_bytes(&about.data_dir), node.archive().checkpoints()));
+    let (total, checkpoints) =
+        waiting(|| (total_bytes(&about.data_dir), node.archive().checkpoints()));
     let disk = Disk { total, free, low_water: about.low_water, writes_refused: seen.low_disk };
 
     let (mut notes, of_voters) = voters(&state, &seen, now);
@@ -95,8 +99,8 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
         node: Some(seen.node),
         version: env!("CARGO_PKG_VERSION").to_owned(),
         role: role_of(seen.role),
-        // If a node runs twice, its second process learns the leader when it reads through another node, but does not
-        // follow it.
+        // If a node runs twice, its second process learns the leader when it reads through another
+        // node, but does not follow it.
         leader: seen.leader.filter(|_| fresh && node.has_heard()),
         term: seen.term,
         applied: seen.head.index,
@@ -118,7 +122,12 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
             .into_iter()
             .chain(no_leader(&seen, fresh, now))
             // A voter that is down lacks entries, too, but is already shown as unresponsive.
-            .chain(seen.peers.iter().filter(|peer| peer.votes && connected.contains(&peer.node)).filter_map(lagging))
+            .chain(
+                seen.peers
+                    .iter()
+                    .filter(|peer| peer.votes && connected.contains(&peer.node))
+                    .filter_map(lagging),
+            )
             .chain(unrecorded(node))
             .chain(lists_run_out(&state, &about.trust))
             .chain(authorities::warnings(&about.keys, &state, now))
@@ -126,7 +135,12 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
             .chain(crypto::ending(&state.crypto_profile(), protection, now))
             .chain(unheard(node, seen.started))
             .chain(about.clocks.warnings())
-            .chain(about.delivery.iter().filter_map(|delivery| delivery.warning(newest_record(node), now)))
+            .chain(
+                about
+                    .delivery
+                    .iter()
+                    .filter_map(|delivery| delivery.warning(newest_record(node), now)),
+            )
             .chain(about.names.warnings())
             .chain(of_coordinators.warnings)
             .chain(of_administrators.warnings)
@@ -148,7 +162,8 @@ pub fn newest_record(node: &NodeHandle) -> u64 {
     node.archive().next().map_or(0, |next| next.saturating_sub(1))
 }
 
-/// Warns of sites whose certificates are not trusted here, because their revocation list has expired.
+/// Warns of sites whose certificates are not trusted here, because their revocation list has
+/// expired.
 fn lists_run_out(state: &State, trust: &Trust) -> Vec<Notice> {
     let federation = &state.federation().value.name;
     let run_out = |site: &SiteName| {
@@ -164,23 +179,29 @@ fn lists_run_out(state: &State, trust: &Trust) -> Vec<Notice> {
     state.sites().filter_map(|site| run_out(&site.value.name)).collect()
 }
 
-/// Warns that the node does not vote, because it has not received the directives of a majority of sites.
+/// Warns that the node does not vote, because it has not received the directives of a majority of
+/// sites.
 fn unheard(node: &NodeHandle, started: Millis) -> Option<Notice> {
     if node.is_restored() {
         // A restored node takes no part until it founds the next generation.
         return Some(notice("restored", started, None, || t!("notice-restored")));
     }
-    (!node.has_heard()).then(|| notice("directives-not-heard", started, None, || t!("notice-unheard")))
+    (!node.has_heard())
+        .then(|| notice("directives-not-heard", started, None, || t!("notice-unheard")))
 }
 
 /// Reports that a member calls this node removed.
 fn removed(node: NodeId, said_by: &SiteName, since: Millis) -> Notice {
-    notice("node-removed", since, Some(format!("node {node}")), || t!("alarm-node-removed", site = said_by.to_string()))
+    notice("node-removed", since, Some(format!("node {node}")), || {
+        t!("alarm-node-removed", site = said_by.to_string())
+    })
 }
 
-/// Returns the alarm that stops writes. If only another node has it, the notice contains what is known here.
+/// Returns the alarm that stops writes. If only another node has it, the notice contains what is
+/// known here.
 pub fn stopping_alarm(node: &NodeHandle, seen_by: NodeId) -> Notice {
-    let stops = |raised: &&RaisedAlarm| matches!(raised.alarm, Alarm::Fork { .. } | Alarm::Diverged { .. });
+    let stops =
+        |raised: &&RaisedAlarm| matches!(raised.alarm, Alarm::Fork { .. } | Alarm::Diverged { .. });
     node.alarms().iter().find(stops).map(alarm_notice).unwrap_or_else(|| {
         notice("fork", SystemClock.now(), Some(format!("node {seen_by}")), || {
             t!("alarm-fork-elsewhere", node = seen_by.to_string())
@@ -213,7 +234,8 @@ fn sites(
     returning: &BTreeMap<SiteName, u64>,
     fresh: bool,
 ) -> Vec<SiteStatus> {
-    let peers: BTreeMap<NodeId, &verbund_node::PeerStatus> = seen.peers.iter().map(|peer| (peer.node, peer)).collect();
+    let peers: BTreeMap<NodeId, &verbund_node::PeerStatus> =
+        seen.peers.iter().map(|peer| (peer.node, peer)).collect();
     let votes = |node: &NodeId| seen.voters.iter().any(|set| set.contains(node));
 
     let mut sites: BTreeMap<&SiteName, SiteStatus> = BTreeMap::new();
@@ -250,9 +272,13 @@ fn sites(
             role: part,
             connected: connected.contains(&id),
             last_seen_ms: if own { Some(0) } else { peer.and_then(|peer| peer.heard).map(millis) },
-            // The leader knows what it has sent itself, but not what others sent before. All other nodes only know for
-            // which index the node last signed a head.
-            matched: if own { Some(seen.head.index) } else { peer.and_then(|peer| peer.matched.max(peer.signed)) },
+            // The leader knows what it has sent itself, but not what others sent before. All other
+            // nodes only know for which index the node last signed a head.
+            matched: if own {
+                Some(seen.head.index)
+            } else {
+                peer.and_then(|peer| peer.matched.max(peer.signed))
+            },
             delay_us: peer.and_then(|peer| u64::try_from(peer.delay?.as_micros()).ok()),
         };
         if let Some(site) = sites.get_mut(&site.value.name) {
@@ -266,21 +292,24 @@ fn sites(
     sites.into_values().collect()
 }
 
-/// Returns since when the site is lost. Voters also report a site as lost that was never started, so that others vote in
-/// its place and nothing is placed there. `before_start` marks this case.
+/// Returns since when the site is lost. Voters also report a site as lost that was never started,
+/// so that others vote in its place and nothing is placed there. `before_start` marks this case.
 fn lost(state: &State, site: &SiteName, returning: &BTreeMap<SiteName, u64>) -> Option<Loss> {
     let presence = state.presence(site).filter(|presence| presence.value.lost)?;
     let (returns_in_ms, before_start) = (returning.get(site).copied(), is_new(state, site));
     Some(Loss { since: presence.changed, returns_in_ms, before_start })
 }
 
-/// Returns true if nothing in the state shows that the site ran before it was found lost, or at all. Such a site was found
-/// lost at most once, right after its admission, which happens to each site that is not started within seconds. And none of
-/// its nodes had reported its crypto algorithms before.
+/// Returns true if nothing in the state shows that the site ran before it was found lost, or at
+/// all. Such a site was found lost at most once, right after its admission, which happens to each
+/// site that is not started within seconds. And none of its nodes had reported its crypto
+/// algorithms before.
 fn is_new(state: &State, site: &SiteName) -> bool {
     let lost = state.presence(site).map_or(Millis::MAX, |presence| presence.changed);
     let mut nodes = state.active_nodes().filter(|(_, of)| of.value.name == *site);
-    if nodes.any(|(node, _)| state.crypto_ability(&node.value.id).is_some_and(|said| said.created < lost)) {
+    if nodes.any(|(node, _)| {
+        state.crypto_ability(&node.value.id).is_some_and(|said| said.created < lost)
+    }) {
         return false;
     }
     let found_soon = |admitted: Millis| match state.presence(site) {
@@ -289,7 +318,8 @@ fn is_new(state: &State, site: &SiteName) -> bool {
                 && presence.value.lost
                 && presence.changed < admitted.saturating_add(JUST_ADMITTED)
         }
-        // The site was never found lost: it has run from the beginning, or was admitted a moment ago.
+        // The site was never found lost: it has run from the beginning, or was admitted a moment
+        // ago.
         None => state.time() < admitted.saturating_add(JUST_ADMITTED),
     };
     state.site(site).is_some_and(|site| found_soon(site.created))
@@ -297,21 +327,29 @@ fn is_new(state: &State, site: &SiteName) -> bool {
 
 /// Returns notes and warnings about the voters. It is a note if these members allow nothing better.
 fn voters(state: &State, seen: &verbund_node::Status, now: Millis) -> (Vec<Notice>, Vec<Notice>) {
-    // The choice of voters depends on sites and nodes, so it dates from the last change of one of them.
-    let changed = state.nodes().map(|node| node.changed).chain(state.sites().map(|site| site.changed)).max();
+    // The choice of voters depends on sites and nodes, so it dates from the last change of one of
+    // them.
+    let changed =
+        state.nodes().map(|node| node.changed).chain(state.sites().map(|site| site.changed)).max();
     let since = changed.unwrap_or(now);
-    let (notes, warnings): (Vec<&VoterWarning>, Vec<&VoterWarning>) = seen.warnings.iter().partition(|w| is_best(w));
-    let notices = |warnings: Vec<&VoterWarning>| warnings.into_iter().map(|w| of_voters(w, since)).collect();
+    let (notes, warnings): (Vec<&VoterWarning>, Vec<&VoterWarning>) =
+        seen.warnings.iter().partition(|w| is_best(w));
+    let notices =
+        |warnings: Vec<&VoterWarning>| warnings.into_iter().map(|w| of_voters(w, since)).collect();
     (notices(notes), notices(warnings))
 }
 
-/// Returns true if no other number of voters from these organisations tolerates more failures. Then nobody can do better,
-/// and nothing is in danger.
+/// Returns true if no other number of voters from these organisations tolerates more failures. Then
+/// nobody can do better, and nothing is in danger.
 fn is_best(warning: &VoterWarning) -> bool {
     let spare = |voters: usize| voters.saturating_sub(1) / 2;
     match warning {
-        VoterWarning::EvenOrganisations { organisations, voters } => spare(*voters) >= spare(*organisations),
-        VoterWarning::NoNode | VoterWarning::TooFewOrganisations { .. } | VoterWarning::SingleLand { .. } => false,
+        VoterWarning::EvenOrganisations { organisations, voters } => {
+            spare(*voters) >= spare(*organisations)
+        }
+        VoterWarning::NoNode
+        | VoterWarning::TooFewOrganisations { .. }
+        | VoterWarning::SingleLand { .. } => false,
     }
 }
 
@@ -320,7 +358,8 @@ fn no_leader(seen: &verbund_node::Status, fresh: bool, now: Millis) -> Option<No
     (!fresh).then(|| notice("no-leader", since, None, || t!("notice-no-leader")))
 }
 
-/// Warns of a voter that answers, but receives nothing from the leader. Voters with a full disk have an alarm of their own.
+/// Warns of a voter that answers, but receives nothing from the leader. Voters with a full disk
+/// have an alarm of their own.
 fn lagging(peer: &verbund_node::PeerStatus) -> Option<Notice> {
     if peer.waits || peer.low_disk.is_some() {
         return None;
@@ -375,10 +414,14 @@ mod tests {
 
     #[test]
     fn four_organisations_with_three_voters_need_no_warning() {
-        let even = |organisations, voters| VoterWarning::EvenOrganisations { organisations, voters };
+        let even =
+            |organisations, voters| VoterWarning::EvenOrganisations { organisations, voters };
         assert!(is_best(&even(4, 3)), "four voters tolerate one failure, as three do");
         assert!(!is_best(&even(4, 1)), "more voters are possible");
-        assert!(!is_best(&VoterWarning::TooFewOrganisations { organisations: 2 }), "a single failure stops all writes");
+        assert!(
+            !is_best(&VoterWarning::TooFewOrganisations { organisations: 2 }),
+            "a single failure stops all writes"
+        );
         assert!(!is_best(&VoterWarning::NoNode));
     }
 }

@@ -1,11 +1,13 @@
 //! Sends audit records to the SIEM as syslog (RFC 5424) over TLS (RFC 5425).
 //!
-//! RFC 5425 has no acknowledgement. TCP has one, but it only shows that the collector's system has the bytes. If the
-//! collector hangs and is then killed, it never reads them. So the cursor follows the acknowledgements of TCP at a distance
-//! of [`RESENT`]. After a break, the records since the cursor are sent again. Each message contains its log index, by which
-//! the SIEM recognises repeats.
+//! RFC 5425 has no acknowledgement. TCP has one, but it only shows that the collector's system has
+//! the bytes. If the collector hangs and is then killed, it never reads them. So the cursor follows
+//! the acknowledgements of TCP at a distance of [`RESENT`]. After a break, the records since the
+//! cursor are sent again. Each message contains its log index, by which the SIEM recognises
+//! repeats.
 //!
-//! The sink writes to the socket itself, because it needs these acknowledgements. A syslog library hides them.
+//! The sink writes to the socket itself, because it needs these acknowledgements. A syslog library
+//! hides them.
 
 mod cursor;
 mod message;
@@ -35,8 +37,8 @@ pub use message::Origin;
 
 /// Records that are sent before their acknowledgement is awaited.
 const BATCH: usize = 256;
-/// The minimum time between the acknowledgement of a record by TCP and the moment when the cursor passes it. Until then, the
-/// record is sent again after a break. It takes at most twice this time.
+/// The minimum time between the acknowledgement of a record by TCP and the moment when the cursor
+/// passes it. Until then, the record is sent again after a break. It takes at most twice this time.
 const RESENT: Duration = Duration::from_secs(5 * 60);
 /// Interval between two checks whether TCP has acknowledged everything.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -51,7 +53,8 @@ const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_sec
 
 /// The source of the records, which is the archive of this node.
 pub trait Records: Send + Sync + 'static {
-    /// Returns at most `most` records from index `from` on, in order. Fails with a reason for the log.
+    /// Returns at most `most` records from index `from` on, in order. Fails with a reason for the
+    /// log.
     fn from(&self, from: u64, most: usize) -> Result<Vec<AuditRecord>, String>;
 }
 
@@ -91,7 +94,9 @@ impl From<io::Error> for SinkError {
     fn from(error: io::Error) -> Self {
         Self::Connection(match error.kind() {
             // Its text is the TLS library's.
-            io::ErrorKind::UnexpectedEof => AttemptError::Connect(io::ErrorKind::ConnectionReset.into()),
+            io::ErrorKind::UnexpectedEof => {
+                AttemptError::Connect(io::ErrorKind::ConnectionReset.into())
+            }
             // In TLS 1.3 a server refuses a client's certificate after the handshake.
             io::ErrorKind::InvalidData => AttemptError::Tls(error),
             _ => AttemptError::Connect(error),
@@ -123,7 +128,8 @@ struct Progress {
 }
 
 impl Sink {
-    /// Sends records until `stop`. Never gives up: a collector that was unreachable gets all records that the archive still has.
+    /// Sends records until `stop`. Never gives up: a collector that was unreachable gets all
+    /// records that the archive still has.
     pub async fn run(self, stop: watch::Receiver<bool>) {
         self.run_with(RESENT, stop).await;
     }
@@ -155,7 +161,8 @@ impl Sink {
         }
     }
 
-    /// Sends everything after the cursor over one connection, then new records. Returns when the daemon stops.
+    /// Sends everything after the cursor over one connection, then new records. Returns when the
+    /// daemon stops.
     async fn session(
         &mut self,
         connection: &mut Option<Connection>,
@@ -187,8 +194,8 @@ impl Sink {
                         progress.due.get_or_insert_with(|| (Instant::now() + resent, acknowledged));
                     }
                 }
-                // The cursor moves only past records that this connection has delivered, too. Otherwise, another break
-                // would lose them.
+                // The cursor moves only past records that this connection has delivered, too.
+                // Otherwise, another break would lose them.
                 index = due(progress.due), if progress.due.is_some_and(|(_, index)| index <= acknowledged) => {
                     if index > stored {
                         waiting(|| self.cursor.set(index))?;
@@ -223,7 +230,8 @@ async fn due(next: Option<(Instant, u64)>) -> u64 {
 #[allow(unsafe_code, reason = "no safe crate has this ioctl")]
 fn unacknowledged(stream: &TcpStream) -> io::Result<libc::c_int> {
     let mut bytes = 0;
-    // SAFETY: The descriptor is open while the stream is borrowed. The call writes one int. TIOCOUTQ has the same number.
+    // SAFETY: The descriptor is open while the stream is borrowed. The call writes one int.
+    // TIOCOUTQ has the same number.
     match unsafe { libc::ioctl(stream.as_raw_fd(), libc::TIOCOUTQ, &raw mut bytes) } {
         0 => Ok(bytes),
         _ => Err(io::Error::last_os_error()),
@@ -239,7 +247,9 @@ async fn send(
 ) -> Result<u64, SinkError> {
     let batch = waiting(|| records.from(next, BATCH)).map_err(SinkError::Records)?;
     let last = batch.last().map(|record| record.at.index);
-    let last = last.ok_or_else(|| SinkError::Records(format!("the audit archive does not contain record {next}")))?;
+    let last = last.ok_or_else(|| {
+        SinkError::Records(format!("the audit archive does not contain record {next}"))
+    })?;
     if let Some(first) = batch.first().map(|record| record.at.index).filter(|first| *first > next) {
         tracing::warn!(
             from = next,
@@ -259,14 +269,18 @@ async fn send(
 }
 
 async fn limited(written: impl Future<Output = io::Result<()>>) -> io::Result<()> {
-    tokio::time::timeout(WRITE, written).await.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()))
+    tokio::time::timeout(WRITE, written)
+        .await
+        .unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()))
 }
 
 async fn connect(settings: &Syslog) -> Result<Connection, SinkError> {
     let (config, name) = waiting(|| settings.tls()).map_err(SinkError::Settings)?;
     let dial = async {
         let address = settings.address.to_string();
-        let address = address.parse().map_err(|_| AttemptError::Resolve(io::ErrorKind::InvalidInput.into()))?;
+        let address = address
+            .parse()
+            .map_err(|_| AttemptError::Resolve(io::ErrorKind::InvalidInput.into()))?;
         let stream = verbund_tls::connect(&address).await?;
         TlsConnector::from(Arc::new(config)).connect(name, stream).await.map_err(AttemptError::Tls)
     };

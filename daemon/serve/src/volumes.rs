@@ -15,8 +15,8 @@ use super::notice::notice;
 /// Maximum number of workloads that a notice names. It only counts the others.
 const SHOWN: usize = 5;
 
-/// Stores which workloads have such volumes. The status is read every few seconds, but manifests only once for each
-/// version.
+/// Stores which workloads have such volumes. The status is read every few seconds, but manifests
+/// only once for each version.
 #[derive(Default)]
 pub struct Volumes(Mutex<BTreeMap<WorkloadName, (u64, bool)>>);
 
@@ -51,7 +51,9 @@ impl Volumes {
 
         VolumeNotices {
             note: asks.notice("volumes-stay", |names| t!("volumes-status-ask", workloads = names)),
-            warning: moves.notice("moves-without-volumes", |names| t!("volumes-status-automatic", workloads = names)),
+            warning: moves.notice("moves-without-volumes", |names| {
+                t!("volumes-status-automatic", workloads = names)
+            }),
         }
     }
 }

@@ -1,8 +1,10 @@
-//! Answers users' questions about a workload: where it runs (logs, events), or where it left something (volumes). Agents
-//! that are connected to this node are asked directly, others through the daemons of their sites.
+//! Answers users' questions about a workload: where it runs (logs, events), or where it left
+//! something (volumes). Agents that are connected to this node are asked directly, others through
+//! the daemons of their sites.
 //!
-//! Each site verifies the user itself, even if the question comes through its own API, and trusts no other node in this.
-//! Answers only pass through: no log, state or file of a daemon contains them.
+//! Each site verifies the user itself, even if the question comes through its own API, and trusts
+//! no other node in this. Answers only pass through: no log, state or file of a daemon contains
+//! them.
 
 mod authorise;
 
@@ -26,7 +28,8 @@ use verbund_node::{Clock as _, Inquiries, MAX_ANSWER, NodeHandle, SystemClock};
 
 /// Time limit for each cluster if all of them are asked what a workload left there.
 const REMAINS_TIMEOUT: Duration = Duration::from_secs(5);
-/// Start of the error for a question that cannot be read. Releases 0.2 and 0.3 search for these words.
+/// Start of the error for a question that cannot be read. Releases 0.2 and 0.3 search for these
+/// words.
 const NO_QUESTION: &str = "no question";
 
 /// A question, as nodes forward it to each other.
@@ -83,28 +86,34 @@ struct Inner {
 }
 
 impl Inquirer {
-    /// Starts answering questions of other nodes. The agents of `site` are connected to `questions`.
+    /// Starts answering questions of other nodes. The agents of `site` are connected to
+    /// `questions`.
     pub fn start(node: &NodeHandle, me: NodeId, site: SiteName, questions: Questions) -> Self {
         let inquirer = Self(Arc::new(Inner { node: node.clone(), me, site, questions }));
         node.answer_inquiries(Arc::new(inquirer.clone()));
         inquirer
     }
 
-    /// Asks all clusters with a copy of the workload at the same time. Asks all other clusters, too, if the question is
-    /// about what copies left. Fails if the workload is unknown, or has no copy on the given cluster.
+    /// Asks all clusters with a copy of the workload at the same time. Asks all other clusters,
+    /// too, if the question is about what copies left. Fails if the workload is unknown, or has no
+    /// copy on the given cluster.
     pub async fn ask(&self, signed: SignedQuestion) -> Result<Vec<CopyAnswer>, Refusal> {
         let state = self.0.node.read_stale().0;
         let workload = signed.question.workload();
         let is_deleted = signed.question.is_about_remains() && state.last_owner(workload).is_some();
         if state.workload(workload).is_none() && !is_deleted && !signed.question.is_about_new() {
-            return Err(Refusal::NotFound { what: Phrase::Resource(Kind::Workload, workload.to_string()) });
+            return Err(Refusal::NotFound {
+                what: Phrase::Resource(Kind::Workload, workload.to_string()),
+            });
         }
         let mut places = places(&state, &signed);
-        places.retain(|(cluster, _)| signed.cluster.as_ref().is_none_or(|wanted| wanted == cluster));
+        places
+            .retain(|(cluster, _)| signed.cluster.as_ref().is_none_or(|wanted| wanted == cluster));
         if let Some(cluster) = signed.cluster.as_ref().filter(|_| places.is_empty()) {
             return Err(Refusal::NotFound { what: phrase::copy_at_cluster(workload, cluster) });
         }
-        let answers = join_all(places.into_iter().map(|place| self.copy(&state, &signed, place))).await;
+        let answers =
+            join_all(places.into_iter().map(|place| self.copy(&state, &signed, place))).await;
         Ok(answers.into_iter().flatten().collect())
     }
 
@@ -116,7 +125,11 @@ impl Inquirer {
         let each = each.map(|(node, site)| {
             let question = question.clone();
             async move {
-                let known = if node == self.0.me { Some(FORMAT) } else { self.format_of(node, question).await };
+                let known = if node == self.0.me {
+                    Some(FORMAT)
+                } else {
+                    self.format_of(node, question).await
+                };
                 NodeFormat { node, site, known }
             }
         });
@@ -143,11 +156,14 @@ impl Inquirer {
 
         // Most of these clusters have nothing to report, so none of them may delay the answer.
         let many = signed.cluster.is_none() && signed.question.is_about_remains();
-        let lost = site != self.0.site && state.presence(&site).is_some_and(|presence| presence.value.lost);
+        let lost = site != self.0.site
+            && state.presence(&site).is_some_and(|presence| presence.value.lost);
         let answer = match many {
             true if lost => Err(NoAnswer::Unreachable { reason: "the site is lost".to_owned() }),
             true => {
-                let answer = tokio::time::timeout(REMAINS_TIMEOUT, self.ask_cluster(state, &site, &carried)).await;
+                let answer =
+                    tokio::time::timeout(REMAINS_TIMEOUT, self.ask_cluster(state, &site, &carried))
+                        .await;
                 answer.unwrap_or(Err(NoAnswer::Silent))
             }
             false => self.ask_cluster(state, &site, &carried).await,
@@ -155,9 +171,14 @@ impl Inquirer {
         Some(CopyAnswer { cluster: carried.cluster.clone(), site, role, answer })
     }
 
-    /// Asks one cluster: through this node if its agent is connected here, else through all other active nodes of its site.
-    /// The node with the agent answers.
-    async fn ask_cluster(&self, state: &State, site: &SiteName, carried: &Carried) -> Result<AgentAnswer, NoAnswer> {
+    /// Asks one cluster: through this node if its agent is connected here, else through all other
+    /// active nodes of its site. The node with the agent answers.
+    async fn ask_cluster(
+        &self,
+        state: &State,
+        site: &SiteName,
+        carried: &Carried,
+    ) -> Result<AgentAnswer, NoAnswer> {
         let mut last = NoAnswer::Unreachable { reason: "the site has no active node".to_owned() };
         if *site == self.0.site {
             match self.ask_local_agent(carried).await {
@@ -167,9 +188,11 @@ impl Inquirer {
         }
 
         let nodes = state.active_nodes().map(|(node, _)| &node.value);
-        let nodes = nodes.filter(|node| node.site == *site && node.id != self.0.me).map(|node| node.id);
+        let nodes =
+            nodes.filter(|node| node.site == *site && node.id != self.0.me).map(|node| node.id);
         let question = Bytes::from(serde_json::to_vec(carried).unwrap_or_default());
-        let mut asked: FuturesUnordered<_> = nodes.map(|node| self.ask_node(node, question.clone())).collect();
+        let mut asked: FuturesUnordered<_> =
+            nodes.map(|node| self.ask_node(node, question.clone())).collect();
 
         while let Some(answer) = asked.next().await {
             match answer {
@@ -193,7 +216,10 @@ impl Inquirer {
             if error.is_unreadable { NoAnswer::Older } else { unreachable(error.to_string()) }
         })?;
         let said: Result<Said, _> = serde_json::from_slice(&answer);
-        said.map_err(|error| unreachable(format!("cannot read the answer of node {node}: {error}")))?.into()
+        said.map_err(|error| {
+            unreachable(format!("cannot read the answer of node {node}: {error}"))
+        })?
+        .into()
     }
 
     /// Asks the agent that is connected here, if the user may ask.
@@ -208,14 +234,17 @@ impl Inquirer {
             _ => self.0.node.read_stale().0,
         };
 
-        if let Err(refusal) = authorise::authorise(&state, &self.0.site, cluster, question, by, SystemClock.now()) {
+        if let Err(refusal) =
+            authorise::authorise(&state, &self.0.site, cluster, question, by, SystemClock.now())
+        {
             tracing::info!(%cluster, workload = %question.workload(), key = %by.login.key, %refusal,
                 "rejected a user's request about a workload");
             return Said::Refused(refusal);
         }
         if let Question::Clear(_) = question {
-            let author =
-                state.key(&by.login.key).map_or_else(String::new, |key| authorise::author(&key.value).to_string());
+            let author = state
+                .key(&by.login.key)
+                .map_or_else(String::new, |key| authorise::author(&key.value).to_string());
             tracing::info!(%cluster, workload = %question.workload(), %author,
                 "user requested removal of the data that a copy left on a cluster");
         }
@@ -241,7 +270,9 @@ fn places(state: &State, signed: &SignedQuestion) -> Vec<(ClusterName, Option<Co
         return copies.iter().map(|copy| (copy.cluster.clone(), Some(copy.role))).collect();
     }
     // The state does not record where copies used to be.
-    let role = |cluster: &ClusterName| copies.iter().find(|copy| copy.cluster == *cluster).map(|copy| copy.role);
+    let role = |cluster: &ClusterName| {
+        copies.iter().find(|copy| copy.cluster == *cluster).map(|copy| copy.role)
+    };
     let clusters = state.clusters().map(|cluster| &cluster.value.name);
     clusters.map(|cluster| (cluster.clone(), role(cluster))).collect()
 }
@@ -251,10 +282,12 @@ impl Inquiries for Inquirer {
         let inquirer = self.clone();
         Box::pin(async move {
             if let Ok(OfNode::KnownFormat {}) = serde_json::from_slice(&question) {
-                return serde_json::to_vec(&FORMAT).map(Bytes::from).map_err(|error| error.to_string());
+                return serde_json::to_vec(&FORMAT)
+                    .map(Bytes::from)
+                    .map_err(|error| error.to_string());
             }
-            let carried: Carried =
-                serde_json::from_slice(&question).map_err(|error| format!("{NO_QUESTION}: {error}"))?;
+            let carried: Carried = serde_json::from_slice(&question)
+                .map_err(|error| format!("{NO_QUESTION}: {error}"))?;
             tracing::debug!(%from, cluster = %carried.cluster, "answering a user's request from another node");
             let said = match inquirer.ask_local_agent(&carried).await {
                 // Leaves room for the enclosing JSON.

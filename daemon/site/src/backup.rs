@@ -1,9 +1,9 @@
-//! Restores a backup: as a new node that need not fetch everything, or, if nothing else is left, as the node from which
-//! the next federation generation is founded.
+//! Restores a backup: as a new node that need not fetch everything, or, if nothing else is left, as
+//! the node from which the next federation generation is founded.
 //!
-//! A backup is an audit export with a manifest that its node signs. The state is rebuilt from it alone. Each author's
-//! signature is checked, up to a head that a majority of sites signed, so the person who stores the backup need not be
-//! trusted. It contains no keys of a site.
+//! A backup is an audit export with a manifest that its node signs. The state is rebuilt from it
+//! alone. Each author's signature is checked, up to a head that a majority of sites signed, so the
+//! person who stores the backup need not be trusted. It contains no keys of a site.
 
 use std::fs::File;
 use std::io::{BufReader, Seek as _};
@@ -42,7 +42,9 @@ pub fn check_manifest(report: &Report) -> Result<(), Failure> {
     if report.manifest.is_some() {
         return Ok(());
     }
-    Err(Failure::new(t!("backup-no-manifest")).remedy(t!("backup-no-manifest-remedy")).exit_with(Exit::CheckFailed))
+    Err(Failure::new(t!("backup-no-manifest"))
+        .remedy(t!("backup-no-manifest-remedy"))
+        .exit_with(Exit::CheckFailed))
 }
 
 impl Backup {
@@ -50,9 +52,10 @@ impl Backup {
     pub fn read(path: &Path, options: &Options) -> Result<Self, Failure> {
         let mut file = open(path)?;
         let mut start = None;
-        let verified = verify_state(BufReader::new(&file), options, &AwsVerifier, &mut |before, _| {
-            start.get_or_insert_with(|| before.clone());
-        });
+        let verified =
+            verify_state(BufReader::new(&file), options, &AwsVerifier, &mut |before, _| {
+                start.get_or_insert_with(|| before.clone());
+            });
         let (report, state) = verified.map_err(|bad| failure(&bad))?;
         check_manifest(&report)?;
         file.rewind()?;
@@ -60,14 +63,15 @@ impl Backup {
         Ok(Self { file, report, start, state })
     }
 
-    /// Restores the node whose keys are in `from` to the directory `to` under its old id, when only backups are left.
-    /// The node takes part in nothing until the coordinators' recovery names it.
+    /// Restores the node whose keys are in `from` to the directory `to` under its old id, when only
+    /// backups are left. The node takes part in nothing until the coordinators' recovery names it.
     pub fn survive(&self, from: &Path, to: &Path) -> Result<Node, Failure> {
         let (from, keys) = (keys_directory(from), keys_directory(to));
         let key = StoredKey::read(&from.join("node.key"))?;
         key.expect_label(KeyLabel::Node)?;
         let node = self.owner(&key).ok_or_else(|| {
-            Failure::new(t!("backup-no-node", path = from.display().to_string())).remedy(t!("backup-no-node-remedy"))
+            Failure::new(t!("backup-no-node", path = from.display().to_string()))
+                .remedy(t!("backup-no-node-remedy"))
         })?;
         if Enrolment::exists(to) {
             return Err(Failure::new(t!("backup-not-empty", path = to.display().to_string())));
@@ -82,7 +86,9 @@ impl Backup {
 
     /// Returns the active node that has this key.
     fn owner(&self, key: &StoredKey) -> Option<Node> {
-        let KeyOwner::Node { node } = self.state.key(&key_id(key.public_key()))?.value.owner else { return None };
+        let KeyOwner::Node { node } = self.state.key(&key_id(key.public_key()))?.value.owner else {
+            return None;
+        };
         let node = &self.state.node(&node)?.value;
         (node.standing == NodeStanding::Active).then(|| node.clone())
     }
@@ -123,7 +129,9 @@ impl Backup {
                 Content::Head(head) => heads.push(head),
                 Content::Record(record) => {
                     if !heads.is_empty() {
-                        restoring.checkpoint(last, &std::mem::take(&mut heads)).map_err(std::io::Error::other)?;
+                        restoring
+                            .checkpoint(last, &std::mem::take(&mut heads))
+                            .map_err(std::io::Error::other)?;
                     }
                     last = record.at.index;
                     restoring.record(&record).map_err(std::io::Error::other)?;

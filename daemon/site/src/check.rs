@@ -1,8 +1,8 @@
-//! Finds problems that would keep a site from being founded or from joining, or would cause incidents later. Each
-//! finding has a permanent number.
+//! Finds problems that would keep a site from being founded or from joining, or would cause
+//! incidents later. Each finding has a permanent number.
 //!
-//! Some checks are made elsewhere: of the configuration in [`verbund_config`], of connections to other sites in
-//! [`crate::network`], and of the running node in [`verbund_operations::status`].
+//! Some checks are made elsewhere: of the configuration in [`verbund_config`], of connections to
+//! other sites in [`crate::network`], and of the running node in [`verbund_operations::status`].
 
 mod clock;
 mod machine;
@@ -120,10 +120,15 @@ impl Finding {
     }
 }
 
-/// Checks whether a site can be founded here, or join from here. `config` is the configuration for its daemon, and
-/// `loaded` is the same if it has been written. `peers` are addresses of other sites. `is_service` is true if the
-/// service manager starts the daemon.
-pub async fn before(config: &Config, loaded: Option<&Loaded>, peers: &[Address], is_service: bool) -> Vec<Finding> {
+/// Checks whether a site can be founded here, or join from here. `config` is the configuration for
+/// its daemon, and `loaded` is the same if it has been written. `peers` are addresses of other
+/// sites. `is_service` is true if the service manager starts the daemon.
+pub async fn before(
+    config: &Config,
+    loaded: Option<&Loaded>,
+    peers: &[Address],
+    is_service: bool,
+) -> Vec<Finding> {
     let mut all = machine::check(config, is_service);
     if let Some(loaded) = loaded {
         all.extend([configuration(loaded), machine::keys(config)]);
@@ -134,7 +139,8 @@ pub async fn before(config: &Config, loaded: Option<&Loaded>, peers: &[Address],
     all
 }
 
-/// Checks whether the site of this machine has what it needs. `client` finds the other nodes, if the user has a context.
+/// Checks whether the site of this machine has what it needs. `client` finds the other nodes, if
+/// the user has a context.
 pub async fn site(loaded: &Loaded, client: Option<&Client>, is_service: bool) -> Vec<Finding> {
     let config = &loaded.config;
     let mut all = machine::check(config, is_service);

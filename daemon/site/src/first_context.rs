@@ -1,4 +1,5 @@
-//! The first context. Founding and joining add it for the user, who need not copy the federation's id and the pin.
+//! The first context. Founding and joining add it for the user, who need not copy the federation's
+//! id and the pin.
 
 use std::path::{Path, PathBuf};
 
@@ -22,9 +23,9 @@ pub struct FirstContext {
 pub type Known = (FederationId, Hash);
 
 impl FirstContext {
-    /// Prepares a context for an existing key. `known` is where the context will lead, if that is already fixed. An
-    /// existing context of this name that leads there was added by an earlier run. Fails if the key cannot be used, or
-    /// if the name is taken.
+    /// Prepares a context for an existing key. `known` is where the context will lead, if that is
+    /// already fixed. An existing context of this name that leads there was added by an earlier
+    /// run. Fails if the key cannot be used, or if the name is taken.
     pub fn of_key(
         key: &str,
         name: String,
@@ -36,7 +37,9 @@ impl FirstContext {
         let contexts = Paths::from_environment()?.contexts();
         let public_key = match &key {
             KeyReference::File(path) => KeyFile::read(path)?.public_key().clone(),
-            KeyReference::Pkcs11(uri) => Token::open(uri, passphrase)?.any_key(uri)?.public_key().clone(),
+            KeyReference::Pkcs11(uri) => {
+                Token::open(uri, passphrase)?.any_key(uri)?.public_key().clone()
+            }
         };
         Ok(Self { name, key, public_key, contexts })
     }
@@ -53,16 +56,29 @@ impl FirstContext {
 
     /// Prepares a context for a key file of the caller.
     pub fn of_file(name: String, path: PathBuf, public_key: PublicKey) -> Result<Self, Failure> {
-        Ok(Self { name, key: KeyReference::File(path), public_key, contexts: Paths::from_environment()?.contexts() })
+        Ok(Self {
+            name,
+            key: KeyReference::File(path),
+            public_key,
+            contexts: Paths::from_environment()?.contexts(),
+        })
     }
 
-    /// Adds the context. It replaces one of the same name that leads to the same site. Fails if the address of the API
-    /// is not known, or if the file cannot be written.
+    /// Adds the context. It replaces one of the same name that leads to the same site. Fails if the
+    /// address of the API is not known, or if the file cannot be written.
     pub fn add(self, api: Option<Address>, (federation, pin): Known) -> Result<(), Failure> {
         let api = api.ok_or_else(no_api)?;
         let key = Some(self.key);
         let (others, other_pins) = (Vec::new(), std::collections::BTreeMap::new());
-        let context = Context { addresses: vec![api], federation, pin, key, others, other_pins, learned: None };
+        let context = Context {
+            addresses: vec![api],
+            federation,
+            pin,
+            key,
+            others,
+            other_pins,
+            learned: None,
+        };
         Ok(Contexts::change(&self.contexts, |contexts| contexts.add(&self.name, context, true))?)
     }
 }
@@ -72,8 +88,8 @@ pub(crate) fn no_api() -> Failure {
     Failure::usage(t!("first-context-no-api")).remedy(t!("first-context-no-api-remedy"))
 }
 
-/// Parses the key that a person names for a context. Relative paths become absolute, because a context is used in any
-/// directory. Fails if the text does not refer to a key.
+/// Parses the key that a person names for a context. Relative paths become absolute, because a
+/// context is used in any directory. Fails if the text does not refer to a key.
 pub fn key_reference(text: &str) -> Result<KeyReference, Failure> {
     match text.strip_prefix("file:") {
         Some(path) if !path.is_empty() => Ok(KeyReference::File(std::path::absolute(path)?)),

@@ -1,5 +1,6 @@
-//! Founds a federation: creates the genesis document, and admits the first node. On an empty machine, it also creates everything
-//! else that the first site and its founder need. [`Founding::prepare`] reads and checks, [`Founding::make`] creates.
+//! Founds a federation: creates the genesis document, and admits the first node. On an empty
+//! machine, it also creates everything else that the first site and its founder need.
+//! [`Founding::prepare`] reads and checks, [`Founding::make`] creates.
 
 mod description;
 mod founder;
@@ -29,7 +30,8 @@ use crate::unlocking::Unlocking;
 
 /// Default pseudonym of an organisation's first administrator.
 pub const ADMINISTRATOR: &str = "admin";
-/// Default roles of the first organisation. They stay after the founding, and each lets the organisation's users do something.
+/// Default roles of the first organisation. They stay after the founding, and each lets the
+/// organisation's users do something.
 const FIRST_ROLES: [OrgRole; 4] = [
     OrgRole::Koordinierungsstelle,
     OrgRole::Plattformbetreiber,
@@ -92,24 +94,33 @@ pub struct NewFederation {
 }
 
 impl Founding {
-    /// Reads and checks what founding needs. Values in `said` take precedence over the file with a description, and that over the
-    /// daemon's configuration. If no administrator's key is named, the founder gets one. The founder then also becomes a
-    /// coordinator, unless `options` has a key. Fails if something is missing or does not fit, before anything is created.
-    pub fn prepare(mut said: Description, options: Options, passphrases: &Passphrases) -> Result<Self, Failure> {
-        let mut file = options.description.as_deref().map(Description::read).transpose()?.unwrap_or_default();
+    /// Reads and checks what founding needs. Values in `said` take precedence over the file with a
+    /// description, and that over the daemon's configuration. If no administrator's key is named,
+    /// the founder gets one. The founder then also becomes a coordinator, unless `options` has a
+    /// key. Fails if something is missing or does not fit, before anything is created.
+    pub fn prepare(
+        mut said: Description,
+        options: Options,
+        passphrases: &Passphrases,
+    ) -> Result<Self, Failure> {
+        let mut file =
+            options.description.as_deref().map(Description::read).transpose()?.unwrap_or_default();
         let said_dir = said.data_dir.take().or(file.data_dir.take());
         let new_site = NewSite::wanted(options.config.as_deref(), said_dir.as_deref())?;
-        let config = if new_site.is_some() { None } else { configuration(options.config.as_deref())? };
+        let config =
+            if new_site.is_some() { None } else { configuration(options.config.as_deref())? };
         let data_dir = match &new_site {
             Some(new) => new.data_dir.clone(),
             None => data_dir(said_dir, config.as_ref())?,
         };
         if Enrolment::exists(&data_dir) {
-            return Err(already_member(&data_dir, &Enrolment::read(&data_dir)?.0).remedy(t!("found-exists-remedy")));
+            return Err(already_member(&data_dir, &Enrolment::read(&data_dir)?.0)
+                .remedy(t!("found-exists-remedy")));
         }
         let mut founding = Self::gather(said, file, options, config, data_dir)?;
         founding.first = founding.own_context(passphrases)?;
-        let has_api = new_site.is_some() || api_address(&founding.addresses, founding.config.as_ref()).is_some();
+        let has_api = new_site.is_some()
+            || api_address(&founding.addresses, founding.config.as_ref()).is_some();
         if !has_api && (founding.first.is_some() || founding.founder.is_some()) {
             return Err(no_api());
         }
@@ -126,11 +137,15 @@ impl Founding {
         config: Option<Config>,
         data_dir: PathBuf,
     ) -> Result<Self, Failure> {
-        let parsed = |texts: &[String]| texts.iter().map(|text| text.parse()).collect::<Result<Vec<Address>, _>>();
+        let parsed = |texts: &[String]| {
+            texts.iter().map(|text| text.parse()).collect::<Result<Vec<Address>, _>>()
+        };
         let configured = config.as_ref().map_or_else(Vec::new, |config| config.advertise.clone());
-        let addresses = or(or(parsed(&said.site.addresses)?, parsed(&file.site.addresses)?), configured);
+        let addresses =
+            or(or(parsed(&said.site.addresses)?, parsed(&file.site.addresses)?), configured);
         let keys = or(said.coordinators.keys, file.coordinators.keys);
-        let administrator_keys = or(said.organisation.administrator_keys, file.organisation.administrator_keys);
+        let administrator_keys =
+            or(said.organisation.administrator_keys, file.organisation.administrator_keys);
         let is_short = administrator_keys.is_empty();
         let name = said.name.or(file.name);
         let organisation = said.organisation.name.or(file.organisation.name);
@@ -150,9 +165,8 @@ impl Founding {
         let (Some(name), Some(organisation), Some(site), Some(land), true) =
             (name, organisation, site, land, missing.is_empty())
         else {
-            return Err(
-                Failure::usage(t!("found-missing", missing = missing.join(", "))).remedy(t!("found-missing-remedy"))
-            );
+            return Err(Failure::usage(t!("found-missing", missing = missing.join(", ")))
+                .remedy(t!("found-missing-remedy")));
         };
         let founder = if is_short {
             Some(Founder::wanted(options.context.as_deref(), &name, &site, options.key.is_some())?)
@@ -160,14 +174,16 @@ impl Founding {
             None
         };
         let threshold = said.coordinators.threshold.or(file.coordinators.threshold);
-        let coordinators = coordinators(keys, threshold, founder.as_ref().is_some_and(Founder::is_coordinator))?;
+        let coordinators =
+            coordinators(keys, threshold, founder.as_ref().is_some_and(Founder::is_coordinator))?;
         let roles = or(or(said.organisation.roles, file.organisation.roles), FIRST_ROLES.to_vec());
         let display_name = said.organisation.display_name.or(file.organisation.display_name);
         let display_name = display_name.unwrap_or_else(|| organisation.to_string());
-        let administrator = match said.organisation.administrator.or(file.organisation.administrator) {
-            Some(administrator) => administrator,
-            None => ADMINISTRATOR.parse()?,
-        };
+        let administrator =
+            match said.organisation.administrator.or(file.organisation.administrator) {
+                Some(administrator) => administrator,
+                None => ADMINISTRATOR.parse()?,
+            };
         let empty = || Document::from_value(&json!({})).ok_or_else(|| Failure::internal("{}"));
         Ok(Self {
             name,
@@ -193,23 +209,32 @@ impl Founding {
         })
     }
 
-    /// Returns the context for the founder's existing key, if there is one. Fails if the federation would not know that key.
+    /// Returns the context for the founder's existing key, if there is one. Fails if the federation
+    /// would not know that key.
     fn own_context(&self, passphrases: &Passphrases) -> Result<Option<FirstContext>, Failure> {
         let Some(key) = &self.options.key else { return Ok(None) };
-        // If the founder gets a key for the site's organisation, that key's context has the site's name.
+        // If the founder gets a key for the site's organisation, that key's context has the site's
+        // name.
         let name = if self.founder.is_some() { &self.name } else { &self.site };
         let name = self.options.context.clone().unwrap_or_else(|| name.to_string());
         let first = FirstContext::of_key(key, name, None, &passphrases.own)?;
         let key = &first.public_key;
-        if self.coordinators.keys.contains(key) || self.organisation.administrator_keys.contains(key) {
+        if self.coordinators.keys.contains(key)
+            || self.organisation.administrator_keys.contains(key)
+        {
             return Ok(Some(first));
         }
-        Err(Failure::usage(t!("found-key-unknown", key = key.to_string())).remedy(t!("found-key-unknown-remedy")))
+        Err(Failure::usage(t!("found-key-unknown", key = key.to_string()))
+            .remedy(t!("found-key-unknown-remedy")))
     }
 
-    /// Creates the founder's keys, the site's configuration and keys, and finally the genesis document, which founds
-    /// the federation. What an interrupted run has created is used again.
-    pub fn make(mut self, passphrases: &Passphrases, tell: &mut dyn FnMut(&str)) -> Result<NewFederation, Failure> {
+    /// Creates the founder's keys, the site's configuration and keys, and finally the genesis
+    /// document, which founds the federation. What an interrupted run has created is used again.
+    pub fn make(
+        mut self,
+        passphrases: &Passphrases,
+        tell: &mut dyn FnMut(&str),
+    ) -> Result<NewFederation, Failure> {
         let mut contexts: Vec<FirstContext> = self.first.take().into_iter().collect();
         if let Some(founder) = self.founder.take() {
             let made = founder.make(&passphrases.own)?;
@@ -218,8 +243,11 @@ impl Founding {
             contexts.extend(made.contexts);
         }
         if let Some(new) = self.new_site.take() {
-            let said =
-                SiteSettings { site: &self.site, addresses: &self.addresses, custody: self.options.custody.as_ref() };
+            let said = SiteSettings {
+                site: &self.site,
+                addresses: &self.addresses,
+                custody: self.options.custody.as_ref(),
+            };
             let written = new.write(passphrases, &said, tell)?;
             self.addresses.clone_from(&written.config.advertise);
             self.options.pki_url = self.options.pki_url.or(written.pki_url);
@@ -256,12 +284,22 @@ impl Founding {
         let unlocking = Unlocking::to_make(passphrases, self.config.as_ref(), keys, custody, tell)?;
         // A site keeps keys that it created below an authority's PKI.
         if anchor_pin(keys)?.is_none() || keys.join("root.pem").exists() {
-            init::make_missing(keys, &trust_domain, Anchor::OwnRoot, self.options.pki_url.clone(), &unlocking)?;
+            init::make_missing(
+                keys,
+                &trust_domain,
+                Anchor::OwnRoot,
+                self.options.pki_url.clone(),
+                &unlocking,
+            )?;
         }
         let site_keys = SiteKeys::open(keys, unlocking.access())?;
         if *site_keys.trust_domain() != trust_domain {
             let found = site_keys.trust_domain().to_string();
-            return Err(Failure::new(t!("found-other-site", found = found, wanted = trust_domain.to_string())));
+            return Err(Failure::new(t!(
+                "found-other-site",
+                found = found,
+                wanted = trust_domain.to_string()
+            )));
         }
         Ok(site_keys)
     }
@@ -293,18 +331,29 @@ impl Founding {
 /// Returns the failure for a data directory that belongs to a member.
 pub(crate) fn already_member(data_dir: &Path, enrolment: &Enrolment) -> Failure {
     let (site, federation) = (enrolment.site.to_string(), enrolment.federation_name.to_string());
-    Failure::new(t!("found-exists", directory = data_dir.display().to_string(), site = site, federation = federation))
+    Failure::new(t!(
+        "found-exists",
+        directory = data_dir.display().to_string(),
+        site = site,
+        federation = federation
+    ))
 }
 
-/// Checks the coordinators' keys and threshold. `one_more` counts the key that is still to be created.
-fn coordinators(keys: Vec<PublicKey>, threshold: Option<u32>, one_more: bool) -> Result<CoordinatorSet, Failure> {
+/// Checks the coordinators' keys and threshold. `one_more` counts the key that is still to be
+/// created.
+fn coordinators(
+    keys: Vec<PublicKey>,
+    threshold: Option<u32>,
+    one_more: bool,
+) -> Result<CoordinatorSet, Failure> {
     let n = keys.len() + usize::from(one_more);
     // The smallest majority, unless the founder wants more.
     let threshold = threshold.unwrap_or_else(|| u32::try_from(n / 2 + 1).unwrap_or(u32::MAX));
     let distinct: std::collections::BTreeSet<_> = keys.iter().collect();
     let m = threshold as usize;
     if distinct.len() < keys.len() || m > n || m * 2 <= n {
-        return Err(Failure::usage(t!("found-threshold", m = threshold, n = n)).remedy(t!("found-threshold-remedy")));
+        return Err(Failure::usage(t!("found-threshold", m = threshold, n = n))
+            .remedy(t!("found-threshold-remedy")));
     }
     Ok(CoordinatorSet { version: 1, keys, threshold })
 }

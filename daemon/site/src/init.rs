@@ -6,7 +6,9 @@ use time::OffsetDateTime;
 use verbund_client::failure::Failure;
 use verbund_config::files;
 use verbund_identity::TrustDomain;
-use verbund_keys::{Anchor, CertificateIssue, InitOptions, InitReport, Publication, SiteKeys, TokenUri};
+use verbund_keys::{
+    Anchor, CertificateIssue, InitOptions, InitReport, Publication, SiteKeys, TokenUri,
+};
 use verbund_model::{Hash, SiteName};
 use verbund_texts::t;
 
@@ -87,12 +89,16 @@ fn write_request(keys: &Path, path: &Path) -> Result<(), Failure> {
         return Ok(());
     }
     files::create(path, &request).map_err(|error| {
-        Failure::new(t!("file-unwritable", path = path.display().to_string(), reason = verbund_errors::chain(&error)))
+        Failure::new(t!(
+            "file-unwritable",
+            path = path.display().to_string(),
+            reason = verbund_errors::chain(&error)
+        ))
     })
 }
 
-/// Accepts the certificate with which an authority's PKI answered. Returns the pin of the site's trust anchor, and the
-/// certificate's defects that do not make it useless.
+/// Accepts the certificate with which an authority's PKI answered. Returns the pin of the site's
+/// trust anchor, and the certificate's defects that do not make it useless.
 pub fn accept(
     said: Option<PathBuf>,
     config: Option<&Path>,
@@ -100,7 +106,11 @@ pub fn accept(
 ) -> Result<(Option<Hash>, Vec<CertificateIssue>), Failure> {
     let keys = keys_directory(&data_dir(said, configuration(config)?.as_ref())?);
     let answer_file = files::read_bytes(answer, MAX_CERTIFICATE).map_err(|error| {
-        Failure::new(t!("file-unreadable", path = answer.display().to_string(), reason = verbund_errors::chain(&error)))
+        Failure::new(t!(
+            "file-unreadable",
+            path = answer.display().to_string(),
+            reason = verbund_errors::chain(&error)
+        ))
     })?;
     let issues = SiteKeys::accept_ca_certificate(&keys, answer_file, OffsetDateTime::now_utc())?;
     Ok((anchor_pin(&keys)?, issues))

@@ -1,5 +1,6 @@
-//! Joins a federation: a site proves its keys to the contact, and waits for the coordinators. [`prepare`] reads and
-//! checks, and creates the site's keys if necessary. [`Request::send`] requests the admission.
+//! Joins a federation: a site proves its keys to the contact, and waits for the coordinators.
+//! [`prepare`] reads and checks, and creates the site's keys if necessary. [`Request::send`]
+//! requests the admission.
 
 mod invitation;
 
@@ -16,7 +17,8 @@ use verbund_join::code::Code;
 use verbund_join::enrolment::{self, Enrolment};
 use verbund_join::protocol::{Admitted, JoinRefusal};
 use verbund_keys::{
-    Anchor, Asking, KeyLabel, PassphraseSource, Publication, Signer as _, SiteKeys, SoftwareKey, TokenUri,
+    Anchor, Asking, KeyLabel, PassphraseSource, Publication, Signer as _, SiteKeys, SoftwareKey,
+    TokenUri,
 };
 use verbund_model::resource::{Address, Land};
 use verbund_model::{Algorithm, Hash, KeyId, Refusal};
@@ -96,8 +98,8 @@ pub struct AdmittedSite {
     pub first: Option<FirstContext>,
 }
 
-/// Returns the key file of the person who joins, so that a coordinator can invite that key. Creates the file if it does
-/// not exist. Returns `None` if the key is in a token.
+/// Returns the key file of the person who joins, so that a coordinator can invite that key. Creates
+/// the file if it does not exist. Returns `None` if the key is in a token.
 pub fn own_key(said: Option<&str>, source: &PassphraseSource) -> Result<Option<PathBuf>, Failure> {
     let path = match said.map(|key| key.strip_prefix("file:").unwrap_or(key)) {
         Some(token) if token.starts_with("pkcs11:") => return Ok(None),
@@ -105,28 +107,31 @@ pub fn own_key(said: Option<&str>, source: &PassphraseSource) -> Result<Option<P
         None => Paths::from_environment()?.keys().join("user.key"),
     };
     if !path.exists() {
-        let passphrase = source.obtain(&t!("client-key-at", path = path.display().to_string()), Asking::New)?;
+        let passphrase =
+            source.obtain(&t!("client-key-at", path = path.display().to_string()), Asking::New)?;
         keys::make(&path, KeyLabel::User, &passphrase)?;
     }
     Ok(Some(path))
 }
 
-/// Checks whether the site can join, and creates its configuration and keys if it has none. Fails if something does not
-/// fit, before anything is sent.
+/// Checks whether the site can join, and creates its configuration and keys if it has none. Fails
+/// if something does not fit, before anything is sent.
 pub fn prepare(
     mut options: Options,
     passphrases: &Passphrases,
     tell: &mut dyn FnMut(&str),
 ) -> Result<Admission, Failure> {
     let new_site = NewSite::wanted(options.config.as_deref(), options.data_dir.as_deref())?;
-    let mut config = if new_site.is_some() { None } else { configuration(options.config.as_deref())? };
+    let mut config =
+        if new_site.is_some() { None } else { configuration(options.config.as_deref())? };
     let data_dir = match &new_site {
         Some(new) => new.data_dir.clone(),
         None => data_dir(options.data_dir.clone(), config.as_ref())?,
     };
     if Enrolment::exists(&data_dir) {
         let (enrolment, _) = Enrolment::read(&data_dir)?;
-        if enrolment.federation != options.token.federation || enrolment.site != options.token.site {
+        if enrolment.federation != options.token.federation || enrolment.site != options.token.site
+        {
             return Err(already_member(&data_dir, &enrolment).remedy(t!("join-exists-remedy")));
         }
         let first = first_context(&options, &data_dir, passphrases)?;
@@ -164,11 +169,14 @@ pub fn prepare(
     Ok(Admission::Request(Box::new(Request { token, keys, land, addresses, proxy, site })))
 }
 
-/// Returns the addresses of the node: the caller's, or otherwise those that the daemon's configuration advertises. If
-/// the configuration contains the caller's addresses, it was written from them, and all of its addresses are used.
+/// Returns the addresses of the node: the caller's, or otherwise those that the daemon's
+/// configuration advertises. If the configuration contains the caller's addresses, it was written
+/// from them, and all of its addresses are used.
 fn own_addresses(said: Vec<Address>, config: Option<&Config>) -> Vec<Address> {
     match config {
-        Some(config) if said.iter().all(|one| config.advertise.contains(one)) => config.advertise.clone(),
+        Some(config) if said.iter().all(|one| config.advertise.contains(one)) => {
+            config.advertise.clone()
+        }
         _ => said,
     }
 }
@@ -186,8 +194,9 @@ fn first_context(
     FirstContext::of_key(key, name, known, &passphrases.own).map(Some)
 }
 
-/// Opens the site's keys. They are created here only if a configuration names their directory. With a mistyped directory, the
-/// invitation would be used up for the wrong keys. Fails if there are no keys, or if they belong to another site.
+/// Opens the site's keys. They are created here only if a configuration names their directory. With
+/// a mistyped directory, the invitation would be used up for the wrong keys. Fails if there are no
+/// keys, or if they belong to another site.
 fn open_keys(
     options: &Options,
     config: Option<&Config>,
@@ -197,20 +206,30 @@ fn open_keys(
 ) -> Result<SiteKeys, Failure> {
     let token = &options.token;
     let keys = keys_directory(data_dir);
-    let trust_domain = TrustDomain { site: token.site.clone(), federation: token.federation_name.clone() };
+    let trust_domain =
+        TrustDomain { site: token.site.clone(), federation: token.federation_name.clone() };
     let is_configured = config.is_some_and(|config| config.data_dir == data_dir);
     let is_there = keys.join("site.json").exists();
     if !is_there && is_configured && options.data_dir.is_none() {
         check_open(token)?;
-        let unlocking = Unlocking::to_make(passphrases, config, &keys, options.custody.clone(), tell)?;
-        init::make_missing(&keys, &trust_domain, Anchor::OwnRoot, options.pki_url.clone(), &unlocking)?;
+        let unlocking =
+            Unlocking::to_make(passphrases, config, &keys, options.custody.clone(), tell)?;
+        init::make_missing(
+            &keys,
+            &trust_domain,
+            Anchor::OwnRoot,
+            options.pki_url.clone(),
+            &unlocking,
+        )?;
         tell(&t!("join-made-keys", directory = keys.display().to_string()));
         return Ok(SiteKeys::open(&keys, unlocking.access())?);
     }
     if !is_there {
         let (site, federation) = (&trust_domain.site, &trust_domain.federation);
-        let mut command =
-            format!("verbund keys init --site {site} --federation {federation} --data-dir {}", data_dir.display());
+        let mut command = format!(
+            "verbund keys init --site {site} --federation {federation} --data-dir {}",
+            data_dir.display()
+        );
         // The configuration also names the source of the passphrase.
         if let Some(path) = &options.config {
             command += &format!(" --config {}", quoted(&path.display().to_string()));
@@ -218,15 +237,16 @@ fn open_keys(
         return Err(Failure::new(t!("join-no-keys", directory = data_dir.display().to_string()))
             .remedy(t!("join-no-keys-remedy", command = command)));
     }
-    let opened = SiteKeys::open(&keys, Unlocking::to_open(passphrases.of_site(config, tell), &keys)?.access())?;
+    let opened = SiteKeys::open(
+        &keys,
+        Unlocking::to_open(passphrases.of_site(config, tell), &keys)?.access(),
+    )?;
     if *opened.trust_domain() != trust_domain {
         let (found, wanted) = (opened.trust_domain().to_string(), trust_domain.to_string());
-        let (site, organisation) = (opened.trust_domain().site.to_string(), token.organisation.to_string());
-        return Err(Failure::new(t!("join-other-keys", found = found, wanted = wanted)).remedy(t!(
-            "join-other-keys-remedy",
-            site = site,
-            organisation = organisation
-        )));
+        let (site, organisation) =
+            (opened.trust_domain().site.to_string(), token.organisation.to_string());
+        return Err(Failure::new(t!("join-other-keys", found = found, wanted = wanted))
+            .remedy(t!("join-other-keys-remedy", site = site, organisation = organisation)));
     }
     Ok(opened)
 }
@@ -240,9 +260,14 @@ impl Local {
 }
 
 impl Request {
-    /// Sends the request, or that of an earlier run again, and waits at most `patience` for the approvals. This can be
-    /// interrupted at any time and repeated later. If approvals are still missing, it fails with [`Exit::Waiting`].
-    pub async fn send(self, patience: Duration, tell: &(dyn Fn(&str) + Sync)) -> Result<AdmittedSite, Failure> {
+    /// Sends the request, or that of an earlier run again, and waits at most `patience` for the
+    /// approvals. This can be interrupted at any time and repeated later. If approvals are still
+    /// missing, it fails with [`Exit::Waiting`].
+    pub async fn send(
+        self,
+        patience: Duration,
+        tell: &(dyn Fn(&str) + Sync),
+    ) -> Result<AdmittedSite, Failure> {
         let Self { token, keys, land, addresses, proxy, site } = self;
         let joining = Joining { token: &token, keys: &keys, land, addresses, proxy };
         let pending = site.data_dir.join(enrolment::REQUEST);
@@ -270,21 +295,31 @@ impl Waits<'_> {
 
     fn describe(&self, step: Step) -> String {
         match step {
-            Step::ContactProven { federation } => t!("join-contact", federation = federation.to_string()),
+            Step::ContactProven { federation } => {
+                t!("join-contact", federation = federation.to_string())
+            }
             Step::Requested { subject } => match Code::of(&subject, self.person.as_ref()) {
-                Ok(code) => t!("join-requested", code = code.to_string(), hash = subject.to_string()),
+                Ok(code) => {
+                    t!("join-requested", code = code.to_string(), hash = subject.to_string())
+                }
                 Err(error) => error.to_string(),
             },
-            Step::Waiting { have, need } if self.patience.is_zero() => t!("join-approvals", have = have, need = need),
+            Step::Waiting { have, need } if self.patience.is_zero() => {
+                t!("join-approvals", have = have, need = need)
+            }
             Step::Waiting { have, need } => t!("join-waiting", have = have, need = need),
         }
     }
 }
 
-/// Sends the signed request of an earlier run, or a new one. A new one is needed if the earlier one was never accepted, and has
-/// expired or differs from what is wanted now. A request that was accepted stays as it is, and `tell` receives a warning if it
-/// differs.
-async fn exchange(joining: &Joining<'_>, pending: &Path, waits: &Waits<'_>) -> Result<Admitted, Failure> {
+/// Sends the signed request of an earlier run, or a new one. A new one is needed if the earlier one
+/// was never accepted, and has expired or differs from what is wanted now. A request that was
+/// accepted stays as it is, and `tell` receives a warning if it differs.
+async fn exchange(
+    joining: &Joining<'_>,
+    pending: &Path,
+    waits: &Waits<'_>,
+) -> Result<Admitted, Failure> {
     if let Some(text) = files::read_text(pending, 1 << 20)?
         && let Ok(signed) = serde_json::from_str::<Signed>(&text)
         && signed.envelope.key == invitation_key(joining.token)?
@@ -301,13 +336,18 @@ async fn exchange(joining: &Joining<'_>, pending: &Path, waits: &Waits<'_>) -> R
 }
 
 /// Returns true if the earlier request can be sent again.
-async fn can_resend(joining: &Joining<'_>, signed: &Signed, tell: &(dyn Fn(&str) + Sync)) -> Result<bool, Failure> {
+async fn can_resend(
+    joining: &Joining<'_>,
+    signed: &Signed,
+    tell: &(dyn Fn(&str) + Sync),
+) -> Result<bool, Failure> {
     let wanted = joining.says();
     let Some(sent) = signed.says().filter(|sent| *sent != wanted) else { return Ok(true) };
     if !is_taken(joining, signed).await? {
         return Ok(false);
     }
-    let text = t!("join-stays", sent = sent, wanted = wanted, site = joining.token.site.to_string());
+    let text =
+        t!("join-stays", sent = sent, wanted = wanted, site = joining.token.site.to_string());
     tell(&format!("{}: {text}", t!("warning-prefix")));
     Ok(true)
 }
@@ -322,7 +362,9 @@ fn result(result: Result<Admitted, JoinError>) -> Result<Admitted, Failure> {
     result.map_err(|error| {
         let waiting = matches!(error, JoinError::NotYet { .. });
         let remedy = match &error {
-            JoinError::Refused(JoinRefusal::Refused { refusal: Refusal::InvitationSpent { reason } }) => {
+            JoinError::Refused(JoinRefusal::Refused {
+                refusal: Refusal::InvitationSpent { reason },
+            }) => {
                 let used = reason.is("used_for");
                 Some(if used { t!("join-used-remedy") } else { t!("client-invitation-remedy") })
             }
@@ -360,7 +402,9 @@ mod tests {
     fn used_invitation_names_the_next_step() {
         let spent = |reason| {
             let refusal = Refusal::InvitationSpent { reason };
-            result(Err(JoinError::Refused(JoinRefusal::Refused { refusal }))).unwrap_err().to_string()
+            result(Err(JoinError::Refused(JoinRefusal::Refused { refusal })))
+                .unwrap_err()
+                .to_string()
         };
         assert!(spent(phrase::used_for("e611950e53fc")).contains("verbund reject site"));
         assert!(!spent(phrase::taken_back()).contains("verbund reject site"));
@@ -368,7 +412,8 @@ mod tests {
 
     #[test]
     fn expired_invitation_shows_a_readable_date() {
-        let expired = JoinError::Expired { site: "nord".parse().unwrap(), expired: 1_795_363_471_000 };
+        let expired =
+            JoinError::Expired { site: "nord".parse().unwrap(), expired: 1_795_363_471_000 };
         let text = Failure::from(expired).to_string();
         assert!(text.contains("2026-11-2") && !text.contains("1795363471000"), "{text}");
     }

@@ -1,4 +1,5 @@
-//! Keys of people, created before there is a federation or within one. The modules below manage the keys of a site.
+//! Keys of people, created before there is a federation or within one. The modules below manage the
+//! keys of a site.
 
 pub mod backup;
 pub mod ca;
@@ -12,7 +13,8 @@ use verbund_client::failure::Failure;
 use verbund_config::files;
 use verbund_keys::files::is_free;
 use verbund_keys::{
-    Asking, KeyFile, KeyLabel, Passphrase, PassphraseSource, StoredKey, Token, TokenError, TokenKey, TokenUri,
+    Asking, KeyFile, KeyLabel, Passphrase, PassphraseSource, StoredKey, Token, TokenError,
+    TokenKey, TokenUri,
 };
 use verbund_operations::key_cost::passphrase_cost;
 use verbund_texts::t;
@@ -25,19 +27,24 @@ pub fn public_file(key: &Path) -> PathBuf {
     name.into()
 }
 
-/// Creates a user's key file, encrypted with the passphrase from `source`. Fails if the file exists.
+/// Creates a user's key file, encrypted with the passphrase from `source`. Fails if the file
+/// exists.
 pub fn new(path: &Path, label: KeyLabel, source: &PassphraseSource) -> Result<KeyFile, Failure> {
     if let Some(there) = [path, &public_file(path)].into_iter().find(|path| !is_free(path)) {
-        return Err(
-            Failure::new(t!("keys-exists", path = there.display().to_string())).remedy(t!("keys-exists-remedy"))
-        );
+        return Err(Failure::new(t!("keys-exists", path = there.display().to_string()))
+            .remedy(t!("keys-exists-remedy")));
     }
-    let passphrase = source.obtain(&t!("client-key-at", path = path.display().to_string()), Asking::New)?;
+    let passphrase =
+        source.obtain(&t!("client-key-at", path = path.display().to_string()), Asking::New)?;
     make(path, label, &passphrase)
 }
 
 /// Creates a user's key in a token.
-pub fn new_in_token(uri: &TokenUri, label: KeyLabel, pin: &PassphraseSource) -> Result<TokenKey, Failure> {
+pub fn new_in_token(
+    uri: &TokenUri,
+    label: KeyLabel,
+    pin: &PassphraseSource,
+) -> Result<TokenKey, Failure> {
     let Some(object) = &uri.object else {
         return Err(TokenError::NoKeyNamed { token: uri.token.clone() }.into());
     };
@@ -60,9 +67,17 @@ pub fn in_directory(directory: &Path) -> Result<Vec<StoredKey>, Failure> {
 }
 
 /// Creates a user's key file, and beside it the file with the public key.
-pub(crate) fn make(path: &Path, label: KeyLabel, passphrase: &Passphrase) -> Result<KeyFile, Failure> {
+pub(crate) fn make(
+    path: &Path,
+    label: KeyLabel,
+    passphrase: &Passphrase,
+) -> Result<KeyFile, Failure> {
     let unwritable = |path: &Path, error: &std::io::Error| {
-        Failure::new(t!("file-unwritable", path = path.display().to_string(), reason = verbund_errors::io(error)))
+        Failure::new(t!(
+            "file-unwritable",
+            path = path.display().to_string(),
+            reason = verbund_errors::io(error)
+        ))
     };
     if let Some(parent) = path.parent().filter(|parent| !parent.as_os_str().is_empty()) {
         files::make_directory(parent).map_err(|error| unwritable(parent, &error))?;

@@ -1,9 +1,10 @@
-//! Actions on the disk of a site's own machine: founding, joining, keys, backups, and checks of the machine.
+//! Actions on the disk of a site's own machine: founding, joining, keys, backups, and checks of the
+//! machine.
 //!
 //! Functions report progress and warnings to `tell`, which the caller provides.
 //!
-//! **Never in this crate**: tables, questions to the user, standard output, and actions that need only the API. Those are in
-//! [`verbund_operations`].
+//! **Never in this crate**: tables, questions to the user, standard output, and actions that need
+//! only the API. Those are in [`verbund_operations`].
 
 pub mod backup;
 pub mod check;

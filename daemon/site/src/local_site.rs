@@ -19,10 +19,12 @@ pub(crate) const DATA_DIR: &str = "/var/lib/verbund";
 /// Maximum size of a certificate in bytes.
 const MAX_CERTIFICATE: u64 = 128 * 1024;
 
-/// Reads the daemon's configuration. If it cannot be read, this fails if `file` names it, and returns `None` otherwise.
+/// Reads the daemon's configuration. If it cannot be read, this fails if `file` names it, and
+/// returns `None` otherwise.
 pub fn configuration(file: Option<&Path>) -> Result<Option<Config>, Failure> {
     let environment = |name: &str| std::env::var(name).ok();
-    let sources = Sources { file: file.map(Path::to_owned), environment: &environment, flags: Vec::new() };
+    let sources =
+        Sources { file: file.map(Path::to_owned), environment: &environment, flags: Vec::new() };
     match verbund_config::load(&sources) {
         Ok(loaded) => Ok(Some(loaded.config)),
         Err(errors) if file.is_some() => Err(Failure::new(errors.to_string())),
@@ -30,7 +32,8 @@ pub fn configuration(file: Option<&Path>) -> Result<Option<Config>, Failure> {
     }
 }
 
-/// Returns the data directory as an absolute path: the caller's, or that of the daemon's configuration, or the default.
+/// Returns the data directory as an absolute path: the caller's, or that of the daemon's
+/// configuration, or the default.
 pub fn data_dir(said: Option<PathBuf>, config: Option<&Config>) -> Result<PathBuf, Failure> {
     let data_dir = said.or_else(|| config.map(|config| config.data_dir.clone()));
     Ok(std::path::absolute(data_dir.unwrap_or_else(|| DATA_DIR.into()))?)
@@ -41,7 +44,8 @@ pub fn keys_directory(data_dir: &Path) -> PathBuf {
     data_dir.join(verbund_join::KEYS)
 }
 
-/// A site on this machine: its directory, and its daemon's configuration, which names the source of the passphrase for its keys.
+/// A site on this machine: its directory, and its daemon's configuration, which names the source of
+/// the passphrase for its keys.
 pub struct LocalSite {
     pub data_dir: PathBuf,
     /// `None` if there is none, or if it is for another directory.
@@ -49,8 +53,8 @@ pub struct LocalSite {
 }
 
 impl LocalSite {
-    /// Uses the caller's directory, or otherwise that of the configuration in `file`. Fails if a configuration that was
-    /// named is wrong.
+    /// Uses the caller's directory, or otherwise that of the configuration in `file`. Fails if a
+    /// configuration that was named is wrong.
     pub fn of(said: Option<PathBuf>, file: Option<&Path>) -> Result<Self, Failure> {
         let config = configuration(file)?;
         let data_dir = data_dir(said, config.as_ref())?;
@@ -87,7 +91,8 @@ pub fn anchor_pin(keys: &Path) -> Result<Option<Hash>, Failure> {
     Ok(None)
 }
 
-/// Returns the address of the daemon's HTTP API: the one that the site advertises, or otherwise the one that the daemon binds.
+/// Returns the address of the daemon's HTTP API: the one that the site advertises, or otherwise the
+/// one that the daemon binds.
 #[must_use]
 pub fn api_address(addresses: &[Address], config: Option<&Config>) -> Option<Address> {
     if let Some(advertised) = addresses.iter().find(|address| address.network == API_NETWORK) {
@@ -96,8 +101,8 @@ pub fn api_address(addresses: &[Address], config: Option<&Config>) -> Option<Add
     bound_address(&config?.listen.admin)?.to_string().parse().ok()
 }
 
-/// Returns an address at which the daemon can be reached, preferably with IPv4. If it binds all addresses, that is the
-/// loopback address.
+/// Returns an address at which the daemon can be reached, preferably with IPv4. If it binds all
+/// addresses, that is the loopback address.
 fn bound_address(bound: &[SocketAddr]) -> Option<SocketAddr> {
     let reachable = |socket: &SocketAddr| match socket.ip() {
         ip if !ip.is_unspecified() => *socket,
@@ -113,8 +118,11 @@ mod tests {
 
     #[test]
     fn advertised_api_address_comes_first() {
-        let sockets = |texts: &[&str]| texts.iter().map(|text| text.parse().unwrap()).collect::<Vec<SocketAddr>>();
-        let bound = |texts: &[&str]| bound_address(&sockets(texts)).map(|socket| socket.to_string());
+        let sockets = |texts: &[&str]| {
+            texts.iter().map(|text| text.parse().unwrap()).collect::<Vec<SocketAddr>>()
+        };
+        let bound =
+            |texts: &[&str]| bound_address(&sockets(texts)).map(|socket| socket.to_string());
         assert_eq!(bound(&["[::1]:7101", "127.0.0.1:8101"]).unwrap(), "127.0.0.1:8101");
         assert_eq!(bound(&["0.0.0.0:9000"]).unwrap(), "127.0.0.1:9000");
         assert_eq!(bound(&[]), None);

@@ -10,7 +10,9 @@ use verbund_identity::TrustDomain;
 use verbund_join::client::{MOST_APART, clock_of};
 use verbund_join::enrolment::Enrolment;
 use verbund_join::protocol::Member;
-use verbund_model::resource::{API_NETWORK, Address, Der, DnsZone, Federation, Node, NodeStanding, Site};
+use verbund_model::resource::{
+    API_NETWORK, Address, Der, DnsZone, Federation, Node, NodeStanding, Site,
+};
 use verbund_model::view::Kind;
 use verbund_model::{NodeId, SiteName};
 use verbund_operations::workloads::database::{DatabaseConnection, connections};
@@ -63,7 +65,8 @@ pub struct Tried {
 }
 
 impl Peers {
-    /// Reads the nodes from the state, if the client reaches a site, and otherwise from the enrolment of this machine's node.
+    /// Reads the nodes from the state, if the client reaches a site, and otherwise from the
+    /// enrolment of this machine's node.
     pub async fn read(client: Option<&Client>, config: &Config) -> Result<Self, Failure> {
         let enrolment = Enrolment::read(&config.data_dir).ok().map(|(enrolment, _)| enrolment);
         let own = enrolment.as_ref().map(|enrolment| enrolment.node);
@@ -85,11 +88,15 @@ impl Peers {
         }
         peers.all.retain(|peer| Some(peer.node) != own);
         // Peers do not call each other's HTTP API.
-        peers.all.iter_mut().for_each(|peer| peer.addresses.retain(|address| address.network != API_NETWORK));
+        peers
+            .all
+            .iter_mut()
+            .for_each(|peer| peer.addresses.retain(|address| address.network != API_NETWORK));
         Ok(peers)
     }
 
-    /// Reads the state of the site that answers. A majority is not asked, because that may be what is missing.
+    /// Reads the state of the site that answers. A majority is not asked, because that may be what
+    /// is missing.
     async fn from_state(client: &Client) -> Result<Self, Failure> {
         let sites = client.list_stale(Kind::Site).await?;
         let sites = sites.iter().map(from_resource).collect::<Result<Vec<Site>, Failure>>()?;
@@ -101,26 +108,43 @@ impl Peers {
                 && let Some(site) = sites.iter().find(|site| site.name == node.site)
             {
                 let pins = pins(&site.anchors);
-                all.push(PeerNode { node: node.id, site: node.site, addresses: node.addresses, pins });
+                all.push(PeerNode {
+                    node: node.id,
+                    site: node.site,
+                    addresses: node.addresses,
+                    pins,
+                });
             }
         }
         let federation = client.list_stale(Kind::Federation).await?;
-        let federation = federation.first().map(from_resource::<Federation>).transpose()?.map(|one| one.name);
+        let federation =
+            federation.first().map(from_resource::<Federation>).transpose()?.map(|one| one.name);
         let databases = connections::read(client).await;
         let zones = client.list_stale(Kind::Zone).await?;
         let zones = zones.iter().map(from_resource).collect::<Result<_, _>>()?;
-        Ok(Self { source: t!("network-state", index = nodes.index), federation, own_site: None, all, databases, zones })
+        Ok(Self {
+            source: t!("network-state", index = nodes.index),
+            federation,
+            own_site: None,
+            all,
+            databases,
+            zones,
+        })
     }
 
-    /// Connects to every address of every peer as a stranger would who knows only the site's anchor. This checks TCP,
-    /// the proxy, TLS, and the identity of the site.
+    /// Connects to every address of every peer as a stranger would who knows only the site's
+    /// anchor. This checks TCP, the proxy, TLS, and the identity of the site.
     pub async fn call(&self, config: &Config) -> Result<Vec<Tried>, Failure> {
         let proxy = config.proxy.as_ref().map(|proxy| {
             let address = proxy.address.to_string().parse()?;
             let auth = proxy.credentials_file.as_ref().map(ProxyAuth::from_file);
             Ok::<_, Failure>(Proxy { address, auth, except: Vec::new() })
         });
-        let dialer = Dialer { proxy: proxy.transpose()?, timeout: Duration::from_secs(5), ..Dialer::default() };
+        let dialer = Dialer {
+            proxy: proxy.transpose()?,
+            timeout: Duration::from_secs(5),
+            ..Dialer::default()
+        };
         let mut all = Vec::new();
         for peer in &self.all {
             for address in &peer.addresses {
@@ -140,21 +164,29 @@ fn from_member(member: &Member) -> PeerNode {
     PeerNode { node, site, addresses: member.addresses.clone(), pins: pins(&member.anchors) }
 }
 
-async fn call(dialer: &Dialer, peer: &PeerNode, address: &Address, federation: Option<&SiteName>) -> Tried {
+async fn call(
+    dialer: &Dialer,
+    peer: &PeerNode,
+    address: &Address,
+    federation: Option<&SiteName>,
+) -> Tried {
     let begun = Instant::now();
     // Programs always get the error in English.
     let mut problem = Some(verbund_texts::text_in(Lang::En, "network-no-anchor", &[]));
     let (mut said, mut clock_ahead) = (t!("network-no-anchor"), None);
     let mut millis = 0;
     for pin in &peer.pins {
-        let domain = federation.map(|name| TrustDomain { site: peer.site.clone(), federation: name.clone() });
+        let domain = federation
+            .map(|name| TrustDomain { site: peer.site.clone(), federation: name.clone() });
         let pinned = Pinned { pin: *pin, domain };
         let called = match address.authority().parse() {
             Ok(target) => {
                 let targets = [target];
                 let called = dialer.dial_pinned(&targets, &pinned, Alpn::Join, None).await;
                 millis = u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX);
-                let called = called.map(drop).map_err(|error| (error.to_string(), verbund_errors::dial(&error)));
+                let called = called
+                    .map(drop)
+                    .map_err(|error| (error.to_string(), verbund_errors::dial(&error)));
                 // The clocks may also be the reason why there is no connection.
                 clock_ahead = too_far_ahead(clock_of(dialer, &targets, &pinned).await.ok());
                 called
@@ -167,13 +199,16 @@ async fn call(dialer: &Dialer, peer: &PeerNode, address: &Address, federation: O
         };
         (problem, said) = (Some(error), for_people);
     }
-    let (node, site, address, works) = (peer.node, peer.site.clone(), address.to_string(), problem.is_none());
+    let (node, site, address, works) =
+        (peer.node, peer.site.clone(), address.to_string(), problem.is_none());
     Tried { node, site, address, works, millis, problem, clock_ahead, said }
 }
 
-/// Returns by how much this machine's clock is ahead of another one, if they differ by more than nodes accept.
+/// Returns by how much this machine's clock is ahead of another one, if they differ by more than
+/// nodes accept.
 fn too_far_ahead(theirs: Option<u64>) -> Option<i64> {
-    let ahead = i64::try_from(verbund_client::now()).ok()?.checked_sub(i64::try_from(theirs?).ok()?)?;
+    let ahead =
+        i64::try_from(verbund_client::now()).ok()?.checked_sub(i64::try_from(theirs?).ok()?)?;
     (ahead.unsigned_abs() > MOST_APART).then_some(ahead)
 }
 

@@ -1,5 +1,5 @@
-//! Sets up a site that has nothing yet. Founding and joining write its daemon's configuration, and a passphrase for its
-//! keys, so that the daemon starts without a person.
+//! Sets up a site that has nothing yet. Founding and joining write its daemon's configuration, and
+//! a passphrase for its keys, so that the daemon starts without a person.
 
 use std::path::{Path, PathBuf};
 
@@ -14,7 +14,8 @@ use verbund_texts::t;
 use crate::local_site::configuration;
 use crate::passphrases::Passphrases;
 
-/// Distances from the port for peers to the ports for the HTTP API, for agents, and for revocation lists.
+/// Distances from the port for peers to the ports for the HTTP API, for agents, and for revocation
+/// lists.
 const OFFSETS: [u16; 3] = [1, 3, 4];
 
 /// A configuration that is to be written.
@@ -42,9 +43,10 @@ pub struct Written {
 }
 
 impl NewSite {
-    /// Returns the configuration that has to be written. `config` is the path that the caller wants. Returns `None` if
-    /// there is a configuration, if the caller names only a data directory, or if environment variables configure the
-    /// daemon. Fails if a path cannot be made absolute.
+    /// Returns the configuration that has to be written. `config` is the path that the caller
+    /// wants. Returns `None` if there is a configuration, if the caller names only a data
+    /// directory, or if environment variables configure the daemon. Fails if a path cannot be made
+    /// absolute.
     pub fn wanted(config: Option<&Path>, data_dir: Option<&Path>) -> Result<Option<Self>, Failure> {
         let file = match (config, data_dir) {
             (Some(file), _) => std::path::absolute(file)?,
@@ -59,17 +61,25 @@ impl NewSite {
         if file.exists() || (config.is_none() && by_variables()) {
             return Ok(None);
         }
-        let beside = || if file == Path::new(DEFAULT_PATH) { "/var/lib/verbund".into() } else { beside(&file, "data") };
+        let beside = || {
+            if file == Path::new(DEFAULT_PATH) {
+                "/var/lib/verbund".into()
+            } else {
+                beside(&file, "data")
+            }
+        };
         let data_dir = data_dir.map_or_else(|| Ok(beside()), std::path::absolute)?;
         Ok(Some(Self { file, data_dir }))
     }
 
-    /// Fails if the ports that follow from the addresses would be too high. Checked before anything is created.
+    /// Fails if the ports that follow from the addresses would be too high. Checked before anything
+    /// is created.
     pub fn check(addresses: &[Address]) -> Result<(), Failure> {
         Listening::of(addresses).map(drop)
     }
 
-    /// Writes the passphrase and the configuration. Fails if a port would be too high, or if a file cannot be written.
+    /// Writes the passphrase and the configuration. Fails if a port would be too high, or if a file
+    /// cannot be written.
     pub fn write(
         self,
         passphrases: &Passphrases,
@@ -85,7 +95,8 @@ impl NewSite {
             PassphraseSource::File(secret.clone())
         };
         let made = source == PassphraseSource::File(secret.clone());
-        // Others must be able to read the configuration. They have no access to a directory that is created for a secret.
+        // Others must be able to read the configuration. They have no access to a directory that is
+        // created for a secret.
         std::fs::create_dir_all(self.file.parent().unwrap_or(&self.file))
             .map_err(|error| unwritable(&self.file, &error))?;
         if made && !secret.exists() {
@@ -93,18 +104,21 @@ impl NewSite {
             files::create(&secret, text.as_bytes()).map_err(|error| unwritable(&secret, &error))?;
         }
         let text = self.text(said, listen.as_ref(), &source);
-        files::create_public(&self.file, text.as_bytes()).map_err(|error| unwritable(&self.file, &error))?;
+        files::create_public(&self.file, text.as_bytes())
+            .map_err(|error| unwritable(&self.file, &error))?;
         tell(&t!("new-site-config", path = self.file.display().to_string()));
         if made {
             tell(&t!("new-site-passphrase", path = secret.display().to_string()));
         } else {
             tell(&t!("new-site-source", source = source.to_string()));
         }
-        let config = configuration(Some(&self.file))?.ok_or_else(|| Failure::internal("configuration"))?;
+        let config =
+            configuration(Some(&self.file))?.ok_or_else(|| Failure::internal("configuration"))?;
         Ok(Written { config, file: self.file, pki_url: listen.and_then(|listen| listen.pki_url) })
     }
 
-    /// Returns the configuration that would be written for a site with these addresses. Leaves no file behind.
+    /// Returns the configuration that would be written for a site with these addresses. Leaves no
+    /// file behind.
     pub fn planned(&self, addresses: &[Address]) -> Result<Config, Failure> {
         let said = SiteSettings { site: &SiteName::new("site")?, addresses, custody: None };
         let text = self.text(&said, Listening::of(addresses)?.as_ref(), &PassphraseSource::Prompt);
@@ -113,26 +127,43 @@ impl NewSite {
         configuration(Some(file.path()))?.ok_or_else(|| Failure::internal("configuration"))
     }
 
-    fn text(&self, said: &SiteSettings<'_>, listen: Option<&Listening>, source: &PassphraseSource) -> String {
+    fn text(
+        &self,
+        said: &SiteSettings<'_>,
+        listen: Option<&Listening>,
+        source: &PassphraseSource,
+    ) -> String {
         // A string in JSON quotes is also valid in YAML.
         let quoted = |text: &str| serde_json::Value::from(text).to_string();
         let mut text = format!("# {}\n", t!("new-site-comment"));
-        text += &format!("dataDir: {}\nsite: {}\n", quoted(&self.data_dir.display().to_string()), said.site);
+        text += &format!(
+            "dataDir: {}\nsite: {}\n",
+            quoted(&self.data_dir.display().to_string()),
+            said.site
+        );
         match listen {
             Some(Listening { host, ports: [peers, admin, agents, pki], advertise, .. }) => {
                 text += "listen:\n";
-                for (name, port) in [("peers", peers), ("admin", admin), ("agents", agents), ("pki", pki)] {
+                for (name, port) in
+                    [("peers", peers), ("admin", admin), ("agents", agents), ("pki", pki)]
+                {
                     text += &format!("  {name}: [{}]\n", quoted(&format!("{host}:{port}")));
                 }
-                let all: Vec<String> = advertise.iter().map(|address| quoted(&address.to_string())).collect();
+                let all: Vec<String> =
+                    advertise.iter().map(|address| quoted(&address.to_string())).collect();
                 text += &format!("advertise: [{}]\n", all.join(", "));
             }
             None => {
                 text += "inbound: none\n";
                 // Users may still reach its API.
                 if let Some(api) = said.addresses.first() {
-                    let (bound, advertised) = (format!("{}:{}", bound_host(api), api.port), api.to_string());
-                    text += &format!("listen:\n  admin: [{}]\nadvertise: [{}]\n", quoted(&bound), quoted(&advertised));
+                    let (bound, advertised) =
+                        (format!("{}:{}", bound_host(api), api.port), api.to_string());
+                    text += &format!(
+                        "listen:\n  admin: [{}]\nadvertise: [{}]\n",
+                        quoted(&bound),
+                        quoted(&advertised)
+                    );
                 }
             }
         }
@@ -145,7 +176,11 @@ fn beside(file: &Path, name: &str) -> PathBuf {
 }
 
 fn unwritable(path: &Path, error: &std::io::Error) -> Failure {
-    let problem = t!("file-unwritable", path = path.display().to_string(), reason = verbund_errors::io(error));
+    let problem = t!(
+        "file-unwritable",
+        path = path.display().to_string(),
+        reason = verbund_errors::io(error)
+    );
     Failure::new(problem).remedy(t!("new-site-unwritable-remedy"))
 }
 
@@ -158,10 +193,12 @@ struct Listening {
 }
 
 impl Listening {
-    /// Derives the ports from the addresses. The API has the port after the one for peers, unless an address for it is
-    /// given. Returns `None` if no other node reaches the site.
+    /// Derives the ports from the addresses. The API has the port after the one for peers, unless
+    /// an address for it is given. Returns `None` if no other node reaches the site.
     fn of(addresses: &[Address]) -> Result<Option<Self>, Failure> {
-        let Some(first) = addresses.iter().find(|address| address.network != API_NETWORK) else { return Ok(None) };
+        let Some(first) = addresses.iter().find(|address| address.network != API_NETWORK) else {
+            return Ok(None);
+        };
         let ports = OFFSETS.map(|offset| first.port.checked_add(offset));
         let [Some(mut admin), Some(agents), Some(pki)] = ports else {
             return Err(Failure::usage(t!("new-site-port", port = u32::from(first.port))));
@@ -169,7 +206,11 @@ impl Listening {
         let mut advertise = addresses.to_vec();
         match addresses.iter().find(|address| address.network == API_NETWORK) {
             Some(said) => admin = said.port,
-            None => advertise.push(Address { network: API_NETWORK.to_owned(), port: admin, ..first.clone() }),
+            None => advertise.push(Address {
+                network: API_NETWORK.to_owned(),
+                port: admin,
+                ..first.clone()
+            }),
         }
         let host = bound_host(first);
         let at = Address { network: "default".to_owned(), port: pki, ..first.clone() };
@@ -210,14 +251,24 @@ mod tests {
             let new = NewSite { file: file.clone(), data_dir: directory.path().join("data") };
             let listen = Listening::of(&addresses(said)).unwrap();
             let about = SiteSettings { site: &site, addresses: &addresses(said), custody: None };
-            let text = new.text(&about, listen.as_ref(), &PassphraseSource::File(beside(&file, "passphrase")));
+            let text = new.text(
+                &about,
+                listen.as_ref(),
+                &PassphraseSource::File(beside(&file, "passphrase")),
+            );
             std::fs::create_dir_all(file.parent().unwrap()).unwrap();
             std::fs::write(&file, &text).unwrap();
-            let sources = Sources { file: Some(file.clone()), environment: &|_| None, flags: Vec::new() };
-            let config = verbund_config::load(&sources).unwrap_or_else(|error| panic!("{text}{error}")).config;
+            let sources =
+                Sources { file: Some(file.clone()), environment: &|_| None, flags: Vec::new() };
+            let config = verbund_config::load(&sources)
+                .unwrap_or_else(|error| panic!("{text}{error}"))
+                .config;
             assert_eq!(config.site.as_ref(), Some(&site));
             assert_eq!(config.inbound, said.iter().any(|address| !address.starts_with("api=")));
-            assert_eq!((config.listen.admin[0].to_string().as_str(), config.advertise.len()), (admin, advertised));
+            assert_eq!(
+                (config.listen.admin[0].to_string().as_str(), config.advertise.len()),
+                (admin, advertised)
+            );
             assert_eq!(config.passphrase, PassphraseSource::File(beside(&file, "passphrase")));
         }
         assert!(Listening::of(&addresses(&["nord.example:65533"])).is_err());

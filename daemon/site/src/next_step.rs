@@ -16,7 +16,8 @@ pub fn shown(api: Option<&Address>) -> String {
     api.map_or_else(|| NO_API.to_owned(), ToString::to_string)
 }
 
-/// Returns the command that starts the daemon, with the configuration that the caller named, or otherwise the data directory.
+/// Returns the command that starts the daemon, with the configuration that the caller named, or
+/// otherwise the data directory.
 #[must_use]
 pub fn serve(config: Option<&Path>, data_dir: &Path) -> String {
     match config {

@@ -1,5 +1,5 @@
-//! Adds a node to one of the user's sites. [`prepare`] creates its key, and the change that requests its admission.
-//! [`enrol`] writes the result to its directory.
+//! Adds a node to one of the user's sites. [`prepare`] creates its key, and the change that
+//! requests its admission. [`enrol`] writes the result to its directory.
 
 mod origin;
 
@@ -37,8 +37,9 @@ pub struct New<'a> {
     pub config: Option<&'a Path>,
 }
 
-/// Creates the node's key in `data_dir`, and has the issuing CA in `ca_dir` sign it. The configuration names the source of the
-/// passphrase for the site's keys, which differs from the user's. Returns the change that requests the admission.
+/// Creates the node's key in `data_dir`, and has the issuing CA in `ca_dir` sign it. The
+/// configuration names the source of the passphrase for the site's keys, which differs from the
+/// user's. Returns the change that requests the admission.
 pub async fn prepare(
     client: &Client,
     new: New<'_>,
@@ -52,18 +53,26 @@ pub async fn prepare(
         addresses = config.advertise.clone();
     }
     let ca_keys = keys_directory(ca_dir);
-    let unlocking = Unlocking::to_open(passphrases.of_site_beside_own(config.as_ref(), tell), &ca_keys)?;
+    let unlocking =
+        Unlocking::to_open(passphrases.of_site_beside_own(config.as_ref(), tell), &ca_keys)?;
     let access = unlocking.access();
     let ca = SiteKeys::open(&ca_keys, unlocking.access()).map_err(origin::unopened)?;
     let federation = proposal::federation(client).await?.name;
     let wanted = TrustDomain { site: site.clone(), federation };
     if *ca.trust_domain() != wanted {
         let found = ca.trust_domain().to_string();
-        return Err(Failure::new(t!("found-other-site", found = found, wanted = wanted.to_string())));
+        return Err(Failure::new(t!(
+            "found-other-site",
+            found = found,
+            wanted = wanted.to_string()
+        )));
     }
     match Enrolment::read(ca_dir) {
         Ok((enrolment, _)) if enrolment.federation != client.context().federation => {
-            return Err(Failure::new(t!("node-other-federation", path = ca_dir.display().to_string())));
+            return Err(Failure::new(t!(
+                "node-other-federation",
+                path = ca_dir.display().to_string()
+            )));
         }
         // After the loss of a disk, there may be only a copy of the keys.
         Ok(_) | Err(EnrolmentError::None { .. }) => {}
@@ -72,9 +81,13 @@ pub async fn prepare(
     let keys = keys_directory(data_dir);
     let path = keys.join("node.key");
     copy_site_keys(&ca_keys, &keys)?;
-    // The key of an earlier attempt is used again. Its binding is the same, so that no second node is created.
-    let stored =
-        if path.exists() { StoredKey::read(&path)? } else { make_key(&ca_keys, &path, &wanted, &unlocking, &access)? };
+    // The key of an earlier attempt is used again. Its binding is the same, so that no second node
+    // is created.
+    let stored = if path.exists() {
+        StoredKey::read(&path)?
+    } else {
+        make_key(&ca_keys, &path, &wanted, &unlocking, &access)?
+    };
     stored.expect_label(KeyLabel::Node)?;
     let node = stored.unlock(&access)?;
     let binding = node_binding(&client.context().federation, &site, node.public_key());
@@ -89,7 +102,8 @@ pub async fn prepare(
     Ok(Change { about, command, precondition: None })
 }
 
-/// Creates a node's key where the site's issuing CA is kept: in an encrypted file, or in the same token under its own name.
+/// Creates a node's key where the site's issuing CA is kept: in an encrypted file, or in the same
+/// token under its own name.
 fn make_key(
     ca_keys: &Path,
     path: &Path,
@@ -101,21 +115,31 @@ fn make_key(
     if let Some(uri) = ca.token() {
         let number: u32 = rand::random();
         let object = format!("{}-{number:08x}", object_label(trust_domain, KeyLabel::Node));
-        return Ok(StoredKey::create_in_token(path, KeyLabel::Node, &uri.without_key(), &object, access)?);
+        return Ok(StoredKey::create_in_token(
+            path,
+            KeyLabel::Node,
+            &uri.without_key(),
+            &object,
+            access,
+        )?);
     }
     // The passphrase has opened the encrypted key of the CA before.
     let passphrase = unlocking.passphrase().ok_or_else(|| Failure::internal("node add"))?;
     Ok(StoredKey::Sealed(KeyFile::create(path, KeyLabel::Node, passphrase, passphrase_cost())?))
 }
 
-/// Copies what every node of a site needs, encrypted as it is: the issuing CA for the node's own certificates, and the
-/// sealing key. The root's key stays where it is.
+/// Copies what every node of a site needs, encrypted as it is: the issuing CA for the node's own
+/// certificates, and the sealing key. The root's key stays where it is.
 pub(crate) fn copy_site_keys(from: &Path, to: &Path) -> Result<(), Failure> {
     files::make_directory(to)?;
-    let fixed = ["site.json", "root.pem", "ca.key", "ca.csr", "ca.pem", "ca.active", "sealing.key"].map(str::to_owned);
+    let fixed = ["site.json", "root.pem", "ca.key", "ca.csr", "ca.pem", "ca.active", "sealing.key"]
+        .map(str::to_owned);
     // During a rotation, there are further issuing CAs and sealing keys.
-    let further = std::fs::read_dir(from)?.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
-    for name in fixed.into_iter().chain(further.filter(|name| name.starts_with("ca-") || name.starts_with("sealing-")))
+    let further =
+        std::fs::read_dir(from)?.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
+    for name in fixed
+        .into_iter()
+        .chain(further.filter(|name| name.starts_with("ca-") || name.starts_with("sealing-")))
     {
         let (from, to) = (from.join(&name), to.join(&name));
         if !from.exists() {
@@ -124,7 +148,9 @@ pub(crate) fn copy_site_keys(from: &Path, to: &Path) -> Result<(), Failure> {
         let bytes = std::fs::read(&from)?;
         match std::fs::read(&to) {
             Ok(there) if there == bytes => {}
-            Ok(_) => return Err(Failure::new(t!("node-other-keys", path = to.display().to_string()))),
+            Ok(_) => {
+                return Err(Failure::new(t!("node-other-keys", path = to.display().to_string())));
+            }
             Err(_) => files::create(&to, &bytes)?,
         }
     }

@@ -15,18 +15,25 @@ use verbund_texts::t;
 use crate::local_site::{DATA_DIR, configuration};
 
 /// Directories with unit files (systemd.unit(5)).
-const UNITS: [&str; 4] =
-    ["/etc/systemd/system", "/usr/local/lib/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"];
+const UNITS: [&str; 4] = [
+    "/etc/systemd/system",
+    "/usr/local/lib/systemd/system",
+    "/usr/lib/systemd/system",
+    "/lib/systemd/system",
+];
 /// Flags with which a directory is opened to read its entries.
 const DIRECTORY: OFlags = OFlags::DIRECTORY.union(OFlags::NOFOLLOW).union(OFlags::CLOEXEC);
 /// Name of the unit and of its user.
 const NAME: &str = "verbund";
 
-/// Returns true if the service manager starts a daemon with this configuration, which must be the one that the unit names.
+/// Returns true if the service manager starts a daemon with this configuration, which must be the
+/// one that the unit names.
 #[must_use]
 pub fn runs_with(config: Option<&Path>) -> bool {
     config == Some(Path::new(DEFAULT_PATH))
-        && UNITS.iter().any(|directory| Path::new(directory).join(format!("{NAME}.service")).exists())
+        && UNITS
+            .iter()
+            .any(|directory| Path::new(directory).join(format!("{NAME}.service")).exists())
 }
 
 /// Returns the command that starts the daemon, now and whenever the machine starts.
@@ -35,8 +42,9 @@ pub fn start_command() -> String {
     format!("systemctl enable --now {NAME}")
 }
 
-/// Gives the service's user what root has created in the directory of its site, and the passphrase beside its configuration. The
-/// service could not read them otherwise. Does nothing for other directories, such as a medium with a root's key.
+/// Gives the service's user what root has created in the directory of its site, and the passphrase
+/// beside its configuration. The service could not read them otherwise. Does nothing for other
+/// directories, such as a medium with a root's key.
 pub fn hand_over(data_dir: &Path) -> Result<(), Failure> {
     let configured = || {
         let file = Path::new(DEFAULT_PATH);
@@ -54,7 +62,8 @@ pub fn hand_over_new(data_dir: &Path) -> Result<(), Failure> {
     let secret = Path::new(DEFAULT_PATH).with_file_name("passphrase");
     let accounts = fs::read_to_string("/etc/passwd").unwrap_or_default();
     give_all(&accounts, &[data_dir, &secret]).map_err(|error| {
-        Failure::new(t!("new-site-owner", reason = verbund_errors::io(&error))).exit_with(Exit::Warnings)
+        Failure::new(t!("new-site-owner", reason = verbund_errors::io(&error)))
+            .exit_with(Exit::Warnings)
     })
 }
 
@@ -75,8 +84,8 @@ fn give(path: &Path, user: u32, group: u32) -> io::Result<()> {
     Ok(())
 }
 
-/// Gives away the content of a directory, by its descriptor. The service's user may write there at the same time, and
-/// must not lead root elsewhere with a symbolic link.
+/// Gives away the content of a directory, by its descriptor. The service's user may write there at
+/// the same time, and must not lead root elsewhere with a symbolic link.
 fn give_entries(directory: &OwnedFd, user: u32, group: u32) -> io::Result<()> {
     let (user_id, group_id) = (Uid::from_raw(user), Gid::from_raw(group));
     for entry in Dir::read_from(directory)? {
@@ -123,7 +132,8 @@ mod tests {
         fs::write(inside.path().join("keys/node.key"), "").unwrap();
         std::os::unix::fs::symlink(outside.path(), inside.path().join("link")).unwrap();
         give(inside.path(), 12, 34).unwrap();
-        let owner = |path: &Path| fs::metadata(path).map(|found| (found.uid(), found.gid())).unwrap();
+        let owner =
+            |path: &Path| fs::metadata(path).map(|found| (found.uid(), found.gid())).unwrap();
         assert_eq!(owner(&inside.path().join("keys/node.key")), (12, 34));
         assert_eq!(owner(outside.path()), (0, 0));
         assert_eq!(owner(&outside.path().join("foreign")), (0, 0));

@@ -5,7 +5,9 @@ use std::path::Path;
 use verbund_client::failure::Failure;
 use verbund_config::Config;
 use verbund_join::needs_passphrase;
-use verbund_keys::{Access, Asking, KeyLabel, Passphrase, PassphraseSource, SiteKeys, StoredKey, TokenUri};
+use verbund_keys::{
+    Access, Asking, KeyLabel, Passphrase, PassphraseSource, SiteKeys, StoredKey, TokenUri,
+};
 use verbund_texts::t;
 
 use crate::passphrases::Passphrases;
@@ -18,15 +20,16 @@ pub struct Unlocking {
 }
 
 impl Unlocking {
-    /// Prepares to open existing keys, with a passphrase or PIN from `source`. Fails if the keys cannot be read, or if
-    /// there is no passphrase.
+    /// Prepares to open existing keys, with a passphrase or PIN from `source`. Fails if the keys
+    /// cannot be read, or if there is no passphrase.
     pub fn to_open(source: PassphraseSource, keys: &Path) -> Result<Self, Failure> {
         let stored = SiteKeys::stored(keys)?;
         let sealed = stored.is_empty() || stored.iter().any(needs_passphrase);
         Ok(Self { passphrase: passphrase(&source, keys, sealed)?, custody: None, pin: source })
     }
 
-    /// Prepares to create missing keys, in `custody` or where the others are. Fails as [`Self::to_open`] does.
+    /// Prepares to create missing keys, in `custody` or where the others are. Fails as
+    /// [`Self::to_open`] does.
     pub fn to_make(
         passphrases: &Passphrases,
         config: Option<&Config>,
@@ -41,24 +44,33 @@ impl Unlocking {
         Self::to_add(source, keys, custody)
     }
 
-    /// Prepares to create further keys, in `custody` or where the others are, with a passphrase or PIN from `source`.
-    /// Fails as [`Self::to_open`] does.
-    pub fn to_add(source: PassphraseSource, keys: &Path, custody: Option<TokenUri>) -> Result<Self, Failure> {
+    /// Prepares to create further keys, in `custody` or where the others are, with a passphrase or
+    /// PIN from `source`. Fails as [`Self::to_open`] does.
+    pub fn to_add(
+        source: PassphraseSource,
+        keys: &Path,
+        custody: Option<TokenUri>,
+    ) -> Result<Self, Failure> {
         let stored = SiteKeys::stored(keys)?;
         let beside = || stored.iter().rev().find_map(StoredKey::token).map(TokenUri::without_key);
         let custody = custody.map(|uri| uri.without_key()).or_else(beside);
         Ok(Self { passphrase: passphrase(&source, keys, custody.is_none())?, custody, pin: source })
     }
 
-    /// Prepares to use a site's root, whose key may be alone in its directory. New keys are created in `custody`, or
-    /// where the root is. Fails as [`Self::to_open`] does.
-    pub fn of_root(source: PassphraseSource, keys: &Path, custody: Option<TokenUri>) -> Result<Self, Failure> {
+    /// Prepares to use a site's root, whose key may be alone in its directory. New keys are created
+    /// in `custody`, or where the root is. Fails as [`Self::to_open`] does.
+    pub fn of_root(
+        source: PassphraseSource,
+        keys: &Path,
+        custody: Option<TokenUri>,
+    ) -> Result<Self, Failure> {
         let stored = SiteKeys::stored(keys)?;
         let roots = || stored.iter().filter(|key| key.label() == KeyLabel::SiteRoot);
         let beside = || roots().find_map(StoredKey::token).map(TokenUri::without_key);
         let custody = custody.map(|uri| uri.without_key()).or_else(beside);
         let sealed = roots().any(|key| key.token().is_none());
-        let passphrase = if sealed { Some(source.obtain(&what(keys), Asking::Existing)?) } else { None };
+        let passphrase =
+            if sealed { Some(source.obtain(&what(keys), Asking::Existing)?) } else { None };
         Ok(Self { passphrase, custody, pin: source })
     }
 
@@ -81,8 +93,13 @@ impl Unlocking {
     }
 }
 
-/// Obtains the passphrase of a site's encrypted keys. If there are no keys yet, a new one is chosen.
-fn passphrase(source: &PassphraseSource, keys: &Path, sealed: bool) -> Result<Option<Passphrase>, Failure> {
+/// Obtains the passphrase of a site's encrypted keys. If there are no keys yet, a new one is
+/// chosen.
+fn passphrase(
+    source: &PassphraseSource,
+    keys: &Path,
+    sealed: bool,
+) -> Result<Option<Passphrase>, Failure> {
     if !sealed {
         return Ok(None);
     }

@@ -1,4 +1,5 @@
-//! Translates descriptions of incidents and changes. The log contains them in English, with a fixed wording.
+//! Translates descriptions of incidents and changes. The log contains them in English, with a fixed
+//! wording.
 
 use crate::Lang;
 use crate::parsing::{by_beginning, translated};
@@ -43,16 +44,28 @@ const INCIDENTS: &[(&str, &str, &str)] = &[
 const DRILL: &str = "drill, as its operator said";
 const MISSING_ROWS: &str = " is down, and there is no automatic failover: ";
 
-/// Beginnings of change descriptions in the log, each with the English and German text that users see. The log adds why a change
-/// could not wait, and the freeze in which it was made.
+/// Beginnings of change descriptions in the log, each with the English and German text that users
+/// see. The log adds why a change could not wait, and the freeze in which it was made.
 const CHANGES: &[(&str, &str, &str)] = &[
     ("applied by its operator", "applied by its operator", "vom Softwarebetreiber angewendet"),
     ("deleted by its operator", "deleted by its operator", "vom Softwarebetreiber gelöscht"),
     ("relocated by its operator", "moved by its operator", "vom Softwarebetreiber verlegt"),
-    ("brought back by its operator", "moved back by its operator", "vom Softwarebetreiber zurückverlegt"),
+    (
+        "brought back by its operator",
+        "moved back by its operator",
+        "vom Softwarebetreiber zurückverlegt",
+    ),
     (DRILL, "drill, started by its operator", "Übung, vom Softwarebetreiber gestartet"),
-    ("failover, as a person said", "failover, started by a person", "Failover, von einem Menschen gestartet"),
-    ("moved by the rules", "placed again automatically by the rules", "nach den Regeln automatisch neu platziert"),
+    (
+        "failover, as a person said",
+        "failover, started by a person",
+        "Failover, von einem Menschen gestartet",
+    ),
+    (
+        "moved by the rules",
+        "placed again automatically by the rules",
+        "nach den Regeln automatisch neu platziert",
+    ),
     (
         "moved because a site was excluded",
         "moved because a site was excluded",
@@ -71,18 +84,22 @@ fn change(description: &str, lang: Lang) -> Option<String> {
     if lang == Lang::En {
         return Some(format!("{en}{rest}"));
     }
-    let Some((why, freeze)) = rest.split_once(", in the freeze of ") else { return Some(format!("{de}{rest}")) };
+    let Some((why, freeze)) = rest.split_once(", in the freeze of ") else {
+        return Some(format!("{de}{rest}"));
+    };
     let freeze = by_beginning(freeze, OWNERS).unwrap_or_else(|| freeze.to_owned());
     Some(format!("{de}{why}, in der Sperrzeit von {freeze}"))
 }
 
-/// Returns the log's description of an incident or a change, in the language of the process. Text from people and agents does
-/// not change.
+/// Returns the log's description of an incident or a change, in the language of the process. Text
+/// from people and agents does not change.
 #[must_use]
 pub fn happened(reason: &str) -> String {
     let lang = crate::lang();
-    let incidents: Vec<(&str, &str)> =
-        INCIDENTS.iter().map(|(log, en, de)| (*log, if lang == Lang::De { *de } else { *en })).collect();
+    let incidents: Vec<(&str, &str)> = INCIDENTS
+        .iter()
+        .map(|(log, en, de)| (*log, if lang == Lang::De { *de } else { *en }))
+        .collect();
     let known = translated(reason, &incidents, crate::local_of).or_else(|| change(reason, lang));
     known.unwrap_or_else(|| reason.to_owned())
 }
@@ -90,7 +107,10 @@ pub fn happened(reason: &str) -> String {
 /// Returns the log index of the verdict that the log names as the cause of a change.
 #[must_use]
 pub fn verdict_of(description: &str) -> Option<&str> {
-    description.strip_prefix("moved because of verdict ")?.split(|c: char| !c.is_ascii_digit()).next()
+    description
+        .strip_prefix("moved because of verdict ")?
+        .split(|c: char| !c.is_ascii_digit())
+        .next()
 }
 
 /// Returns true if the log describes a change as a drill.
@@ -125,8 +145,14 @@ mod tests {
         let reason = "the copy at cluster nord-1 is down, and there is no automatic failover: the standby lacks the rows \
                       written since 2026-11-22T16:04:31.000Z";
         let told = crate::within(Lang::De, || happened(reason));
-        assert!(told.contains("ausgefallen") && told.contains(&crate::local_of("2026-11-22T16:04:31.000Z")), "{told}");
-        assert!(is_about_missing_rows(reason) && !is_about_missing_rows("site nord was found lost"));
+        assert!(
+            told.contains("ausgefallen")
+                && told.contains(&crate::local_of("2026-11-22T16:04:31.000Z")),
+            "{told}"
+        );
+        assert!(
+            is_about_missing_rows(reason) && !is_about_missing_rows("site nord was found lost")
+        );
     }
 
     #[test]
@@ -141,6 +167,10 @@ mod tests {
             "nach den Regeln automatisch neu platziert, in der Sperrzeit von Standort nord (Jahresabschluss)"
         );
         assert_eq!(german("moved because of verdict 77"), "umgezogen wegen der Feststellung 77");
-        assert_eq!(german("Umbau der Datenbank"), "Umbau der Datenbank", "a person's own text is not translated");
+        assert_eq!(
+            german("Umbau der Datenbank"),
+            "Umbau der Datenbank",
+            "a person's own text is not translated"
+        );
     }
 }

@@ -7,15 +7,21 @@ pub enum Lang {
 }
 
 impl Lang {
-    /// Chooses the language by `--lang`, or else by `LC_ALL`, `LC_MESSAGES` and `LANG`, in this order (POSIX, 8.2). Reads the
-    /// raw arguments, because the help must be in the right language before they are parsed. The parser checks the value of
-    /// `--lang`.
-    pub fn choose<S: AsRef<OsStr>>(arguments: &[S], variable: impl Fn(&str) -> Option<String>) -> Self {
+    /// Chooses the language by `--lang`, or else by `LC_ALL`, `LC_MESSAGES` and `LANG`, in this
+    /// order (POSIX, 8.2). Reads the raw arguments, because the help must be in the right language
+    /// before they are parsed. The parser checks the value of `--lang`.
+    pub fn choose<S: AsRef<OsStr>>(
+        arguments: &[S],
+        variable: impl Fn(&str) -> Option<String>,
+    ) -> Self {
         if let Some(wanted) = from_arguments(arguments) {
             return Self::from_locale(&wanted);
         }
         let set = |name: &&str| variable(name).filter(|value| !value.is_empty());
-        ["LC_ALL", "LC_MESSAGES", "LANG"].iter().find_map(set).map_or(Self::En, |locale| Self::from_locale(&locale))
+        ["LC_ALL", "LC_MESSAGES", "LANG"]
+            .iter()
+            .find_map(set)
+            .map_or(Self::En, |locale| Self::from_locale(&locale))
     }
 
     /// Returns the language tag (BCP 47).
@@ -27,7 +33,8 @@ impl Lang {
         }
     }
 
-    /// Returns German for locales and language tags of the language `de`, and English for all others.
+    /// Returns German for locales and language tags of the language `de`, and English for all
+    /// others.
     #[must_use]
     pub fn from_locale(locale: &str) -> Self {
         let language = locale.split(['_', '.', '@', '-']).next().unwrap_or_default();
@@ -36,7 +43,8 @@ impl Lang {
 }
 
 fn from_arguments<S: AsRef<OsStr>>(arguments: &[S]) -> Option<String> {
-    let mut texts = arguments.iter().map(|a| a.as_ref().to_string_lossy()).take_while(|a| a != "--");
+    let mut texts =
+        arguments.iter().map(|a| a.as_ref().to_string_lossy()).take_while(|a| a != "--");
     while let Some(text) = texts.next() {
         if text == "--lang" {
             return texts.next().map(std::borrow::Cow::into_owned);
@@ -53,7 +61,9 @@ mod tests {
     use super::*;
 
     fn choose(arguments: &[&str], variables: &[(&str, &str)]) -> Lang {
-        Lang::choose(arguments, |name| variables.iter().find(|(n, _)| *n == name).map(|(_, v)| (*v).to_owned()))
+        Lang::choose(arguments, |name| {
+            variables.iter().find(|(n, _)| *n == name).map(|(_, v)| (*v).to_owned())
+        })
     }
 
     #[test]

@@ -1,8 +1,8 @@
 //! Translated texts, in German and English (Fluent). Programs get JSON, which is never translated.
 //!
-//! Each message has an id, and `t!` returns its text in the language of the process. Both languages have the same ids and
-//! variables, except that English refusals may use the words of the model. Tests check that, and that every id in the code
-//! exists.
+//! Each message has an id, and `t!` returns its text in the language of the process. Both languages
+//! have the same ids and variables, except that English refusals may use the words of the model.
+//! Tests check that, and that every id in the code exists.
 
 mod happened;
 mod lang;
@@ -92,7 +92,8 @@ static TEXTS: [OnceLock<FluentBundle<FluentResource>>; 2] = [OnceLock::new(), On
 /// English and German messages that override those of the program.
 static REPLACED: OnceLock<[&str; 2]> = OnceLock::new();
 
-/// Overrides messages, for tests that compare with texts of earlier releases. Must be called before the first text is created.
+/// Overrides messages, for tests that compare with texts of earlier releases. Must be called before
+/// the first text is created.
 pub fn replace_messages(english: &'static str, german: &'static str) {
     let _ = REPLACED.set([english, german]);
 }
@@ -108,7 +109,8 @@ pub fn lang() -> Lang {
     OTHERS.get().or_else(|| LANG.get().copied()).unwrap_or(Lang::En)
 }
 
-/// Creates texts in another language than that of the process, for callers of a daemon and readers of a page.
+/// Creates texts in another language than that of the process, for callers of a daemon and readers
+/// of a page.
 pub fn within<T>(lang: Lang, say: impl FnOnce() -> T) -> T {
     let before = OTHERS.replace(Some(lang));
     let said = say();
@@ -116,7 +118,8 @@ pub fn within<T>(lang: Lang, say: impl FnOnce() -> T) -> T {
     said
 }
 
-/// Like [`within`], for work that waits. It sets the language for each poll, because a thread handles several requests at once.
+/// Like [`within`], for work that waits. It sets the language for each poll, because a thread
+/// handles several requests at once.
 pub async fn in_language<T>(lang: impl Fn() -> Lang, work: impl Future<Output = T>) -> T {
     let mut work = std::pin::pin!(work);
     std::future::poll_fn(|context| within(lang(), || work.as_mut().poll(context))).await
@@ -133,18 +136,21 @@ pub fn exists(id: &str) -> bool {
     bundle(lang()).has_message(id)
 }
 
-/// Returns the text with this id, or `None` if there is none. Use it only for ids that are built at run time. Tests
-/// check these ids.
+/// Returns the text with this id, or `None` if there is none. Use it only for ids that are built at
+/// run time. Tests check these ids.
 #[must_use]
 pub fn find(id: &str) -> Option<String> {
     bundle(lang()).has_message(id).then(|| text(id, &[]))
 }
 
-/// Returns the text with this id in a language. Without a text, which the tests rule out, it returns the id.
+/// Returns the text with this id in a language. Without a text, which the tests rule out, it
+/// returns the id.
 #[must_use]
 pub fn text_in(lang: Lang, id: &str, args: &[(&str, Arg)]) -> String {
     let bundle = bundle(lang);
-    let Some(pattern) = bundle.get_message(id).and_then(|m| m.value()) else { return id.to_owned() };
+    let Some(pattern) = bundle.get_message(id).and_then(|m| m.value()) else {
+        return id.to_owned();
+    };
     let mut values = FluentArgs::new();
     for (name, value) in args {
         values.set(*name, value.0.clone());
@@ -200,9 +206,10 @@ fn bundle(lang: Lang) -> &'static FluentBundle<FluentResource> {
         bundle.set_use_isolating(false);
         let replaced = REPLACED.get().map(|both| both[usize::from(lang == Lang::De)]);
         for source in files.iter().map(|(_, source)| *source).chain(replaced) {
-            // The files are part of the program, and the tests parse them strictly. So a broken message is left out and not
-            // fatal.
-            let resource = FluentResource::try_new(source.to_owned()).unwrap_or_else(|(partial, _)| partial);
+            // The files are part of the program, and the tests parse them strictly. So a broken
+            // message is left out and not fatal.
+            let resource =
+                FluentResource::try_new(source.to_owned()).unwrap_or_else(|(partial, _)| partial);
             bundle.add_resource_overriding(resource);
         }
         bundle

@@ -17,7 +17,10 @@ pub fn listed<T: ToString>(all: impl IntoIterator<Item = T>) -> String {
 /// Returns the name of an enum value, as in documents.
 #[must_use]
 pub fn word(value: &impl Serialize) -> String {
-    serde_json::to_value(value).ok().and_then(|value| value.as_str().map(str::to_owned)).unwrap_or_default()
+    serde_json::to_value(value)
+        .ok()
+        .and_then(|value| value.as_str().map(str::to_owned))
+        .unwrap_or_default()
 }
 
 /// Returns the kinds of resources, as in URLs and on the command line.

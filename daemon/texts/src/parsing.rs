@@ -1,5 +1,5 @@
-//! Translates errors about the form of a document, a query or a value to German. The parsers that report them know only
-//! English.
+//! Translates errors about the form of a document, a query or a value to German. The parsers that
+//! report them know only English.
 
 use verbund_model::HostName;
 
@@ -9,7 +9,10 @@ use crate::{Lang, lang, t};
 const MESSAGES: &[(&str, &str)] = &[
     ("unknown field `{}`, expected one of {}", "das Feld „{0}“ gibt es hier nicht; möglich: {1}"),
     ("unknown field `{}`, expected {}", "das Feld „{0}“ gibt es hier nicht; möglich: {1}"),
-    ("unknown field `{}`, there are no fields", "das Feld „{0}“ gibt es hier nicht, und auch kein anderes"),
+    (
+        "unknown field `{}`, there are no fields",
+        "das Feld „{0}“ gibt es hier nicht, und auch kein anderes",
+    ),
     ("missing field `{}`", "das Feld „{0}“ fehlt"),
     ("duplicate field `{}`", "das Feld „{0}“ steht zweimal da"),
     ("unknown variant `{}`, expected one of {}", "„{0}“ ist hier nicht möglich; möglich: {1}"),
@@ -88,19 +91,20 @@ const TYPES: &[(&str, &str)] = &[
     ("i64", "eine ganze Zahl"),
 ];
 
-/// Returns a parser's message in the current language. It may start with the name of a field and end with a line and a
-/// column.
+/// Returns a parser's message in the current language. It may start with the name of a field and
+/// end with a line and a column.
 #[must_use]
 pub fn parse_error(message: &str) -> String {
     let unknown = || format!("ungültiger Wert ({message})");
     if lang() == Lang::En { message.to_owned() } else { german(message).unwrap_or_else(unknown) }
 }
 
-/// Returns a library's message about the form of a text, in the current language and without names of Rust types. Unknown
-/// messages do not change.
+/// Returns a library's message about the form of a text, in the current language and without names
+/// of Rust types. Unknown messages do not change.
 #[must_use]
 pub fn form(message: &str) -> String {
-    let host = parts(message, "\"{}\" is not a DNS name such as {}").and_then(|parts| not_ascii(parts.first()?));
+    let host = parts(message, "\"{}\" is not a DNS name such as {}")
+        .and_then(|parts| not_ascii(parts.first()?));
     if let Some(advice) = host {
         return advice;
     }
@@ -108,9 +112,11 @@ pub fn form(message: &str) -> String {
     german(message).filter(|_| lang() == Lang::De).unwrap_or_else(|| english(message))
 }
 
-/// Returns the advice for a host name with umlauts. Replacing `ü` by `ue` would name another domain.
+/// Returns the advice for a host name with umlauts. Replacing `ü` by `ue` would name another
+/// domain.
 fn not_ascii(got: &str) -> Option<String> {
-    // For letters beyond Latin-1, IDNA needs more than lower case. Errors cut names at 80 characters.
+    // For letters beyond Latin-1, IDNA needs more than lower case. Errors cut names at 80
+    // characters.
     let is_simple = |c: char| c.is_ascii() || (c.is_alphabetic() && ('À'..='ÿ').contains(&c));
     if got.is_ascii() || !got.chars().all(is_simple) || got.chars().count() >= 80 {
         return None;
@@ -138,7 +144,8 @@ fn german(message: &str) -> Option<String> {
         None => (message, String::new()),
     };
     // Other messages also contain colons, but only after several words.
-    let (field, text) = text.split_once(": ").filter(|(field, _)| !field.contains(' ')).unwrap_or(("", text));
+    let (field, text) =
+        text.split_once(": ").filter(|(field, _)| !field.contains(' ')).unwrap_or(("", text));
     let or = |part: &str| part.replace(" or ", " oder ");
     let value = |part: &str| match part.strip_prefix("struct ") {
         // The next word is the name of a Rust type.
@@ -163,10 +170,15 @@ pub fn by_beginning(text: &str, table: &[(&str, &str)]) -> Option<String> {
     table.iter().find_map(|(en, de)| Some(format!("{de}{}", text.strip_prefix(en)?)))
 }
 
-/// Translates a text by the first template that matches. `value` translates the values in it. Returns `None` if no template
-/// matches.
-pub fn translated(text: &str, templates: &[(&str, &str)], value: impl Fn(&str) -> String) -> Option<String> {
-    let (parts, words) = templates.iter().find_map(|(template, words)| Some((parts(text, template)?, words)))?;
+/// Translates a text by the first template that matches. `value` translates the values in it.
+/// Returns `None` if no template matches.
+pub fn translated(
+    text: &str,
+    templates: &[(&str, &str)],
+    value: impl Fn(&str) -> String,
+) -> Option<String> {
+    let (parts, words) =
+        templates.iter().find_map(|(template, words)| Some((parts(text, template)?, words)))?;
     // In one pass, because a value may itself contain `{1}`.
     let mut pieces = words.split('{');
     let mut text = pieces.next()?.to_owned();
@@ -178,7 +190,8 @@ pub fn translated(text: &str, templates: &[(&str, &str)], value: impl Fn(&str) -
     Some(text)
 }
 
-/// Returns what `text` contains in place of each `{}` in `template`. Returns `None` if the template does not match.
+/// Returns what `text` contains in place of each `{}` in `template`. Returns `None` if the template
+/// does not match.
 fn parts<'a>(text: &'a str, template: &str) -> Option<Vec<&'a str>> {
     let mut fixed = template.split("{}");
     let mut rest = text.strip_prefix(fixed.next()?)?;
@@ -186,7 +199,11 @@ fn parts<'a>(text: &'a str, template: &str) -> Option<Vec<&'a str>> {
     let mut fixed = fixed.peekable();
     while let Some(words) = fixed.next() {
         // The last words must be at the end, even if they also occur earlier.
-        let end = if fixed.peek().is_none() { rest.strip_suffix(words)?.len() } else { rest.find(words)? };
+        let end = if fixed.peek().is_none() {
+            rest.strip_suffix(words)?.len()
+        } else {
+            rest.find(words)?
+        };
         parts.push(&rest[..end]);
         rest = &rest[end + words.len()..];
     }
@@ -203,7 +220,10 @@ mod tests {
     #[test]
     fn parts_returns_the_inserted_values() {
         let owned = "workload {} belongs to organisation {}";
-        assert_eq!(parts("workload kfz belongs to organisation lgln", owned), Some(vec!["kfz", "lgln"]));
+        assert_eq!(
+            parts("workload kfz belongs to organisation lgln", owned),
+            Some(vec!["kfz", "lgln"])
+        );
         assert_eq!(parts("it is so", "it is so"), Some(vec![]));
         assert_eq!(parts("it is so yet", "it is so"), None);
         assert_eq!(parts("a: b: c", "{}: {}"), Some(vec!["a", "b: c"]));
@@ -213,20 +233,32 @@ mod tests {
     #[test]
     fn parser_errors_are_translated_to_german() {
         for (message, german) in [
-            ("missing field `limit` at line 1 column 2", "das Feld „limit“ fehlt (Zeile 1, Spalte 2)"),
+            (
+                "missing field `limit` at line 1 column 2",
+                "das Feld „limit“ fehlt (Zeile 1, Spalte 2)",
+            ),
             ("limit: invalid digit found in string", "limit: das ist keine ganze Zahl"),
             (
                 "limt: unknown field `limt`, expected `limit` or `from`",
                 "das Feld „limt“ gibt es hier nicht; möglich: `limit` oder `from`",
             ),
-            ("unknown field `{1}`, expected `limit`", "das Feld „{1}“ gibt es hier nicht; möglich: `limit`"),
+            (
+                "unknown field `{1}`, expected `limit`",
+                "das Feld „{1}“ gibt es hier nicht; möglich: `limit`",
+            ),
             ("duplicate field `map`", "das Feld „map“ steht zweimal da"),
-            ("invalid type: null, expected struct Metadata", "hier steht nichts, verlangt ist eine Gruppe von Feldern"),
+            (
+                "invalid type: null, expected struct Metadata",
+                "hier steht nichts, verlangt ist eine Gruppe von Feldern",
+            ),
             (
                 "invalid value: map, expected map with a single key",
                 "hier steht eine Gruppe, verlangt ist eine Gruppe mit genau einem Feld",
             ),
-            ("expected `,` or `}` at line 3 column 7", "hier fehlt `,` oder `}` (Zeile 3, Spalte 7)"),
+            (
+                "expected `,` or `}` at line 3 column 7",
+                "hier fehlt `,` oder `}` (Zeile 3, Spalte 7)",
+            ),
             ("no parser reports this", "ungültiger Wert (no parser reports this)"),
         ] {
             assert_eq!(within(Lang::De, || parse_error(message)), german);
@@ -247,21 +279,39 @@ mod tests {
     fn library_errors_are_translated() {
         let in_german = |message: &str| within(Lang::De, || form(message));
         let said = |text: &str| {
-            in_german(&serde_json::from_value::<Fields>(serde_json::from_str(text).unwrap()).unwrap_err().to_string())
+            in_german(
+                &serde_json::from_value::<Fields>(serde_json::from_str(text).unwrap())
+                    .unwrap_err()
+                    .to_string(),
+            )
         };
-        assert_eq!(said(r#"{"nane": "x"}"#), "das Feld „nane“ gibt es hier nicht; möglich: `name` oder `count`");
+        assert_eq!(
+            said(r#"{"nane": "x"}"#),
+            "das Feld „nane“ gibt es hier nicht; möglich: `name` oder `count`"
+        );
         assert_eq!(said(r#"{"count": 1}"#), "das Feld „name“ fehlt");
         assert_eq!(said(r#"{"name": 7}"#), "hier steht die ganze Zahl `7`, verlangt ist ein Text");
         assert_eq!(
             said(r#"{"name": "x", "count": "1"}"#),
             "hier steht der Text \"1\", verlangt ist eine ganze Zahl ab 0"
         );
-        let (name_alone, no_fields) =
-            ("invalid type: unit variant, expected struct variant", "invalid type: null, expected struct Metadata");
-        assert_eq!(in_german(name_alone), "hier steht nur ein Name, verlangt ist eine Gruppe von Feldern");
+        let (name_alone, no_fields) = (
+            "invalid type: unit variant, expected struct variant",
+            "invalid type: null, expected struct Metadata",
+        );
+        assert_eq!(
+            in_german(name_alone),
+            "hier steht nur ein Name, verlangt ist eine Gruppe von Feldern"
+        );
         assert_eq!(in_german(no_fields), "hier steht nichts, verlangt ist eine Gruppe von Feldern");
         assert_eq!(english(name_alone), "invalid type: only a name, expected a group of fields");
-        assert_eq!(in_german(&"x".parse::<u64>().unwrap_err().to_string()), "das ist keine ganze Zahl");
-        assert_eq!(in_german(&"x".parse::<bool>().unwrap_err().to_string()), "möglich sind true und false");
+        assert_eq!(
+            in_german(&"x".parse::<u64>().unwrap_err().to_string()),
+            "das ist keine ganze Zahl"
+        );
+        assert_eq!(
+            in_german(&"x".parse::<bool>().unwrap_err().to_string()),
+            "möglich sind true und false"
+        );
     }
 }

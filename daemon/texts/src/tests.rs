@@ -9,15 +9,25 @@ use super::*;
 pub(crate) fn messages(files: &[(&str, &str)]) -> BTreeMap<String, BTreeSet<String>> {
     let mut found = BTreeMap::new();
     for (name, source) in files {
-        let resource = FluentResource::try_new((*source).to_owned()).unwrap_or_else(|(_, e)| panic!("{name}: {e:?}"));
+        let resource = FluentResource::try_new((*source).to_owned())
+            .unwrap_or_else(|(_, e)| panic!("{name}: {e:?}"));
         let starts = source.lines().filter_map(|line| line.split_once(" ="));
-        let mut ids: Vec<&str> =
-            starts.map(|(id, _)| id).filter(|id| id.starts_with(|c: char| c.is_ascii_alphabetic())).collect();
-        assert_eq!(resource.entries().count() - comments(&resource), ids.len(), "{name}: a message is not read");
+        let mut ids: Vec<&str> = starts
+            .map(|(id, _)| id)
+            .filter(|id| id.starts_with(|c: char| c.is_ascii_alphabetic()))
+            .collect();
+        assert_eq!(
+            resource.entries().count() - comments(&resource),
+            ids.len(),
+            "{name}: a message is not read"
+        );
         ids.dedup();
         for id in ids {
             let body = message_body(source, id);
-            assert!(found.insert(id.to_owned(), variables(&body)).is_none(), "{name}: {id} is defined twice");
+            assert!(
+                found.insert(id.to_owned(), variables(&body)).is_none(),
+                "{name}: {id} is defined twice"
+            );
         }
     }
     found
@@ -34,12 +44,15 @@ fn comments(resource: &FluentResource) -> usize {
 fn message_body(source: &str, id: &str) -> String {
     let mut lines = source.lines().skip_while(|line| !line.starts_with(&format!("{id} =")));
     let first = lines.next().unwrap_or_default().to_owned();
-    let rest = lines.take_while(|line| line.is_empty() || line.starts_with(' ') || line.starts_with('}'));
+    let rest =
+        lines.take_while(|line| line.is_empty() || line.starts_with(' ') || line.starts_with('}'));
     rest.fold(first, |body, line| body + "\n" + line)
 }
 
 fn variables(body: &str) -> BTreeSet<String> {
-    let name = |rest: &str| rest.chars().take_while(|c| c.is_ascii_alphanumeric() || *c == '_' || *c == '-').collect();
+    let name = |rest: &str| {
+        rest.chars().take_while(|c| c.is_ascii_alphanumeric() || *c == '_' || *c == '-').collect()
+    };
     body.match_indices('$').map(|(at, _)| name(&body[at + 1..])).collect()
 }
 
@@ -91,7 +104,10 @@ fn arguments(rest: &str) -> BTreeSet<String> {
             ')' | ']' | '}' if depth == 0 => break,
             ')' | ']' | '}' => depth -= 1,
             ',' if depth == 0 => start = at + 1,
-            '=' if depth == 0 && rest[..at].ends_with(' ') && rest[at + 1..].starts_with([' ', '\n']) => {
+            '=' if depth == 0
+                && rest[..at].ends_with(' ')
+                && rest[at + 1..].starts_with([' ', '\n']) =>
+            {
                 names.insert(rest[start..at].trim().to_owned());
             }
             _ => {}
@@ -118,7 +134,8 @@ fn both_languages_have_the_same_messages_with_the_same_variables() {
         assert_eq!(german.get(id), Some(variables), "{id} in German");
     }
     // Refusals that have no English message are shown in the words of the model.
-    let refusals: Vec<_> = GERMAN.iter().copied().filter(|(name, _)| *name == "refusal.ftl").collect();
+    let refusals: Vec<_> =
+        GERMAN.iter().copied().filter(|(name, _)| *name == "refusal.ftl").collect();
     let refusals = messages(&refusals);
     for id in german.keys().filter(|id| !refusals.contains_key(*id)) {
         assert!(english.contains_key(id), "{id} is missing in English");
@@ -140,7 +157,8 @@ fn every_problem_text_is_used() {
     let used = used();
     let kinds = Path::new(env!("CARGO_MANIFEST_DIR")).join("../api/src/problem/kind.rs");
     let kinds = std::fs::read_to_string(kinds).unwrap();
-    let problems: Vec<_> = ENGLISH.iter().copied().filter(|(name, _)| *name == "problem.ftl").collect();
+    let problems: Vec<_> =
+        ENGLISH.iter().copied().filter(|(name, _)| *name == "problem.ftl").collect();
     for id in messages(&problems).keys() {
         let is_used = match id.strip_prefix("problem-title-") {
             Some(name) => kinds.contains(&format!("\"{name}\"")),
@@ -160,11 +178,16 @@ fn texts_are_found_by_id() {
 #[test]
 fn no_text_has_a_plural_ending_in_parentheses() {
     let leaves_it = |line: &&str| {
-        let endings =
-            ["(s)", "(e)", "(n)", "(en)", "(er)", "(se)"].iter().flat_map(|ending| line.match_indices(ending));
+        let endings = ["(s)", "(e)", "(n)", "(en)", "(er)", "(se)"]
+            .iter()
+            .flat_map(|ending| line.match_indices(ending));
         endings.into_iter().any(|(at, _)| line[..at].ends_with(char::is_alphabetic))
     };
     for (name, source) in ENGLISH.iter().chain(GERMAN) {
-        assert_eq!(source.lines().find(leaves_it), None, "{name}: choose by the number, as other messages do");
+        assert_eq!(
+            source.lines().find(leaves_it),
+            None,
+            "{name}: choose by the number, as other messages do"
+        );
     }
 }

@@ -20,7 +20,9 @@ fn zoned(time: Timestamp, zone: TimeZone) -> String {
 /// Formats a local time for spreadsheets, which do not support offsets: `2026-11-22 17:04:31`.
 #[must_use]
 pub fn naive(millis: Millis) -> String {
-    let text = |time: Timestamp| time.to_zoned(TimeZone::system()).strftime("%Y-%m-%d %H:%M:%S").to_string();
+    let text = |time: Timestamp| {
+        time.to_zoned(TimeZone::system()).strftime("%Y-%m-%d %H:%M:%S").to_string()
+    };
     timestamp(millis).map_or_else(|| millis.to_string(), text)
 }
 
@@ -30,7 +32,8 @@ pub fn utc(millis: Millis) -> String {
     timestamp(millis).map_or_else(|| millis.to_string(), |time| format!("{time:.3}"))
 }
 
-/// Formats a time of the API (RFC 3339) as local time with its offset. Returns any other text unchanged.
+/// Formats a time of the API (RFC 3339) as local time with its offset. Returns any other text
+/// unchanged.
 #[must_use]
 pub fn local_of(text: &str) -> String {
     text.parse().map_or_else(|_| text.to_owned(), |time| zoned(time, TimeZone::system()))
@@ -69,7 +72,8 @@ mod tests {
             println!("{} {}", local(1_795_363_471_250), naive(1_795_363_471_250));
             return;
         }
-        // A process has only one time zone, so a child process has to print the time in the other zone.
+        // A process has only one time zone, so a child process has to print the time in the other
+        // zone.
         let mut other = std::process::Command::new(std::env::current_exe().unwrap());
         other.args(["--exact", "time::tests::times_are_in_the_local_zone", "--nocapture"]);
         let told = other.env(OTHER, "1").env("TZ", "Europe/Berlin").output().unwrap().stdout;

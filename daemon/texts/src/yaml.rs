@@ -1,11 +1,15 @@
-//! Explains errors in a YAML text. The parser reports them in English, in terms of the specification.
+//! Explains errors in a YAML text. The parser reports them in English, in terms of the
+//! specification.
 
 use crate::t;
 
-/// Returns an explanation of the parser's message that names the correction. Unknown messages do not change.
+/// Returns an explanation of the parser's message that names the correction. Unknown messages do
+/// not change.
 #[must_use]
 pub fn yaml(message: &str) -> String {
-    let twice = message.split_once("duplicate mapping key: ").and_then(|(_, rest)| rest.split_once(", set "));
+    let twice = message
+        .split_once("duplicate mapping key: ")
+        .and_then(|(_, rest)| rest.split_once(", set "));
     if let Some((key, _)) = twice {
         return t!("words-yaml-twice", key = key);
     }
@@ -43,8 +47,7 @@ mod tests {
     #[test]
     fn a_repeated_key_is_named() {
         // A message of serde-saphyr.
-        let message =
-            "duplicate mapping key: listen, set DuplicateKeyPolicy in Options if acceptable at line 15, column 1";
+        let message = "duplicate mapping key: listen, set DuplicateKeyPolicy in Options if acceptable at line 15, column 1";
         assert_eq!(yaml(message), t!("words-yaml-twice", key = "listen"));
     }
 }

@@ -32,7 +32,8 @@ pub struct App {
 }
 
 impl App {
-    /// `source_said` is true if the command line names the source of passphrases, and false if a variable does.
+    /// `source_said` is true if the command line names the source of passphrases, and false if a
+    /// variable does.
     #[must_use]
     pub fn new(global: Global, source_said: bool) -> Self {
         let output = Output::new(global.output);
@@ -70,7 +71,9 @@ impl App {
     pub fn client_of(&self, name: &str, context: Context, paths: Paths) -> Client {
         let consistency = match self.global.consistency {
             Some(cli::Consistency::Stale) => Consistency::Stale,
-            Some(cli::Consistency::Linearizable) | None if !self.global.stale => Consistency::Linearizable,
+            Some(cli::Consistency::Linearizable) | None if !self.global.stale => {
+                Consistency::Linearizable
+            }
             Some(cli::Consistency::Linearizable) | None => Consistency::Stale,
         };
         let (passphrase, deadline) = (self.passphrase(), self.global.deadline.map(|span| span.0));
@@ -89,7 +92,8 @@ impl App {
         Passphrases { own: self.passphrase(), is_said: self.source_said }
     }
 
-    /// Asks the user for confirmation, unless `yes` is set. Fails if the user declines, or if there is no terminal.
+    /// Asks the user for confirmation, unless `yes` is set. Fails if the user declines, or if there
+    /// is no terminal.
     pub fn confirm(&self, question: &str, yes: bool) -> Result<(), Failure> {
         if yes {
             return Ok(());
@@ -106,7 +110,8 @@ impl App {
         if is_yes(&answer) { Ok(()) } else { Err(Failure::new(t!("confirm-refused"))) }
     }
 
-    /// Asks a question and reads the answer from standard input. Fails if it is empty, with `remedy` as advice.
+    /// Asks a question and reads the answer from standard input. Fails if it is empty, with
+    /// `remedy` as advice.
     pub fn ask(&self, question: &str, remedy: &str) -> Result<String, Failure> {
         let mut talk = io::stderr().lock();
         write!(talk, "{question} ")?;
@@ -119,16 +124,22 @@ impl App {
         }
     }
 
-    /// Submits a change and prints the result. Returns [`Exit::Waiting`] if other people must approve it.
+    /// Submits a change and prints the result. Returns [`Exit::Waiting`] if other people must
+    /// approve it.
     pub async fn change(&self, client: &Client, change: Change) -> Result<Exit, Failure> {
         let about = change.about.clone();
         let accepted = client.write_if(change).await?;
         self.tell(&about, &accepted, None)
     }
 
-    /// Prints the result of a change. If other people must approve it, also prints the command for that, which is by default
-    /// the one for proposals.
-    pub fn tell(&self, about: &str, accepted: &Accepted, approval: Option<String>) -> Result<Exit, Failure> {
+    /// Prints the result of a change. If other people must approve it, also prints the command for
+    /// that, which is by default the one for proposals.
+    pub fn tell(
+        &self,
+        about: &str,
+        accepted: &Accepted,
+        approval: Option<String>,
+    ) -> Result<Exit, Failure> {
         self.output.value(accepted, || outcome(about, accepted, approval) + "\n")?;
         Ok(if matches!(accepted, Accepted::Waiting { .. }) { Exit::Waiting } else { Exit::Ok })
     }

@@ -81,19 +81,27 @@ async fn write(app: &App, args: &AuditExport) -> Result<Exit, Failure> {
 pub fn not_there(out: &Path) -> Result<(), Failure> {
     if !is_free(out) {
         let path = out.display().to_string();
-        return Err(Failure::usage(t!("audit-exists", path = path)).remedy(t!("keys-exists-remedy")));
+        return Err(
+            Failure::usage(t!("audit-exists", path = path)).remedy(t!("keys-exists-remedy"))
+        );
     }
     Ok(())
 }
 
 /// Writes an export, which gets a manifest if it is a backup. Ctrl-C cancels it.
-pub async fn fetch(app: &App, out: &Path, to: Option<u64>, manifest: bool) -> Result<Report, Failure> {
+pub async fn fetch(
+    app: &App,
+    out: &Path,
+    to: Option<u64>,
+    manifest: bool,
+) -> Result<Report, Failure> {
     let to_stdout = out == Path::new("-");
     if !to_stdout {
         not_there(out)?;
     }
     let client = app.client()?;
-    // This may ask for a passphrase, and the user may cancel that. So no file is created before a site has answered.
+    // This may ask for a passphrase, and the user may cancel that. So no file is created before a
+    // site has answered.
     client.status().await?;
     let mut broken_off = signal(SignalKind::interrupt())?;
     let made = async {
@@ -113,16 +121,21 @@ pub async fn fetch(app: &App, out: &Path, to: Option<u64>, manifest: bool) -> Re
         let mut to = std::io::stdout().lock();
         // A closed pipe is an error, too, because half a backup is useless.
         let written = std::io::copy(&mut whole, &mut to).and_then(|_| to.flush());
-        written.map_err(|error| Failure::new(t!("audit-broken", reason = verbund_errors::chain(&error))))?;
+        written.map_err(|error| {
+            Failure::new(t!("audit-broken", reason = verbund_errors::chain(&error)))
+        })?;
         return Ok(report);
     }
     say(&t!("audit-written", path = out.display().to_string()));
     Ok(report)
 }
 
-/// Returns a warning if an export ends before the wanted index. It ends at the last entry that a majority of sites has signed.
+/// Returns a warning if an export ends before the wanted index. It ends at the last entry that a
+/// majority of sites has signed.
 fn shorter(wanted: Option<u64>, ends: u64) -> Option<String> {
-    wanted.filter(|wanted| ends < *wanted).map(|wanted| t!("audit-shorter", ends = ends, wanted = wanted))
+    wanted
+        .filter(|wanted| ends < *wanted)
+        .map(|wanted| t!("audit-shorter", ends = ends, wanted = wanted))
 }
 
 fn check(app: &App, args: &AuditVerify) -> Result<Exit, Failure> {
@@ -167,8 +180,9 @@ pub fn judge(args: &AuditVerify, report: &Report) -> Result<Exit, Failure> {
     Ok(exit)
 }
 
-/// Returns when the export was created. If there were no changes for a week, today's backup ends with an old entry, but is
-/// complete. So the manifest of a backup contains its own time. For other exports, only the time of the last entry is known.
+/// Returns when the export was created. If there were no changes for a week, today's backup ends
+/// with an old entry, but is complete. So the manifest of a backup contains its own time. For other
+/// exports, only the time of the last entry is known.
 fn made(report: &Report) -> u64 {
     report.manifest.as_ref().map_or(report.time, |manifest| manifest.made.max(report.time))
 }
@@ -202,7 +216,9 @@ pub fn show(app: &App, report: &Report) -> Result<(), Failure> {
         table.fact(t!("column-federation"), format!("{} ({})", report.name, report.federation));
         let anchor = match report.anchored {
             Anchored::Genesis => t!("audit-genesis"),
-            Anchored::Head(head) => t!("audit-head", index = head.index, chain = head.chain.to_string()),
+            Anchored::Head(head) => {
+                t!("audit-head", index = head.index, chain = head.chain.to_string())
+            }
         };
         table.row(vec![t!("audit-anchored"), anchor]);
         table.row(vec![t!("audit-records"), report.records.to_string()]);
@@ -212,10 +228,19 @@ pub fn show(app: &App, report: &Report) -> Result<(), Failure> {
         table.row(vec![t!("audit-chain"), report.head.chain.to_string()]);
         let sites = report.signed_by.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
         let (signed, all) = (report.signed_by.len(), report.sites);
-        table.row(vec![t!("audit-signed"), t!("audit-signed-value", signed = signed, all = all, sites = sites)]);
-        let Some(manifest) = &report.manifest else { return t!("audit-good") + "\n" + &table.render() };
-        let (site, node, made) = (manifest.site.to_string(), manifest.node.to_string(), local(manifest.made));
-        table.row(vec![t!("backup-made"), t!("backup-made-value", site = site, node = node, made = made)]);
+        table.row(vec![
+            t!("audit-signed"),
+            t!("audit-signed-value", signed = signed, all = all, sites = sites),
+        ]);
+        let Some(manifest) = &report.manifest else {
+            return t!("audit-good") + "\n" + &table.render();
+        };
+        let (site, node, made) =
+            (manifest.site.to_string(), manifest.node.to_string(), local(manifest.made));
+        table.row(vec![
+            t!("backup-made"),
+            t!("backup-made-value", site = site, node = node, made = made),
+        ]);
         table.row(vec![t!("backup-digest"), manifest.sha256.to_string()]);
         t!("backup-good") + "\n" + &table.render()
     })
@@ -239,7 +264,8 @@ mod tests {
     #[test]
     fn backup_age_counts_from_its_creation() {
         let (week, day) = (7 * 86_400_000, 86_400_000);
-        let (now, site) = (verbund_client::now(), "nord".parse::<verbund_model::SiteName>().unwrap());
+        let (now, site) =
+            (verbund_client::now(), "nord".parse::<verbund_model::SiteName>().unwrap());
         let head = verbund_identity::Head { index: 7, chain: Hash([1; 32]), state: Hash([2; 32]) };
         let federation = FederationId(Hash([1; 32]));
         let report = |made: Option<u64>| Report {
@@ -288,7 +314,9 @@ mod tests {
         assert!(text.contains(&found.to_string()) && text.contains(&wanted.to_string()), "{text}");
         assert!(!text.contains(&t!("audit-first-bad", index = 0_u64)), "{text}");
         assert!(
-            failure(&Bad::Missing { wanted: 3, found: 4 }).to_string().contains(&t!("audit-first-bad", index = 3_u64))
+            failure(&Bad::Missing { wanted: 3, found: 4 })
+                .to_string()
+                .contains(&t!("audit-first-bad", index = 3_u64))
         );
     }
 }

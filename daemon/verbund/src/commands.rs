@@ -1,4 +1,5 @@
-//! The tree of commands, and the handler of each. Arguments and handlers are in the folders of their features.
+//! The tree of commands, and the handler of each. Arguments and handlers are in the folders of
+//! their features.
 
 pub mod old;
 
@@ -13,15 +14,16 @@ use crate::audit;
 use crate::cli::{ConfigFile, OwnOr, completion, man};
 use crate::members::coordinator::appoint;
 use crate::members::{
-    coordinator, crypto, decide, evidence, exception, finding, invitation, node, org, policy, recover, role, site,
-    task, timings, upgrade, user,
+    coordinator, crypto, decide, evidence, exception, finding, invitation, node, org, policy,
+    recover, role, site, task, timings, upgrade, user,
 };
 use crate::resources::{delete, describe, get, retry};
 use crate::services::{order, portal};
 use crate::site::{alarm, backup, check, config, context, found, join, keys, network};
 use crate::status::{self, capacity, ui};
 use crate::workloads::{
-    agent, apply, cluster, consent, drill, events, fence, guard, logs, moves, plan, secret, ticket, why, workload,
+    agent, apply, cluster, consent, drill, events, fence, guard, logs, moves, plan, secret, ticket,
+    why, workload,
 };
 
 /// The commands, in the order of the main help.
@@ -248,7 +250,9 @@ pub async fn dispatch(app: &App, command: Command, matches: &ArgMatches) -> Resu
         Command::Describe(command) => match command {
             OwnOr::Own(args) => describe::run(app, args).await,
             OwnOr::Subcommand(Describe::Crypto) => crypto::describe_crypto(app).await,
-            OwnOr::Subcommand(Describe::Standby(args)) => workload::describe_standby(app, args).await,
+            OwnOr::Subcommand(Describe::Standby(args)) => {
+                workload::describe_standby(app, args).await
+            }
             OwnOr::Subcommand(Describe::Timings) => timings::describe_timings(app).await,
         },
         Command::Why(args) => why::run(app, args).await,
@@ -299,17 +303,27 @@ pub async fn dispatch(app: &App, command: Command, matches: &ArgMatches) -> Resu
 
         Command::Approve(command) => match command {
             OwnOr::Own(args) => decide::approve(app, args).await,
-            OwnOr::Subcommand(Approve::Appointment(args)) => appoint::approve_appointment(app, args),
-            OwnOr::Subcommand(Approve::Evidence(args)) => evidence::approve_evidence(app, args).await,
-            OwnOr::Subcommand(Approve::Exception(args)) => exception::approve_exception(app, args).await,
+            OwnOr::Subcommand(Approve::Appointment(args)) => {
+                appoint::approve_appointment(app, args)
+            }
+            OwnOr::Subcommand(Approve::Evidence(args)) => {
+                evidence::approve_evidence(app, args).await
+            }
+            OwnOr::Subcommand(Approve::Exception(args)) => {
+                exception::approve_exception(app, args).await
+            }
             OwnOr::Subcommand(Approve::Order(args)) => order::approve_order(app, args).await,
             OwnOr::Subcommand(Approve::Site(args)) => site::approve_site(app, args).await,
         },
         Command::Reject(command) => match command {
             OwnOr::Own(args) => decide::reject(app, args).await,
-            OwnOr::Subcommand(Reject::Appointment(args)) => appoint::reject_appointment(app, args).await,
+            OwnOr::Subcommand(Reject::Appointment(args)) => {
+                appoint::reject_appointment(app, args).await
+            }
             OwnOr::Subcommand(Reject::Evidence(args)) => evidence::reject_evidence(app, args).await,
-            OwnOr::Subcommand(Reject::Exception(args)) => exception::reject_exception(app, args).await,
+            OwnOr::Subcommand(Reject::Exception(args)) => {
+                exception::reject_exception(app, args).await
+            }
             OwnOr::Subcommand(Reject::Order(args)) => order::reject_order(app, args).await,
             OwnOr::Subcommand(Reject::Site(args)) => site::reject_site(app, args).await,
         },

@@ -23,7 +23,9 @@ pub fn of(error: &(dyn Error + 'static)) -> Option<String> {
 fn enrolment(error: &EnrolmentError) -> Option<String> {
     Some(match error {
         EnrolmentError::None { dir } => t!("words-no-enrolment", dir = dir.display().to_string()),
-        EnrolmentError::Waiting { dir } => t!("words-enrolment-waits", dir = dir.display().to_string()),
+        EnrolmentError::Waiting { dir } => {
+            t!("words-enrolment-waits", dir = dir.display().to_string())
+        }
         EnrolmentError::Exists { dir, federation, node } => t!(
             "words-enrolled",
             dir = dir.display().to_string(),
@@ -42,7 +44,12 @@ fn serve(error: &ServeError) -> Option<String> {
         ServeError::Keys(error) => return site_keys(error),
         ServeError::OtherSite { configured, found, data_dir } => {
             let (configured, found) = (configured.to_string(), found.to_string());
-            t!("words-serve-other-site", configured = configured, found = found, dir = data_dir.display().to_string())
+            t!(
+                "words-serve-other-site",
+                configured = configured,
+                found = found,
+                dir = data_dir.display().to_string()
+            )
         }
         ServeError::Passphrase(error) => t!("words-serve-passphrase", reason = source(error)),
         ServeError::StoreLost { dir, node, site } => {
@@ -50,10 +57,17 @@ fn serve(error: &ServeError) -> Option<String> {
             t!("words-store-lost", dir = dir, node = node, site = site)
         }
         ServeError::Bind { setting, address, source } => {
-            t!("words-serve-bind", setting = *setting, address = address.to_string(), reason = io(source))
+            t!(
+                "words-serve-bind",
+                setting = *setting,
+                address = address.to_string(),
+                reason = io(source)
+            )
         }
         ServeError::DiskFull { dir } => t!("words-serve-full", path = dir.display().to_string()),
-        ServeError::Halted { ended: Some(why), .. } => t!("words-serve-halted", reason = ended(why)),
+        ServeError::Halted { ended: Some(why), .. } => {
+            t!("words-serve-halted", reason = ended(why))
+        }
         ServeError::Halted { why, ended: None } => t!("words-serve-halted", reason = why.as_str()),
         _ => return None,
     })
@@ -64,15 +78,33 @@ fn ended(why: &Ended) -> String {
     match why {
         Ended::Survives { founder } => t!("words-ended-survives", founder = founder.to_string()),
         Ended::Superseded { generation, directive, site } => {
-            let (next, directive, site) = (generation.saturating_add(1), directive.short(), site.to_string());
-            t!("words-ended-superseded", generation = *generation, next = next, directive = directive, site = site)
+            let (next, directive, site) =
+                (generation.saturating_add(1), directive.short(), site.to_string());
+            t!(
+                "words-ended-superseded",
+                generation = *generation,
+                next = next,
+                directive = directive,
+                site = site
+            )
         }
         Ended::FoundedTwice { generation, one, other } => {
-            t!("words-ended-twice", generation = *generation, one = one.short(), other = other.short())
+            t!(
+                "words-ended-twice",
+                generation = *generation,
+                one = one.short(),
+                other = other.short()
+            )
         }
         Ended::RolledBack { node, last, signed, witness } => {
             let (node, witness) = (node.to_string(), witness.to_string());
-            t!("words-ended-rolled-back", node = node, last = *last, signed = *signed, witness = witness)
+            t!(
+                "words-ended-rolled-back",
+                node = node,
+                last = *last,
+                signed = *signed,
+                witness = witness
+            )
         }
     }
 }

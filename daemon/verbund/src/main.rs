@@ -1,4 +1,5 @@
-//! The binary of Verbund, with the daemon (`serve`) and the client commands. [`commands`] lists them all.
+//! The binary of Verbund, with the daemon (`serve`) and the client commands. [`commands`] lists
+//! them all.
 
 mod app;
 mod audit;
@@ -29,7 +30,8 @@ use crate::cli::Cli;
 use crate::commands::{Cluster, Command};
 use crate::workloads::guard;
 
-/// With many clients, a daemon handles a fifth more writes with it than with the allocator of glibc.
+/// With many clients, a daemon handles a fifth more writes with it than with the allocator of
+/// glibc.
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
@@ -63,11 +65,13 @@ fn main() -> ExitCode {
     };
 
     let exit = match cli.command {
-        // The guard is process 1 of a container. It forks and reaps processes, and must run without an async runtime.
+        // The guard is process 1 of a container. It forks and reaps processes, and must run without
+        // an async runtime.
         Command::Guard(command) => guard::run(command),
         _ => runtime(&cli).and_then(|runtime| {
             let exit = runtime.block_on(run::run(cli, &matches));
-            // All data is stored by now. A snapshot or DNS lookup that still runs must not delay the exit.
+            // All data is stored by now. A snapshot or DNS lookup that still runs must not delay
+            // the exit.
             runtime.shutdown_background();
             exit.map(ExitCode::from)
         }),
@@ -81,7 +85,9 @@ fn main() -> ExitCode {
 /// Creates the async runtime. The daemon and the agent use all processors, other commands only one.
 fn runtime(cli: &Cli) -> Result<tokio::runtime::Runtime, Failure> {
     let mut builder = match cli.command {
-        Command::Serve(_) | Command::Cluster(Cluster::Agent(_)) => tokio::runtime::Builder::new_multi_thread(),
+        Command::Serve(_) | Command::Cluster(Cluster::Agent(_)) => {
+            tokio::runtime::Builder::new_multi_thread()
+        }
         _ => tokio::runtime::Builder::new_current_thread(),
     };
     builder.enable_all().build().map_err(Failure::internal)

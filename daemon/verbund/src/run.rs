@@ -28,9 +28,12 @@ pub async fn run(cli: Cli, matches: &ArgMatches) -> Result<Exit, Failure> {
     let written = written(&cli.command);
     let done = dispatch(&app, cli.command, matches).await;
     let handed_over = match written {
-        Written::Site(site) => site.local().map_or(Ok(()), |local| service::hand_over(&local.data_dir)),
+        Written::Site(site) => {
+            site.local().map_or(Ok(()), |local| service::hand_over(&local.data_dir))
+        }
         Written::NewNode(data_dir) => std::path::absolute(data_dir).map_or(Ok(()), |path| {
-            // After a failure, the directory may be any, such as /etc. So only the service's own directory is handed over.
+            // After a failure, the directory may be any, such as /etc. So only the service's own
+            // directory is handed over.
             if done.is_ok() { service::hand_over_new(&path) } else { service::hand_over(&path) }
         }),
         Written::Nothing => Ok(()),
@@ -42,7 +45,8 @@ pub async fn run(cli: Cli, matches: &ArgMatches) -> Result<Exit, Failure> {
     Ok(exit)
 }
 
-/// The files of a site that a command writes. If root creates them, they are handed over to the service.
+/// The files of a site that a command writes. If root creates them, they are handed over to the
+/// service.
 enum Written {
     Nothing,
     Site(SiteDirectory),
@@ -56,15 +60,24 @@ fn written(command: &Command) -> Written {
     };
     let node = |data_dir: &PathBuf, config: &ConfigFile| {
         let service = Path::new(verbund_config::DEFAULT_PATH);
-        let is_for_service = config.file.as_deref().map_or_else(|| service.exists(), |file| file == service);
-        if is_for_service { Written::NewNode(data_dir.clone()) } else { site(&Some(data_dir.clone()), config) }
+        let is_for_service =
+            config.file.as_deref().map_or_else(|| service.exists(), |file| file == service);
+        if is_for_service {
+            Written::NewNode(data_dir.clone())
+        } else {
+            site(&Some(data_dir.clone()), config)
+        }
     };
 
     match command {
         Command::Found(found) => site(&found.data_dir, &found.config),
         Command::Join(join) => site(&join.data_dir, &join.config),
-        Command::Node(Node::Other(NodeCommand::Add { config, data_dir, .. })) => node(data_dir, config),
-        Command::Backup(BackupCommand::Restore(restore)) => node(&restore.data_dir, &restore.config),
+        Command::Node(Node::Other(NodeCommand::Add { config, data_dir, .. })) => {
+            node(data_dir, config)
+        }
+        Command::Backup(BackupCommand::Restore(restore)) => {
+            node(&restore.data_dir, &restore.config)
+        }
         Command::Keys(command) => match &**command {
             KeysCommand::Init(init) => site(&init.data_dir, &init.config),
             other => other.site().cloned().map_or(Written::Nothing, Written::Site),
@@ -98,7 +111,10 @@ mod tests {
     #[test]
     fn service_gets_only_files_that_a_command_writes() {
         for (line, wanted) in [
-            ("verbund node add nord --ca-dir /old --data-dir /new --config /srv/verbund.yaml", "site /new"),
+            (
+                "verbund node add nord --ca-dir /old --data-dir /new --config /srv/verbund.yaml",
+                "site /new",
+            ),
             ("verbund keys init --federation dvc --data-dir /site", "site /site"),
             ("verbund keys issued --data-dir /site", "site /site"),
             ("verbund keys list /keys", "nothing"),

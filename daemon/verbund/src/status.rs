@@ -1,5 +1,5 @@
-//! `verbund status`: answers on one screen whether everything is all right. Shows the source and the age of each
-//! value.
+//! `verbund status`: answers on one screen whether everything is all right. Shows the source and
+//! the age of each value.
 
 pub mod capacity;
 pub mod ui;
@@ -13,8 +13,8 @@ use verbund_client::failure::Failure;
 use verbund_operations::documents::duration::Span;
 use verbund_operations::members::upgrade;
 use verbund_operations::status::{
-    Elsewhere, SILENT_MS, StatusIssue, Waiting, Waits, elsewhere, is_excluded, issues_of_placings, judge, notice, role,
-    to_prove, to_sign, verdict,
+    Elsewhere, SILENT_MS, StatusIssue, Waiting, Waits, elsewhere, is_excluded, issues_of_placings,
+    judge, notice, role, to_prove, to_sign, verdict,
 };
 use verbund_texts::{age, local, t};
 use verbund_view::kinds::standing;
@@ -64,12 +64,17 @@ async fn show(app: &App, client: &Client, status: &Status) -> Result<Exit, Failu
         // An older daemon cannot answer the question about formats.
         Waiting { upgrade: formats.ok().as_ref().and_then(upgrade::waits), ..waiting }
     };
-    let (others, placings, waiting) =
-        tokio::join!(client.other_statuses(&status.site), issues_of_placings(client, status), waiting);
+    let (others, placings, waiting) = tokio::join!(
+        client.other_statuses(&status.site),
+        issues_of_placings(client, status),
+        waiting
+    );
     let elsewhere = elsewhere(status, &others);
     let mut issues = judge(status, &elsewhere, placings);
     issues.splice(0..0, to_sign(&waiting).into_iter().chain(to_prove(status, client.known_key())));
-    app.output.value(&Everywhere { status, elsewhere }, || screen(status, &issues, &waiting, app.output.paint()))?;
+    app.output.value(&Everywhere { status, elsewhere }, || {
+        screen(status, &issues, &waiting, app.output.paint())
+    })?;
     Ok(verdict(&issues))
 }
 
@@ -90,13 +95,16 @@ fn screen(status: &Status, issues: &[StatusIssue], waiting: &Waiting, paint: Pai
     };
     let mut text = paint.paint(tone, &word) + "\n";
     for issue in issues {
-        let mark = if issue.bad { paint.paint(Tone::Bad, "✗") } else { paint.paint(Tone::Warning, "!") };
+        let mark =
+            if issue.bad { paint.paint(Tone::Bad, "✗") } else { paint.paint(Tone::Warning, "!") };
         text += &format!("  {mark} {}\n", issue.text);
     }
     for known in &status.notes {
         text += &format!("  {} {}\n", paint.paint(Tone::Faint, "·"), notice(known));
     }
-    for (title, table) in [(t!("status-waiting"), waits(waiting)), (t!("status-waiting-orders"), orders(waiting))] {
+    for (title, table) in
+        [(t!("status-waiting"), waits(waiting)), (t!("status-waiting-orders"), orders(waiting))]
+    {
         let rows = table.render();
         if !rows.is_empty() {
             text += &format!("\n{}\n{rows}", paint.paint(Tone::Strong, &title));
@@ -107,7 +115,8 @@ fn screen(status: &Status, issues: &[StatusIssue], waiting: &Waiting, paint: Pai
     text += "\n";
     text += &nodes(status).painted(paint);
     let node = status.node.map_or_else(|| "-".to_owned(), |node| node.to_string());
-    let said = t!("status-source", site = status.site.to_string(), node = node, time = local(status.now));
+    let said =
+        t!("status-source", site = status.site.to_string(), node = node, time = local(status.now));
     text + "\n" + &paint.paint(Tone::Faint, &said) + "\n"
 }
 
@@ -120,10 +129,26 @@ fn waits(waiting: &Waiting) -> Table {
             table.row(vec![label(), more(all.len() - SHOWN)]);
         }
     };
-    some(|| t!("status-admission"), &waiting.sites, |count| t!("status-admissions-more", count = count));
-    some(|| t!("status-proposal"), &waiting.proposals, |count| t!("status-proposals-more", count = count));
-    some(|| t!("status-exception"), &waiting.exceptions, |count| t!("status-exceptions-more", count = count));
-    some(|| t!("status-evidence"), &waiting.evidence, |count| t!("status-evidence-more", count = count));
+    some(
+        || t!("status-admission"),
+        &waiting.sites,
+        |count| t!("status-admissions-more", count = count),
+    );
+    some(
+        || t!("status-proposal"),
+        &waiting.proposals,
+        |count| t!("status-proposals-more", count = count),
+    );
+    some(
+        || t!("status-exception"),
+        &waiting.exceptions,
+        |count| t!("status-exceptions-more", count = count),
+    );
+    some(
+        || t!("status-evidence"),
+        &waiting.evidence,
+        |count| t!("status-evidence-more", count = count),
+    );
     some(|| t!("status-task"), &waiting.tasks, |count| t!("status-tasks-more", count = count));
     waiting.upgrade.iter().for_each(|text| table.row(vec![t!("status-upgrade"), text.clone()]));
     table
@@ -139,7 +164,10 @@ fn orders(waiting: &Waiting) -> Table {
 fn facts(status: &Status) -> Table {
     let mut table = Table::plain();
     let federation = &status.federation;
-    table.row(vec![t!("status-federation"), format!("{} ({})", federation.name, federation.id.0.short())]);
+    table.row(vec![
+        t!("status-federation"),
+        format!("{} ({})", federation.name, federation.id.0.short()),
+    ]);
     let quorum = &status.quorum;
     let (reachable, voters, spare) = (quorum.reachable, quorum.voters, quorum.spare);
     let value = if reachable < quorum.needed {
@@ -148,9 +176,11 @@ fn facts(status: &Status) -> Table {
         t!("status-quorum-value", reachable = reachable, voters = voters, spare = spare)
     };
     table.row(vec![t!("status-quorum"), value]);
-    let of_term =
-        |leader: verbund_model::NodeId| t!("status-leader-value", node = leader.to_string(), term = status.term);
-    table.row(vec![t!("status-leader"), status.leader.map_or_else(|| t!("status-nobody"), of_term)]);
+    let of_term = |leader: verbund_model::NodeId| {
+        t!("status-leader-value", node = leader.to_string(), term = status.term)
+    };
+    table
+        .row(vec![t!("status-leader"), status.leader.map_or_else(|| t!("status-nobody"), of_term)]);
     let applied = match status.age_ms {
         Some(ms) => t!("status-applied-value", index = status.applied, age = age(ms)),
         None => t!("status-applied-unknown", index = status.applied),
@@ -179,7 +209,11 @@ fn nodes(status: &Status) -> Table {
     for site in &status.sites {
         if site.nodes.is_empty() {
             let none = || "-".to_owned();
-            let part = if site.standing.is_member() { none() } else { standing(&serde_json::json!(site.standing)) };
+            let part = if site.standing.is_member() {
+                none()
+            } else {
+                standing(&serde_json::json!(site.standing))
+            };
             let (name, land, organisation) =
                 (site.site.to_string(), site.land.to_string(), site.organisation.to_string());
             table.row(vec![name, land, organisation, none(), part, none(), none()]);
@@ -222,21 +256,36 @@ mod tests {
     fn healthy_status_lists_pending_decisions() {
         let status = status();
         assert_eq!(judged(&status), Exit::Ok);
-        let waits = |name: &str| Waits { text: name.to_owned(), command: "x".to_owned(), ..Waits::default() };
+        let waits = |name: &str| Waits {
+            text: name.to_owned(),
+            command: "x".to_owned(),
+            ..Waits::default()
+        };
         let proposals = (0..7).map(|number| waits(&format!("proposal {number}"))).collect();
         let (sites, exceptions) = (vec![waits("ost")], vec![waits("near")]);
         let waiting = Waiting { sites, proposals, exceptions, ..Waiting::default() };
         let text = screen(&status, &[], &waiting, Paint::new(false));
         let lines: Vec<&str> = text.lines().collect();
         assert_eq!(lines[0], "Everything is all right.");
-        assert!(text.contains("dvc (abababababab)") && text.contains("512 GiB / 1024 GiB"), "{text}");
         assert!(
-            lines.iter().any(|line| line.starts_with(&t!("status-admission")) && line.ends_with("ost: x")),
+            text.contains("dvc (abababababab)") && text.contains("512 GiB / 1024 GiB"),
             "{text}"
         );
-        assert!(text.contains("proposal 4") && text.contains(&t!("status-proposals-more", count = 2_usize)), "{text}");
         assert!(
-            lines.iter().any(|line| line.starts_with(&t!("status-exception")) && line.ends_with("near: x")),
+            lines
+                .iter()
+                .any(|line| line.starts_with(&t!("status-admission")) && line.ends_with("ost: x")),
+            "{text}"
+        );
+        assert!(
+            text.contains("proposal 4")
+                && text.contains(&t!("status-proposals-more", count = 2_usize)),
+            "{text}"
+        );
+        assert!(
+            lines
+                .iter()
+                .any(|line| line.starts_with(&t!("status-exception")) && line.ends_with("near: x")),
             "{text}"
         );
         assert!(lines.iter().any(|line| line.starts_with("sued  DE-BY  akdb")), "{text}");
@@ -245,10 +294,13 @@ mod tests {
     #[test]
     fn german_quorum_text_has_correct_plurals() {
         let said = |spare: u32| {
-            let numbers = [("reachable", 3_u32.into()), ("voters", 3_u32.into()), ("spare", spare.into())];
+            let numbers =
+                [("reachable", 3_u32.into()), ("voters", 3_u32.into()), ("spare", spare.into())];
             verbund_texts::text_in(Lang::De, "status-quorum-value", &numbers)
         };
-        assert!(said(0).ends_with("keiner darf ausfallen") && said(1).ends_with("einer darf ausfallen"));
+        assert!(
+            said(0).ends_with("keiner darf ausfallen") && said(1).ends_with("einer darf ausfallen")
+        );
         assert!(said(2).ends_with("2 dürfen ausfallen"), "{}", said(2));
     }
 
@@ -256,7 +308,12 @@ mod tests {
     fn notes_are_shown_without_a_warning() {
         let mut status = status();
         let message = verbund_texts::Localised::new("vier Organisationen", "four organisations");
-        status.notes.push(Notice { name: "even-organisations".to_owned(), since: 1, subject: None, message });
+        status.notes.push(Notice {
+            name: "even-organisations".to_owned(),
+            since: 1,
+            subject: None,
+            message,
+        });
         assert_eq!(judged(&status), Exit::Ok);
         let text = screen(&status, &[], &Waiting::default(), Paint::new(false));
         assert!(text.lines().nth(1).unwrap().contains("four organisations"), "{text}");
@@ -265,16 +322,37 @@ mod tests {
     #[test]
     fn lost_quorum_is_reported_once_with_missing_nodes() {
         let mut status = status();
-        (status.quorum.held, status.quorum.reachable, status.quorum.spare, status.leader) = (false, 1, 0, None);
-        (status.sites[1].nodes[0].connected, status.sites[1].nodes[0].last_seen_ms) = (false, Some(60_000));
+        (status.quorum.held, status.quorum.reachable, status.quorum.spare, status.leader) =
+            (false, 1, 0, None);
+        (status.sites[1].nodes[0].connected, status.sites[1].nodes[0].last_seen_ms) =
+            (false, Some(60_000));
         let words = verbund_texts::Localised::new("Kein Leader", "no leader");
-        status.warnings.push(Notice { name: "no-leader".to_owned(), since: 1, subject: None, message: words });
+        status.warnings.push(Notice {
+            name: "no-leader".to_owned(),
+            since: 1,
+            subject: None,
+            message: words,
+        });
         let told = issues(&status, 1_000_000);
         assert_eq!(told.len(), 2, "{told:?}");
-        assert!(told[0].bad && told[0].text.contains("1 ") && told[1].text.contains("0.2"), "{told:?}");
-        assert!(!told[1].text.contains("node replace"), "no node can be replaced without a quorum: {told:?}");
+        assert!(
+            told[0].bad && told[0].text.contains("1 ") && told[1].text.contains("0.2"),
+            "{told:?}"
+        );
+        assert!(
+            !told[1].text.contains("node replace"),
+            "no node can be replaced without a quorum: {told:?}"
+        );
         let text = screen(&status, &told, &Waiting::default(), Paint::new(false));
-        assert!(text.contains(&t!("status-quorum-lost", reachable = 1_u32, voters = 3_u32, needed = 2_u32)), "{text}");
+        assert!(
+            text.contains(&t!(
+                "status-quorum-lost",
+                reachable = 1_u32,
+                voters = 3_u32,
+                needed = 2_u32
+            )),
+            "{text}"
+        );
         // If enough voters can be reached, the missing leader is reported instead.
         status.quorum.reachable = 3;
         let told = issues(&status, 1_000_000);
@@ -288,7 +366,10 @@ mod tests {
         status.sites[1].nodes.clear();
         assert_eq!(judged(&status), Exit::Warnings);
         let told = issues(&status, 1_000_000);
-        assert!(told.iter().any(|f| f.text.contains("sued") && f.text.contains("verbund node add")), "{told:?}");
+        assert!(
+            told.iter().any(|f| f.text.contains("sued") && f.text.contains("verbund node add")),
+            "{told:?}"
+        );
         // If the site has returned under another name, excluding the old one ends the warning.
         assert!(told.iter().any(|f| f.text.contains("verbund exclude site sued")), "{told:?}");
         let mut excluded = status.clone();

@@ -87,7 +87,12 @@ pub fn shown(
 }
 
 /// Returns the coordinators as a table, and a summary, for a page.
-pub fn tables(coordinators: &Coordinators, own: KeyId, names: &CoordinatorNames, now: Millis) -> (Table, String) {
+pub fn tables(
+    coordinators: &Coordinators,
+    own: KeyId,
+    names: &CoordinatorNames,
+    now: Millis,
+) -> (Table, String) {
     let shown = shown(coordinators, (&[], Some(own)), names, now);
     (table(&shown), sum(&shown))
 }
@@ -99,26 +104,45 @@ pub fn sum(shown: &Shown) -> String {
 
 pub fn table(shown: &Shown) -> Table {
     let (number, key, name) = (t!("column-number"), t!("column-key"), t!("column-name"));
-    let heads = vec![number, name, key, t!("column-proven"), t!("column-until"), t!("column-standing")];
+    let heads =
+        vec![number, name, key, t!("column-proven"), t!("column-until"), t!("column-standing")];
     let mut table = Table::new(heads);
-    for (number, ShownCoordinator { life, standing, display_name, is_own, .. }) in (1..).zip(&shown.coordinators) {
+    for (number, ShownCoordinator { life, standing, display_name, is_own, .. }) in
+        (1..).zip(&shown.coordinators)
+    {
         let word = match standing {
             Standing::Lives => Cell::marked(Tone::Good, t!("coordinator-lives")),
             Standing::Expires => Cell::marked(Tone::Warning, t!("coordinator-expires")),
-            Standing::Lapsed => Cell::marked(Tone::Bad, t!("coordinator-lapsed", until = local(life.leaves))),
+            Standing::Lapsed => {
+                Cell::marked(Tone::Bad, t!("coordinator-lapsed", until = local(life.leaves)))
+            }
         };
         let number: u64 = number;
         let name = display_name.clone().unwrap_or_else(|| "-".to_owned());
         let (key, proven, expires) = (life.key.0.short(), local(life.proven), local(life.expires));
-        let number = if *is_own { t!("coordinator-own", number = number) } else { number.to_string() };
-        table.row(vec![number.into(), name.into(), key.into(), proven.into(), expires.into(), word]);
+        let number =
+            if *is_own { t!("coordinator-own", number = number) } else { number.to_string() };
+        table.row(vec![
+            number.into(),
+            name.into(),
+            key.into(),
+            proven.into(),
+            expires.into(),
+            word,
+        ]);
     }
     table
 }
 
-/// Returns a table of all current and future coordinators, and what changes for each key. It shows the beginning of each
-/// fingerprint, as `verbund get coordinators` and `verbund keys new` do, so that people can compare them.
-pub fn compare(now: &CoordinatorSet, names: &CoordinatorNames, next: &[PublicKey], threshold: u32) -> String {
+/// Returns a table of all current and future coordinators, and what changes for each key. It shows
+/// the beginning of each fingerprint, as `verbund get coordinators` and `verbund keys new` do, so
+/// that people can compare them.
+pub fn compare(
+    now: &CoordinatorSet,
+    names: &CoordinatorNames,
+    next: &[PublicKey],
+    threshold: u32,
+) -> String {
     let (table, rule) = comparison(now, names, next, threshold);
     format!("{}{rule}\n", table.render())
 }
@@ -130,8 +154,11 @@ pub fn comparison(
     next: &[PublicKey],
     threshold: u32,
 ) -> (Table, String) {
-    let name = |key| names.get(&key_id(key)).map_or_else(|| "-".to_owned(), |named| named.display_name.clone());
-    let heads = vec![t!("column-number"), t!("column-name"), t!("column-key"), t!("coordinator-becomes")];
+    let name = |key| {
+        names.get(&key_id(key)).map_or_else(|| "-".to_owned(), |named| named.display_name.clone())
+    };
+    let heads =
+        vec![t!("column-number"), t!("column-name"), t!("column-key"), t!("coordinator-becomes")];
     let mut table = Table::new(heads);
     let mut come = next.iter().filter(|key| !now.keys.contains(key));
     for (number, old) in (1_usize..).zip(&now.keys) {
@@ -147,8 +174,13 @@ pub fn comparison(
     for new in come {
         table.row(vec!["+".to_owned(), name(new), fingerprint(new), t!("coordinator-comes")]);
     }
-    let (before, after) = (t!("appoint-set-size", m = now.threshold, n = now.keys.len()), next.len());
-    let rule = t!("coordinator-rule", before = before, after = t!("appoint-set-size", m = threshold, n = after));
+    let (before, after) =
+        (t!("appoint-set-size", m = now.threshold, n = now.keys.len()), next.len());
+    let rule = t!(
+        "coordinator-rule",
+        before = before,
+        after = t!("appoint-set-size", m = threshold, n = after)
+    );
     (table, rule)
 }
 
@@ -165,12 +197,21 @@ mod tests {
         let keys = [key(), key(), key(), key()];
         let now = CoordinatorSet { version: 1, keys: keys[..3].to_vec(), threshold: 2 };
         let lines = |next: &[PublicKey]| -> Vec<String> {
-            compare(&now, &CoordinatorNames::default(), next, 2).lines().map(str::to_owned).collect()
+            compare(&now, &CoordinatorNames::default(), next, 2)
+                .lines()
+                .map(str::to_owned)
+                .collect()
         };
         let replaced = lines(&[keys[0].clone(), keys[3].clone(), keys[2].clone()]);
-        assert!(replaced[1].ends_with(&t!("coordinator-stays")) && replaced[3].ends_with(&t!("coordinator-stays")));
+        assert!(
+            replaced[1].ends_with(&t!("coordinator-stays"))
+                && replaced[3].ends_with(&t!("coordinator-stays"))
+        );
         assert!(replaced[2].contains(&fingerprint(&keys[1])), "{replaced:?}");
-        assert!(replaced[2].ends_with(&t!("coordinator-replaced", key = fingerprint(&keys[3]))), "{replaced:?}");
+        assert!(
+            replaced[2].ends_with(&t!("coordinator-replaced", key = fingerprint(&keys[3]))),
+            "{replaced:?}"
+        );
         let fewer = lines(&keys[..2]);
         assert!(fewer[3].ends_with(&t!("coordinator-goes")), "{fewer:?}");
         let more = lines(&keys);

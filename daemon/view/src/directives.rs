@@ -19,7 +19,11 @@ use verbund_texts::{groups, listed, local, t};
 use crate::Table;
 
 /// Returns everything about a directive that matters, and who has signed it.
-pub fn directive(directive: &Directive, signed: &SignedDirective, names: &CoordinatorNames) -> String {
+pub fn directive(
+    directive: &Directive,
+    signed: &SignedDirective,
+    names: &CoordinatorNames,
+) -> String {
     facts(directive, signed, names).render()
 }
 
@@ -32,19 +36,31 @@ pub fn facts(directive: &Directive, signed: &SignedDirective, names: &Coordinato
     row(t!("column-federation"), directive.federation.0.short());
     row(t!("column-number"), directive.number.to_string());
     row(t!("column-predecessor"), directive.predecessor.short());
-    row(t!("column-coordinators"), t!("directive-set", version = directive.coordinator_set_version));
+    row(
+        t!("column-coordinators"),
+        t!("directive-set", version = directive.coordinator_set_version),
+    );
     row(t!("column-prepared"), local(directive.issued));
     let accepts = directive.accept_quorum_loss;
-    row(t!("column-quorum"), if accepts { t!("directive-accepts") } else { t!("directive-accepts-not") });
+    row(
+        t!("column-quorum"),
+        if accepts { t!("directive-accepts") } else { t!("directive-accepts-not") },
+    );
     if let Some(recovery) = directive.order.recovery() {
         recovers(recovery, directive.generation, &mut row);
     }
     for site in directive.order.sites() {
         let nodes: Vec<String> = site.nodes.iter().map(ToString::to_string).collect();
-        let text = t!("directive-site", site = site.site.to_string(), nodes = nodes.join(", "), keys = site.keys.len());
+        let text = t!(
+            "directive-site",
+            site = site.site.to_string(),
+            nodes = nodes.join(", "),
+            keys = site.keys.len()
+        );
         row(t!("column-site"), text);
     }
-    let organisations: Vec<String> = directive.order.organisations().iter().map(ToString::to_string).collect();
+    let organisations: Vec<String> =
+        directive.order.organisations().iter().map(ToString::to_string).collect();
     if !organisations.is_empty() {
         row(t!("column-organisation"), organisations.join(", "));
         row(t!("column-keys"), t!("directive-keys", count = directive.order.keys().len()));
@@ -52,7 +68,10 @@ pub fn facts(directive: &Directive, signed: &SignedDirective, names: &Coordinato
     for signature in &signed.signatures {
         let key = groups(&signature.key.0.to_string());
         let named = names.get(&signature.key).map(|named| named.display_name.as_str());
-        row(t!("column-signature"), named.map_or_else(|| key.clone(), |name| format!("{name}: {key}")));
+        row(
+            t!("column-signature"),
+            named.map_or_else(|| key.clone(), |name| format!("{name}: {key}")),
+        );
     }
     row(t!("column-hash"), groups(&Directive::hash_of(signed).to_string()));
     table
@@ -60,11 +79,15 @@ pub fn facts(directive: &Directive, signed: &SignedDirective, names: &Coordinato
 
 /// Adds the basis of a recovery, so that those who sign it see what may be lost.
 fn recovers(recovery: &Recovery, generation: u32, row: &mut dyn FnMut(String, String)) {
-    row(t!("column-generation"), t!("recover-generation", from = generation, to = generation.saturating_add(1)));
+    row(
+        t!("column-generation"),
+        t!("recover-generation", from = generation, to = generation.saturating_add(1)),
+    );
     let Some(survivor) = recovery.survivors_end() else { return };
     for signed in &recovery.ends {
         let end = &signed.end;
-        let label = if end.node == survivor.node { t!("column-survivor") } else { t!("column-answered") };
+        let label =
+            if end.node == survivor.node { t!("column-survivor") } else { t!("column-answered") };
         let (site, node) = (end.site.to_string(), end.node.to_string());
         row(label, t!("recover-end", site = site, node = node, index = end.index, term = end.term));
     }
@@ -186,8 +209,12 @@ pub fn owner((organisation, people): (&OrgName, &BTreeSet<UserId>)) -> String {
 
 /// Returns where each workload would move.
 pub fn workloads(moved: &[Moved]) -> Table {
-    let mut table =
-        Table::new(vec![t!("column-workload"), t!("column-from"), t!("column-to"), t!("column-protection")]);
+    let mut table = Table::new(vec![
+        t!("column-workload"),
+        t!("column-from"),
+        t!("column-to"),
+        t!("column-protection"),
+    ]);
     for one in moved {
         let protection = phrase(&one.protection.to_phrase());
         table.row(vec![one.workload.to_string(), comes_from(one), goes_to(one), protection]);
@@ -218,7 +245,8 @@ pub fn goes_to(one: &Moved) -> String {
 /// Returns the tasks that remain after an exclusion. Without its impact, the text is general.
 pub fn still_to_do(impact: Option<&Impact>, unchanged: &Unchanged) -> Vec<String> {
     let Some(impact) = impact else { return vec![t!("directive-to-do")] };
-    let unprotected = |one: &&Moved| matches!(one.protection, Protection::Time | Protection::Confirmation);
+    let unprotected =
+        |one: &&Moved| matches!(one.protection, Protection::Time | Protection::Confirmation);
     let active: Vec<&Moved> = impact.workloads.iter().filter(|one| one.active).collect();
     let endangered: Vec<String> =
         active.iter().copied().filter(unprotected).map(|one| one.workload.to_string()).collect();
@@ -235,7 +263,12 @@ pub fn still_to_do(impact: Option<&Impact>, unchanged: &Unchanged) -> Vec<String
     if !impact.findings.is_empty() {
         all.push(t!("directive-to-do-findings", findings = listed(&impact.findings)));
     }
-    all.extend(unchanged.owners.keys().map(|name| t!("directive-owner-stays", organisation = name.to_string())));
+    all.extend(
+        unchanged
+            .owners
+            .keys()
+            .map(|name| t!("directive-owner-stays", organisation = name.to_string())),
+    );
     all
 }
 
@@ -285,7 +318,8 @@ mod tests {
             accept_quorum_loss: true,
         };
         let signature = DirectiveSignature { key: KeyId(Hash([9; 32])), signature: Der(vec![1]) };
-        let signed = SignedDirective { payload: Der(drawn.to_payload()), signatures: vec![signature] };
+        let signed =
+            SignedDirective { payload: Der(drawn.to_payload()), signatures: vec![signature] };
         assert_eq!(parse(&signed).unwrap(), drawn);
         let text = directive(&drawn, &signed, &CoordinatorNames::default());
         for part in ["ost", "0.3", "the keys were copied", "0909 0909", &t!("directive-accepts")] {
@@ -317,17 +351,36 @@ mod tests {
         for part in ["2 of 3", "o.u", "dns", "ost-a", "nord-a"] {
             assert!(shown.contains(part), "{part} is missing: {shown}");
         }
-        assert!(shown.contains(&t!("impact-quorum-lost", left = 2_usize, now = 3_usize, needed = 2_u32)), "{shown}");
+        assert!(
+            shown.contains(&t!(
+                "impact-quorum-lost",
+                left = 2_usize,
+                now = 3_usize,
+                needed = 2_u32
+            )),
+            "{shown}"
+        );
         let left = |impact: &Impact, unchanged: &Unchanged| still_to_do(Some(impact), unchanged);
         let nothing = Unchanged::default();
-        // Only time or a person protects the data of these workloads from an active copy at the excluded site.
+        // Only time or a person protects the data of these workloads from an active copy at the
+        // excluded site.
         let said = left(&impact_of(&all, true), &nothing);
-        assert_eq!(said, [t!("directive-to-do-workloads", workloads = "c, d"), t!("directive-to-do-off")]);
-        assert!(left(&impact_of(&json!([]), true), &nothing).is_empty(), "no tasks remain if no workload is affected");
+        assert_eq!(
+            said,
+            [t!("directive-to-do-workloads", workloads = "c, d"), t!("directive-to-do-off")]
+        );
+        assert!(
+            left(&impact_of(&json!([]), true), &nothing).is_empty(),
+            "no tasks remain if no workload is affected"
+        );
         assert_eq!(left(&impact_of(&json!([]), true), &unchanged).len(), 1);
         assert_eq!(still_to_do(None, &nothing), [t!("directive-to-do")]);
         let findings = ["wiki-old".parse().unwrap()].into();
-        let known = Impact { secrets: ["kfz.db".to_owned()].into(), findings, ..impact_of(&json!([]), true) };
+        let known = Impact {
+            secrets: ["kfz.db".to_owned()].into(),
+            findings,
+            ..impact_of(&json!([]), true)
+        };
         let said = left(&known, &nothing);
         assert!(said.contains(&t!("directive-to-do-secrets", secrets = "kfz.db")), "{said:?}");
         assert!(said.contains(&t!("directive-to-do-findings", findings = "wiki-old")), "{said:?}");
@@ -354,6 +407,9 @@ mod tests {
         // It runs elsewhere, and only loses its standby.
         let shown = row(json!({ "to": [], "fits": false, "active": false }));
         assert!(!shown.contains(&t!("impact-nowhere")), "{shown}");
-        assert!(shown.contains(&t!("impact-standby-there", clusters = "ost-a")), "only a standby is on ost-a: {shown}");
+        assert!(
+            shown.contains(&t!("impact-standby-there", clusters = "ost-a")),
+            "only a standby is on ost-a: {shown}"
+        );
     }
 }

@@ -13,7 +13,11 @@ pub fn table(report: &Report) -> Table {
     table.row(vec![t!("drill-ready"), time(report.ready_after)]);
     if let Some(outage) = &report.outage {
         let (ms, reason) = (outage.longest, outage.reason.clone().unwrap_or_default());
-        let told = if outage.over { time(Some(ms)) } else { t!("drill-still-out", ms = ms, reason = reason) };
+        let told = if outage.over {
+            time(Some(ms))
+        } else {
+            t!("drill-still-out", ms = ms, reason = reason)
+        };
         table.row(vec![t!("drill-outage"), told]);
     }
     let verdict = match report.within_rto {

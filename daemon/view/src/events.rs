@@ -9,7 +9,10 @@ use crate::{Cell, Table, Tone};
 
 /// Returns the events in chronological order, or `None` if there are none.
 pub fn table(answers: &Answers<ClusterEvent>) -> Option<Table> {
-    let each = answers.copies.iter().flat_map(|copy| copy.found.iter().flatten().map(move |event| (copy, event)));
+    let each = answers
+        .copies
+        .iter()
+        .flat_map(|copy| copy.found.iter().flatten().map(move |event| (copy, event)));
     let mut all: Vec<_> = each.collect();
     all.sort_by_key(|(_, event)| event.time);
     let mut table = Table::new(vec![
@@ -29,7 +32,9 @@ pub fn row(copy: &CopyFound<ClusterEvent>, event: &ClusterEvent) -> Vec<Cell> {
     // The agent's quota and admission policy keep the pods of a standby from starting.
     let is_expected = copy.role == Some(CopyRole::Standby)
         && event.reason == "FailedCreate"
-        && ["exceeded quota: verbund", "Verbund has fenced"].iter().any(|text| event.message.contains(text));
+        && ["exceeded quota: verbund", "Verbund has fenced"]
+            .iter()
+            .any(|text| event.message.contains(text));
     let reason = if event.warning && !is_expected {
         Cell::marked(Tone::Warning, t!("events-warning", reason = event.reason.as_str()))
     } else {
@@ -60,10 +65,15 @@ mod tests {
                 "message": "exceeded quota: verbund",
             });
             let copy = json!({ "cluster": "ost-1", "site": "ost", "role": role, "found": [event], "failed": null });
-            table(&serde_json::from_value(json!({ "workload": "kfz", "copies": [copy] })).unwrap()).unwrap().render()
+            table(&serde_json::from_value(json!({ "workload": "kfz", "copies": [copy] })).unwrap())
+                .unwrap()
+                .render()
         };
         let warning = t!("events-warning", reason = "FailedCreate");
         assert!(shown("active").contains(&warning));
-        assert!(!shown("standby").contains(&warning) && shown("standby").contains(&t!("events-expected")));
+        assert!(
+            !shown("standby").contains(&warning)
+                && shown("standby").contains(&t!("events-expected"))
+        );
     }
 }

@@ -1,4 +1,5 @@
-//! Statements as CSV in the format FOCUS 1.2, which tools for cloud costs read. It is the same in every language.
+//! Statements as CSV in the format FOCUS 1.2, which tools for cloud costs read. It is the same in
+//! every language.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -32,7 +33,8 @@ const COLUMNS: &[Column] = &[
     ("BillingCurrency", |_| "EUR".to_owned()),
     ("BillingPeriodEnd", |it| time(it.statement.month.end())),
     ("BillingPeriodStart", |it| time(it.statement.month.start())),
-    // A fee for the set-up is not a "Purchase": tools would take it for a prepayment of later charges.
+    // A fee for the set-up is not a "Purchase": tools would take it for a prepayment of later
+    // charges.
     ("ChargeCategory", |_| "Usage".to_owned()),
     ("ChargeClass", |it| it.line.corrects.map(|_| "Correction").unwrap_or_default().to_owned()),
     ("ChargeDescription", |it| {
@@ -60,11 +62,16 @@ const COLUMNS: &[Column] = &[
     ("ResourceName", |it| it.statement.order.to_string()),
     ("ResourceType", |_| "Order".to_owned()),
     ("ServiceCategory", |it| it.category().to_string()),
-    ("ServiceName", |it| it.offer.map_or_else(|| it.statement.entry.to_string(), |offer| as_text(offer.title.clone()))),
+    ("ServiceName", |it| {
+        it.offer
+            .map_or_else(|| it.statement.entry.to_string(), |offer| as_text(offer.title.clone()))
+    }),
     ("ServiceSubcategory", |it| format!("Other ({})", it.category())),
     ("SkuId", |it| format!("{}/{}/{}", it.statement.entry, it.line.plan, it.line.unit)),
     ("SkuMeter", |it| it.line.unit.to_string()),
-    ("SkuPriceId", |it| format!("{}/{}/{}/{}", it.statement.entry, it.line.plan, it.line.unit, it.line.version)),
+    ("SkuPriceId", |it| {
+        format!("{}/{}/{}/{}", it.statement.entry, it.line.plan, it.line.unit, it.line.version)
+    }),
 ];
 
 impl Charge<'_> {
@@ -115,13 +122,18 @@ pub async fn csv(lists: &impl Lists, statements: &[MonthlyStatement]) -> Result<
     let (organisations, mut offers) = (lists.all_typed(Kind::Organisation).await?, BTreeMap::new());
     let mut out = csv::Writer::from_writer(Vec::new());
     out.write_record(COLUMNS.iter().map(|(name, _)| name))?;
-    for (statement, line) in statements.iter().flat_map(|one| one.lines.iter().map(move |line| (one, line))) {
+    for (statement, line) in
+        statements.iter().flat_map(|one| one.lines.iter().map(move |line| (one, line)))
+    {
         let key = (&statement.entry, &line.version);
         let offer = match offers.entry(key) {
             std::collections::btree_map::Entry::Occupied(known) => known.into_mut(),
-            std::collections::btree_map::Entry::Vacant(place) => place.insert(offer(lists, statement, line).await?),
+            std::collections::btree_map::Entry::Vacant(place) => {
+                place.insert(offer(lists, statement, line).await?)
+            }
         };
-        let charge = Charge { statement, line, offer: offer.as_deref(), organisations: &organisations };
+        let charge =
+            Charge { statement, line, offer: offer.as_deref(), organisations: &organisations };
         out.write_record(COLUMNS.iter().map(|(_, cell)| cell(&charge)))?;
     }
     Ok(out.into_inner().map_err(csv::IntoInnerError::into_error)?)

@@ -6,7 +6,9 @@ use jiff::Timestamp;
 use serde_json::Value;
 use verbund_client::from_resource;
 use verbund_model::catalogue::Decimal;
-use verbund_model::resource::{Action, Address, CopyRole, DirectiveAction, KeyOwner, PlacedCopy, Waiting};
+use verbund_model::resource::{
+    Action, Address, CopyRole, DirectiveAction, KeyOwner, PlacedCopy, Waiting,
+};
 use verbund_model::view::{Kind, Metadata, Resource};
 use verbund_operations::members::proposal::act;
 use verbund_operations::services::catalogue::Entry;
@@ -21,8 +23,9 @@ pub fn of_resources<R: Borrow<Resource>>(resources: &[R]) -> Table {
     let resources: Vec<&Resource> = resources.iter().map(Borrow::borrow).collect();
     let kinds: std::collections::BTreeSet<Kind> = resources.iter().map(|r| r.kind).collect();
     // Scripts of earlier releases read the table of drafts, so that one stays as it was.
-    let has_offers =
-        resources.iter().any(|one| one.kind == Kind::CatalogueEntry && one.spec["document"]["plans"].is_array());
+    let has_offers = resources
+        .iter()
+        .any(|one| one.kind == Kind::CatalogueEntry && one.spec["document"]["plans"].is_array());
     let columns: &[Column] = match kinds.first() {
         Some(_) if kinds.len() == 1 && has_offers => OFFER_COLUMNS,
         Some(kind) if kinds.len() == 1 => columns(*kind),
@@ -31,13 +34,18 @@ pub fn of_resources<R: Borrow<Resource>>(resources: &[R]) -> Table {
     let mut heading = vec![if kinds.len() > 1 { t!("column-resource") } else { t!("column-name") }];
     heading.extend(columns.iter().map(|column| (column.heading)()));
     // Offers and orders have a version of their own.
-    let has_metadata =
-        kinds.len() != 1 || !(has_offers || kinds.contains(&Kind::Order) || kinds.contains(&Kind::CatalogueVersion));
-    heading.extend([t!("column-version"), t!("column-changed")].into_iter().filter(|_| has_metadata));
+    let has_metadata = kinds.len() != 1
+        || !(has_offers || kinds.contains(&Kind::Order) || kinds.contains(&Kind::CatalogueVersion));
+    heading
+        .extend([t!("column-version"), t!("column-changed")].into_iter().filter(|_| has_metadata));
     let mut table = Table::new(heading);
     for resource in resources {
         let name = resource.metadata.name.clone();
-        let text = if kinds.len() > 1 { format!("{}/{name}", resource.kind.plural()) } else { name.clone() };
+        let text = if kinds.len() > 1 {
+            format!("{}/{name}", resource.kind.plural())
+        } else {
+            name.clone()
+        };
         let mut row = vec![Cell { text, tone: None, resource: Some((resource.kind, name)) }];
         row.extend(columns.iter().map(|column| column.cell(resource).into()));
         if has_metadata {
@@ -65,7 +73,10 @@ impl Column {
         }
         let value = match self.pointer.strip_prefix("/spec") {
             Some(below) => resource.spec.pointer(below),
-            None => self.pointer.strip_prefix("/status").and_then(|below| resource.status.pointer(below)),
+            None => self
+                .pointer
+                .strip_prefix("/status")
+                .and_then(|below| resource.status.pointer(below)),
         };
         value.map_or_else(|| "-".to_owned(), self.show)
     }
@@ -91,7 +102,10 @@ fn addresses(value: &Value) -> String {
 /// Formats the addresses of a cluster: `internet=192.0.2.1,ndb=10.0.0.1`.
 fn by_network(value: &Value) -> String {
     let each = value.as_object().into_iter().flatten().flat_map(|(network, all)| {
-        all.as_array().into_iter().flatten().map(move |address| Value::from(format!("{network}={}", text(address))))
+        all.as_array()
+            .into_iter()
+            .flatten()
+            .map(move |address| Value::from(format!("{network}={}", text(address))))
     });
     text(&each.collect())
 }
@@ -103,7 +117,8 @@ fn replica(value: &Value) -> String {
 
 fn lag(value: &Value) -> String {
     let now = verbund_client::now();
-    serde_json::from_value(value.clone()).map_or_else(|_| text(value), |lag| database::lag(lag, now))
+    serde_json::from_value(value.clone())
+        .map_or_else(|_| text(value), |lag| database::lag(lag, now))
 }
 
 fn count(value: &Value) -> String {
@@ -131,8 +146,10 @@ fn action(value: &Value) -> String {
 
 /// Returns the clusters with copies of a workload, except standbys.
 fn copies(placement: &Resource) -> String {
-    let copies = serde_json::from_value::<Vec<PlacedCopy>>(placement.status["copies"].clone()).unwrap_or_default();
-    let (shown, silences) = (copies.iter().filter(|copy| copy.role != CopyRole::Standby), Silences::noted(placement));
+    let copies = serde_json::from_value::<Vec<PlacedCopy>>(placement.status["copies"].clone())
+        .unwrap_or_default();
+    let (shown, silences) =
+        (copies.iter().filter(|copy| copy.role != CopyRole::Standby), Silences::noted(placement));
     listed(shown.map(|copy| match (copy.role, silences.of_cluster(&copy.cluster)) {
         (CopyRole::Stopping, _) => format!("{} ({})", copy.cluster, t!("copy-stopping")),
         (_, None) if !silences.lacks_lease(copy) => copy.cluster.to_string(),
@@ -140,11 +157,14 @@ fn copies(placement: &Resource) -> String {
     }))
 }
 
-/// Returns what a directive orders, with a remark if the log has not recorded it. Only such a directive has the field.
+/// Returns what a directive orders, with a remark if the log has not recorded it. Only such a
+/// directive has the field.
 fn directive_order(directive: &Resource) -> String {
     let ordered = order(&directive.spec["order"]);
     match directive.status["recorded"].as_bool() {
-        Some(false) => format!("{ordered} ({})", verbund_operations::members::directive::state(false)),
+        Some(false) => {
+            format!("{ordered} ({})", verbund_operations::members::directive::state(false))
+        }
         _ => ordered,
     }
 }
@@ -167,7 +187,10 @@ fn heard_standing(resource: &Resource) -> String {
 /// Describes what a placement waits for.
 fn waiting(value: &Value) -> String {
     let known = serde_json::from_value::<Option<Waiting>>(value.clone()).ok();
-    known.map_or_else(|| text(value), |waiting| waiting.as_ref().map_or_else(|| "-".to_owned(), placing::waiting))
+    known.map_or_else(
+        || text(value),
+        |waiting| waiting.as_ref().map_or_else(|| "-".to_owned(), placing::waiting),
+    )
 }
 
 /// Returns why something was refused, or `-`.
@@ -177,7 +200,8 @@ fn reason(value: &Value) -> String {
 
 /// Returns the names of an object's fields.
 fn fields(value: &Value) -> String {
-    let names = value.as_object().map(|fields| fields.keys().cloned().collect::<Vec<_>>().join(","));
+    let names =
+        value.as_object().map(|fields| fields.keys().cloned().collect::<Vec<_>>().join(","));
     names.filter(|names| !names.is_empty()).unwrap_or_else(|| "-".to_owned())
 }
 
@@ -190,7 +214,9 @@ fn one(value: &Value) -> String {
 /// Describes whom a directive excludes.
 fn order(value: &Value) -> String {
     match serde_json::from_value::<DirectiveAction>(value.clone()) {
-        Ok(DirectiveAction::ExcludeSite { site, .. }) => t!("order-exclude-site", site = site.to_string()),
+        Ok(DirectiveAction::ExcludeSite { site, .. }) => {
+            t!("order-exclude-site", site = site.to_string())
+        }
         Ok(DirectiveAction::ExcludeOrganisation { organisation, .. }) => {
             t!("order-exclude-organisation", organisation = organisation.to_string())
         }
@@ -230,7 +256,10 @@ fn happened(value: &Value) -> String {
 
 /// Returns true for a time in the past, and false for a value that is not a time.
 fn is_past(value: &Value) -> bool {
-    value.as_str().and_then(|text| text.parse().ok()).is_some_and(|time: Timestamp| time < Timestamp::now())
+    value
+        .as_str()
+        .and_then(|text| text.parse().ok())
+        .is_some_and(|time: Timestamp| time < Timestamp::now())
 }
 
 /// Returns the end of evidence, and whether it has expired.
@@ -246,8 +275,8 @@ fn yes(value: &Value) -> String {
     }
 }
 
-/// Returns true if a site can still join with an invitation. When an invitation expires, the state does not change, so this
-/// checks the time.
+/// Returns true if a site can still join with an invitation. When an invitation expires, the state
+/// does not change, so this checks the time.
 pub fn is_open_invitation(resource: &Resource) -> bool {
     !is_past(&resource.spec["expires"])
         && resource.status.pointer("/used/state").and_then(Value::as_str) == Some("open")
@@ -265,7 +294,8 @@ fn invitation(resource: &Resource) -> String {
 }
 
 fn order_state(order: &Resource) -> String {
-    from_resource(order).map_or_else(|_| text(&order.status["state"]), |order| crate::orders::state(&order))
+    from_resource(order)
+        .map_or_else(|_| text(&order.status["state"]), |order| crate::orders::state(&order))
 }
 
 fn availability(statement: &Resource) -> String {
@@ -279,7 +309,10 @@ fn entry_title(entry: &Resource) -> String {
 
 fn entry_state(entry: &Resource) -> String {
     let offer = from_resource(entry).ok().and_then(|entry: Entry| entry.offer);
-    offer.map_or_else(|| t!("page-draft"), |offer| crate::offers::life_cycle(offer.life_cycle(verbund_client::now())))
+    offer.map_or_else(
+        || t!("page-draft"),
+        |offer| crate::offers::life_cycle(offer.life_cycle(verbund_client::now())),
+    )
 }
 
 fn decimal(value: &Value, show: fn(Decimal) -> String) -> String {
@@ -331,9 +364,10 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-role": "/spec/role"),
             column!("column-sites": "/spec/sites"),
         ],
-        Kind::Key => {
-            &[column!("column-owner": "/spec/owner", owner), column!("column-revoked": "/status/revoked", yes)]
-        }
+        Kind::Key => &[
+            column!("column-owner": "/spec/owner", owner),
+            column!("column-revoked": "/status/revoked", yes),
+        ],
         Kind::Invitation => &[
             column!("column-site": "/spec/site"),
             column!("column-organisation": "/spec/organisation"),
@@ -353,9 +387,10 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-done": "/status/done", yes),
         ],
         Kind::Policy => &[],
-        Kind::CatalogueEntry => {
-            &[column!("column-organisation": "/spec/organisation"), column!("column-schema": "/spec/schemaVersion")]
-        }
+        Kind::CatalogueEntry => &[
+            column!("column-organisation": "/spec/organisation"),
+            column!("column-schema": "/spec/schemaVersion"),
+        ],
         Kind::Cluster => &[
             column!("column-site": "/spec/site"),
             column!("column-zone": "/spec/zone"),
@@ -369,20 +404,27 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-priority": "/spec/priority"),
             column!("column-runs", runs),
         ],
-        Kind::Placement => &[column!("column-runs", copies), column!("column-waiting": "/status/waiting", waiting)],
+        Kind::Placement => {
+            &[column!("column-runs", copies), column!("column-waiting": "/status/waiting", waiting)]
+        }
         Kind::Evidence => &[
             column!("column-subject": "/spec/subject", one),
             column!("column-kind": "/spec/kind"),
             column!("column-issuer": "/spec/issuer"),
             column!("column-until": "/spec/validUntil", valid_until),
         ],
-        Kind::Lease => {
-            &[column!("column-generation": "/status/generation"), column!("column-open": "/status/open", yes)]
-        }
-        Kind::Presence => &[column!("column-number": "/status/number"), column!("column-lost": "/status/lost", yes)],
-        Kind::Verdict => {
-            &[column!("column-finding": "/spec/finding"), column!("column-remaining": "/status/remaining", count)]
-        }
+        Kind::Lease => &[
+            column!("column-generation": "/status/generation"),
+            column!("column-open": "/status/open", yes),
+        ],
+        Kind::Presence => &[
+            column!("column-number": "/status/number"),
+            column!("column-lost": "/status/lost", yes),
+        ],
+        Kind::Verdict => &[
+            column!("column-finding": "/spec/finding"),
+            column!("column-remaining": "/status/remaining", count),
+        ],
         Kind::Change => &[
             column!("column-workload": "/spec/workload"),
             column!("column-kind": "/status/kind", kind_of_change),
@@ -400,7 +442,9 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-until": "/spec/until", time),
             column!("column-approvals": "/status/approvals", count),
         ],
-        Kind::Consent => &[column!("column-customer": "/spec/customer"), column!("column-sites": "/spec/sites")],
+        Kind::Consent => {
+            &[column!("column-customer": "/spec/customer"), column!("column-sites": "/spec/sites")]
+        }
         Kind::LicenceVeto => &[column!("column-reason": "/spec/reason")],
         Kind::Finding => &[
             column!("column-site": "/spec/site"),
@@ -425,9 +469,10 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-organisation": "/spec/organisation"),
             column!("column-contact": "/spec/contact"),
         ],
-        Kind::EvidenceReview => {
-            &[column!("column-accepted": "/spec/accepted", yes), column!("column-reason": "/spec/reason")]
-        }
+        Kind::EvidenceReview => &[
+            column!("column-accepted": "/spec/accepted", yes),
+            column!("column-reason": "/spec/reason"),
+        ],
         Kind::Secret => &[
             column!("column-revision": "/spec/revision"),
             column!("column-keys": "/spec/keys"),
@@ -449,9 +494,10 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-standby": "/status/standby"),
             column!("column-state": "/status/state", replica),
         ],
-        Kind::DatabaseCheck => {
-            &[column!("column-standby": "/status/standby"), column!("column-lag": "/status/lag", lag)]
-        }
+        Kind::DatabaseCheck => &[
+            column!("column-standby": "/status/standby"),
+            column!("column-lag": "/status/lag", lag),
+        ],
         Kind::Zone => &[
             column!("column-organisations": "/spec/organisations"),
             column!("column-zone-network": "/spec/network"),
@@ -483,10 +529,15 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-closed": "/status/closed", yes),
         ],
         Kind::SealingKey => &[column!("column-key": "/spec/key")],
-        Kind::SealedSignature => &[column!("column-proposal": "/spec/draft"), column!("column-signer": "/spec/signer")],
-        Kind::Directive => &[column!("column-number": "/spec/number"), column!("column-order", directive_order)],
-        Kind::Timings => {
-            &[column!("column-lease": "/spec/timings/lease"), column!("column-margin": "/spec/timings/margin")]
+        Kind::SealedSignature => {
+            &[column!("column-proposal": "/spec/draft"), column!("column-signer": "/spec/signer")]
         }
+        Kind::Directive => {
+            &[column!("column-number": "/spec/number"), column!("column-order", directive_order)]
+        }
+        Kind::Timings => &[
+            column!("column-lease": "/spec/timings/lease"),
+            column!("column-margin": "/spec/timings/margin"),
+        ],
     }
 }

@@ -38,6 +38,8 @@ pub fn unit(name: &UnitName) -> String {
 /// Lists the prices of a plan.
 #[must_use]
 pub fn prices(all: &[Price]) -> String {
-    let each = all.iter().map(|price| t!("price-per", euros = euros(price.euros), unit = unit(&price.unit)));
+    let each = all
+        .iter()
+        .map(|price| t!("price-per", euros = euros(price.euros), unit = unit(&price.unit)));
     if all.is_empty() { t!("price-free") } else { each.collect::<Vec<_>>().join("; ") }
 }

@@ -24,7 +24,12 @@ pub fn category(category: Category) -> String {
 
 #[must_use]
 pub fn periods(terms: OrderTerms) -> String {
-    t!("offer-periods", months = terms.minimum_months, notice = terms.notice_days, retention = terms.retention_days)
+    t!(
+        "offer-periods",
+        months = terms.minimum_months,
+        notice = terms.notice_days,
+        retention = terms.retention_days
+    )
 }
 
 fn table(facts: impl IntoIterator<Item = (String, String)>) -> Table {
@@ -36,18 +41,27 @@ fn table(facts: impl IntoIterator<Item = (String, String)>) -> Table {
 /// Returns what the provider says about the service.
 #[must_use]
 pub fn service(offer: &Offer, facts: &Facts) -> Table {
-    let (promises, last) = (&offer.promises, offer.orderable_until.unwrap_or(offer.supported_until));
+    let (promises, last) =
+        (&offer.promises, offer.orderable_until.unwrap_or(offer.supported_until));
     let (from, until, supported) =
         (offer.orderable_from.to_string(), last.to_string(), offer.supported_until.to_string());
     table([
         (t!("page-category"), category(offer.category)),
         (t!("column-version"), format!("{} ({})", offer.version, life_cycle(facts.life_cycle))),
-        (t!("offer-life-cycle"), t!("offer-dates", from = from, until = until, supported = supported)),
+        (
+            t!("offer-life-cycle"),
+            t!("offer-dates", from = from, until = until, supported = supported),
+        ),
         (t!("offer-earlier"), listed(&facts.earlier_versions)),
         (t!("offer-includes"), listed(&offer.includes)),
         (
             t!("offer-promises"),
-            terms::described(promises.zone, promises.schutzbedarf, promises.confidentiality, promises.stage),
+            terms::described(
+                promises.zone,
+                promises.schutzbedarf,
+                promises.confidentiality,
+                promises.stage,
+            ),
         ),
         (t!("offer-networks"), listed(&promises.networks)),
         (t!("offer-promised-evidence"), listed(&promises.evidence)),
@@ -68,14 +82,21 @@ pub fn service_level(offer: &Offer, facts: &Facts) -> Table {
         (t!("offer-hours"), level.hours.clone()),
         (
             t!("offer-incidents"),
-            t!("offer-reaction", reaction = level.reaction_minutes, recovery = level.recovery_minutes),
+            t!(
+                "offer-reaction",
+                reaction = level.reaction_minutes,
+                recovery = level.recovery_minutes
+            ),
         ),
         (t!("offer-promised-availability"), numbers::percent(level.availability)),
         (
             t!("offer-measured-availability"),
             facts.measured_availability.map_or_else(|| t!("offer-unmeasured"), numbers::percent),
         ),
-        (t!("offer-last-drill"), facts.last_drill.as_deref().map_or_else(|| t!("offer-no-drill"), local_of)),
+        (
+            t!("offer-last-drill"),
+            facts.last_drill.as_deref().map_or_else(|| t!("offer-no-drill"), local_of),
+        ),
         (t!("offer-desk"), offer.support.desk.clone()),
         (t!("offer-changes"), offer.support.changes.clone()),
     ])
@@ -87,12 +108,21 @@ pub fn provider(offer: &Offer, facts: &Facts) -> Table {
     let provider = &facts.provider;
     let evidence = provider.evidence.iter().map(|one| {
         let (kind, until) = (one.kind.as_str(), local_of(&one.valid_until));
-        t!("offer-evidence-value", kind = kind, site = one.site.as_str(), issuer = one.issuer.as_str(), until = until)
+        t!(
+            "offer-evidence-value",
+            kind = kind,
+            site = one.site.as_str(),
+            issuer = one.issuer.as_str(),
+            until = until
+        )
     });
     table([
         (t!("page-provider"), format!("{} ({})", provider.display_name, provider.name)),
         (t!("column-contact"), listed(&provider.contact)),
-        (t!("column-sites"), listed(provider.sites.iter().map(|(site, land)| format!("{site} ({land})")))),
+        (
+            t!("column-sites"),
+            listed(provider.sites.iter().map(|(site, land)| format!("{site} ({land})"))),
+        ),
         (t!("offer-evidence"), listed(evidence)),
         (t!("offer-references"), listed(&offer.references)),
         (t!("offer-subcontractors"), listed(&offer.subcontractors)),
@@ -103,13 +133,25 @@ pub fn provider(offer: &Offer, facts: &Facts) -> Table {
 /// Returns a row for each plan.
 #[must_use]
 pub fn plans(offer: &Offer) -> Table {
-    let heading =
-        [t!("column-plan"), t!("page-description"), t!("offer-prices"), t!("offer-parameters"), t!("offer-approval")];
+    let heading = [
+        t!("column-plan"),
+        t!("page-description"),
+        t!("offer-prices"),
+        t!("offer-parameters"),
+        t!("offer-approval"),
+    ];
     let mut table = Table::new(heading.into());
     for plan in &offer.plans {
-        let parameters =
-            plan.parameters.properties.iter().map(|(name, one)| format!("{name} ({})", allowed_values(one)));
-        let approval = if plan.approval == Approval::Manual { t!("offer-manual") } else { t!("offer-automatic") };
+        let parameters = plan
+            .parameters
+            .properties
+            .iter()
+            .map(|(name, one)| format!("{name} ({})", allowed_values(one)));
+        let approval = if plan.approval == Approval::Manual {
+            t!("offer-manual")
+        } else {
+            t!("offer-automatic")
+        };
         table.row(vec![
             plan.name.to_string(),
             plan.summary.clone(),
@@ -129,7 +171,10 @@ mod tests {
     fn every_category_has_a_name() {
         for one in Category::ALL {
             assert!(
-                verbund_texts::exists(&format!("category-{}", one.as_str().to_lowercase().replace(' ', "-"))),
+                verbund_texts::exists(&format!(
+                    "category-{}",
+                    one.as_str().to_lowercase().replace(' ', "-")
+                )),
                 "{one}"
             );
         }

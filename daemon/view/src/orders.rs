@@ -28,7 +28,9 @@ pub fn meaning(order: &Order) -> String {
         OrderState::Failed | OrderState::Closed if order.provider_excluded => {
             t!("order-means-ended-orphaned", provider = provider)
         }
-        OrderState::Active | OrderState::Ending if order.provider_excluded && order.serves(verbund_client::now()) => {
+        OrderState::Active | OrderState::Ending
+            if order.provider_excluded && order.serves(verbund_client::now()) =>
+        {
             t!("order-means-orphaned", provider = provider)
         }
         OrderState::Ending | OrderState::Retained if order.activated.is_none() => {
@@ -50,13 +52,18 @@ pub fn meaning(order: &Order) -> String {
 #[must_use]
 pub fn facts(order: &Order) -> Table {
     let plan = |plan: &str, version: String| t!("order-plan-value", plan = plan, version = version);
-    let drill = order.drill.map(|drill| format!("{} ({})", local(drill.at), age(u64::from(drill.seconds) * 1000)));
+    let drill = order
+        .drill
+        .map(|drill| format!("{} ({})", local(drill.at), age(u64::from(drill.seconds) * 1000)));
     let all = [
         (t!("column-entry"), Some(order.entry.to_string())),
         (t!("column-plan"), Some(plan(order.plan.as_str(), order.version.to_string()))),
         (
             t!("order-wanted"),
-            order.wanted.as_ref().map(|wanted| plan(wanted.plan.as_str(), wanted.version.to_string())),
+            order
+                .wanted
+                .as_ref()
+                .map(|wanted| plan(wanted.plan.as_str(), wanted.version.to_string())),
         ),
         (t!("page-provider"), Some(order.provider.to_string())),
         (t!("column-customer"), Some(order.customer.to_string())),
@@ -66,11 +73,18 @@ pub fn facts(order: &Order) -> Table {
         (t!("order-reason"), order.reason.as_ref().map(|reason| reason.replace('\n', " "))),
         (
             t!("order-consent"),
-            Some(if order.consent.is_empty() { t!("order-all-sites") } else { listed(&order.consent) }),
+            Some(if order.consent.is_empty() {
+                t!("order-all-sites")
+            } else {
+                listed(&order.consent)
+            }),
         ),
         (
             t!("order-export"),
-            order.export.as_ref().map(|export| format!("{} (SHA-256 {})", local(export.at), export.digest)),
+            order
+                .export
+                .as_ref()
+                .map(|export| format!("{} (SHA-256 {})", local(export.at), export.digest)),
         ),
         (t!("offer-last-drill"), drill),
     ];
@@ -79,7 +93,9 @@ pub fn facts(order: &Order) -> Table {
 
 fn present(all: impl IntoIterator<Item = (String, Option<String>)>) -> Table {
     let mut table = Table::plain();
-    all.into_iter().filter_map(|(name, value)| Some((name, value?))).for_each(|(name, value)| table.fact(name, value));
+    all.into_iter()
+        .filter_map(|(name, value)| Some((name, value?)))
+        .for_each(|(name, value)| table.fact(name, value));
     table
 }
 
@@ -92,7 +108,8 @@ pub fn value(value: &Value) -> String {
 /// Returns a request without the logins in it.
 #[must_use]
 pub fn request(request: &OrderRequest) -> Table {
-    let parameters = request.parameters.iter().map(|(name, one)| format!("{name} = {}", value(one)));
+    let parameters =
+        request.parameters.iter().map(|(name, one)| format!("{name} = {}", value(one)));
     present([
         (t!("offer-parameters"), Some(listed(parameters))),
         (t!("order-served-authority"), request.served_authority.clone()),
@@ -110,17 +127,25 @@ pub fn availability(statement: &MonthlyStatement) -> String {
     match (statement.availability.map(numbers::percent), statement.unmeasured_millis) {
         (None, _) => t!("offer-unmeasured"),
         (Some(share), 0) => share,
-        (Some(share), millis) => t!("statement-partly-measured", availability = share, time = age(millis)),
+        (Some(share), millis) => {
+            t!("statement-partly-measured", availability = share, time = age(millis))
+        }
     }
 }
 
 /// Returns the sums of a statement.
 #[must_use]
 pub fn sums(statement: &MonthlyStatement) -> Table {
-    let state =
-        if statement.closed { t!("statement-closed") } else { t!("statement-running", until = local(statement.until)) };
-    let downtime =
-        |millis| statement.availability.map(|_| if millis == 0 { t!("statement-no-downtime") } else { age(millis) });
+    let state = if statement.closed {
+        t!("statement-closed")
+    } else {
+        t!("statement-running", until = local(statement.until))
+    };
+    let downtime = |millis| {
+        statement
+            .availability
+            .map(|_| if millis == 0 { t!("statement-no-downtime") } else { age(millis) })
+    };
     present([
         (t!("column-month"), Some(format!("{} ({state})", statement.month))),
         (t!("page-provider"), Some(statement.provider.to_string())),
@@ -129,7 +154,10 @@ pub fn sums(statement: &MonthlyStatement) -> Table {
         (t!("column-availability"), Some(availability(statement))),
         (t!("statement-downtime"), downtime(statement.downtime_millis)),
         (t!("statement-planned"), downtime(statement.planned_downtime_millis)),
-        (t!("statement-unmeasured"), Some(statement.unmeasured_millis).filter(|millis| *millis > 0).map(age)),
+        (
+            t!("statement-unmeasured"),
+            Some(statement.unmeasured_millis).filter(|millis| *millis > 0).map(age),
+        ),
     ])
 }
 

@@ -18,14 +18,15 @@ pub fn copies(placement: &Placement, silences: &Silences) -> Table {
         t!("column-state"),
     ]);
     for copy in &placement.copies {
-        let cells = [copy.cluster.to_string(), role(copy.role), copy.epoch.to_string(), local(copy.since)];
+        let cells =
+            [copy.cluster.to_string(), role(copy.role), copy.epoch.to_string(), local(copy.since)];
         table.row(cells.into_iter().chain([state(copy, silences)]).collect());
     }
     table
 }
 
-/// Returns what a plan would change, with one cluster for each row. `+` marks a new copy, `-` a removed one, and `~`
-/// another role or epoch.
+/// Returns what a plan would change, with one cluster for each row. `+` marks a new copy, `-` a
+/// removed one, and `~` another role or epoch.
 #[must_use]
 pub fn difference(before: Option<&Placement>, after: &Placement) -> Table {
     let old = before.map_or(&[][..], |placement| &placement.copies);
@@ -36,9 +37,12 @@ pub fn difference(before: Option<&Placement>, after: &Placement) -> Table {
     for name in names {
         let of = |copies: &'_ [PlacedCopy]| {
             let found = copies.iter().find(|copy| copy.cluster == *name);
-            found.map(|copy| (copy.role, t!("copy-epoch", role = role(copy.role), epoch = copy.epoch)))
+            found.map(|copy| {
+                (copy.role, t!("copy-epoch", role = role(copy.role), epoch = copy.epoch))
+            })
         };
-        // A planned move of a workload that may run twice ends the old copy only when the new one runs.
+        // A planned move of a workload that may run twice ends the old copy only when the new one
+        // runs.
         let leaves = after.target.is_some() && after.home.as_ref() == Some(name);
         let (mark, text) = match (of(old), of(&after.copies)) {
             (Some((_, was)), Some((CopyRole::Active, _))) if leaves => {
@@ -46,7 +50,9 @@ pub fn difference(before: Option<&Placement>, after: &Placement) -> Table {
             }
             (None, Some((_, new))) => (Cell::marked(Tone::Good, "+"), new),
             (Some((_, gone)), None) => (Cell::marked(Tone::Bad, "-"), gone),
-            (Some((_, was)), Some((_, is))) if was != is => (Cell::marked(Tone::Warning, "~"), format!("{was} → {is}")),
+            (Some((_, was)), Some((_, is))) if was != is => {
+                (Cell::marked(Tone::Warning, "~"), format!("{was} → {is}"))
+            }
             (_, same) => (" ".to_owned().into(), same.map(|(_, text)| text).unwrap_or_default()),
         };
         table.row(vec![mark, name.to_string().into(), text.into()]);
@@ -77,7 +83,8 @@ mod tests {
 
     #[test]
     fn plan_marks_new_removed_and_changed_copies() {
-        let before = placed(json!([["nord", "active", 1], ["ost", "standby", 0], ["west", "standby", 0]]));
+        let before =
+            placed(json!([["nord", "active", 1], ["ost", "standby", 0], ["west", "standby", 0]]));
         let after = placed(json!([
             ["nord", "stopping", 1],
             ["ost", "active", 2],
@@ -91,8 +98,14 @@ mod tests {
         let text = difference(Some(&after), &before).render();
         assert!(text.lines().any(|line| line.starts_with("-  sued")), "{text}");
         let line = |placement| line(placement, &Silences::default());
-        assert!(line(&after).contains(&t!("copy-unconfirmed")) && !line(&before).contains(&t!("copy-unconfirmed")));
+        assert!(
+            line(&after).contains(&t!("copy-unconfirmed"))
+                && !line(&before).contains(&t!("copy-unconfirmed"))
+        );
         assert!(copies(&after, &Silences::default()).render().contains(&t!("copy-unconfirmed")));
-        assert!(line(&after).contains("nord") && line(&after).contains(&t!("waiting-fence", cluster = "nord")));
+        assert!(
+            line(&after).contains("nord")
+                && line(&after).contains(&t!("waiting-fence", cluster = "nord"))
+        );
     }
 }

@@ -26,7 +26,9 @@ pub fn facts(
     table.fact(t!("column-created"), verbund_texts::local_of(&resource.metadata.created));
     let current = federation.coordinators.version == proposal.coordinator_set_version;
     let state = match (proposal.done, current) {
-        (true, _) => t!("proposal-done", since = verbund_texts::local_of(&resource.metadata.changed)),
+        (true, _) => {
+            t!("proposal-done", since = verbund_texts::local_of(&resource.metadata.changed))
+        }
         (false, true) if directive::drafted(proposal).is_some() => {
             t!("proposal-waiting-signatures", have = have, need = need)
         }
@@ -40,7 +42,12 @@ pub fn facts(
         table.fact(label.clone(), names.called(number, &id));
     }
     if let Action::HandOverWorkload { organisation, .. } = &proposal.action {
-        let keys = federation.coordinators.keys.iter().map(key_id).collect::<std::collections::BTreeSet<_>>();
+        let keys = federation
+            .coordinators
+            .keys
+            .iter()
+            .map(key_id)
+            .collect::<std::collections::BTreeSet<_>>();
         for key in proposal.approvals.difference(&keys) {
             table.fact(t!("column-approvals"), format!("{organisation} ({})", key.0.short()));
         }
@@ -50,18 +57,26 @@ pub fn facts(
 }
 
 /// Returns the full content of a proposal, or an empty text if the facts contain everything.
-pub fn details(federation: &Federation, names: &CoordinatorNames, proposal: &Proposal) -> Result<String, Failure> {
+pub fn details(
+    federation: &Federation,
+    names: &CoordinatorNames,
+    proposal: &Proposal,
+) -> Result<String, Failure> {
     let current = federation.coordinators.version == proposal.coordinator_set_version;
     Ok(match &proposal.action {
         Action::SetPolicy { document, .. } => verbund_operations::documents::yaml::text(document)?,
-        Action::IssueDirective { directive } => directives::directive(&directive::parse(directive)?, directive, names),
+        Action::IssueDirective { directive } => {
+            directives::directive(&directive::parse(directive)?, directive, names)
+        }
         // Once the proposal is done, the current set no longer shows what it changed.
         Action::SetCoordinators { keys, threshold } if current && !proposal.done => {
             crate::coordinators::compare(&federation.coordinators, names, keys, *threshold)
         }
         Action::SetCoordinators { keys, .. } => keys
             .iter()
-            .map(|key| format!("  {}\n", verbund_operations::members::fingerprint::fingerprint(key)))
+            .map(|key| {
+                format!("  {}\n", verbund_operations::members::fingerprint::fingerprint(key))
+            })
             .collect(),
         _ => String::new(),
     })

@@ -1,5 +1,5 @@
-//! The report about an exclusion. It is a single HTML page without external resources, so that it can be printed, filed,
-//! and read in ten years.
+//! The report about an exclusion. It is a single HTML page without external resources, so that it
+//! can be printed, filed, and read in ten years.
 
 use std::collections::BTreeSet;
 
@@ -24,7 +24,8 @@ use crate::{clean_text, directives};
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'";
 const STYLE: &str = include_str!("report/page.css");
 
-/// Returns the page, in the current language. `view` is the directive as a site has it, with the receipts.
+/// Returns the page, in the current language. `view` is the directive as a site has it, with the
+/// receipts.
 pub fn html(exclusion: &Exclusion, view: Option<&DirectiveView>) -> String {
     let title = t!("report-title", who = whom(&exclusion.directive.order));
     let received = view.into_iter().flat_map(|view| &view.receipts);
@@ -133,7 +134,10 @@ fn course(exclusion: &Exclusion, checked: &[Checked<'_>]) -> Markup {
         (exclusion.at, format!("{} {}", t!("report-was-recorded"), entry(exclusion.head.index))),
     ];
     for receipt in proven(checked) {
-        events.push((receipt.done, t!("report-was-enforced", site = receipt.site.to_string(), lines = receipt.lines)));
+        events.push((
+            receipt.done,
+            t!("report-was-enforced", site = receipt.site.to_string(), lines = receipt.lines),
+        ));
     }
     let mut told = BTreeSet::from([exclusion.head.index]);
     for done in exclusion.matters.iter().filter_map(|matter| matter.done.as_ref()) {
@@ -194,7 +198,10 @@ fn facts(impact: &Impact, unchanged: &Unchanged) -> Vec<(String, String)> {
     let list = |all: &mut dyn Iterator<Item = String>| all.collect::<Vec<_>>().join(", ");
     vec![
         (t!("report-quorum"), directives::quorum(&impact.quorum, &unchanged.voters)),
-        (t!("report-organisations"), list(&mut impact.organisations.iter().map(ToString::to_string))),
+        (
+            t!("report-organisations"),
+            list(&mut impact.organisations.iter().map(ToString::to_string)),
+        ),
         (t!("report-sites"), list(&mut impact.sites.iter().map(ToString::to_string))),
         (t!("report-nodes"), list(&mut impact.nodes.iter().map(ToString::to_string))),
         (t!("report-keys"), t!("directive-keys", count = impact.keys.len())),
@@ -208,7 +215,9 @@ fn facts(impact: &Impact, unchanged: &Unchanged) -> Vec<(String, String)> {
 }
 
 fn receipts(view: Option<&DirectiveView>, checked: &[Checked<'_>]) -> Markup {
-    let proof = |holds: bool| if holds { t!("report-signature-holds") } else { t!("report-signature-wrong") };
+    let proof = |holds: bool| {
+        if holds { t!("report-signature-holds") } else { t!("report-signature-wrong") }
+    };
     html! {
         section {
             h2 { (t!("report-receipts")) }
@@ -302,7 +311,9 @@ fn checking(exclusion: &Exclusion) -> Markup {
 
 fn task(exclusion: &Exclusion, matter: &Matter) -> String {
     match &matter.what {
-        What::Secret(workload, name) => t!("report-task-secret", secret = format!("{workload}.{name}")),
+        What::Secret(workload, name) => {
+            t!("report-task-secret", secret = format!("{workload}.{name}"))
+        }
         What::Task(_, summary) => summary.clone(),
         What::Finding(name) => t!("report-task-finding", finding = name.to_string()),
         What::Orphan(workload) => t!("report-task-orphan", workload = workload.to_string()),
@@ -311,8 +322,12 @@ fn task(exclusion: &Exclusion, matter: &Matter) -> String {
         }
         What::Place(workload) => {
             let text = t!("report-task-place", workload = workload.to_string());
-            let location = exclusion.locations.iter().find(|location| location.workload == *workload);
-            match location.and_then(|location| location.waiting.as_ref()).filter(|_| matter.done.is_none()) {
+            let location =
+                exclusion.locations.iter().find(|location| location.workload == *workload);
+            match location
+                .and_then(|location| location.waiting.as_ref())
+                .filter(|_| matter.done.is_none())
+            {
                 Some(waiting) => format!("{text} ({})", placing::waiting(waiting)),
                 None => text,
             }

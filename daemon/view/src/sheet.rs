@@ -1,8 +1,8 @@
 //! The audit log as a table for spreadsheets.
 //!
-//! Excel opens a CSV file correctly by a double click only if the file has a byte order mark and uses the separator
-//! of Excel's language. In German, that is a semicolon, because numbers contain commas. LibreOffice and programs
-//! understand both.
+//! Excel opens a CSV file correctly by a double click only if the file has a byte order mark and
+//! uses the separator of Excel's language. In German, that is a semicolon, because numbers contain
+//! commas. LibreOffice and programs understand both.
 
 use csv::{Terminator, WriterBuilder};
 use verbund_operations::audit::listing::{Author, Recorded};
@@ -16,7 +16,10 @@ const FORMULA: &[char] = &['=', '+', '-', '@', '\t', '\r', '\n', '＝', '＋', '
 /// Returns the entries as CSV with a heading, in the current language.
 pub fn sheet(entries: &[Recorded]) -> csv::Result<Vec<u8>> {
     let separator = if verbund_texts::lang() == Lang::De { b';' } else { b',' };
-    let mut out = WriterBuilder::new().delimiter(separator).terminator(Terminator::CRLF).from_writer(BOM.to_vec());
+    let mut out = WriterBuilder::new()
+        .delimiter(separator)
+        .terminator(Terminator::CRLF)
+        .from_writer(BOM.to_vec());
     let heading = [
         t!("column-index"),
         t!("column-time"),
@@ -50,7 +53,8 @@ pub fn sheet(entries: &[Recorded]) -> csv::Result<Vec<u8>> {
 /// Byte order mark, by which Excel recognises UTF-8.
 const BOM: &[u8] = "\u{feff}".as_bytes();
 
-/// Marks a cell as text with an apostrophe if a spreadsheet program could take it for a formula (OWASP, CSV Injection).
+/// Marks a cell as text with an apostrophe if a spreadsheet program could take it for a formula
+/// (OWASP, CSV Injection).
 pub(crate) fn as_text(cell: String) -> String {
     if cell.trim_start_matches(' ').starts_with(FORMULA) { format!("'{cell}") } else { cell }
 }
@@ -65,11 +69,17 @@ mod tests {
     use super::*;
 
     fn entry(reason: &str) -> Recorded {
-        let owner = KeyOwner::User { organisation: "lgln".parse().unwrap(), user: "anna".parse().unwrap() };
+        let owner =
+            KeyOwner::User { organisation: "lgln".parse().unwrap(), user: "anna".parse().unwrap() };
         Recorded {
             index: 7,
             time: String::new(),
-            author: Some(Author { key: KeyId(Hash([1; 32])), owner: Some(owner), number: None, display_name: None }),
+            author: Some(Author {
+                key: KeyId(Hash([1; 32])),
+                owner: Some(owner),
+                number: None,
+                display_name: None,
+            }),
             kind: "openChange".to_owned(),
             subject: None,
             outcome: Some("accepted".to_owned()),
@@ -106,16 +116,27 @@ mod tests {
             "＝1+1",
         ];
         for reason in formulas {
-            let cells = verbund_texts::within(Lang::De, || read(&sheet(&[entry(reason)]).unwrap(), b';'));
+            let cells =
+                verbund_texts::within(Lang::De, || read(&sheet(&[entry(reason)]).unwrap(), b';'));
             assert_eq!(cells[6], format!("'{reason}"), "{reason:?}");
-            assert_eq!(cells[4], format!("hat es getan: {reason}"), "text before the reason makes it harmless");
+            assert_eq!(
+                cells[4],
+                format!("hat es getan: {reason}"),
+                "text before the reason makes it harmless"
+            );
         }
-        let plain = ["sagte \"nein\"; und ging\r\nam 3.", "a;b,c", "Größe: 5 €", "'=1", "", "1;\"2\";3"];
+        let plain =
+            ["sagte \"nein\"; und ging\r\nam 3.", "a;b,c", "Größe: 5 €", "'=1", "", "1;\"2\";3"];
         for reason in plain {
             for (lang, separator) in [(Lang::De, b';'), (Lang::En, b',')] {
-                let cells = verbund_texts::within(lang, || read(&sheet(&[entry(reason)]).unwrap(), separator));
+                let cells = verbund_texts::within(lang, || {
+                    read(&sheet(&[entry(reason)]).unwrap(), separator)
+                });
                 assert_eq!((cells.len(), cells[6].as_str()), (9, reason));
-                assert_eq!((cells[0].as_str(), cells[2].as_str()), ("7", "2026-11-22T16:04:31.000Z"));
+                assert_eq!(
+                    (cells[0].as_str(), cells[2].as_str()),
+                    ("7", "2026-11-22T16:04:31.000Z")
+                );
             }
         }
     }
@@ -124,7 +145,10 @@ mod tests {
     fn german_sheet_opens_in_german_excel() {
         let sheet = verbund_texts::within(Lang::De, || sheet(&[entry("x")]).unwrap());
         let text = String::from_utf8(sheet).unwrap();
-        assert!(text.starts_with("\u{feff}INDEX;ZEIT;") && text.contains("\r\n7;2026-11-22 "), "{text:?}");
+        assert!(
+            text.starts_with("\u{feff}INDEX;ZEIT;") && text.contains("\r\n7;2026-11-22 "),
+            "{text:?}"
+        );
         assert!(text.ends_with(";angenommen\r\n"), "{text:?}");
     }
 }

@@ -22,12 +22,16 @@ pub fn request_tables(admission: &Admission) -> Result<(Table, Table), Failure> 
 
 pub fn facts(admission: &Admission) -> Table {
     let request = &admission.request;
-    let addresses = request.addresses.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
+    let addresses =
+        request.addresses.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
     let mut facts = Table::plain();
     facts.fact(t!("column-site"), request.site.to_string());
     facts.fact(t!("column-organisation"), request.organisation.to_string());
     facts.fact(t!("column-land"), request.land.to_string());
-    facts.fact(t!("column-addresses"), if addresses.is_empty() { t!("approve-no-address") } else { addresses });
+    facts.fact(
+        t!("column-addresses"),
+        if addresses.is_empty() { t!("approve-no-address") } else { addresses },
+    );
     facts.fact(t!("column-approvals"), admission.approvals.len().to_string());
     facts
 }

@@ -16,7 +16,11 @@ pub fn table(readiness: &Readiness) -> Table {
             State::Gap => (Tone::Warning, "!"),
             State::DataLoss => (Tone::Bad, "✗"),
         };
-        table.row(vec![Cell::marked(tone, sign), check.subject.label().into(), check.text().into()]);
+        table.row(vec![
+            Cell::marked(tone, sign),
+            check.subject.label().into(),
+            check.text().into(),
+        ]);
     }
     table
 }

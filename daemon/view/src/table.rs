@@ -15,7 +15,8 @@ pub struct Cell {
 }
 
 impl Cell {
-    /// Creates a cell with a colour. If the text begins with a sign, as in `✗ timeout`, only the sign has it.
+    /// Creates a cell with a colour. If the text begins with a sign, as in `✗ timeout`, only the
+    /// sign has it.
     pub fn marked(tone: Tone, text: impl Into<String>) -> Self {
         Self { text: text.into(), tone: Some(tone), resource: None }
     }
@@ -23,7 +24,9 @@ impl Cell {
     fn painted(&self, paint: Paint) -> String {
         match (self.tone, self.text.split_once(' ')) {
             (None, _) => self.text.clone(),
-            (Some(tone), Some((sign @ ("✓" | "!" | "✗"), rest))) => format!("{} {rest}", paint.paint(tone, sign)),
+            (Some(tone), Some((sign @ ("✓" | "!" | "✗"), rest))) => {
+                format!("{} {rest}", paint.paint(tone, sign))
+            }
             (Some(tone), _) => paint.paint(tone, &self.text),
         }
     }
@@ -47,11 +50,16 @@ struct Row {
 }
 
 impl Row {
-    /// Replaces control characters. They could move the cursor or hide text, and names and documents come from others.
+    /// Replaces control characters. They could move the cursor or hide text, and names and
+    /// documents come from others.
     fn new<C: Into<Cell>>(names: usize, cells: Vec<C>) -> Self {
         let mut cells: Vec<Cell> = cells.into_iter().map(Into::into).collect();
         for cell in &mut cells {
-            cell.text = cell.text.chars().map(|c| if c.is_control() { HIDDEN } else { visible(c) }).collect();
+            cell.text = cell
+                .text
+                .chars()
+                .map(|c| if c.is_control() { HIDDEN } else { visible(c) })
+                .collect();
         }
         Self { names, cells }
     }
@@ -110,10 +118,13 @@ impl Table {
                 (cell.painted(paint), cell.text.as_str().width())
             }
         };
-        let row = |row: &Row| row.cells.iter().enumerate().map(|cell| shown(cell, row.names)).collect();
+        let row =
+            |row: &Row| row.cells.iter().enumerate().map(|cell| shown(cell, row.names)).collect();
         let rows: Vec<Vec<(String, usize)>> = self.rows.iter().map(row).collect();
         let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
-        let width = |column: usize| rows.iter().filter_map(|row| row.get(column)).map(|(_, width)| *width).max();
+        let width = |column: usize| {
+            rows.iter().filter_map(|row| row.get(column)).map(|(_, width)| *width).max()
+        };
         let widths: Vec<usize> = (0..columns).map(|column| width(column).unwrap_or(0)).collect();
         let mut out = String::new();
         for row in &rows {
@@ -145,13 +156,17 @@ pub fn clean_line(line: &str) -> String {
     line.chars().map(|c| if c.is_control() && c != '\t' { HIDDEN } else { visible(c) }).collect()
 }
 
-/// Replaces control characters, except tabs and line ends, and marks that change the reading direction.
+/// Replaces control characters, except tabs and line ends, and marks that change the reading
+/// direction.
 #[must_use]
 pub fn clean_text(text: &str) -> String {
-    text.chars().map(|c| if c.is_control() && !matches!(c, '\t' | '\n') { HIDDEN } else { visible(c) }).collect()
+    text.chars()
+        .map(|c| if c.is_control() && !matches!(c, '\t' | '\n') { HIDDEN } else { visible(c) })
+        .collect()
 }
 
-/// Replaces marks that change the reading direction (Unicode TR9), because they could make one name look like another.
+/// Replaces marks that change the reading direction (Unicode TR9), because they could make one name
+/// look like another.
 const fn visible(c: char) -> char {
     match c {
         '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => HIDDEN,

@@ -13,7 +13,8 @@ pub fn name(kind: &str, word: &impl ToString) -> String {
 #[must_use]
 pub fn name_or_word(kind: &str, word: &str) -> String {
     let is_term = matches!(kind, "zone" | "schutzbedarf" | "category");
-    let name = verbund_texts::find(&format!("{kind}-{}", word.to_lowercase().replace(' ', "-"))).filter(|_| is_term);
+    let name = verbund_texts::find(&format!("{kind}-{}", word.to_lowercase().replace(' ', "-")))
+        .filter(|_| is_term);
     name.as_deref().and_then(|name| name.split(':').next()).unwrap_or(word).to_owned()
 }
 

@@ -29,7 +29,11 @@ fn columns_are_aligned_without_trailing_spaces() {
         lines[0].split_whitespace().collect::<Vec<_>>(),
         ["NAME", "ORGANISATION", "SCHEMA", "VERSION", "CHANGED"]
     );
-    assert!(lines[1].starts_with("geodaten  dataport      1       42       2026-11-22 "), "{}", lines[1]);
+    assert!(
+        lines[1].starts_with("geodaten  dataport      1       42       2026-11-22 "),
+        "{}",
+        lines[1]
+    );
     assert!(lines[2].starts_with("x         dataport"), "{}", lines[2]);
     assert!(lines.iter().all(|line| line.trim_end() == *line));
 }
@@ -54,8 +58,13 @@ fn expired_invitation_is_not_open() {
         ..entry("ab")
     };
     let row = |resource| of_resources(&[resource]).render().lines().nth(1).unwrap().to_owned();
-    assert!(row(invitation("2026-01-01T00:00:00.000Z")).contains(&verbund_texts::t!("invitation-expired")));
-    assert!(row(invitation("2999-01-01T00:00:00.000Z")).contains(&verbund_texts::t!("invitation-open")));
+    assert!(
+        row(invitation("2026-01-01T00:00:00.000Z"))
+            .contains(&verbund_texts::t!("invitation-expired"))
+    );
+    assert!(
+        row(invitation("2999-01-01T00:00:00.000Z")).contains(&verbund_texts::t!("invitation-open"))
+    );
 }
 
 #[test]
@@ -110,7 +119,10 @@ fn control_characters_are_replaced() {
         "end".to_owned().into(),
     ]);
     let text = table.painted(Paint::new(true));
-    assert!(!text.contains("\u{1b}[2J") && !text.contains('\u{7}') && !text.contains('\u{202e}'), "{text:?}");
+    assert!(
+        !text.contains("\u{1b}[2J") && !text.contains('\u{7}') && !text.contains('\u{202e}'),
+        "{text:?}"
+    );
     assert!(text.contains("\u{1b}[32mok\u{1b}[0m  end"), "{text:?}");
 }
 

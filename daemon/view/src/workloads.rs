@@ -18,10 +18,15 @@ pub fn facts(workload: &Workload, placement: Option<&Placement>) -> Table {
     }
     table.row(vec![
         t!("cluster-place"),
-        format!("{}, {}, {}, {}", wanted.zone, wanted.schutzbedarf, wanted.confidentiality, wanted.stage),
+        format!(
+            "{}, {}, {}, {}",
+            wanted.zone, wanted.schutzbedarf, wanted.confidentiality, wanted.stage
+        ),
     ]);
     table.fact(t!("column-mode"), mode(&spec.mode));
-    let standby = spec.standby.map_or_else(|| t!("workload-no-standby"), |standby| standby.distance.to_string());
+    let standby = spec
+        .standby
+        .map_or_else(|| t!("workload-no-standby"), |standby| standby.distance.to_string());
     table.fact(t!("column-standby"), standby);
     let authority = match spec.failover {
         FailoverAuthority::Automatic => t!("failover-automatic"),
@@ -33,7 +38,10 @@ pub fn facts(workload: &Workload, placement: Option<&Placement>) -> Table {
     let goals = t!("workload-goals-value", rto = spec.rto, rpo = spec.rpo, stop = spec.stop_budget);
     table.row(vec![t!("workload-goals"), goals]);
     if let Some(data) = &spec.data {
-        table.row(vec![t!("workload-database"), t!("workload-database-value", name = data.postgres.as_str())]);
+        table.row(vec![
+            t!("workload-database"),
+            t!("workload-database-value", name = data.postgres.as_str()),
+        ]);
     }
     if !spec.names.is_empty() {
         table.row(vec![t!("workload-names"), listed(spec.names.iter().map(|name| &name.host))]);

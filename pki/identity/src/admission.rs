@@ -1,4 +1,5 @@
-//! Joining the federation: invitations, and the bytes that a new site's keys sign to prove that the site has them.
+//! Joining the federation: invitations, and the bytes that a new site's keys sign to prove that the
+//! site has them.
 
 use data_encoding::BASE64URL_NOPAD;
 use schemars::JsonSchema;
@@ -9,10 +10,14 @@ use verbund_model::{FederationId, Hash, KeyId, OrgName, PublicKey, SiteName};
 use crate::envelope::pae;
 use crate::verify::sha256;
 
-/// Returns the bytes that the node's key and the issuing CA's key sign in a `RequestAdmission`. They cover federation,
-/// invitation and every field of the request.
+/// Returns the bytes that the node's key and the issuing CA's key sign in a `RequestAdmission`.
+/// They cover federation, invitation and every field of the request.
 #[must_use]
-pub fn admission_binding(federation: &FederationId, invitation: &KeyId, request: &AdmissionRequest) -> Vec<u8> {
+pub fn admission_binding(
+    federation: &FederationId,
+    invitation: &KeyId,
+    request: &AdmissionRequest,
+) -> Vec<u8> {
     // This cannot fail: all maps have string keys, and no field has a serialiser that fails.
     let request = serde_json::to_vec(request).unwrap_or_default();
     let mut body = Vec::with_capacity(64 + request.len());
@@ -29,8 +34,8 @@ pub fn node_binding(federation: &FederationId, site: &SiteName, node_key: &Publi
     pae("application/vnd.verbund.node.v1", body.as_bytes())
 }
 
-/// Returns the bytes that a site's new issuing CA signs when it is announced. If the CA is itself the trust anchor, because
-/// there is no root above it, the present CA signs them, too.
+/// Returns the bytes that a site's new issuing CA signs when it is announced. If the CA is itself
+/// the trust anchor, because there is no root above it, the present CA signs them, too.
 #[must_use]
 pub fn authority_binding(federation: &FederationId, site: &SiteName, certificate: &Der) -> Vec<u8> {
     let mut body = format!("{federation}\n{site}\n").into_bytes();
@@ -38,8 +43,8 @@ pub fn authority_binding(federation: &FederationId, site: &SiteName, certificate
     pae("application/vnd.verbund.authority.v1", &body)
 }
 
-/// An invitation to join the federation. It contains everything that a site needs to find and recognise its contact,
-/// and a one-time private key. It must stay secret until it is used.
+/// An invitation to join the federation. It contains everything that a site needs to find and
+/// recognise its contact, and a one-time private key. It must stay secret until it is used.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct InvitationToken {
@@ -76,7 +81,9 @@ pub enum TokenError {
     #[error("this is no invitation: one begins with {PREFIX:?}")]
     Prefix,
     /// The text is incomplete, mistyped or altered.
-    #[error("the invitation was damaged on its way (its checksum does not fit): copy it again, whole")]
+    #[error(
+        "the invitation was damaged on its way (its checksum does not fit): copy it again, whole"
+    )]
     Damaged,
     /// The text is complete, but this release does not know its format.
     #[error("the invitation cannot be read: {reason}")]
@@ -87,8 +94,8 @@ const PREFIX: &str = "verbund-invitation-1.";
 const CHECKSUM: usize = 8;
 
 impl InvitationToken {
-    /// Returns the text that users copy. Its checksum only detects accidental changes. The pin and the signature with the
-    /// one-time key protect against forgery.
+    /// Returns the text that users copy. Its checksum only detects accidental changes. The pin and
+    /// the signature with the one-time key protect against forgery.
     #[must_use]
     pub fn to_text(&self) -> String {
         // This cannot fail: all maps have string keys, and no field has a serialiser that fails.
@@ -143,7 +150,10 @@ mod tests {
         for at in 0..text.len() {
             let mut bytes = text.clone().into_bytes();
             bytes[at] = if bytes[at] == b'A' { b'B' } else { b'A' };
-            assert!(InvitationToken::from_text(&String::from_utf8(bytes).unwrap()).is_err(), "position {at}");
+            assert!(
+                InvitationToken::from_text(&String::from_utf8(bytes).unwrap()).is_err(),
+                "position {at}"
+            );
         }
         assert_eq!(InvitationToken::from_text(&text[..text.len() - 4]), Err(TokenError::Damaged));
         assert_eq!(InvitationToken::from_text("hello"), Err(TokenError::Prefix));

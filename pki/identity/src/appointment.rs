@@ -1,5 +1,5 @@
-//! Appointment of new coordinators when fewer than m are left. The root CAs of the sites sign it. It is passed on as a file,
-//! because a root's key may be kept offline.
+//! Appointment of new coordinators when fewer than m are left. The root CAs of the sites sign it.
+//! It is passed on as a file, because a root's key may be kept offline.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -11,9 +11,14 @@ use crate::envelope::pae;
 /// Maximum length of the file in bytes.
 const MAX_FILE: usize = 64 * 1024;
 
-/// Returns the bytes that a site's root signs. They cover federation, generation, and the new set with its version.
+/// Returns the bytes that a site's root signs. They cover federation, generation, and the new set
+/// with its version.
 #[must_use]
-pub fn appointment_binding(federation: &FederationId, generation: u32, coordinators: &CoordinatorSet) -> Vec<u8> {
+pub fn appointment_binding(
+    federation: &FederationId,
+    generation: u32,
+    coordinators: &CoordinatorSet,
+) -> Vec<u8> {
     let CoordinatorSet { version, keys, threshold } = coordinators;
     let mut body = format!("{federation}\n{generation}\n{version}\n{threshold}\n");
     for key in keys {

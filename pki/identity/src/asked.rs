@@ -1,8 +1,9 @@
-//! Questions that a user signs. Daemons forward them to other sites, and the answering site need not trust the daemons in
-//! between.
+//! Questions that a user signs. Daemons forward them to other sites, and the answering site need
+//! not trust the daemons in between.
 //!
-//! The user's registered key signs a certificate request ([`LoginRequest`]) and so authorises the key in that request, for
-//! as long as the certificate may be valid. That second key signs each question. So no site can ask in the name of a user.
+//! The user's registered key signs a certificate request ([`LoginRequest`]) and so authorises the
+//! key in that request, for as long as the certificate may be valid. That second key signs each
+//! question. So no site can ask in the name of a user.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -14,32 +15,38 @@ use crate::login::{LOGIN_WINDOW, LoginRequest};
 
 /// Payload type of a signed question.
 pub const ASKED_TYPE: &str = "application/vnd.verbund.asked.v1";
-/// Time for which the key of a login request may sign questions, in milliseconds: a working day, like the lifetime of its
-/// certificate.
+/// Time for which the key of a login request may sign questions, in milliseconds: a working day,
+/// like the lifetime of its certificate.
 pub const ASKING_LIFETIME: Millis = 12 * 60 * 60 * 1000;
 
 /// The user who asks a question, with the proof.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct AskedBy {
-    /// A login request. With it, the user's registered key authorises the key in the certificate signing request.
+    /// A login request. With it, the user's registered key authorises the key in the certificate
+    /// signing request.
     pub login: LoginRequest,
-    /// Time by the caller's clock, in milliseconds since 1970. It may differ from the clock of the site that answers by
-    /// at most 5 minutes.
+    /// Time by the caller's clock, in milliseconds since 1970. It may differ from the clock of the
+    /// site that answers by at most 5 minutes.
     pub time: Millis,
-    /// Raw signature `r ‖ s` with the smaller `s`, by the key in the certificate signing request. It covers
-    /// `PAE("application/vnd.verbund.asked.v1", federation ‖ registered key ‖ time ‖ question)`, with the time in 8
-    /// bytes, big-endian.
+    /// Raw signature `r ‖ s` with the smaller `s`, by the key in the certificate signing request.
+    /// It covers `PAE("application/vnd.verbund.asked.v1", federation ‖ registered key ‖ time ‖
+    /// question)`, with the time in 8 bytes, big-endian.
     #[serde(with = "crate::base64_bytes")]
     #[schemars(with = "Der")]
     pub signature: Vec<u8>,
 }
 
 impl AskedBy {
-    /// Returns the bytes to sign: `PAE(ASKED_TYPE, federation (32) ‖ registered key (32) ‖ time (8, big-endian) ‖
-    /// question)`, with the question as JSON.
+    /// Returns the bytes to sign: `PAE(ASKED_TYPE, federation (32) ‖ registered key (32) ‖ time (8,
+    /// big-endian) ‖ question)`, with the question as JSON.
     #[must_use]
-    pub fn message(federation: &FederationId, key: &KeyId, time: Millis, question: &[u8]) -> Vec<u8> {
+    pub fn message(
+        federation: &FederationId,
+        key: &KeyId,
+        time: Millis,
+        question: &[u8],
+    ) -> Vec<u8> {
         let mut body = Vec::with_capacity(72 + question.len());
         body.extend_from_slice(&federation.0.0);
         body.extend_from_slice(&key.0.0);
@@ -62,7 +69,8 @@ impl AskedBy {
         if login < asked { login } else { asked }
     }
 
-    /// Returns true if login and question are recent enough, and not from the future, at the time `now`.
+    /// Returns true if login and question are recent enough, and not from the future, at the time
+    /// `now`.
     #[must_use]
     pub const fn is_fresh(&self, now: Millis) -> bool {
         let from = now.saturating_add(LOGIN_WINDOW);
@@ -122,8 +130,14 @@ mod tests {
         let (day, window) = (ASKING_LIFETIME, LOGIN_WINDOW);
         assert!(fresh(0, day, day) && fresh(0, day + window, day + window));
         assert!(!fresh(0, day + window + 1, day + window + 1), "the login is too old");
-        assert!(fresh(day, day, day + window) && !fresh(day, day, day + window + 1), "asked too long ago");
-        assert!(fresh(day, day + window, day) && !fresh(day, day + window + 1, day), "asked in the future");
+        assert!(
+            fresh(day, day, day + window) && !fresh(day, day, day + window + 1),
+            "asked too long ago"
+        );
+        assert!(
+            fresh(day, day + window, day) && !fresh(day, day + window + 1, day),
+            "asked in the future"
+        );
         assert!(!fresh(day + window + 1, day, day), "logged in in the future");
         assert!(!fresh(u64::MAX, u64::MAX, day));
     }

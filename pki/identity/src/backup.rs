@@ -1,5 +1,5 @@
-//! The signed manifest of a backup: its origin, its end in the log, and its hash. The heads of several sites, which are part of
-//! the backup, prove that the content is authentic.
+//! The signed manifest of a backup: its origin, its end in the log, and its hash. The heads of
+//! several sites, which are part of the backup, prove that the content is authentic.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -88,7 +88,8 @@ mod tests {
             hash("03"),
             hash("04")
         );
-        let wanted = format!("DSSEv1 {} {BACKUP_TYPE} {} {wanted}", BACKUP_TYPE.len(), wanted.len());
+        let wanted =
+            format!("DSSEv1 {} {BACKUP_TYPE} {} {wanted}", BACKUP_TYPE.len(), wanted.len());
 
         assert_eq!(String::from_utf8(manifest.message()).unwrap(), wanted);
     }

@@ -1,5 +1,6 @@
-//! Serialises bytes for `#[serde(with = …)]`: as base64 in readable formats, otherwise as plain bytes. In postcard, the
-//! result equals that of a `Vec<u8>`, but is faster, because serde would process a vector byte by byte.
+//! Serialises bytes for `#[serde(with = …)]`: as base64 in readable formats, otherwise as plain
+//! bytes. In postcard, the result equals that of a `Vec<u8>`, but is faster, because serde would
+//! process a vector byte by byte.
 
 use data_encoding::BASE64;
 use serde::{Deserialize, Deserializer, Serializer, de};

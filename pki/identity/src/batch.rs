@@ -1,8 +1,8 @@
-//! Batches: one signature over the Merkle root of several envelopes. When a program writes a lot, replicas only check one
-//! signature.
+//! Batches: one signature over the Merkle root of several envelopes. When a program writes a lot,
+//! replicas only check one signature.
 //!
-//! The tree is that of RFC 6962, 2.1: `leaf = SHA-256(0x00 ‖ message)`, `node = SHA-256(0x01 ‖ left ‖ right)`, split at the
-//! largest power of two below the size.
+//! The tree is that of RFC 6962, 2.1: `leaf = SHA-256(0x00 ‖ message)`,
+//! `node = SHA-256(0x01 ‖ left ‖ right)`, split at the largest power of two below the size.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -12,8 +12,8 @@ use verbund_model::Hash;
 /// Maximum number of envelopes under one signature.
 pub const MAX_BATCH: u32 = 1024;
 
-/// The proof that an envelope belongs to a signed batch. It contains the hashes that lead from the envelope to the root
-/// of the Merkle tree (RFC 6962).
+/// The proof that an envelope belongs to a signed batch. It contains the hashes that lead from the
+/// envelope to the root of the Merkle tree (RFC 6962).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct BatchProof {
@@ -43,8 +43,9 @@ fn node_hash(left: Hash, right: Hash) -> Hash {
 }
 
 impl BatchProof {
-    /// Returns the root that this proof gives for `leaf` (RFC 9162, 2.1.3.2), or `None` if index, size and path do not
-    /// match. This check makes sure that there is only one proof for each leaf.
+    /// Returns the root that this proof gives for `leaf` (RFC 9162, 2.1.3.2), or `None` if index,
+    /// size and path do not match. This check makes sure that there is only one proof for each
+    /// leaf.
     #[must_use]
     pub fn root(&self, leaf: Hash) -> Option<Hash> {
         if self.size == 0 || self.size > MAX_BATCH || self.index >= self.size {
@@ -73,13 +74,15 @@ impl BatchProof {
     }
 }
 
-/// Returns the root and a proof for each leaf, or `None` if there are no leaves or more than [`MAX_BATCH`].
+/// Returns the root and a proof for each leaf, or `None` if there are no leaves or more than
+/// [`MAX_BATCH`].
 #[must_use]
 pub fn build(leaves: &[Hash]) -> Option<(Hash, Vec<BatchProof>)> {
     let size = u32::try_from(leaves.len()).ok().filter(|n| (1..=MAX_BATCH).contains(n))?;
     let mut paths = vec![Vec::new(); leaves.len()];
     let root = subtree(leaves, &mut paths);
-    let proofs = paths.into_iter().zip(0..).map(|(path, index)| BatchProof { index, size, path }).collect();
+    let proofs =
+        paths.into_iter().zip(0..).map(|(path, index)| BatchProof { index, size, path }).collect();
     Some((root, proofs))
 }
 

@@ -39,15 +39,16 @@ pub struct CaCertificate {
 }
 
 impl CaCertificate {
-    /// Parses a CA certificate. Requires basicConstraints CA, a key on P-256 or P-384, and keyCertSign if there is a
-    /// keyUsage. Does not verify the signature.
+    /// Parses a CA certificate. Requires basicConstraints CA, a key on P-256 or P-384, and
+    /// keyCertSign if there is a keyUsage. Does not verify the signature.
     pub fn from_der(der: &[u8]) -> Result<Self, CaCertificateError> {
         let form = |reason: String| CaCertificateError::Form { reason };
         if der.len() > MAX_CERTIFICATE {
             return Err(form(format!("{} bytes, at most {MAX_CERTIFICATE} allowed", der.len())));
         }
 
-        let (rest, certificate) = X509Certificate::from_der(der).map_err(|e| form(e.to_string()))?;
+        let (rest, certificate) =
+            X509Certificate::from_der(der).map_err(|e| form(e.to_string()))?;
         if !rest.is_empty() {
             return Err(form(format!("{} bytes follow its end", rest.len())));
         }
@@ -94,8 +95,9 @@ fn public_key(certificate: &X509Certificate<'_>) -> Result<PublicKey, CaCertific
         .ok_or_else(|| CaCertificateError::Rule { reason: phrase::odd_key() })
 }
 
-/// Returns true if the certificate `der` names `issuer` and has its signature. Accepts only ECDSA with the hash for the issuer's
-/// curve: SHA-256 for P-256, SHA-384 for P-384. Does not check validity and constraints.
+/// Returns true if the certificate `der` names `issuer` and has its signature. Accepts only ECDSA
+/// with the hash for the issuer's curve: SHA-256 for P-256, SHA-384 for P-384. Does not check
+/// validity and constraints.
 #[must_use]
 pub fn is_issued_by(der: &[u8], issuer: &CaCertificate, verifier: &dyn SignatureVerifier) -> bool {
     let Ok((rest, certificate)) = X509Certificate::from_der(der) else { return false };

@@ -6,7 +6,8 @@
 //! chain     = the predecessor of number 1 is the federation's id, that of number n+1 the SHA-256 of a payload with number n
 //! ```
 //!
-//! This module does not check whether a directive follows the known ones. The code that stores directives does.
+//! This module does not check whether a directive follows the known ones. The code that stores
+//! directives does.
 
 mod error;
 mod signing;
@@ -51,7 +52,8 @@ pub struct Directive {
     pub generation: u32,
     /// Number of the directive, from 1.
     pub number: u64,
-    /// Hash of the directive with the previous number. The first directive contains the id of the federation.
+    /// Hash of the directive with the previous number. The first directive contains the id of the
+    /// federation.
     pub predecessor: Hash,
     /// Version of the set of coordinators whose signatures count.
     pub coordinator_set_version: u64,
@@ -69,8 +71,8 @@ impl Directive {
         if payload.len() > MAX_DIRECTIVE {
             return Err(DirectiveError::TooLarge { found: payload.len() });
         }
-        let directive: Self =
-            serde_json::from_slice(payload).map_err(|e| DirectiveError::Form { reason: e.to_string() })?;
+        let directive: Self = serde_json::from_slice(payload)
+            .map_err(|e| DirectiveError::Form { reason: e.to_string() })?;
         if directive.v != SCHEMA {
             return Err(DirectiveError::Version { found: directive.v });
         }
@@ -85,17 +87,18 @@ impl Directive {
         serde_json::to_vec(self).unwrap_or_default()
     }
 
-    /// Returns the bytes that a node signs to ask which directive excluded its site: `PAE(EXCLUDED_TYPE, federation (32) ‖
-    /// node (8, big-endian))`. Replaying the question gains nothing: only members receive it, and they may read the
-    /// directive anyway.
+    /// Returns the bytes that a node signs to ask which directive excluded its site:
+    /// `PAE(EXCLUDED_TYPE, federation (32) ‖ node (8, big-endian))`. Replaying the question gains
+    /// nothing: only members receive it, and they may read the directive anyway.
     #[must_use]
     pub fn question_of_excluded(federation: &FederationId, node: NodeId) -> Vec<u8> {
         pae(EXCLUDED_TYPE, &[&federation.0.0[..], &node.0.to_be_bytes()].concat())
     }
 
-    /// Verifies a signed directive against the federation's current id, generation and coordinators. Fails if there is a
-    /// signature by anybody else, an invalid one, or a second one by the same coordinator. Fails with
-    /// [`DirectiveError::TooFew`] only if everything else is valid.
+    /// Verifies a signed directive against the federation's current id, generation and
+    /// coordinators. Fails if there is a signature by anybody else, an invalid one, or a second one
+    /// by the same coordinator. Fails with [`DirectiveError::TooFew`] only if everything else is
+    /// valid.
     pub fn verify(
         signed: &SignedDirective,
         federation: &Federation,
@@ -115,7 +118,8 @@ impl Directive {
         }
 
         let (found, current) = (directive.generation, federation.generation);
-        // An exclusion stays valid in later generations. Whether a recovery is still to be carried out is checked elsewhere.
+        // An exclusion stays valid in later generations. Whether a recovery is still to be carried
+        // out is checked elsewhere.
         if found > current {
             return Err(DirectiveError::WrongGeneration { found, current });
         }

@@ -24,7 +24,8 @@ pub const MAX_PAYLOAD: usize = 256 * 1024;
 /// Maximum length of an envelope in its binary form, in bytes.
 pub const MAX_ENVELOPE: usize = MAX_PAYLOAD + 8 * 1024;
 
-/// The signature of an author. `passkey` and `gateway` are reserved, and the federation refuses them as "not enabled".
+/// The signature of an author. `passkey` and `gateway` are reserved, and the federation refuses
+/// them as "not enabled".
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase", deny_unknown_fields)]
 pub enum Authentication {
@@ -105,11 +106,19 @@ pub struct Signed<'a> {
 }
 
 impl Envelope {
-    /// Signs a single statement. `sign` must sign the given message with the key that the statement names.
-    pub fn direct<E>(statement: &Statement, sign: impl FnOnce(&[u8]) -> Result<Vec<u8>, E>) -> Result<Self, E> {
+    /// Signs a single statement. `sign` must sign the given message with the key that the statement
+    /// names.
+    pub fn direct<E>(
+        statement: &Statement,
+        sign: impl FnOnce(&[u8]) -> Result<Vec<u8>, E>,
+    ) -> Result<Self, E> {
         let payload = statement.to_payload();
         let signature = sign(&pae(STATEMENT_TYPE, &payload))?;
-        Ok(Self { payload, key: statement.key, authentication: Authentication::Direct { signature } })
+        Ok(Self {
+            payload,
+            key: statement.key,
+            authentication: Authentication::Direct { signature },
+        })
     }
 
     /// Parses the binary form. Fails if more bytes follow.
@@ -119,7 +128,9 @@ impl Envelope {
         }
         match postcard::take_from_bytes::<Self>(bytes) {
             Ok((envelope, [])) => Ok(envelope),
-            Ok((_, rest)) => Err(EnvelopeError::Form { reason: format!("{} bytes follow its end", rest.len()) }),
+            Ok((_, rest)) => {
+                Err(EnvelopeError::Form { reason: format!("{} bytes follow its end", rest.len()) })
+            }
             Err(error) => Err(EnvelopeError::Form { reason: error.to_string() }),
         }
     }
@@ -131,14 +142,15 @@ impl Envelope {
         postcard::to_stdvec(self).unwrap_or_default()
     }
 
-    /// Returns the SHA-256 of the payload. It identifies the statement independently of its signature, for sessions and for
-    /// approvals by coordinators.
+    /// Returns the SHA-256 of the payload. It identifies the statement independently of its
+    /// signature, for sessions and for approvals by coordinators.
     #[must_use]
     pub fn payload_hash(&self) -> Hash {
         sha256(&self.payload)
     }
 
-    /// Returns the signature and the bytes that it must cover. Returns `None` for reserved variants and invalid batch proofs.
+    /// Returns the signature and the bytes that it must cover. Returns `None` for reserved variants
+    /// and invalid batch proofs.
     #[must_use]
     pub fn signed(&self) -> Option<Signed<'_>> {
         match &self.authentication {

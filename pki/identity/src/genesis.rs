@@ -52,20 +52,23 @@ pub struct FirstSite {
 pub struct Genesis {
     /// Version of this schema, which is 1.
     pub v: u32,
-    /// Log format with which the federation begins (default: 1). Later formats are switched on through the log.
+    /// Log format with which the federation begins (default: 1). Later formats are switched on
+    /// through the log.
     #[serde(default = "first_format", skip_serializing_if = "is_first_format")]
     pub format: u32,
     /// Name of the federation. Every trust domain ends with it.
     pub name: SiteName,
     /// Random value, so that two federations with the same members have different ids.
     pub salt: Hash,
-    /// Time at which the federation was founded, in milliseconds since 1970. The log's time begins here.
+    /// Time at which the federation was founded, in milliseconds since 1970. The log's time begins
+    /// here.
     pub time: Millis,
     /// The first coordinators, and how many of them must agree.
     pub coordinators: CoordinatorSet,
     /// The first policy, named `federation`.
     pub policy: Document,
-    /// The first timings. Absent in documents of earlier releases, whose federations begin with the profile `quick`.
+    /// The first timings. Absent in documents of earlier releases, whose federations begin with the
+    /// profile `quick`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timings: Option<Timings>,
     /// The first organisation.
@@ -95,12 +98,16 @@ pub enum GenesisError {
 }
 
 impl Genesis {
-    /// Parses and checks a genesis document. Also returns the federation's id, which is the hash of exactly these bytes.
+    /// Parses and checks a genesis document. Also returns the federation's id, which is the hash of
+    /// exactly these bytes.
     pub fn from_bytes(bytes: &[u8]) -> Result<(Self, FederationId), GenesisError> {
         if bytes.len() > MAX_GENESIS {
-            return Err(GenesisError::Form { reason: format!("{} bytes, at most {MAX_GENESIS} allowed", bytes.len()) });
+            return Err(GenesisError::Form {
+                reason: format!("{} bytes, at most {MAX_GENESIS} allowed", bytes.len()),
+            });
         }
-        let genesis: Self = serde_json::from_slice(bytes).map_err(|e| GenesisError::Form { reason: e.to_string() })?;
+        let genesis: Self = serde_json::from_slice(bytes)
+            .map_err(|e| GenesisError::Form { reason: e.to_string() })?;
         genesis.check()?;
         Ok((genesis, FederationId(sha256(bytes))))
     }
@@ -114,20 +121,28 @@ impl Genesis {
 
     fn check(&self) -> Result<(), GenesisError> {
         use verbund_model::Algorithm::{P256, P384};
-        let rule = |field, reason: &str| Err(GenesisError::Rule { field, reason: reason.to_owned() });
-        let all = |keys: &[PublicKey], algorithm| keys.iter().all(|k| k.algorithm() == algorithm && is_on_curve(k));
+        let rule =
+            |field, reason: &str| Err(GenesisError::Rule { field, reason: reason.to_owned() });
+        let all = |keys: &[PublicKey], algorithm| {
+            keys.iter().all(|k| k.algorithm() == algorithm && is_on_curve(k))
+        };
 
         if self.v != 1 {
             return rule("v", "this daemon knows version 1");
         }
         if !self.coordinators.is_sound() || self.coordinators.version != 1 {
-            return rule("coordinators", "wanted n distinct keys and a threshold m with n/2 < m ≤ n, version 1");
+            return rule(
+                "coordinators",
+                "wanted n distinct keys and a threshold m with n/2 < m ≤ n, version 1",
+            );
         }
 
         if !all(&self.coordinators.keys, P384) {
             return rule("coordinators.keys", "coordinator keys are on P-384");
         }
-        if self.organisation.administrator_keys.is_empty() || !all(&self.organisation.administrator_keys, P256) {
+        if self.organisation.administrator_keys.is_empty()
+            || !all(&self.organisation.administrator_keys, P256)
+        {
             return rule("organisation.administratorKeys", "wanted at least one key on P-256");
         }
         if self.site.anchors.is_empty() {

@@ -32,7 +32,8 @@ pub struct SignedHead {
     /// Id of the node that signed it.
     pub node: NodeId,
     /// Raw signature `r ‖ s` with the smaller `s`, by the node's registered key. It covers
-    /// `PAE("application/vnd.verbund.head.v1", federation ‖ generation ‖ index ‖ chain ‖ state ‖ node)`.
+    /// `PAE("application/vnd.verbund.head.v1", federation ‖ generation ‖ index ‖ chain ‖ state ‖
+    /// node)`.
     #[serde(with = "crate::base64_bytes")]
     #[schemars(with = "Der")]
     pub signature: Vec<u8>,
@@ -41,7 +42,12 @@ pub struct SignedHead {
 impl SignedHead {
     /// Returns the bytes that the node signs.
     #[must_use]
-    pub fn message(federation: &FederationId, generation: u32, head: &Head, node: NodeId) -> Vec<u8> {
+    pub fn message(
+        federation: &FederationId,
+        generation: u32,
+        head: &Head,
+        node: NodeId,
+    ) -> Vec<u8> {
         let mut body = Vec::with_capacity(116);
         body.extend_from_slice(&federation.0.0);
         body.extend_from_slice(&generation.to_be_bytes());

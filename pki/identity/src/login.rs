@@ -1,4 +1,5 @@
-//! Requests for a user certificate, with which a user can read. The registered key signs the request.
+//! Requests for a user certificate, with which a user can read. The registered key signs the
+//! request.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -14,8 +15,9 @@ pub const LOGIN_WINDOW: Millis = 5 * 60 * 1000;
 /// Maximum length of a certificate signing request in PEM, in bytes.
 pub const MAX_CSR: usize = 8 * 1024;
 
-/// A request for a user certificate. The user's registered key signs it. The certificate is for another key, which is
-/// in the certificate signing request and is only used as long as the certificate is valid.
+/// A request for a user certificate. The user's registered key signs it. The certificate is for
+/// another key, which is in the certificate signing request and is only used as long as the
+/// certificate is valid.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(rename = "CertificateRequest")]
@@ -24,21 +26,23 @@ pub struct LoginRequest {
     pub federation: FederationId,
     /// Id of the registered key of a user or coordinator.
     pub key: KeyId,
-    /// Time by the caller's clock, in milliseconds since 1970. It may differ from the site's clock by at most 5
-    /// minutes.
+    /// Time by the caller's clock, in milliseconds since 1970. It may differ from the site's clock
+    /// by at most 5 minutes.
     pub time: Millis,
-    /// Certificate signing request (PKCS#10, RFC 2986) in PEM. Only its key is used, and all names in it are ignored.
+    /// Certificate signing request (PKCS#10, RFC 2986) in PEM. Only its key is used, and all names
+    /// in it are ignored.
     pub csr: String,
     /// Raw signature `r ‖ s` with the smaller `s`, by the registered key. It covers
-    /// `PAE("application/vnd.verbund.login.v1", federation ‖ key ‖ time ‖ csr)`, with the time in 8 bytes, big-endian.
+    /// `PAE("application/vnd.verbund.login.v1", federation ‖ key ‖ time ‖ csr)`, with the time in 8
+    /// bytes, big-endian.
     #[serde(with = "crate::base64_bytes")]
     #[schemars(with = "Der")]
     pub signature: Vec<u8>,
 }
 
 impl LoginRequest {
-    /// Returns the bytes that the registered key signs:
-    /// `PAE(LOGIN_TYPE, federation (32) ‖ key (32) ‖ time (8, big-endian) ‖ csr)`, with the signing request exactly as sent.
+    /// Returns the bytes that the registered key signs: `PAE(LOGIN_TYPE, federation (32) ‖ key (32)
+    /// ‖ time (8, big-endian) ‖ csr)`, with the signing request exactly as sent.
     #[must_use]
     pub fn message(federation: &FederationId, key: &KeyId, time: Millis, csr: &str) -> Vec<u8> {
         let mut body = Vec::with_capacity(72 + csr.len());
@@ -62,20 +66,22 @@ impl LoginRequest {
     }
 }
 
-/// Number of hexadecimal digits of the key's id in a certificate's name. They are 160 bits, the maximum for a [`UserId`].
+/// Number of hexadecimal digits of the key's id in a certificate's name. They are 160 bits, the
+/// maximum for a [`UserId`].
 pub const LOGIN_NAME_DIGITS: usize = 40;
 
-/// Returns the name after `user/` in the certificate for a registered key: the first [`LOGIN_NAME_DIGITS`] digits of the
-/// key's id. A user's own id is only unique within its organisation, and coordinators have none. With the key's id, a
-/// revoked key is also noticed at the next read.
+/// Returns the name after `user/` in the certificate for a registered key: the first
+/// [`LOGIN_NAME_DIGITS`] digits of the key's id. A user's own id is only unique within its
+/// organisation, and coordinators have none. With the key's id, a revoked key is also noticed at
+/// the next read.
 #[must_use]
 pub fn login_name(key: &KeyId) -> Option<UserId> {
     let text = key.to_string();
     UserId::new(&text[..LOGIN_NAME_DIGITS]).ok()
 }
 
-/// Returns the common name in the certificate's subject: `organisation.user` or `coordinator`. Returns `None` for keys of
-/// nodes, agents and invitations, which get no such certificate.
+/// Returns the common name in the certificate's subject: `organisation.user` or `coordinator`.
+/// Returns `None` for keys of nodes, agents and invitations, which get no such certificate.
 #[must_use]
 pub fn common_name(owner: &KeyOwner) -> Option<String> {
     match owner {
@@ -147,7 +153,10 @@ mod tests {
     fn certificate_names_identify_key_and_owner() {
         let name = login_name(&KeyId(Hash([0xab; 32]))).unwrap();
         assert_eq!(name.as_str(), "ab".repeat(20));
-        let user = KeyOwner::User { organisation: OrgName::new("o").unwrap(), user: UserId::new("u").unwrap() };
+        let user = KeyOwner::User {
+            organisation: OrgName::new("o").unwrap(),
+            user: UserId::new("u").unwrap(),
+        };
         assert_eq!(common_name(&user).as_deref(), Some("o.u"));
         assert_eq!(common_name(&KeyOwner::Coordinator).as_deref(), Some("coordinator"));
         assert_eq!(common_name(&KeyOwner::Node { node: NodeId(1) }), None);
@@ -159,6 +168,8 @@ mod tests {
         let text = serde_json::to_string(&request()).unwrap();
         assert_eq!(serde_json::from_str::<LoginRequest>(&text).unwrap(), request());
         assert!(serde_json::from_str::<LoginRequest>(&text.replacen('{', "{\"x\":1,", 1)).is_err());
-        assert!(serde_json::from_str::<LoginRequest>(&text.replacen('{', "{\"time\":1,", 1)).is_err());
+        assert!(
+            serde_json::from_str::<LoginRequest>(&text.replacen('{', "{\"time\":1,", 1)).is_err()
+        );
     }
 }

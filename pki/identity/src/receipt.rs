@@ -12,8 +12,9 @@ pub const RECEIPT_TYPE: &str = "application/vnd.verbund.receipt.v1";
 /// Maximum length of a receipt in JSON, in bytes.
 pub const MAX_RECEIPT: usize = 1024;
 
-/// A node's confirmation that it enforces a directive. The node creates it after it has closed all connections of the
-/// excluded members. From then on, they cannot read, write, authenticate or stream at this node.
+/// A node's confirmation that it enforces a directive. The node creates it after it has closed all
+/// connections of the excluded members. From then on, they cannot read, write, authenticate or
+/// stream at this node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Receipt {
@@ -34,8 +35,8 @@ pub struct Receipt {
 }
 
 impl Receipt {
-    /// Returns the bytes that the node signs: `PAE(RECEIPT_TYPE, federation (32) ‖ directive (32) ‖ node (8) ‖ heard (8) ‖
-    /// done (8) ‖ lines (8) ‖ site)`, numbers big-endian.
+    /// Returns the bytes that the node signs: `PAE(RECEIPT_TYPE, federation (32) ‖ directive (32) ‖
+    /// node (8) ‖ heard (8) ‖ done (8) ‖ lines (8) ‖ site)`, numbers big-endian.
     #[must_use]
     pub fn message(&self) -> Vec<u8> {
         let mut body = Vec::with_capacity(96 + self.site.as_str().len());
@@ -57,8 +58,8 @@ pub struct SignedReceipt {
     /// The signed receipt.
     pub receipt: Receipt,
     /// Raw signature `r ‖ s` with the smaller `s`, by the node's registered key. It covers
-    /// `PAE("application/vnd.verbund.receipt.v1", federation ‖ directive ‖ node ‖ heard ‖ done ‖ lines ‖ site)`, with
-    /// each number in 8 bytes, big-endian.
+    /// `PAE("application/vnd.verbund.receipt.v1", federation ‖ directive ‖ node ‖ heard ‖ done ‖
+    /// lines ‖ site)`, with each number in 8 bytes, big-endian.
     #[serde(with = "crate::base64_bytes")]
     #[schemars(with = "Der")]
     pub signature: Vec<u8>,

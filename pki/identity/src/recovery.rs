@@ -1,5 +1,5 @@
-//! Recovery from the permanent loss of the quorum: the signed ends of the nodes' logs, and all checks of a recovery that need no
-//! replicated state.
+//! Recovery from the permanent loss of the quorum: the signed ends of the nodes' logs, and all
+//! checks of a recovery that need no replicated state.
 
 use std::collections::BTreeSet;
 
@@ -25,8 +25,8 @@ pub fn longest(recovery: &Recovery) -> Option<&LogEnd> {
     recovery.ends.iter().map(|signed| &signed.end).max_by_key(|end| end.reach())
 }
 
-/// Checks the form of a recovery. Fails with [`DirectiveError::ShorterSurvivor`] if another log reaches further than the
-/// survivor's.
+/// Checks the form of a recovery. Fails with [`DirectiveError::ShorterSurvivor`] if another log
+/// reaches further than the survivor's.
 pub(crate) fn check_form(recovery: &Recovery, directive: &Directive) -> Result<(), DirectiveError> {
     let rule = |field, reason| Err(DirectiveError::Rule { field, reason });
 

@@ -79,7 +79,8 @@ impl FromStr for SpiffeId {
     fn from_str(text: &str) -> Result<Self, SpiffeError> {
         let rest = text.strip_prefix("spiffe://").ok_or_else(|| form(text))?;
         let mut parts = rest.split('/');
-        let (Some(domain), Some(kind), Some(name), None) = (parts.next(), parts.next(), parts.next(), parts.next())
+        let (Some(domain), Some(kind), Some(name), None) =
+            (parts.next(), parts.next(), parts.next(), parts.next())
         else {
             return Err(form(text));
         };

@@ -38,16 +38,16 @@ pub struct Statement {
     pub session: u64,
     /// Number of the statement within the session. Each number is used for one statement only.
     pub sequence: u64,
-    /// Time until which the statement may be applied, in milliseconds since 1970. It may be at most 15 minutes ahead of
-    /// the log's time.
+    /// Time until which the statement may be applied, in milliseconds since 1970. It may be at most
+    /// 15 minutes ahead of the log's time.
     pub not_after: Millis,
     /// Condition for carrying out the command. Without it, the command has no condition.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub precondition: Option<Precondition>,
     /// The requested change.
     pub command: Command,
-    /// Reserved for parts that are sealed for named recipients, in base64. The federation refuses them as "not
-    /// enabled".
+    /// Reserved for parts that are sealed for named recipients, in base64. The federation refuses
+    /// them as "not enabled".
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sealed: Vec<String>,
 }
@@ -70,8 +70,8 @@ pub enum StatementError {
 }
 
 impl Statement {
-    /// Creates a statement without precondition. `federation` is its id and generation, `session` its id and the statement's
-    /// number.
+    /// Creates a statement without precondition. `federation` is its id and generation, `session`
+    /// its id and the statement's number.
     #[must_use]
     pub fn new(
         federation: (FederationId, u32),
@@ -82,7 +82,18 @@ impl Statement {
     ) -> Self {
         let ((federation, generation), (session, sequence)) = (federation, session);
         let (v, precondition, sealed) = (SCHEMA, None, Vec::new());
-        Self { v, federation, generation, key, session, sequence, not_after, precondition, command, sealed }
+        Self {
+            v,
+            federation,
+            generation,
+            key,
+            session,
+            sequence,
+            not_after,
+            precondition,
+            command,
+            sealed,
+        }
     }
 
     /// Parses the payload of an envelope.
@@ -90,9 +101,13 @@ impl Statement {
         if payload.len() > MAX_PAYLOAD {
             return Err(StatementError::TooLarge { found: payload.len() });
         }
-        let statement: Self =
-            serde_json::from_slice(payload).map_err(|e| StatementError::Form { reason: e.to_string() })?;
-        if statement.v == SCHEMA { Ok(statement) } else { Err(StatementError::Version { found: statement.v }) }
+        let statement: Self = serde_json::from_slice(payload)
+            .map_err(|e| StatementError::Form { reason: e.to_string() })?;
+        if statement.v == SCHEMA {
+            Ok(statement)
+        } else {
+            Err(StatementError::Version { found: statement.v })
+        }
     }
 
     /// Returns the payload bytes to sign.

@@ -1,5 +1,6 @@
-//! Writes one certificate and revocation list of every kind that Verbund issues, in PEM, for linters: `cargo run --example
-//! certificates -- DIRECTORY`. They cannot all be taken from a running federation, because agents keep theirs in memory.
+//! Writes one certificate and revocation list of every kind that Verbund issues, in PEM, for
+//! linters: `cargo run --example certificates -- DIRECTORY`. They cannot all be taken from a
+//! running federation, because agents keep theirs in memory.
 
 use std::error::Error;
 use std::net::IpAddr;
@@ -10,7 +11,8 @@ use std::time::Duration;
 use time::OffsetDateTime;
 use verbund_identity::{Subject, TrustDomain};
 use verbund_keys::{
-    IssuingCa, Publication, Reason, Revoked, Signer as _, SoftwareKey, issue_ca_for, link_root, make_root,
+    IssuingCa, Publication, Reason, Revoked, Signer as _, SoftwareKey, issue_ca_for, link_root,
+    make_root,
 };
 use verbund_model::{Algorithm, NodeId};
 
@@ -18,7 +20,8 @@ const DAY: Duration = Duration::from_secs(86_400);
 
 fn main() -> Result<(), Box<dyn Error>> {
     let directory = PathBuf::from(std::env::args().nth(1).ok_or("say into which directory")?);
-    let write = |name: &str, pem: String| std::fs::write(directory.join(name).with_extension("pem"), pem);
+    let write =
+        |name: &str, pem: String| std::fs::write(directory.join(name).with_extension("pem"), pem);
     let now = OffsetDateTime::now_utc();
     let site: TrustDomain = "nord.dvc".parse()?;
     let publication: Publication = "http://pki.nord.example:7104".parse()?;
@@ -28,7 +31,15 @@ fn main() -> Result<(), Box<dyn Error>> {
     let root = make_root(&root_key, &site, 5 * 365 * DAY, now)?;
     write("root", root.pem())?;
     write("root-link", link_root(&root_key, &root, next_key.public_key(), &site, now)?.pem())?;
-    let ca = issue_ca_for(&root_key, &root, ca_key.public_key(), &site, Some(&publication), 365 * DAY, now)?;
+    let ca = issue_ca_for(
+        &root_key,
+        &root,
+        ca_key.public_key(),
+        &site,
+        Some(&publication),
+        365 * DAY,
+        now,
+    )?;
     write("ca", ca.pem())?;
 
     let ca = IssuingCa::new(site, ca, ca_key)?.published_at(Some(publication));

@@ -6,7 +6,10 @@ use verbund_identity::envelope::{BATCH_TYPE, STATEMENT_TYPE, pae};
 use verbund_identity::{Authentication, Envelope, Statement, batch, key_id};
 use verbund_model::KeyId;
 
-use crate::{KeyError, KeyLabel, Opener, SealingKey, SignError, Signer, SoftwareKey, Token, TokenError, TokenKey};
+use crate::{
+    KeyError, KeyLabel, Opener, SealingKey, SignError, Signer, SoftwareKey, Token, TokenError,
+    TokenKey,
+};
 
 /// A user or program that submits changes, with the registered key that signs them.
 pub struct Author {
@@ -48,11 +51,14 @@ impl Author {
         Self { custody: Some(Custody::Token(Box::new(token))), ..Self::new(key) }
     }
 
-    /// Returns the author's sealing key. A token has none until a call with `create` generates it there.
+    /// Returns the author's sealing key. A token has none until a call with `create` generates it
+    /// there.
     pub fn opener(&self, create: bool) -> Result<Option<Box<dyn Opener>>, OpenerError> {
         let token = match &self.custody {
             None => return Ok(None),
-            Some(Custody::Memory(key)) => return Ok(Some(Box::new(SealingKey::derived_from(key)?))),
+            Some(Custody::Memory(key)) => {
+                return Ok(Some(Box::new(SealingKey::derived_from(key)?)));
+            }
             Some(Custody::Token(token)) => token,
         };
         let object = format!("verbund-sealing-{}", self.id.0.short());
@@ -80,14 +86,15 @@ impl Author {
         Envelope::direct(statement, |message| self.signer.sign(message))
     }
 
-    /// Signs many statements with one signature over the root of their Merkle tree. Takes at most [`batch::MAX_BATCH`]
-    /// statements.
+    /// Signs many statements with one signature over the root of their Merkle tree. Takes at most
+    /// [`batch::MAX_BATCH`] statements.
     pub fn sign_batch(&self, statements: &[Statement]) -> Result<Vec<Envelope>, SignError> {
         if let [statement] = statements {
             return Ok(vec![self.sign(statement)?]);
         }
         let payloads: Vec<Vec<u8>> = statements.iter().map(Statement::to_payload).collect();
-        let leaves: Vec<_> = payloads.iter().map(|p| batch::leaf_hash(&pae(STATEMENT_TYPE, p))).collect();
+        let leaves: Vec<_> =
+            payloads.iter().map(|p| batch::leaf_hash(&pae(STATEMENT_TYPE, p))).collect();
         let Some((root, proofs)) = batch::build(&leaves) else { return Ok(Vec::new()) };
         let signature = self.signer.sign(&pae(BATCH_TYPE, &root.0))?;
         let envelope = |(payload, proof)| Envelope {

@@ -69,7 +69,8 @@ impl Certificate {
         }
     }
 
-    /// Parses a PEM text with one or more certificates, in their order. Fails if it contains other blocks.
+    /// Parses a PEM text with one or more certificates, in their order. Fails if it contains other
+    /// blocks.
     pub fn all_from_pem(text: &str) -> Result<Vec<Self>, CertificateError> {
         if text.len() > MAX_PEM {
             return Err(CertificateError::Size { length: text.len(), max: MAX_PEM });
@@ -82,7 +83,10 @@ impl Certificate {
         // Windows writes either name above a PKCS#7 block.
         let certificates = |block: pem::Pem| match block.tag() {
             "CERTIFICATE" | "PKCS7" => Self::all_from_der(block.contents()),
-            other => Err(error(format!("it contains a block {:?}", other.chars().take(40).collect::<String>()))),
+            other => Err(error(format!(
+                "it contains a block {:?}",
+                other.chars().take(40).collect::<String>()
+            ))),
         };
         let all: Vec<_> = blocks.into_iter().map(certificates).collect::<Result<_, _>>()?;
         Ok(all.concat())
@@ -115,7 +119,10 @@ impl fmt::Debug for Certificate {
 }
 
 fn pem_text(tag: &str, der: &[u8]) -> String {
-    pem::encode_config(&pem::Pem::new(tag, der), pem::EncodeConfig::new().set_line_ending(pem::LineEnding::LF))
+    pem::encode_config(
+        &pem::Pem::new(tag, der),
+        pem::EncodeConfig::new().set_line_ending(pem::LineEnding::LF),
+    )
 }
 
 #[cfg(test)]

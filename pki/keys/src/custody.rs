@@ -18,6 +18,7 @@ pub use signer::{SignError, Signer};
 pub use software_key::{KeyError, SoftwareKey};
 pub use stored_key::{Access, StoredKey, TokenReference};
 pub use token::{
-    MODULE_VARIABLE, Mechanism, PinSource, Token, TokenError, TokenKey, TokenKeyInfo, TokenUri, TokenUriError,
+    MODULE_VARIABLE, Mechanism, PinSource, Token, TokenError, TokenKey, TokenKeyInfo, TokenUri,
+    TokenUriError,
 };
 pub use verifier::AwsVerifier;

@@ -61,7 +61,8 @@ pub const SECRET: u32 = 0o600;
 /// File mode of public files.
 pub const PUBLIC: u32 = 0o644;
 
-/// Returns true if `path` does not exist or is an empty file. Shell redirections and `mktemp` create such files.
+/// Returns true if `path` does not exist or is an empty file. Shell redirections and `mktemp`
+/// create such files.
 #[must_use]
 pub fn is_free(path: &Path) -> bool {
     fs::symlink_metadata(path).map_or(true, |there| there.is_file() && there.len() == 0)
@@ -95,27 +96,33 @@ fn replace_empty(path: &Path, file: NamedTempFile) -> Result<(), FileError> {
     sync_directory(path)
 }
 
-/// Replaces a file atomically. After a crash, it has either the old or the new content. If it is a symbolic link, the link stays
-/// and its target is replaced.
+/// Replaces a file atomically. After a crash, it has either the old or the new content. If it is a
+/// symbolic link, the link stays and its target is replaced.
 pub fn replace(path: &Path, bytes: &[u8], mode: u32) -> Result<(), FileError> {
     let path = &target(path);
-    // Otherwise a device such as /dev/null would become a regular file, for every program on the machine.
+    // Otherwise a device such as /dev/null would become a regular file, for every program on the
+    // machine.
     if fs::symlink_metadata(path).is_ok_and(|there| !there.is_file() && !there.is_symlink()) {
         return Err(FileError::Kind { path: path.to_owned() });
     }
     let file = prepare(path, bytes, mode)?;
-    file.persist(path).map_err(|e| FileError::Io { verb: "write", path: path.to_owned(), source: e.error })?;
+    file.persist(path).map_err(|e| FileError::Io {
+        verb: "write",
+        path: path.to_owned(),
+        source: e.error,
+    })?;
     sync_directory(path)
 }
 
 /// Writes `value` as indented JSON, like [`replace`].
 pub fn replace_json(path: &Path, value: &impl Serialize, mode: u32) -> Result<(), FileError> {
-    let bytes = serde_json::to_vec_pretty(value).map_err(|error| io_error("write", path)(error.into()))?;
+    let bytes =
+        serde_json::to_vec_pretty(value).map_err(|error| io_error("write", path)(error.into()))?;
     replace(path, &bytes, mode)
 }
 
-/// Follows symbolic links that belong to this user. A link of another user could lead a privileged process to any file, so that
-/// link itself is replaced.
+/// Follows symbolic links that belong to this user. A link of another user could lead a privileged
+/// process to any file, so that link itself is replaced.
 fn target(path: &Path) -> PathBuf {
     let mut path = path.to_owned();
     let Ok(own) = fs::metadata("/proc/self").map(|process| process.uid()) else { return path };
@@ -136,7 +143,9 @@ fn prepare(path: &Path, bytes: &[u8], mode: u32) -> Result<NamedTempFile, FileEr
         .map_err(io_error("write", path))?;
     file.write_all(bytes).map_err(io_error("write", path))?;
     // Set the mode after creation, because the umask no longer applies then.
-    file.as_file().set_permissions(Permissions::from_mode(mode)).map_err(io_error("set the mode of", path))?;
+    file.as_file()
+        .set_permissions(Permissions::from_mode(mode))
+        .map_err(io_error("set the mode of", path))?;
     file.as_file().sync_all().map_err(io_error("sync", path))?;
     Ok(file)
 }
@@ -184,19 +193,31 @@ fn read(path: &Path, file: &File, max: u64) -> Result<Vec<u8>, FileError> {
     }
     let mut bytes = Vec::with_capacity(usize::try_from(length).unwrap_or_default() + 1);
     file.take(max + 1).read_to_end(&mut bytes).map_err(io_error("read", path))?;
-    if bytes.len() as u64 > max { Err(FileError::Size { path: path.to_owned(), max }) } else { Ok(bytes) }
+    if bytes.len() as u64 > max {
+        Err(FileError::Size { path: path.to_owned(), max })
+    } else {
+        Ok(bytes)
+    }
 }
 
 /// Creates the directory with mode 0700 if it is missing. Fails if other users can write to it.
 pub(crate) fn ensure_directory(path: &Path) -> Result<(), FileError> {
-    fs::DirBuilder::new().recursive(true).mode(0o700).create(path).map_err(io_error("create the directory", path))?;
+    fs::DirBuilder::new()
+        .recursive(true)
+        .mode(0o700)
+        .create(path)
+        .map_err(io_error("create the directory", path))?;
     check_directory(path)
 }
 
 /// Fails if other users can write to the directory. They could replace its files.
 pub(crate) fn check_directory(path: &Path) -> Result<(), FileError> {
     let mode = fs::metadata(path).map_err(io_error("read", path))?.permissions().mode() & 0o7777;
-    if mode & 0o022 == 0 { Ok(()) } else { Err(FileError::DirectoryMode { path: path.to_owned(), mode }) }
+    if mode & 0o022 == 0 {
+        Ok(())
+    } else {
+        Err(FileError::DirectoryMode { path: path.to_owned(), mode })
+    }
 }
 
 #[cfg(test)]
@@ -219,13 +240,17 @@ mod tests {
         File::create(&path).unwrap();
         create(&path, b"one", PUBLIC).unwrap();
         assert_eq!(fs::read(&path).unwrap(), b"one");
-        assert!(create(&path, b"two", PUBLIC).is_err(), "control: a file with content is not replaced");
+        assert!(
+            create(&path, b"two", PUBLIC).is_err(),
+            "control: a file with content is not replaced"
+        );
     }
 
     #[test]
     fn replacing_a_link_writes_its_target() {
         let dir = tempfile::tempdir().unwrap();
-        let (link, target) = (dir.path().join("contexts.yaml"), dir.path().join("dotfiles/verbund.yaml"));
+        let (link, target) =
+            (dir.path().join("contexts.yaml"), dir.path().join("dotfiles/verbund.yaml"));
         fs::create_dir(dir.path().join("dotfiles")).unwrap();
         std::os::unix::fs::symlink("dotfiles/verbund.yaml", &link).unwrap();
         for content in [b"one", b"two"] {
@@ -256,12 +281,17 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("f");
         create(&path, b"s", SECRET).unwrap();
-        for (mode, fine) in [(0o600, true), (0o400, true), (0o640, false), (0o604, false), (0o610, false)] {
+        for (mode, fine) in
+            [(0o600, true), (0o400, true), (0o640, false), (0o604, false), (0o610, false)]
+        {
             fs::set_permissions(&path, Permissions::from_mode(mode)).unwrap();
             let result = read_secret(&path, 10);
             assert_eq!(result.is_ok(), fine, "{mode:o}");
             if let Err(error) = result {
-                assert!(error.to_string().ends_with(&format!("chmod 600 {}", path.display())), "{error}");
+                assert!(
+                    error.to_string().ends_with(&format!("chmod 600 {}", path.display())),
+                    "{error}"
+                );
             }
         }
     }
@@ -276,8 +306,9 @@ mod tests {
                 File::create(path).unwrap();
             }
             let results: Vec<_> = std::thread::scope(|scope| {
-                let writers: Vec<_> =
-                    (0..16).map(|w| scope.spawn(move || create(path, &content(w), SECRET).is_ok())).collect();
+                let writers: Vec<_> = (0..16)
+                    .map(|w| scope.spawn(move || create(path, &content(w), SECRET).is_ok()))
+                    .collect();
                 writers.into_iter().map(|writer| writer.join().unwrap()).collect()
             });
             let winners: Vec<_> = (0..16u8).filter(|w| results[usize::from(*w)]).collect();

@@ -1,5 +1,6 @@
-//! Seals data for a recipient with HPKE (RFC 9180) in base mode: DHKEM(P-384, HKDF-SHA384), HKDF-SHA384 and AES-256-GCM. The
-//! result is: encapsulated key (97 bytes) ‖ ciphertext ‖ tag (16 bytes).
+//! Seals data for a recipient with HPKE (RFC 9180) in base mode: DHKEM(P-384, HKDF-SHA384),
+//! HKDF-SHA384 and AES-256-GCM. The result is: encapsulated key (97 bytes) ‖ ciphertext ‖ tag (16
+//! bytes).
 
 #[cfg(any(feature = "pkcs11", test))]
 mod decapsulated;
@@ -28,7 +29,8 @@ type EncappedKey = <Kem as KemTrait>::EncappedKey;
 const ENCAPSULATED: usize = 97;
 /// Length of AES-GCM's tag in bytes.
 const TAG: usize = 16;
-/// The purpose for which a sealing key is derived from a signing key. Changing it changes every derived key.
+/// The purpose for which a sealing key is derived from a signing key. Changing it changes every
+/// derived key.
 const DERIVATION: &[u8] = b"verbund.sealing-key.v1";
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -59,15 +61,22 @@ pub enum OpenError {
     Token(#[from] TokenError),
 }
 
-/// Seals `plaintext` for the holder of `recipient`'s private key. `info` binds the result to a purpose, and `aad` to its context.
-/// Both are needed to open it.
-pub fn seal(recipient: &PublicKey, info: &[u8], aad: &[u8], plaintext: &[u8]) -> Result<Vec<u8>, SealError> {
+/// Seals `plaintext` for the holder of `recipient`'s private key. `info` binds the result to a
+/// purpose, and `aad` to its context. Both are needed to open it.
+pub fn seal(
+    recipient: &PublicKey,
+    info: &[u8],
+    aad: &[u8],
+    plaintext: &[u8],
+) -> Result<Vec<u8>, SealError> {
     let no_recipient = || SealError::Recipient { recipient: recipient.clone() };
     if recipient.algorithm() != Algorithm::P384 {
         return Err(no_recipient());
     }
-    let point = <Kem as KemTrait>::PublicKey::from_bytes(recipient.point()).map_err(|_| no_recipient())?;
-    let mut random = StdRng::try_from_rng(&mut SysRng).map_err(|e| SealError::Library { reason: e.to_string() })?;
+    let point =
+        <Kem as KemTrait>::PublicKey::from_bytes(recipient.point()).map_err(|_| no_recipient())?;
+    let mut random = StdRng::try_from_rng(&mut SysRng)
+        .map_err(|e| SealError::Library { reason: e.to_string() })?;
     let (encapsulated, ciphertext) = hpke::single_shot_seal_with_rng::<AesGcm256, HkdfSha384, Kem>(
         &OpModeS::Base,
         &point,
@@ -84,12 +93,15 @@ pub fn seal(recipient: &PublicKey, info: &[u8], aad: &[u8], plaintext: &[u8]) ->
 pub trait Opener: Send + Sync {
     fn public_key(&self) -> &PublicKey;
 
-    /// Opens the output of [`seal`], given the same `info` and `aad`. The plaintext is wiped from memory when dropped.
-    fn open(&self, info: &[u8], aad: &[u8], sealed: &[u8]) -> Result<Zeroizing<Vec<u8>>, OpenError>;
+    /// Opens the output of [`seal`], given the same `info` and `aad`. The plaintext is wiped from
+    /// memory when dropped.
+    fn open(&self, info: &[u8], aad: &[u8], sealed: &[u8])
+    -> Result<Zeroizing<Vec<u8>>, OpenError>;
 }
 
-/// Opens sealed data with a key that can only agree on shared secrets, such as one in a token. `agree` receives a point and
-/// returns the x coordinate of the Diffie-Hellman result. The point is always checked to be on P-384 before (RFC 9180, 7.1.4).
+/// Opens sealed data with a key that can only agree on shared secrets, such as one in a token.
+/// `agree` receives a point and returns the x coordinate of the Diffie-Hellman result. The point is
+/// always checked to be on P-384 before (RFC 9180, 7.1.4).
 #[cfg(feature = "pkcs11")]
 pub(crate) fn open_by_agreement(
     recipient: &PublicKey,
@@ -104,7 +116,8 @@ pub(crate) fn open_by_agreement(
         .ok_or_else(|| OpenError::Refused { recipient: recipient.clone() })
 }
 
-/// Returns the encapsulated key, its bytes, and the ciphertext with its tag. Fails if the point is not on the curve.
+/// Returns the encapsulated key, its bytes, and the ciphertext with its tag. Fails if the point is
+/// not on the curve.
 fn split(sealed: &[u8]) -> Result<(EncappedKey, &[u8], &[u8]), OpenError> {
     let form = OpenError::Form { length: sealed.len() };
     if sealed.len() < ENCAPSULATED + TAG {
@@ -134,8 +147,9 @@ impl SealingKey {
         Ok(Self { private, public })
     }
 
-    /// Derives a sealing key from a signing key (`DeriveKeyPair`, RFC 9180), so that its holder has no second file to
-    /// keep. The result is always the same, and reveals nothing about the signing key.
+    /// Derives a sealing key from a signing key (`DeriveKeyPair`, RFC 9180), so that its holder has
+    /// no second file to keep. The result is always the same, and reveals nothing about the signing
+    /// key.
     pub fn derived_from(signing: &SoftwareKey) -> Result<Self, KeyError> {
         let seed = Zeroizing::new([DERIVATION, &signing.scalar()?[..]].concat());
         let (private, _) = Kem::derive_keypair(&seed);
@@ -148,7 +162,12 @@ impl Opener for SealingKey {
         &self.public
     }
 
-    fn open(&self, info: &[u8], aad: &[u8], sealed: &[u8]) -> Result<Zeroizing<Vec<u8>>, OpenError> {
+    fn open(
+        &self,
+        info: &[u8],
+        aad: &[u8],
+        sealed: &[u8],
+    ) -> Result<Zeroizing<Vec<u8>>, OpenError> {
         let (encapsulated, _, ciphertext) = split(sealed)?;
         hpke::single_shot_open::<AesGcm256, HkdfSha384, Kem>(
             &OpModeR::Base,

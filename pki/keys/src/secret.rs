@@ -1,10 +1,12 @@
-//! Secrets of workloads and details of findings. Their author seals them, and only the recipient sites can open them (I9).
+//! Secrets of workloads and details of findings. Their author seals them, and only the recipient
+//! sites can open them (I9).
 //!
-//! All values of a secret are encrypted together, with AES-256-GCM and a content key that is used for nothing else. That key is
-//! sealed with HPKE for every recipient. Both are bound to their context, so no part can be moved:
+//! All values of a secret are encrypted together, with AES-256-GCM and a content key that is used
+//! for nothing else. That key is sealed with HPKE for every recipient. Both are bound to their
+//! context, so no part can be moved:
 //!
-//! - the ciphertext to the federation, to what it is (such as organisation, workload and secret), to its revision and to the
-//!   names of its keys ([`SealingContext`]);
+//! - the ciphertext to the federation, to what it is (such as organisation, workload and secret),
+//!   to its revision and to the names of its keys ([`SealingContext`]);
 //! - a sealed content key to all of that, to its site and to the ciphertext.
 //!
 //! Values are padded to multiples of [`PADDING`] bytes, so that their length reveals little.
@@ -75,14 +77,23 @@ pub fn seal_secret(
 
     let keys = values.keys();
     let mut bytes = values.to_bytes();
-    let cipher = cipher(&*key).ok_or(SealSecretError::Library { what: "the cipher rejected the key" })?;
+    let cipher =
+        cipher(&*key).ok_or(SealSecretError::Library { what: "the cipher rejected the key" })?;
     cipher
-        .seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(context.bytes(&keys)), &mut *bytes)
+        .seal_in_place_append_tag(
+            Nonce::assume_unique_for_key(nonce),
+            Aad::from(context.bytes(&keys)),
+            &mut *bytes,
+        )
         .map_err(|_| SealSecretError::Library { what: "the cipher failed" })?;
     let ciphertext = [&nonce[..], &bytes[..]].concat();
 
-    let mut sealed =
-        Sealed { revision: context.revision, keys, ciphertext: Der(ciphertext), recipients: BTreeMap::new() };
+    let mut sealed = Sealed {
+        revision: context.revision,
+        keys,
+        ciphertext: Der(ciphertext),
+        recipients: BTreeMap::new(),
+    };
     sealed.recipients = seal_key(context, &sealed, &key, to)?;
     Ok(sealed)
 }
@@ -98,8 +109,8 @@ pub fn open_secret(
     open_values(context, sealed, &key)
 }
 
-/// Seals the same values for further sites. Only a site that can open them can do this. The ciphertext does not change. The outer
-/// result fails if this site cannot open the values.
+/// Seals the same values for further sites. Only a site that can open them can do this. The
+/// ciphertext does not change. The outer result fails if this site cannot open the values.
 pub fn reseal_secret(
     opener: &dyn Opener,
     site: &SiteName,
@@ -149,13 +160,16 @@ fn open_values(
     sealed: &Sealed,
     key: &[u8; KEY],
 ) -> Result<SecretValues, OpenSecretError> {
-    let (nonce, ciphertext) = sealed.ciphertext.0.split_at_checked(NONCE_LEN).ok_or(OpenSecretError::Values)?;
+    let (nonce, ciphertext) =
+        sealed.ciphertext.0.split_at_checked(NONCE_LEN).ok_or(OpenSecretError::Values)?;
     let nonce = Nonce::try_assume_unique_for_key(nonce).map_err(|_| OpenSecretError::Values)?;
     let mut bytes = Zeroizing::new(ciphertext.to_vec());
     let cipher = cipher(key).ok_or(OpenSecretError::Values)?;
     let opened = cipher.open_in_place(nonce, Aad::from(context.bytes(&sealed.keys)), &mut bytes);
     let opened = opened.map_err(|_| OpenSecretError::Values)?;
-    SecretValues::from_bytes(opened).filter(|values| values.keys() == sealed.keys).ok_or(OpenSecretError::Values)
+    SecretValues::from_bytes(opened)
+        .filter(|values| values.keys() == sealed.keys)
+        .ok_or(OpenSecretError::Values)
 }
 
 fn cipher(key: &[u8]) -> Option<LessSafeKey> {

@@ -18,9 +18,9 @@
 //! <key id>.crl   the last revocation list of the CA with that key                public
 //! ```
 //!
-//! If a key is in a token, its file refers to the token instead ([`StoredKey`]). The root's key may be in a token of its own,
-//! and its file moves with it. Keys of TLS certificates are not here: each is created in memory with its certificate and never
-//! written.
+//! If a key is in a token, its file refers to the token instead ([`StoredKey`]). The root's key may
+//! be in a token of its own, and its file moves with it. Keys of TLS certificates are not here:
+//! each is created in memory with its certificate and never written.
 
 mod anchor;
 mod authorities;
@@ -50,8 +50,8 @@ use verbund_identity::TrustDomain;
 use verbund_identity::spiffe::SpiffeError;
 
 use crate::certificate::{
-    AcceptError, Certificate, CertificateError, CertificateIssue, IssueError, IssuingCa, Publication, PublicationError,
-    accept_ca, csr_for_ca, issue_ca_for,
+    AcceptError, Certificate, CertificateError, CertificateIssue, IssueError, IssuingCa,
+    Publication, PublicationError, accept_ca, csr_for_ca, issue_ca_for,
 };
 use crate::custody::{Access, KeyLabel, ReadError, Signer, StoredKey};
 use crate::files;
@@ -75,7 +75,8 @@ const SITE_VERSION: u32 = 1;
 #[serde(rename_all = "kebab-case")]
 pub enum Anchor {
     OwnRoot,
-    /// The site's CA, which an authority's PKI signed. The authority's own root is never the anchor.
+    /// The site's CA, which an authority's PKI signed. The authority's own root is never the
+    /// anchor.
     AuthorityPki,
 }
 
@@ -111,8 +112,9 @@ pub struct SiteKeys {
 }
 
 impl SiteKeys {
-    /// Opens the keys of an initialised site with a passphrase or a token's PIN. Files that were sealed together need only one
-    /// key derivation. Drop the passphrase afterwards, because it is no longer needed.
+    /// Opens the keys of an initialised site with a passphrase or a token's PIN. Files that were
+    /// sealed together need only one key derivation. Drop the passphrase afterwards, because it is
+    /// no longer needed.
     pub fn open<'a>(dir: &Path, access: impl Into<Access<'a>>) -> Result<Self, SiteKeysError> {
         let access = &access.into();
         let site = read_site(dir)?;
@@ -123,11 +125,20 @@ impl SiteKeys {
         let node = unlock(&dir.join(NODE_KEY), KeyLabel::Node, access)?;
         let sealing = sealing::open(dir, access)?;
         let issued = IssuedLog::new(IssuedLog::path_in(dir));
-        Ok(Self { dir: dir.to_owned(), anchor, ca, others, anchor_certificate, node, sealing, issued })
+        Ok(Self {
+            dir: dir.to_owned(),
+            anchor,
+            ca,
+            others,
+            anchor_certificate,
+            node,
+            sealing,
+            issued,
+        })
     }
 
-    /// Returns the keys in `dir` without opening them, including the root's key if it is there. The result shows whether a
-    /// passphrase or a token is needed.
+    /// Returns the keys in `dir` without opening them, including the root's key if it is there. The
+    /// result shows whether a passphrase or a token is needed.
     pub fn stored(dir: &Path) -> Result<Vec<StoredKey>, SiteKeysError> {
         let mut found = Vec::new();
         for (name, label) in [
@@ -172,7 +183,8 @@ impl SiteKeys {
         std::iter::once(&self.ca).chain(&self.others)
     }
 
-    /// Returns the address of the site's revocation lists and CA certificates. Issued certificates contain it.
+    /// Returns the address of the site's revocation lists and CA certificates. Issued certificates
+    /// contain it.
     #[must_use]
     pub fn publication(&self) -> Option<&Publication> {
         self.ca.publication()
@@ -183,8 +195,8 @@ impl SiteKeys {
         self.anchor
     }
 
-    /// Returns the certificate that the federation's bundle lists for this site. That is its root, or its CA if an authority's
-    /// PKI signed that.
+    /// Returns the certificate that the federation's bundle lists for this site. That is its root,
+    /// or its CA if an authority's PKI signed that.
     #[must_use]
     pub fn anchor_certificate(&self) -> &Certificate {
         &self.anchor_certificate
@@ -207,8 +219,8 @@ impl SiteKeys {
         self.dir.join(ROOT_KEY).exists()
     }
 
-    /// Replaces the CA's certificate by a new one for the same key. The root signs it, so its key must be in the directory. On
-    /// failure, the old certificate stays.
+    /// Replaces the CA's certificate by a new one for the same key. The root signs it, so its key
+    /// must be in the directory. On failure, the old certificate stays.
     pub fn renew_ca<'a>(
         &mut self,
         access: impl Into<Access<'a>>,
@@ -227,16 +239,26 @@ impl SiteKeys {
         let key = self.ca.signer().public_key();
         let published = self.publication();
 
-        let renewed =
-            issue_ca_for(&root, &self.anchor_certificate, key, self.trust_domain(), published, validity, now)?;
+        let renewed = issue_ca_for(
+            &root,
+            &self.anchor_certificate,
+            key,
+            self.trust_domain(),
+            published,
+            validity,
+            now,
+        )?;
         self.put_ca(renewed)
     }
 
-    /// Reads the CA's certificate again, so that a running daemon uses a renewed one. Does not need a passphrase, because the
-    /// keys stay the same. Returns true if the certificate changed. On failure, the old one stays in use.
+    /// Reads the CA's certificate again, so that a running daemon uses a renewed one. Does not need
+    /// a passphrase, because the keys stay the same. Returns true if the certificate changed. On
+    /// failure, the old one stays in use.
     pub fn reload_ca(&mut self) -> Result<bool, SiteKeysError> {
         files::check_directory(&self.dir)?;
-        let stored = authorities::stored(&self.dir)?.into_iter().find(|authority| authority.id == self.ca.id());
+        let stored = authorities::stored(&self.dir)?
+            .into_iter()
+            .find(|authority| authority.id == self.ca.id());
         let certificate = match stored.and_then(|stored| stored.certificate) {
             Some(certificate) => certificate,
             None => read_ca(&self.dir, self.anchor)?.0,
@@ -256,22 +278,29 @@ impl SiteKeys {
     }
 
     fn with_certificate(&self, certificate: Certificate) -> Result<IssuingCa, IssueError> {
-        let (trust_domain, publication) = (self.trust_domain().clone(), self.publication().cloned());
-        Ok(IssuingCa::new(trust_domain, certificate, self.ca.signer().clone())?.published_at(publication))
+        let (trust_domain, publication) =
+            (self.trust_domain().clone(), self.publication().cloned());
+        Ok(IssuingCa::new(trust_domain, certificate, self.ca.signer().clone())?
+            .published_at(publication))
     }
 
     fn put_ca(&mut self, certificate: Certificate) -> Result<(), SiteKeysError> {
         let ca = self.with_certificate(certificate.clone())?;
-        let stored = authorities::stored(&self.dir)?.into_iter().find(|authority| authority.id == ca.id());
-        let path = stored.map_or_else(|| self.dir.join(CA_CERTIFICATE), |stored| stored.request.with_extension("pem"));
+        let stored =
+            authorities::stored(&self.dir)?.into_iter().find(|authority| authority.id == ca.id());
+        let path = stored.map_or_else(
+            || self.dir.join(CA_CERTIFICATE),
+            |stored| stored.request.with_extension("pem"),
+        );
         files::replace(&path, certificate.pem().as_bytes(), files::PUBLIC)?;
         self.ca = ca;
         Ok(())
     }
 
-    /// Installs the certificate (PEM, DER or PKCS#7, with or without the authority's own) that an authority's PKI issued for this
-    /// site's CA. An earlier certificate is replaced, so this also renews it. Does not need a passphrase. Returns the issues that
-    /// [`accept_ca`] finds. On failure, nothing changes.
+    /// Installs the certificate (PEM, DER or PKCS#7, with or without the authority's own) that an
+    /// authority's PKI issued for this site's CA. An earlier certificate is replaced, so this also
+    /// renews it. Does not need a passphrase. Returns the issues that [`accept_ca`] finds. On
+    /// failure, nothing changes.
     pub fn accept_ca_certificate(
         dir: &Path,
         answer: impl AsRef<[u8]>,
@@ -280,17 +309,25 @@ impl SiteKeys {
         let SiteIdentity { trust_domain, anchor, .. } = read_site(dir)?;
         let path = dir.join(CA_CERTIFICATE);
         if anchor == Anchor::OwnRoot {
-            let reason = "this site has its own root, which signs its CA; no other certificate is accepted".to_owned();
+            let reason =
+                "this site has its own root, which signs its CA; no other certificate is accepted"
+                    .to_owned();
             return Err(SiteKeysError::Content { path, reason });
         }
 
         let key = read_key(&dir.join(CA_KEY), KeyLabel::IssuingCa)?;
         let all = Certificate::all_from_file(answer.as_ref()).map_err(AcceptError::Form)?;
-        let ours = |c: &&Certificate| c.info().is_ok_and(|info| info.public_key.as_ref() == Some(key.public_key()));
+        let ours = |c: &&Certificate| {
+            c.info().is_ok_and(|info| info.public_key.as_ref() == Some(key.public_key()))
+        };
         // If none is for our key, check the first one, so that the error names its subject.
         let Some(certificate) = all.iter().find(ours).or(all.first()) else {
             let reason = "it contains none".to_owned();
-            return Err(AcceptError::Form(CertificateError::Pem { wanted: "certificates", reason }).into());
+            return Err(AcceptError::Form(CertificateError::Pem {
+                wanted: "certificates",
+                reason,
+            })
+            .into());
         };
 
         let issues = accept_ca(certificate, key.public_key(), &trust_domain, now)?;
@@ -310,7 +347,9 @@ impl fmt::Debug for SiteKeys {
 fn read_site(dir: &Path) -> Result<SiteIdentity, SiteKeysError> {
     let path = dir.join(SITE);
     let bytes = match files::read_public(&path, MAX_PUBLIC) {
-        Err(error) if error.is_missing() => return Err(SiteKeysError::Nothing { dir: dir.to_owned() }),
+        Err(error) if error.is_missing() => {
+            return Err(SiteKeysError::Nothing { dir: dir.to_owned() });
+        }
         other => other?,
     };
     let content = |reason: String| SiteKeysError::Content { path: path.clone(), reason };
@@ -321,7 +360,8 @@ fn read_site(dir: &Path) -> Result<SiteIdentity, SiteKeysError> {
             site.version
         )));
     }
-    let trust_domain = site.trust_domain.parse().map_err(|e: SpiffeError| content(e.to_string()))?;
+    let trust_domain =
+        site.trust_domain.parse().map_err(|e: SpiffeError| content(e.to_string()))?;
     let publication = site.published_at.map(|base| base.parse()).transpose();
     let publication = publication.map_err(|e: PublicationError| content(e.to_string()))?;
     Ok(SiteIdentity { trust_domain, anchor: site.anchor, publication })
@@ -329,7 +369,9 @@ fn read_site(dir: &Path) -> Result<SiteIdentity, SiteKeysError> {
 
 fn read_certificate(path: &Path, remedy: &'static str) -> Result<Certificate, SiteKeysError> {
     let bytes = match files::read_public(path, MAX_PUBLIC) {
-        Err(error) if error.is_missing() => return Err(SiteKeysError::Missing { path: path.to_owned(), remedy }),
+        Err(error) if error.is_missing() => {
+            return Err(SiteKeysError::Missing { path: path.to_owned(), remedy });
+        }
         other => other?,
     };
     let content = |reason: String| SiteKeysError::Content { path: path.to_owned(), reason };
@@ -341,7 +383,9 @@ fn read_certificate(path: &Path, remedy: &'static str) -> Result<Certificate, Si
 fn read_ca(dir: &Path, anchor: Anchor) -> Result<(Certificate, Certificate), SiteKeysError> {
     let remedy = match anchor {
         Anchor::OwnRoot => "run `verbund keys init` again to create what is missing",
-        Anchor::AuthorityPki => "have your PKI sign ca.csr, then run `verbund keys init --ca-certificate FILE`",
+        Anchor::AuthorityPki => {
+            "have your PKI sign ca.csr, then run `verbund keys init --ca-certificate FILE`"
+        }
     };
     let certificate = read_certificate(&dir.join(CA_CERTIFICATE), remedy)?;
     let anchor_certificate = anchor_of(dir, anchor, &certificate)?;
@@ -369,7 +413,9 @@ fn read_root(dir: &Path, ca: &Certificate) -> Result<Certificate, SiteKeysError>
 
 fn read_key(path: &Path, label: KeyLabel) -> Result<StoredKey, SiteKeysError> {
     let remedy = match label {
-        KeyLabel::SiteRoot => "the root's key is kept elsewhere; bring it back for this step, then move it away again",
+        KeyLabel::SiteRoot => {
+            "the root's key is kept elsewhere; bring it back for this step, then move it away again"
+        }
         _ => "restore it from your copy; with a new key, this would be another site",
     };
     let file = match StoredKey::read(path) {
@@ -382,7 +428,11 @@ fn read_key(path: &Path, label: KeyLabel) -> Result<StoredKey, SiteKeysError> {
     Ok(file)
 }
 
-fn unlock(path: &Path, label: KeyLabel, access: &Access<'_>) -> Result<Arc<dyn Signer>, SiteKeysError> {
+fn unlock(
+    path: &Path,
+    label: KeyLabel,
+    access: &Access<'_>,
+) -> Result<Arc<dyn Signer>, SiteKeysError> {
     Ok(read_key(path, label)?.unlock(access)?)
 }
 

@@ -94,8 +94,13 @@ struct Configs {
 }
 
 impl Configs {
-    fn new(kind: Listener, trust: &Arc<Trust>, identity: &Arc<LiveIdentity>) -> Result<Self, rustls::Error> {
-        // Read the provider first: if the profile changes in the meantime, the next handshake notices it.
+    fn new(
+        kind: Listener,
+        trust: &Arc<Trust>,
+        identity: &Arc<LiveIdentity>,
+    ) -> Result<Self, rustls::Error> {
+        // Read the provider first: if the profile changes in the meantime, the next handshake
+        // notices it.
         let provider = trust.provider();
         let main = match kind {
             Listener::Peers { .. } => config::for_peers(trust, identity)?,
@@ -106,8 +111,8 @@ impl Configs {
 }
 
 impl Acceptor {
-    /// Starts accepting on a bound listener. Must be called within a tokio runtime. Fails if the crypto profile contains no
-    /// supported algorithm.
+    /// Starts accepting on a bound listener. Must be called within a tokio runtime. Fails if the
+    /// crypto profile contains no supported algorithm.
     pub fn start(
         listener: TcpListener,
         kind: Listener,
@@ -120,7 +125,8 @@ impl Acceptor {
         let configs = configs.map_err(|why| io::Error::other(HandshakeError::Profile(why)))?;
         let (gate, identity) = (Gate::new(limits), identity.clone());
         let configs = ArcSwap::from_pointee(configs);
-        let server = Arc::new(Server { listener: kind, trust, identity, gate: gate.clone(), configs });
+        let server =
+            Arc::new(Server { listener: kind, trust, identity, gate: gate.clone(), configs });
         let (sender, accepted) = mpsc::channel(16);
         let task = tokio::spawn(accept(listener, server, sender)).abort_handle();
         Ok(Self { local, gate, accepted, task })
@@ -223,13 +229,17 @@ async fn serve(
 }
 
 impl Server {
-    /// Returns the configurations for the current crypto profile. Fails if it contains no supported algorithm.
+    /// Returns the configurations for the current crypto profile. Fails if it contains no supported
+    /// algorithm.
     fn configs(&self) -> Result<Arc<Configs>, HandshakeError> {
         let current = self.configs.load_full();
         if Arc::ptr_eq(&current.provider, &self.trust.provider()) {
             return Ok(current);
         }
-        let new = Arc::new(Configs::new(self.listener, &self.trust, &self.identity).map_err(HandshakeError::Profile)?);
+        let new = Arc::new(
+            Configs::new(self.listener, &self.trust, &self.identity)
+                .map_err(HandshakeError::Profile)?,
+        );
         self.configs.store(new.clone());
         Ok(new)
     }
@@ -245,18 +255,22 @@ impl Server {
         let config = match self.wanted(&hello.client_hello())? {
             Some(Alpn::Join) if !self.gate.join() => return Err(HandshakeError::Join),
             Some(Alpn::Join) => self.configs()?.join.clone(),
-            // Use the main configuration even for an unknown protocol, so that the client gets the right alert (RFC 7301, 3.2).
+            // Use the main configuration even for an unknown protocol, so that the client gets the
+            // right alert (RFC 7301, 3.2).
             _ => self.configs()?.main.clone(),
         };
 
         let tls = match hello.into_stream(config).into_fallible().await {
             Ok(tls) => tls,
-            Err((error, stream)) => return Err(HandshakeError::Refused { error, caller: Box::new((stream, slot)) }),
+            Err((error, stream)) => {
+                return Err(HandshakeError::Refused { error, caller: Box::new((stream, slot)) });
+            }
         };
 
         let state = tls.get_ref().1;
         let alpn = match (self.listener, state.alpn_protocol()) {
-            // ALPN is optional (RFC 7301). Proxies, scanners and many HTTP libraries do not send it and expect HTTP/1.1.
+            // ALPN is optional (RFC 7301). Proxies, scanners and many HTTP libraries do not send it
+            // and expect HTTP/1.1.
             (Listener::Admin, None) => Alpn::Http1,
             (_, agreed) => agreed.and_then(Alpn::from_wire).ok_or(HandshakeError::Alpn)?,
         };
@@ -276,11 +290,15 @@ impl Server {
         Ok(connection)
     }
 
-    /// Returns the protocol that the client offers, or `None` if it is unknown or not relevant here. Clients of a peer listener
-    /// may only offer one protocol. Otherwise, a client could fall back from a protocol with a client certificate to the one
-    /// without.
-    fn wanted(&self, hello: &rustls::server::ClientHello<'_>) -> Result<Option<Alpn>, HandshakeError> {
-        let offered: Vec<Option<Alpn>> = hello.alpn().into_iter().flatten().map(Alpn::from_wire).collect();
+    /// Returns the protocol that the client offers, or `None` if it is unknown or not relevant
+    /// here. Clients of a peer listener may only offer one protocol. Otherwise, a client could fall
+    /// back from a protocol with a client certificate to the one without.
+    fn wanted(
+        &self,
+        hello: &rustls::server::ClientHello<'_>,
+    ) -> Result<Option<Alpn>, HandshakeError> {
+        let offered: Vec<Option<Alpn>> =
+            hello.alpn().into_iter().flatten().map(Alpn::from_wire).collect();
         match (self.listener, offered.as_slice()) {
             (Listener::Admin, _) => Ok(None),
             (Listener::Peers { joining: false }, [Some(Alpn::Join)]) => Err(HandshakeError::Join),

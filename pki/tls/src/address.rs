@@ -6,7 +6,9 @@ use std::str::FromStr;
 
 /// The text is not an address.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{got:?} is not an address; use host:port, such as node1.example:7400, 192.0.2.1:7400 or [2001:db8::1]:7400")]
+#[error(
+    "{got:?} is not an address; use host:port, such as node1.example:7400, 192.0.2.1:7400 or [2001:db8::1]:7400"
+)]
 pub struct AddressError {
     /// The text, cut to 200 characters.
     pub got: String,
@@ -83,9 +85,18 @@ mod tests {
 
     #[test]
     fn malformed_addresses_are_refused() {
-        for text in
-            ["", "host", "host:", ":1", "host:0", "host:65536", "a b:1", "a\r\nX: y:1", "1.2.3.400:1", "::1:7400x"]
-        {
+        for text in [
+            "",
+            "host",
+            "host:",
+            ":1",
+            "host:0",
+            "host:65536",
+            "a b:1",
+            "a\r\nX: y:1",
+            "1.2.3.400:1",
+            "::1:7400x",
+        ] {
             assert!(text.parse::<Address>().is_err(), "{text:?}");
         }
     }

@@ -1,13 +1,14 @@
 //! Delays between retries.
 //!
-//! The crate backon adds its jitter on top of the maximum. Here jitter only shortens a delay, so the maximum is a limit.
+//! The crate backon adds its jitter on top of the maximum. Here jitter only shortens a delay, so
+//! the maximum is a limit.
 
 use std::time::Duration;
 
 use rand::RngExt as _;
 
-/// A delay that doubles with each failure, up to a maximum. Each delay is shortened at random by up to a half, so that
-/// clients that failed together do not retry together.
+/// A delay that doubles with each failure, up to a maximum. Each delay is shortened at random by up
+/// to a half, so that clients that failed together do not retry together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Backoff {
     first: Duration,

@@ -14,7 +14,8 @@ use crate::certificate::Certificate;
 use crate::lists::Lists;
 use crate::revocation::RevocationList;
 
-/// The trust that results from the replicated state at one moment. An anchor is only valid for its own trust domain.
+/// The trust that results from the replicated state at one moment. An anchor is only valid for its
+/// own trust domain.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Bundle {
     /// Increases with every change. An older bundle is never installed.
@@ -24,9 +25,10 @@ pub struct Bundle {
     pub excluded_sites: BTreeSet<SiteName>,
     /// Excluded names, such as removed nodes. Node ids are never reused.
     pub excluded_ids: BTreeSet<SpiffeId>,
-    /// Keys that are rejected in all domains, at any position of a chain. They are compared by public key, so that a new
-    /// certificate for the same key does not help. User certificates that any site issued for the login of such a key are
-    /// rejected, too. Their name contains the beginning of the key's id.
+    /// Keys that are rejected in all domains, at any position of a chain. They are compared by
+    /// public key, so that a new certificate for the same key does not help. User certificates that
+    /// any site issued for the login of such a key are rejected, too. Their name contains the
+    /// beginning of the key's id.
     pub refused_keys: BTreeSet<KeyId>,
 }
 
@@ -34,8 +36,9 @@ impl Bundle {
     /// Returns the refused key for whose login a user certificate with this name was issued.
     pub(crate) fn refused_login(&self, name: &UserId) -> Option<KeyId> {
         let digits = name.as_str();
-        let first =
-            (digits.len() == LOGIN_NAME_DIGITS).then(|| format!("{digits:0<64}").parse::<Hash>().ok()).flatten();
+        let first = (digits.len() == LOGIN_NAME_DIGITS)
+            .then(|| format!("{digits:0<64}").parse::<Hash>().ok())
+            .flatten();
         // The name is a prefix of the key's id, so only the first key at or after it can match.
         let key = self.refused_keys.range(KeyId(first?)..).next()?;
         key.to_string().starts_with(digits).then_some(*key)
@@ -47,13 +50,14 @@ impl Bundle {
 pub struct Domain {
     /// The site's root CA, or its issuing CA if it belongs to the PKI of an authority. In DER.
     pub anchors: Vec<Vec<u8>>,
-    /// Anchors that are being replaced, each with the keys of the CAs that are still valid below it. A stolen key of such an
-    /// anchor cannot certify new CAs.
+    /// Anchors that are being replaced, each with the keys of the CAs that are still valid below
+    /// it. A stolen key of such an anchor cannot certify new CAs.
     pub leaving: BTreeMap<KeyId, BTreeSet<KeyId>>,
     /// Keys that are rejected within this domain.
     pub refused_keys: BTreeSet<KeyId>,
-    /// Revocation lists (RFC 5280, 5) of the domain's CAs that are part of the bundle, in DER. If a CA has several, the
-    /// newest counts. It must not have expired. CAs are distinguished only by name here.
+    /// Revocation lists (RFC 5280, 5) of the domain's CAs that are part of the bundle, in DER. If a
+    /// CA has several, the newest counts. It must not have expired. CAs are distinguished only by
+    /// name here.
     pub crls: Vec<Vec<u8>>,
 }
 
@@ -68,8 +72,8 @@ pub struct DomainFault {
     pub why: String,
 }
 
-/// A parsed bundle. An invalid entry only blocks its own domain. The rest of the bundle, such as the exclusion of another site,
-/// still takes effect.
+/// A parsed bundle. An invalid entry only blocks its own domain. The rest of the bundle, such as
+/// the exclusion of another site, still takes effect.
 pub(crate) struct Compiled {
     pub(crate) bundle: Bundle,
     pub(crate) domains: BTreeMap<TrustDomain, Result<Anchored, DomainFault>>,
@@ -107,7 +111,8 @@ impl Compiled {
 
 impl Anchored {
     fn new(domain: &Domain, lists: Vec<RevocationList>) -> Result<Self, String> {
-        let anchors = domain.anchors.iter().map(|der| Anchor::new(der)).collect::<Result<Vec<_>, _>>()?;
+        let anchors =
+            domain.anchors.iter().map(|der| Anchor::new(der)).collect::<Result<Vec<_>, _>>()?;
         if anchors.is_empty() {
             return Err("it contains no trust anchor".to_owned());
         }
@@ -117,12 +122,17 @@ impl Anchored {
 
 impl Anchor {
     pub(crate) fn new(der: &[u8]) -> Result<Self, String> {
-        let certificate = Certificate::read(der).map_err(|e| format!("cannot read a trust anchor: {e}"))?;
+        let certificate =
+            Certificate::read(der).map_err(|e| format!("cannot read a trust anchor: {e}"))?;
         if !certificate.is_ca {
-            return Err(format!("the trust anchor {} is not a CA certificate", certificate.fingerprint));
+            return Err(format!(
+                "the trust anchor {} is not a CA certificate",
+                certificate.fingerprint
+            ));
         }
         let der = CertificateDer::from(der);
-        let trust = webpki::anchor_from_trusted_cert(&der).map_err(|e| format!("cannot read a trust anchor: {e}"))?;
+        let trust = webpki::anchor_from_trusted_cert(&der)
+            .map_err(|e| format!("cannot read a trust anchor: {e}"))?;
         Ok(Self { trust: trust.to_owned(), certificate })
     }
 
@@ -131,12 +141,14 @@ impl Anchor {
     }
 }
 
-/// Parses the lists and sorts them by date, newest first, because webpki uses the first list of an issuer.
+/// Parses the lists and sorts them by date, newest first, because webpki uses the first list of an
+/// issuer.
 fn revocation_lists(ders: &[Vec<u8>]) -> Result<Vec<CertRevocationList<'static>>, String> {
     let mut lists = Vec::new();
     for der in ders {
         let error = |why: String| format!("cannot read a revocation list: {why}");
-        let (_, parsed) = CertificateRevocationList::from_der(der).map_err(|e| error(e.to_string()))?;
+        let (_, parsed) =
+            CertificateRevocationList::from_der(der).map_err(|e| error(e.to_string()))?;
         let issued = parsed.last_update().timestamp();
         let list = OwnedCertRevocationList::from_der(der).map_err(|e| error(e.to_string()))?;
         lists.push((issued, CertRevocationList::from(list)));

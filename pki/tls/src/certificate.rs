@@ -60,13 +60,18 @@ impl Certificate {
     /// Parses a certificate in DER.
     pub fn read(der: &[u8]) -> Result<Self, CertificateError> {
         if der.len() > MAX_DER {
-            return Err(CertificateError::Der { why: format!("{} bytes; at most {MAX_DER} are allowed", der.len()) });
+            return Err(CertificateError::Der {
+                why: format!("{} bytes; at most {MAX_DER} are allowed", der.len()),
+            });
         }
 
-        let parsed = X509Certificate::from_der(der).map_err(|e| CertificateError::Der { why: e.to_string() })?;
+        let parsed = X509Certificate::from_der(der)
+            .map_err(|e| CertificateError::Der { why: e.to_string() })?;
         let (rest, certificate) = parsed;
         if !rest.is_empty() {
-            return Err(CertificateError::Der { why: format!("{} extra bytes at the end", rest.len()) });
+            return Err(CertificateError::Der {
+                why: format!("{} extra bytes at the end", rest.len()),
+            });
         }
 
         let fault = |e: x509_parser::error::X509Error| CertificateError::Der { why: e.to_string() };
@@ -85,7 +90,9 @@ impl Certificate {
             not_before: certificate.validity().not_before.timestamp(),
             not_after: certificate.validity().not_after.timestamp(),
             is_ca: constraints.is_some_and(|c| c.value.ca),
-            uris: names.map(|names| names.value.general_names.iter().filter_map(uri).collect()).unwrap_or_default(),
+            uris: names
+                .map(|names| names.value.general_names.iter().filter_map(uri).collect())
+                .unwrap_or_default(),
             server_auth: usage.as_ref().is_some_and(|u| u.value.server_auth),
             client_auth: usage.as_ref().is_some_and(|u| u.value.client_auth),
         })
@@ -99,7 +106,8 @@ impl Certificate {
         }
     }
 
-    /// Returns true if the certificate has the extended key usage for `role`. Without the extension, it has none.
+    /// Returns true if the certificate has the extended key usage for `role`. Without the
+    /// extension, it has none.
     #[must_use]
     pub fn may_act_as(&self, role: Role) -> bool {
         match role {
@@ -113,16 +121,24 @@ pub(crate) fn read_all(chain: &[CertificateDer<'_>]) -> Result<Vec<Certificate>,
     chain.iter().map(|der| Certificate::read(der)).collect()
 }
 
-/// Returns the public key. Accepts only uncompressed points. Otherwise a refused key could be used again in compressed form, with
-/// another id.
+/// Returns the public key. Accepts only uncompressed points. Otherwise a refused key could be used
+/// again in compressed form, with another id.
 pub(crate) fn public_key(certificate: &X509Certificate<'_>) -> Result<PublicKey, CertificateError> {
     let spki = certificate.public_key();
-    let curve = spki.algorithm.parameters.as_ref().and_then(|p| p.as_oid().ok()).ok_or(CertificateError::Key)?;
+    let curve = spki
+        .algorithm
+        .parameters
+        .as_ref()
+        .and_then(|p| p.as_oid().ok())
+        .ok_or(CertificateError::Key)?;
     let algorithm = match () {
-        () if spki.algorithm.algorithm != OID_KEY_TYPE_EC_PUBLIC_KEY => return Err(CertificateError::Key),
+        () if spki.algorithm.algorithm != OID_KEY_TYPE_EC_PUBLIC_KEY => {
+            return Err(CertificateError::Key);
+        }
         () if curve == OID_EC_P256 => Algorithm::P256,
         () if curve == OID_NIST_EC_P384 => Algorithm::P384,
         () => return Err(CertificateError::Key),
     };
-    PublicKey::from_point(algorithm, spki.subject_public_key.data.as_ref()).map_err(|_| CertificateError::Key)
+    PublicKey::from_point(algorithm, spki.subject_public_key.data.as_ref())
+        .map_err(|_| CertificateError::Key)
 }

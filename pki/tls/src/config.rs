@@ -1,4 +1,5 @@
-//! TLS configurations: only TLS 1.3, algorithms of the current crypto profile, no session resumption.
+//! TLS configurations: only TLS 1.3, algorithms of the current crypto profile, no session
+//! resumption.
 
 use std::sync::{Arc, OnceLock};
 
@@ -27,8 +28,8 @@ fn server(
     identity: Arc<dyn ResolvesServerCert>,
     alpns: &[Alpn],
 ) -> Result<Arc<ServerConfig>, rustls::Error> {
-    let builder =
-        ServerConfig::builder_with_details(trust.provider(), trust.clock()).with_protocol_versions(&[&TLS13])?;
+    let builder = ServerConfig::builder_with_details(trust.provider(), trust.clock())
+        .with_protocol_versions(&[&TLS13])?;
     let builder = match verifier {
         Some(verifier) => builder.with_client_cert_verifier(Arc::new(verifier)),
         None => builder.with_no_client_auth(),
@@ -46,9 +47,17 @@ fn server(
 }
 
 /// Server configuration for [`Alpn::Peer`] and [`Alpn::Reverse`]. Requires a client certificate.
-pub(crate) fn for_peers(trust: &Arc<Trust>, identity: &Arc<LiveIdentity>) -> Result<Arc<ServerConfig>, rustls::Error> {
+pub(crate) fn for_peers(
+    trust: &Arc<Trust>,
+    identity: &Arc<LiveIdentity>,
+) -> Result<Arc<ServerConfig>, rustls::Error> {
     let verifier = ClientVerifier { trust: trust.clone(), mandatory: true };
-    server(trust, Some(verifier), Arc::new(ToMembers(identity.clone())), &[Alpn::Peer, Alpn::Reverse])
+    server(
+        trust,
+        Some(verifier),
+        Arc::new(ToMembers(identity.clone())),
+        &[Alpn::Peer, Alpn::Reverse],
+    )
 }
 
 /// Server configuration for [`Alpn::Join`]. Does not ask for a client certificate.
@@ -59,8 +68,12 @@ pub(crate) fn for_joiners(
     server(trust, None, Arc::new(ToStrangers(identity.clone())), &[Alpn::Join])
 }
 
-/// Server configuration for administration. The client certificate is optional, but an invalid one is rejected.
-pub(crate) fn for_admin(trust: &Arc<Trust>, identity: &Arc<LiveIdentity>) -> Result<Arc<ServerConfig>, rustls::Error> {
+/// Server configuration for administration. The client certificate is optional, but an invalid one
+/// is rejected.
+pub(crate) fn for_admin(
+    trust: &Arc<Trust>,
+    identity: &Arc<LiveIdentity>,
+) -> Result<Arc<ServerConfig>, rustls::Error> {
     let verifier = ClientVerifier { trust: trust.clone(), mandatory: false };
     server(trust, Some(verifier), Arc::new(ToStrangers(identity.clone())), &[Alpn::H2, Alpn::Http1])
 }
@@ -83,7 +96,8 @@ fn client(
 
     config.resumption = Resumption::disabled();
     config.enable_early_data = false;
-    // Servers are identified by their SPIFFE id, so a host name is not needed and would only reveal information.
+    // Servers are identified by their SPIFFE id, so a host name is not needed and would only reveal
+    // information.
     config.enable_sni = false;
     config.alpn_protocols = vec![alpn.wire()];
     Ok(Arc::new(config))
@@ -109,5 +123,8 @@ pub(crate) fn towards_pinned(
 ) -> Result<(Arc<ClientConfig>, Why), rustls::Error> {
     let why = Why::default();
     let verifier = PinnedVerifier { pinned, as_of, why: why.clone() };
-    Ok((client(provider(), Arc::new(DefaultTimeProvider), Arc::new(verifier), identity, alpn)?, why))
+    Ok((
+        client(provider(), Arc::new(DefaultTimeProvider), Arc::new(verifier), identity, alpn)?,
+        why,
+    ))
 }

@@ -1,4 +1,5 @@
-//! Opens connections to a server with a known name, over several addresses and optionally through a proxy.
+//! Opens connections to a server with a known name, over several addresses and optionally through a
+//! proxy.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr};
@@ -27,7 +28,8 @@ use crate::verifier::Expected;
 /// Maximum number of addresses to try for one target.
 const MAX_ADDRESSES: usize = 16;
 
-/// The credentials of one side of a mutual TLS connection: the trust with which it verifies the peer, and its own identity.
+/// The credentials of one side of a mutual TLS connection: the trust with which it verifies the
+/// peer, and its own identity.
 #[derive(Clone, Debug)]
 pub struct TlsCredentials {
     pub trust: Arc<Trust>,
@@ -43,13 +45,16 @@ pub enum AttemptError {
     Connect(io::Error),
     #[error(transparent)]
     Proxy(#[from] ProxyError),
-    /// The server's certificate is not trusted. Nothing was sent to it, not even this node's certificate.
+    /// The server's certificate is not trusted. Nothing was sent to it, not even this node's
+    /// certificate.
     #[error(transparent)]
     Untrusted(#[from] TrustError),
     #[error("TLS handshake failed: {0}")]
     Tls(io::Error),
     /// The server did not select the requested protocol.
-    #[error("the server does not support {0}; check that the port belongs to the right Verbund listener")]
+    #[error(
+        "the server does not support {0}; check that the port belongs to the right Verbund listener"
+    )]
     Alpn(Alpn),
     #[error("no answer within {} ms", .0.as_millis())]
     Timeout(Duration),
@@ -70,7 +75,11 @@ fn list(attempts: &[(Address, AttemptError)]) -> String {
     if attempts.is_empty() {
         return "no address is known".to_owned();
     }
-    attempts.iter().map(|(address, error)| format!("{address}: {error}")).collect::<Vec<_>>().join("; ")
+    attempts
+        .iter()
+        .map(|(address, error)| format!("{address}: {error}"))
+        .collect::<Vec<_>>()
+        .join("; ")
 }
 
 /// Settings for opening connections.
@@ -90,8 +99,8 @@ impl Default for Dialer {
 }
 
 impl Dialer {
-    /// Tries `addresses` in order until one answers with the expected name. Both sides verify each other's certificate.
-    /// Fails with the errors of all addresses.
+    /// Tries `addresses` in order until one answers with the expected name. Both sides verify each
+    /// other's certificate. Fails with the errors of all addresses.
     pub async fn dial(
         &self,
         credentials: &TlsCredentials,
@@ -100,15 +109,17 @@ impl Dialer {
         alpn: Alpn,
     ) -> Result<PeerConnection, DialError> {
         self.race(addresses, expected.to_string(), alpn, |address| async move {
-            let (config, why) = config::towards(&credentials.trust, &credentials.identity, expected.clone(), alpn)
-                .map_err(|e| AttemptError::Tls(io::Error::other(e)))?;
+            let (config, why) =
+                config::towards(&credentials.trust, &credentials.identity, expected.clone(), alpn)
+                    .map_err(|e| AttemptError::Tls(io::Error::other(e)))?;
             let (tls, agreed) = self.handshake(address, config, &why, alpn).await?;
             Ok(PeerConnection::of_member(tls.into(), &agreed, &credentials.trust)?)
         })
         .await
     }
 
-    /// Connects to a server that is only known by the pin of its anchor. Sends a client certificate if `identity` is given.
+    /// Connects to a server that is only known by the pin of its anchor. Sends a client certificate
+    /// if `identity` is given.
     pub async fn dial_pinned(
         &self,
         addresses: &[Address],
@@ -119,8 +130,9 @@ impl Dialer {
         self.dial_as_of(addresses, (pinned, pin::now), alpn, identity).await
     }
 
-    /// Connects to a pinned server to ask only for its time. Also accepts certificates that are expired or not yet valid,
-    /// because the local clock may be wrong. Do not trust any other answer.
+    /// Connects to a pinned server to ask only for its time. Also accepts certificates that are
+    /// expired or not yet valid, because the local clock may be wrong. Do not trust any other
+    /// answer.
     pub async fn dial_for_the_time(
         &self,
         addresses: &[Address],
@@ -149,7 +161,8 @@ impl Dialer {
         .await
     }
 
-    /// Tries the addresses one after the other. Starts the next attempt when one fails or takes too long.
+    /// Tries the addresses one after the other. Starts the next attempt when one fails or takes too
+    /// long.
     async fn race<'a, F>(
         &self,
         addresses: &'a [Address],
@@ -183,7 +196,9 @@ impl Dialer {
         let remote = stream.peer_addr().map_err(AttemptError::Connect)?;
         // rustls requires a name, but it is neither sent nor compared.
         let name = ServerName::from(IpAddr::V4(Ipv4Addr::UNSPECIFIED));
-        let refused = |error| why.get().map_or(AttemptError::Tls(error), |why| AttemptError::Untrusted(why.clone()));
+        let refused = |error| {
+            why.get().map_or(AttemptError::Tls(error), |why| AttemptError::Untrusted(why.clone()))
+        };
         let tls = TlsConnector::from(config).connect(name, stream).await.map_err(refused)?;
         if tls.get_ref().1.alpn_protocol().and_then(Alpn::from_wire) != Some(alpn) {
             return Err(AttemptError::Alpn(alpn));
@@ -202,8 +217,14 @@ impl Dialer {
         })?;
         // Shorter than the timeout of the whole attempt, whose error would not name the proxy.
         let within = self.timeout.mul_f32(0.8);
-        let silent = |_| ProxyError::Silent { proxy: proxy.address.clone(), target: address.clone(), within };
-        tokio::time::timeout(within, proxy.tunnel(&mut stream, address)).await.map_err(silent)??;
+        let silent = |_| ProxyError::Silent {
+            proxy: proxy.address.clone(),
+            target: address.clone(),
+            within,
+        };
+        tokio::time::timeout(within, proxy.tunnel(&mut stream, address))
+            .await
+            .map_err(silent)??;
         Ok(stream)
     }
 }

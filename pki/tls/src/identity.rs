@@ -1,4 +1,5 @@
-//! This node's own certificate. It can be replaced at any time. New handshakes then use the new one.
+//! This node's own certificate. It can be replaced at any time. New handshakes then use the new
+//! one.
 
 use std::fmt;
 use std::sync::Arc;
@@ -18,7 +19,9 @@ use crate::profile::provider;
 /// The reason why a chain and key cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum IdentityError {
-    #[error("the certificate chain is empty; it must contain the leaf certificate, then the issuing CA")]
+    #[error(
+        "the certificate chain is empty; it must contain the leaf certificate, then the issuing CA"
+    )]
     Empty,
     /// The leaf cannot be read, or does not contain exactly one name.
     #[error("cannot use this node's certificate: {0}")]
@@ -28,7 +31,9 @@ pub enum IdentityError {
     /// The key does not belong to the certificate.
     #[error("the private key does not match the certificate of {id}; renew the certificate")]
     Mismatch { id: SpiffeId },
-    #[error("cannot replace the certificate of {old} by one of {new}; a change of the name needs a restart")]
+    #[error(
+        "cannot replace the certificate of {old} by one of {new}; a change of the name needs a restart"
+    )]
     OtherName { old: Box<SpiffeId>, new: Box<SpiffeId> },
 }
 
@@ -53,7 +58,8 @@ impl fmt::Debug for LiveIdentity {
 }
 
 impl LiveIdentity {
-    /// Starts with `chain` (DER, leaf first, without the anchor), `anchor` (DER) and the leaf's key, which may be in an HSM.
+    /// Starts with `chain` (DER, leaf first, without the anchor), `anchor` (DER) and the leaf's
+    /// key, which may be in an HSM.
     pub fn new(
         chain: Vec<CertificateDer<'static>>,
         anchor: CertificateDer<'static>,
@@ -71,8 +77,8 @@ impl LiveIdentity {
         Self::new(chain, anchor, signing_key(key)?)
     }
 
-    /// Replaces chain and key for new handshakes. Open connections continue. If this fails, for example because the new
-    /// certificate has another name, the old ones stay in use.
+    /// Replaces chain and key for new handshakes. Open connections continue. If this fails, for
+    /// example because the new certificate has another name, the old ones stay in use.
     pub fn replace(
         &self,
         chain: Vec<CertificateDer<'static>>,
@@ -128,15 +134,22 @@ impl Current {
         }
         let chain = CertifiedKey::new(chain, key.clone());
         match chain.keys_match() {
-            // The public key may be unknown if the key is in an HSM. A mismatch then shows at the first handshake.
+            // The public key may be unknown if the key is in an HSM. A mismatch then shows at the
+            // first handshake.
             Ok(()) | Err(Error::InconsistentKeys(InconsistentKeys::Unknown)) => {}
             Err(_) => return Err(IdentityError::Mismatch { id }),
         }
-        Ok(Self { id, leaf, chain: Arc::new(chain), with_anchor: Arc::new(CertifiedKey::new(full, key)) })
+        Ok(Self {
+            id,
+            leaf,
+            chain: Arc::new(chain),
+            with_anchor: Arc::new(CertifiedKey::new(full, key)),
+        })
     }
 }
 
-/// Presents this node's certificate chain without the anchor, which peers have in their trust bundle.
+/// Presents this node's certificate chain without the anchor, which peers have in their trust
+/// bundle.
 #[derive(Debug)]
 pub(crate) struct ToMembers(pub(crate) Arc<LiveIdentity>);
 
@@ -156,7 +169,8 @@ impl ResolvesClientCert for ToMembers {
     }
 }
 
-/// Presents this node's certificate chain including the anchor, because clients that only know a pin compare it with the anchor.
+/// Presents this node's certificate chain including the anchor, because clients that only know a
+/// pin compare it with the anchor.
 #[derive(Debug)]
 pub(crate) struct ToStrangers(pub(crate) Arc<LiveIdentity>);
 
@@ -166,9 +180,9 @@ impl ResolvesServerCert for ToStrangers {
     }
 }
 
-/// Returns when to renew a certificate: after half of its lifetime, plus up to a quarter for `jitter` from 0 to 1 (clamped). So
-/// the nodes do not all renew at the same time, and at least a quarter of the lifetime is left to fix problems. All times are
-/// Unix times in seconds.
+/// Returns when to renew a certificate: after half of its lifetime, plus up to a quarter for
+/// `jitter` from 0 to 1 (clamped). So the nodes do not all renew at the same time, and at least a
+/// quarter of the lifetime is left to fix problems. All times are Unix times in seconds.
 #[must_use]
 pub fn renew_at(not_before: i64, not_after: i64, jitter: f64) -> i64 {
     let life = i128::from(not_after).saturating_sub(i128::from(not_before)).max(0);
@@ -180,13 +194,14 @@ pub fn renew_at(not_before: i64, not_after: i64, jitter: f64) -> i64 {
     i64::try_from(i128::from(not_before) + after).unwrap_or(not_after)
 }
 
-/// Interval at which the wall clock is checked while waiting for the renewal. If the clock was set back, peers refuse the
-/// certificate.
+/// Interval at which the wall clock is checked while waiting for the renewal. If the clock was set
+/// back, peers refuse the certificate.
 const CLOCK_CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
-/// Waits until [`renew_at`] by the wall clock `now`, in Unix seconds. A single long timer is not enough, because it stops while
-/// the machine is suspended, and does not notice a changed clock. If the clock was set back before the start of validity, peers
-/// refuse the certificate, so it must be renewed at once.
+/// Waits until [`renew_at`] by the wall clock `now`, in Unix seconds. A single long timer is not
+/// enough, because it stops while the machine is suspended, and does not notice a changed clock. If
+/// the clock was set back before the start of validity, peers refuse the certificate, so it must be
+/// renewed at once.
 pub async fn renewal_due(current: &Certificate, jitter: f64, now: impl Fn() -> i64) {
     let due = renew_at(current.not_before, current.not_after, jitter);
     loop {
@@ -194,7 +209,10 @@ pub async fn renewal_due(current: &Certificate, jitter: f64, now: impl Fn() -> i
         if now >= due || now < current.not_before {
             return;
         }
-        tokio::time::sleep(CLOCK_CHECK_INTERVAL.min(Duration::from_secs((due - now).unsigned_abs()))).await;
+        tokio::time::sleep(
+            CLOCK_CHECK_INTERVAL.min(Duration::from_secs((due - now).unsigned_abs())),
+        )
+        .await;
     }
 }
 
@@ -221,7 +239,9 @@ mod tests {
         };
 
         // Time passes, the clock is set forward, or it is set back.
-        for (then, due) in [(149_999, false), (150_000, true), (250_000, true), (100_000, false), (99_999, true)] {
+        for (then, due) in
+            [(149_999, false), (150_000, true), (250_000, true), (100_000, false), (99_999, true)]
+        {
             let wall = AtomicI64::new(120_000);
             let waiting = renewal_due(&certificate, 0.0, || wall.load(Ordering::Relaxed));
             let stepping = async {
@@ -251,7 +271,11 @@ mod tests {
             let at = renew_at(0, 100, jitter);
             assert!((50..=75).contains(&at), "{jitter}: {at}");
         }
-        assert_eq!(renew_at(100, 50, 0.5), 100, "a certificate without a lifetime must be renewed immediately");
+        assert_eq!(
+            renew_at(100, 50, 0.5),
+            100,
+            "a certificate without a lifetime must be renewed immediately"
+        );
         let at = renew_at(i64::MIN, i64::MAX, 1.0);
         assert!(at > 0 && at < i64::MAX);
     }

@@ -1,4 +1,5 @@
-//! Keeps reverse connections open. A node without a listener dials its peers and serves their calls on these connections.
+//! Keeps reverse connections open. A node without a listener dials its peers and serves their calls
+//! on these connections.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,7 +25,8 @@ pub struct KeepSettings {
     pub spares: usize,
     /// Maximum number of reverse connections to one peer.
     pub most: usize,
-    /// Approximate age at which an idle connection is replaced, because proxies and firewalls drop idle connections.
+    /// Approximate age at which an idle connection is replaced, because proxies and firewalls drop
+    /// idle connections.
     pub refresh: Duration,
     /// Delay after the first failure. Doubles with each further one.
     pub backoff: Duration,
@@ -116,7 +118,8 @@ impl Work {
             }
 
             let spares = self.kept.iter().filter(|kept| kept.is_spare());
-            let wake = if wanted { Some(self.not_before) } else { spares.map(|kept| kept.stale_at).min() };
+            let wake =
+                if wanted { Some(self.not_before) } else { spares.map(|kept| kept.stale_at).min() };
             tokio::select! {
                 () = self.changed.notified() => {}
                 // This cannot fail, because `connections` owns the sender.

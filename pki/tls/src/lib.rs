@@ -1,19 +1,23 @@
-//! Mutually authenticated connections over TLS 1.3, with rustls (architecture/keys.md). The replicated trust bundle decides at
-//! every handshake which certificates are valid. Whenever it changes, all open connections are checked again.
+//! Mutually authenticated connections over TLS 1.3, with rustls (architecture/keys.md). The
+//! replicated trust bundle decides at every handshake which certificates are valid. Whenever it
+//! changes, all open connections are checked again.
 //!
 //! Main parts, from the inside out:
-//! - [`Bundle`] and [`Trust`]: which certificates are valid for which name. Only the anchors that the bundle lists for the trust
-//!   domain of a name count. A change closes the connections that are no longer allowed.
+//! - [`Bundle`] and [`Trust`]: which certificates are valid for which name. Only the anchors that
+//!   the bundle lists for the trust domain of a name count. A change closes the connections that
+//!   are no longer allowed.
 //! - [`LiveIdentity`]: this node's own chain and key, replaced without a restart.
-//! - [`Acceptor`] and [`Dialer`]: limited inbound handshakes; outbound connections to several addresses, or through an HTTP
-//!   CONNECT proxy.
-//! - [`PeerConnections`]: byte streams to nodes. Either side may have dialled, so a site need not accept inbound connections.
+//! - [`Acceptor`] and [`Dialer`]: limited inbound handshakes; outbound connections to several
+//!   addresses, or through an HTTP CONNECT proxy.
+//! - [`PeerConnections`]: byte streams to nodes. Either side may have dialled, so a site need not
+//!   accept inbound connections.
 //! - [`may_call`]: which services a certificate may call, by its name.
 //! - [`web`]: the HTTP client for servers outside the federation, which uses the same proxy.
 //!
-//! **Never in this crate**: session resumption, tickets or 0-RTT, which would skip the check of certificates; a verifier
-//! without an expected name; creating keys or certificates (`verbund-keys`); knowledge of Raft, the replicated state or the
-//! content of RPCs; private keys or proxy passwords in logs or messages.
+//! **Never in this crate**: session resumption, tickets or 0-RTT, which would skip the check of
+//! certificates; a verifier without an expected name; creating keys or certificates
+//! (`verbund-keys`); knowledge of Raft, the replicated state or the content of RPCs; private keys
+//! or proxy passwords in logs or messages.
 
 mod acceptor;
 mod address;

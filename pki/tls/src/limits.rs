@@ -15,11 +15,13 @@ pub struct Limits {
     pub handshake: Duration,
     /// Maximum number of concurrent handshakes.
     pub handshakes: usize,
-    /// Maximum number of concurrent handshakes from one source, so that a single source cannot block all others.
+    /// Maximum number of concurrent handshakes from one source, so that a single source cannot
+    /// block all others.
     pub handshakes_per_source: usize,
     /// Maximum number of open connections, including handshakes.
     pub connections: usize,
-    /// Maximum number of open connections from one source, which is an IPv4 address or an IPv6 /64 network.
+    /// Maximum number of open connections from one source, which is an IPv4 address or an IPv6 /64
+    /// network.
     pub connections_per_source: usize,
     /// Maximum number of open connections without a client certificate.
     pub anonymous: usize,
@@ -98,7 +100,8 @@ impl Gate {
         })
     }
 
-    /// Takes a slot for a new connection from `ip`, which also counts as a handshake. Returns `None` if a limit is reached.
+    /// Takes a slot for a new connection from `ip`, which also counts as a handshake. Returns
+    /// `None` if a limit is reached.
     pub fn enter(self: &Arc<Self>, ip: IpAddr) -> Option<ConnectionSlot> {
         self.accepted.fetch_add(1, Ordering::Relaxed);
         let source = source(ip);
@@ -114,17 +117,22 @@ impl Gate {
         }
         held.open += 1;
         held.handshaking += 1;
-        held.sources.insert(source, OfSource { open: of_source.open + 1, handshaking: of_source.handshaking + 1 });
+        held.sources.insert(
+            source,
+            OfSource { open: of_source.open + 1, handshaking: of_source.handshaking + 1 },
+        );
         Some(ConnectionSlot { gate: self.clone(), source, handshaking: true, anonymous: false })
     }
 
-    /// Takes a join token. Returns false if there is none left. The bucket contains the tokens of ten seconds.
+    /// Takes a join token. Returns false if there is none left. The bucket contains the tokens of
+    /// ten seconds.
     pub(crate) fn join(&self) -> bool {
         let per_second = f64::from(self.limits.joins_per_minute) / 60.0;
         let most = (f64::from(self.limits.joins_per_minute) / 6.0).max(1.0);
         let now = Instant::now();
         let mut held = self.held();
-        let past = held.refilled.map_or(Duration::ZERO, |last| now.duration_since(last)).as_secs_f64();
+        let past =
+            held.refilled.map_or(Duration::ZERO, |last| now.duration_since(last)).as_secs_f64();
         held.refilled = Some(now);
         held.joins = (held.joins - past * per_second).max(0.0);
         let granted = held.joins + 1.0 <= most;
@@ -161,8 +169,8 @@ impl Gate {
     }
 }
 
-/// Returns the source to which an address belongs. A whole IPv6 /64 is one source, because subscribers usually have one (RFC
-/// 6177).
+/// Returns the source to which an address belongs. A whole IPv6 /64 is one source, because
+/// subscribers usually have one (RFC 6177).
 fn source(ip: IpAddr) -> IpAddr {
     match ip.to_canonical() {
         IpAddr::V4(ip) => IpAddr::V4(ip),
@@ -191,7 +199,8 @@ impl ConnectionSlot {
         }
     }
 
-    /// Counts the connection as one without a certificate. Returns false if the limit for those is reached.
+    /// Counts the connection as one without a certificate. Returns false if the limit for those is
+    /// reached.
     pub(crate) fn count_as_anonymous(&mut self) -> bool {
         let mut held = self.gate.held();
         let room = held.anonymous < self.gate.limits.anonymous;
@@ -247,7 +256,10 @@ mod tests {
 
     #[test]
     fn ipv4_mapped_address_counts_as_ipv4() {
-        assert_eq!(source("::ffff:192.0.2.1".parse().unwrap()), source("192.0.2.1".parse().unwrap()));
+        assert_eq!(
+            source("::ffff:192.0.2.1".parse().unwrap()),
+            source("192.0.2.1".parse().unwrap())
+        );
     }
 
     #[test]

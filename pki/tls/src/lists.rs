@@ -1,9 +1,10 @@
-//! The current revocation lists. They are not part of the bundle, but may come from any source at any time.
+//! The current revocation lists. They are not part of the bundle, but may come from any source at
+//! any time.
 //!
-//! All nodes of a site sign lists with the same CA key. A node that is disconnected from the others does not know their
-//! revocations, so a list with a higher number may be incomplete. Therefore an older list stays in use as long as it contains
-//! revocations that newer ones lack. That is safe, because a revoked certificate must stay on the lists until it has expired (RFC
-//! 5280, 3.3).
+//! All nodes of a site sign lists with the same CA key. A node that is disconnected from the others
+//! does not know their revocations, so a list with a higher number may be incomplete. Therefore an
+//! older list stays in use as long as it contains revocations that newer ones lack. That is safe,
+//! because a revoked certificate must stay on the lists until it has expired (RFC 5280, 3.3).
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -47,8 +48,9 @@ pub(crate) struct Lists {
 }
 
 impl Lists {
-    /// Verifies a list with `bundle` and adds it. `now` is in Unix seconds. Refuses a list with a lower number than the
-    /// newest one, unless it has not expired and adds revocations. So a replayed list can never undo a revocation.
+    /// Verifies a list with `bundle` and adds it. `now` is in Unix seconds. Refuses a list with a
+    /// lower number than the newest one, unless it has not expired and adds revocations. So a
+    /// replayed list can never undo a revocation.
     pub(crate) fn take(
         &mut self,
         bundle: &Bundle,
@@ -61,12 +63,16 @@ impl Lists {
             return Err(RevocationError::new(format!("site {} is excluded", domain.site)));
         }
         let listed = bundle.domains.get(domain);
-        let listed = listed.ok_or_else(|| RevocationError::new(format!("unknown trust domain {domain}")))?;
+        let listed =
+            listed.ok_or_else(|| RevocationError::new(format!("unknown trust domain {domain}")))?;
 
         let issuer = as_anchored(listed, issuer);
         let list = RevocationList::prove(der, issuer, listed)?;
         if bundle.refused_keys.contains(&list.issuer) {
-            return Err(RevocationError::new(format!("the key {} of its CA was excluded or retired", list.issuer)));
+            return Err(RevocationError::new(format!(
+                "the key {} of its CA was excluded or retired",
+                list.issuer
+            )));
         }
 
         let known = self.held.entry((domain.clone(), list.issuer)).or_default();
@@ -85,13 +91,20 @@ impl Lists {
         }
 
         let update = ListUpdate::New(list.issuer);
-        known.push(HeldList { domain: domain.clone(), list, der: der.to_vec(), issuer: issuer.to_vec() });
+        known.push(HeldList {
+            domain: domain.clone(),
+            list,
+            der: der.to_vec(),
+            issuer: issuer.to_vec(),
+        });
         known.sort_by_key(|held| Reverse(held.list.number));
 
         let mut needed: Vec<HeldList> = Vec::new();
         for held in known.drain(..) {
             if needed.is_empty()
-                || (needed.len() < MAX_LISTS_PER_CA && held.list.next_update >= now && adds(&held.list, &needed))
+                || (needed.len() < MAX_LISTS_PER_CA
+                    && held.list.next_update >= now
+                    && adds(&held.list, &needed))
             {
                 needed.push(held);
             }
@@ -107,8 +120,9 @@ impl Lists {
         }
     }
 
-    /// Updates the lists after the bundle `before` was replaced: adds waiting lists, and removes those whose CA is no longer
-    /// valid. Verifies only lists of changed domains again, because this delays the closing of connections.
+    /// Updates the lists after the bundle `before` was replaced: adds waiting lists, and removes
+    /// those whose CA is no longer valid. Verifies only lists of changed domains again, because
+    /// this delays the closing of connections.
     pub(crate) fn follow(&mut self, before: &Bundle, bundle: &Bundle, now: i64) {
         self.held.retain(|(domain, key), lists| {
             if bundle.excluded_sites.contains(&domain.site) || bundle.refused_keys.contains(key) {
@@ -141,8 +155,14 @@ impl Lists {
     }
 
     /// Returns the newest list of each CA in a domain.
-    pub(crate) fn newest<'a>(&'a self, domain: &'a TrustDomain) -> impl Iterator<Item = &'a HeldList> {
-        self.held.iter().filter(move |((of, _), _)| of == domain).filter_map(|(_, lists)| lists.first())
+    pub(crate) fn newest<'a>(
+        &'a self,
+        domain: &'a TrustDomain,
+    ) -> impl Iterator<Item = &'a HeldList> {
+        self.held
+            .iter()
+            .filter(move |((of, _), _)| of == domain)
+            .filter_map(|(_, lists)| lists.first())
     }
 
     /// Returns all lists. For each CA, the one with the highest number comes first.
@@ -153,5 +173,7 @@ impl Lists {
 
 /// Returns true if a list contains a revocation that is in none of `others`.
 fn adds(list: &RevocationList, others: &[HeldList]) -> bool {
-    list.revoked.iter().any(|serial| !others.iter().any(|other| other.list.revoked.contains(serial)))
+    list.revoked
+        .iter()
+        .any(|serial| !others.iter().any(|other| other.list.revoked.contains(serial)))
 }

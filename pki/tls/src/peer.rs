@@ -44,8 +44,8 @@ pub struct Peer {
 /// The connection on which a request arrived. tonic adds it to the extensions of the request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Caller {
-    /// The peer, or `None` if it has no certificate. That is the case for joining sites, and for anonymous clients of the
-    /// administration listener.
+    /// The peer, or `None` if it has no certificate. That is the case for joining sites, and for
+    /// anonymous clients of the administration listener.
     pub peer: Option<Arc<Peer>>,
     pub alpn: Alpn,
     pub remote: SocketAddr,

@@ -21,8 +21,8 @@ use crate::trust::{Registration, Trust};
 use crate::trust_error::TrustError;
 use crate::verify::{Role, Verified};
 
-/// Maximum number of bytes that a peer may send on an idle reverse connection. HTTP/2 starts with a SETTINGS frame of a few dozen
-/// bytes (RFC 9113, 3.4).
+/// Maximum number of bytes that a peer may send on an idle reverse connection. HTTP/2 starts with a
+/// SETTINGS frame of a few dozen bytes (RFC 9113, 3.4).
 const MAX_EARLY: usize = 4096;
 
 /// A TLS connection. Reads and writes fail once its peer is no longer trusted.
@@ -57,7 +57,8 @@ impl PeerConnection {
             Direction::Dialled => Role::Server,
         };
         let state = tls.get_ref().1;
-        let chain = state.peer_certificates().ok_or(TrustError::Local("the peer has no certificate"))?;
+        let chain =
+            state.peer_certificates().ok_or(TrustError::Local("the peer has no certificate"))?;
         let chain: Vec<_> = chain.iter().map(|der| der.clone().into_owned()).collect();
         let peer = Arc::new(describe(trust.verify(&chain, role)?, agreed, state));
         let switch = Arc::new(Switch::default());
@@ -65,7 +66,8 @@ impl PeerConnection {
         Ok(Self::new(tls, agreed, Some(peer), switch, Some(registration)))
     }
 
-    /// Creates a connection to a pinned server. No change of trust closes it, because there is no bundle yet.
+    /// Creates a connection to a pinned server. No change of trust closes it, because there is no
+    /// bundle yet.
     pub(crate) fn pinned(tls: TlsStream<TcpStream>, agreed: &Agreed, verified: Verified) -> Self {
         let peer = Arc::new(describe(verified, agreed, tls.get_ref().1));
         Self::new(tls, agreed, Some(peer), Arc::default(), None)
@@ -90,7 +92,15 @@ impl PeerConnection {
         registration: Option<Registration>,
     ) -> Self {
         let caller = Caller { peer, alpn: agreed.alpn, remote: agreed.remote };
-        Self { tls, early: Vec::new(), handed: 0, switch, caller, _registration: registration, slot: None }
+        Self {
+            tls,
+            early: Vec::new(),
+            handed: 0,
+            switch,
+            caller,
+            _registration: registration,
+            slot: None,
+        }
     }
 
     #[must_use]
@@ -112,8 +122,8 @@ impl PeerConnection {
         &self.switch
     }
 
-    /// Watches an idle connection and returns the reason once it has ended. Keeps the received bytes for the first reader.
-    /// Must be polled again after each wake-up.
+    /// Watches an idle connection and returns the reason once it has ended. Keeps the received
+    /// bytes for the first reader. Must be polled again after each wake-up.
     pub(crate) fn poll_dead(&mut self, cx: &mut Context<'_>) -> Poll<io::Error> {
         loop {
             if let Err(error) = self.switch.check() {
@@ -132,7 +142,9 @@ impl PeerConnection {
                     return Poll::Ready(io::ErrorKind::UnexpectedEof.into());
                 }
                 Poll::Ready(Ok(())) if self.early.len() + buffer.filled().len() > MAX_EARLY => {
-                    return Poll::Ready(io::Error::other("the peer sent too much data on an idle connection"));
+                    return Poll::Ready(io::Error::other(
+                        "the peer sent too much data on an idle connection",
+                    ));
                 }
                 Poll::Ready(Ok(())) => self.early.extend_from_slice(buffer.filled()),
             }
@@ -162,14 +174,22 @@ fn describe(verified: Verified, agreed: &Agreed, state: &CommonState) -> Peer {
         fingerprint: verified.leaf.fingerprint,
         key: verified.leaf.key,
         not_after: verified.leaf.not_after,
-        suite: state.negotiated_cipher_suite().map_or(rustls::CipherSuite::Unknown(0), |suite| suite.suite()),
-        group: state.negotiated_key_exchange_group().map_or(rustls::NamedGroup::Unknown(0), |group| group.name()),
+        suite: state
+            .negotiated_cipher_suite()
+            .map_or(rustls::CipherSuite::Unknown(0), |suite| suite.suite()),
+        group: state
+            .negotiated_key_exchange_group()
+            .map_or(rustls::NamedGroup::Unknown(0), |group| group.name()),
         since: SystemTime::now(),
     }
 }
 
 impl AsyncRead for PeerConnection {
-    fn poll_read(self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
+    fn poll_read(
+        self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        buf: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
         let connection = self.get_mut();
         connection.switch.check()?;
 
@@ -206,7 +226,11 @@ impl AsyncRead for PeerConnection {
 }
 
 impl AsyncWrite for PeerConnection {
-    fn poll_write(self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &[u8]) -> Poll<io::Result<usize>> {
+    fn poll_write(
+        self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        buf: &[u8],
+    ) -> Poll<io::Result<usize>> {
         let connection = self.get_mut();
         connection.switch.check()?;
         let poll = Pin::new(&mut connection.tls).poll_write(cx, buf);

@@ -27,8 +27,8 @@ use crate::waiting::Waiting;
 pub struct Route {
     /// The name that its certificate must have.
     pub id: SpiffeId,
-    /// Addresses of its peer listener. If there are none, the node does not accept inbound connections and opens reverse
-    /// connections instead.
+    /// Addresses of its peer listener. If there are none, the node does not accept inbound
+    /// connections and opens reverse connections instead.
     pub addresses: Vec<Address>,
 }
 
@@ -54,14 +54,18 @@ impl Default for PeerConnectionsSettings {
     }
 }
 
-/// Connections on which this node serves HTTP/2, for tonic's `serve_with_incoming`. This stream never fails.
+/// Connections on which this node serves HTTP/2, for tonic's `serve_with_incoming`. This stream
+/// never fails.
 #[derive(Debug)]
 pub struct Incoming(mpsc::Receiver<PeerConnection>);
 
 impl Stream for Incoming {
     type Item = io::Result<PeerConnection>;
 
-    fn poll_next(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<io::Result<PeerConnection>>> {
+    fn poll_next(
+        self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+    ) -> Poll<Option<io::Result<PeerConnection>>> {
         self.get_mut().0.poll_recv(cx).map(|connection| connection.map(Ok))
     }
 }
@@ -71,7 +75,8 @@ impl Stream for Incoming {
 pub struct Inbound {
     /// Connections of members, including reverse connections that this node opened.
     pub peers: Incoming,
-    /// Connections of joining sites, which have no certificate yet. Serve only what [`crate::may_call`] allows without a name.
+    /// Connections of joining sites, which have no certificate yet. Serve only what
+    /// [`crate::may_call`] allows without a name.
     pub joins: Incoming,
 }
 
@@ -90,7 +95,9 @@ pub struct PeerConnections(pub(crate) Arc<Inner>);
 
 impl std::fmt::Debug for PeerConnections {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("PeerConnections").field("credentials", &self.0.credentials).finish_non_exhaustive()
+        f.debug_struct("PeerConnections")
+            .field("credentials", &self.0.credentials)
+            .finish_non_exhaustive()
     }
 }
 
@@ -103,10 +110,14 @@ impl PeerConnections {
         let waiting = Waiting::new(settings.waiting_per_peer);
         let routes = watch::Sender::new(Arc::default());
         let inner = Inner { credentials, settings, routes, peers, waiting, joins };
-        (Self(Arc::new(inner)), Inbound { peers: Incoming(peer_connections), joins: Incoming(join_connections) })
+        (
+            Self(Arc::new(inner)),
+            Inbound { peers: Incoming(peer_connections), joins: Incoming(join_connections) },
+        )
     }
 
-    /// Replaces the routes of all nodes. Does not close connections; [`crate::Trust::set_bundle`] does.
+    /// Replaces the routes of all nodes. Does not close connections; [`crate::Trust::set_bundle`]
+    /// does.
     pub fn set_routes(&self, routes: BTreeMap<NodeId, Route>) {
         self.0.routes.send_if_modified(|current| {
             let modified = **current != routes;
@@ -155,15 +166,16 @@ impl PeerConnections {
                 tracing::warn!(peer = %peer.id, "rejected a reverse connection, because the caller is not a node");
             }
             (Alpn::Join, None) => {
-                // Do not wait for a free place. If there is none, a connection without a certificate is dropped.
+                // Do not wait for a free place. If there is none, a connection without a
+                // certificate is dropped.
                 let _ = inner.joins.try_send(accepted.stream);
             }
             _ => {}
         }
     }
 
-    /// Returns a connector for an HTTP/2 client, such as tonic's `Endpoint::connect_with_connector_lazy`. It ignores the
-    /// address of the endpoint.
+    /// Returns a connector for an HTTP/2 client, such as tonic's
+    /// `Endpoint::connect_with_connector_lazy`. It ignores the address of the endpoint.
     #[must_use]
     pub fn connector(&self, node: NodeId) -> Connector {
         Connector { connections: self.clone(), node }
@@ -187,8 +199,8 @@ impl PeerConnections {
         }
     }
 
-    /// Keeps reverse connections to `node` open, so that it can call this node without an inbound connection. Ends when the
-    /// keeper is dropped. Must be called within a tokio runtime.
+    /// Keeps reverse connections to `node` open, so that it can call this node without an inbound
+    /// connection. Ends when the keeper is dropped. Must be called within a tokio runtime.
     #[must_use]
     pub fn keep_reverse(&self, node: NodeId) -> Keeper {
         Keeper::start(self.clone(), node)
@@ -200,7 +212,11 @@ impl PeerConnections {
         self.0.waiting.count(id)
     }
 
-    pub(crate) async fn dial(&self, route: &Route, alpn: Alpn) -> Result<PeerConnection, DialError> {
+    pub(crate) async fn dial(
+        &self,
+        route: &Route,
+        alpn: Alpn,
+    ) -> Result<PeerConnection, DialError> {
         let inner = &self.0;
         let expected = Expected::Id(route.id.clone());
         inner.settings.dialer.dial(&inner.credentials, &route.addresses, &expected, alpn).await

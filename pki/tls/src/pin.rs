@@ -1,4 +1,5 @@
-//! Verifies servers without a trust bundle, by a pin of their anchor from an invitation or CLI context.
+//! Verifies servers without a trust bundle, by a pin of their anchor from an invitation or CLI
+//! context.
 
 use std::fmt;
 use std::str::FromStr;
@@ -44,7 +45,8 @@ impl FromStr for Pin {
     }
 }
 
-/// A pinned server. It must send the certificate of a node, in a chain that includes the pinned anchor.
+/// A pinned server. It must send the certificate of a node, in a chain that includes the pinned
+/// anchor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pinned {
     pub pin: Pin,
@@ -53,19 +55,25 @@ pub struct Pinned {
 }
 
 impl Pinned {
-    /// Verifies `chain` (DER, leaf first, with the pinned anchor) at the current time, and returns the server's name.
+    /// Verifies `chain` (DER, leaf first, with the pinned anchor) at the current time, and returns
+    /// the server's name.
     pub fn check(&self, chain: &[CertificateDer<'_>]) -> Result<SpiffeId, TrustError> {
         self.verify(chain, UnixTime::now()).map(|verified| verified.id)
     }
 
     /// Verifies `chain` (leaf first) at the time `now`.
-    pub(crate) fn verify(&self, chain: &[CertificateDer<'_>], now: UnixTime) -> Result<Verified, TrustError> {
+    pub(crate) fn verify(
+        &self,
+        chain: &[CertificateDer<'_>],
+        now: UnixTime,
+    ) -> Result<Verified, TrustError> {
         let (certificates, _) = read(chain)?;
         // Skip the leaf, because a pin must identify an anchor and not a single node.
-        let place = certificates.iter().skip(1).position(|certificate| certificate.spki == self.pin.0);
+        let place =
+            certificates.iter().skip(1).position(|certificate| certificate.spki == self.pin.0);
         let place = place.ok_or_else(|| TrustError::Pin { pin: self.pin.to_string() })? + 1;
-        let anchor =
-            Anchor::new(&chain[place]).map_err(|why| TrustError::Certificate(CertificateError::Der { why }))?;
+        let anchor = Anchor::new(&chain[place])
+            .map_err(|why| TrustError::Certificate(CertificateError::Der { why }))?;
         let verified = verify_pinned(&anchor, &chain[..place], Role::Server, now)?;
         if let Some(domain) = &self.domain {
             Expected::Domain(domain.clone()).check(&verified.id)?;
@@ -85,10 +93,15 @@ pub(crate) fn now(_: &[CertificateDer<'_>]) -> UnixTime {
     UnixTime::now()
 }
 
-/// Returns the start of validity of the newest certificate, for clients that ask for the time because their clock may be wrong.
+/// Returns the start of validity of the newest certificate, for clients that ask for the time
+/// because their clock may be wrong.
 pub(crate) fn when_issued(chain: &[CertificateDer<'_>]) -> UnixTime {
-    let last = read(chain).ok().and_then(|(all, _)| all.iter().map(|certificate| certificate.not_before).max());
-    UnixTime::since_unix_epoch(Duration::from_secs(last.and_then(|at| u64::try_from(at).ok()).unwrap_or(0)))
+    let last = read(chain)
+        .ok()
+        .and_then(|(all, _)| all.iter().map(|certificate| certificate.not_before).max());
+    UnixTime::since_unix_epoch(Duration::from_secs(
+        last.and_then(|at| u64::try_from(at).ok()).unwrap_or(0),
+    ))
 }
 
 /// Verifies servers by a pin.
@@ -109,10 +122,13 @@ impl ServerCertVerifier for PinnedVerifier {
         _now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
         let chain = chain(leaf, rest);
-        self.pinned.verify(&chain, (self.as_of)(&chain)).map(|_| ServerCertVerified::assertion()).map_err(|why| {
-            let _ = self.why.set(why.clone());
-            why.into()
-        })
+        self.pinned
+            .verify(&chain, (self.as_of)(&chain))
+            .map(|_| ServerCertVerified::assertion())
+            .map_err(|why| {
+                let _ = self.why.set(why.clone());
+                why.into()
+            })
     }
 
     signatures!();

@@ -1,4 +1,5 @@
-//! Converts the federation's crypto profile for rustls. No other algorithms are offered or accepted.
+//! Converts the federation's crypto profile for rustls. No other algorithms are offered or
+//! accepted.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, LazyLock};
@@ -20,8 +21,8 @@ static ALGORITHMS: WebPkiSupportedAlgorithms = WebPkiSupportedAlgorithms {
 static PROVIDER: LazyLock<Arc<CryptoProvider>> =
     LazyLock::new(|| provider_of(&CryptoProfile::default(), &Abilities::default()));
 
-/// Anchors that are being replaced. Each comes with the keys of the CAs that are still valid below it, so a stolen key of such an
-/// anchor cannot certify new CAs.
+/// Anchors that are being replaced. Each comes with the keys of the CAs that are still valid below
+/// it, so a stolen key of such an anchor cannot certify new CAs.
 #[must_use]
 pub fn provider() -> Arc<CryptoProvider> {
     PROVIDER.clone()
@@ -36,16 +37,29 @@ pub struct Abilities {
 
 impl Default for Abilities {
     fn default() -> Self {
-        Self { groups: Group::ALL.iter().copied().collect(), suites: Suite::ALL.iter().copied().collect() }
+        Self {
+            groups: Group::ALL.iter().copied().collect(),
+            suites: Suite::ALL.iter().copied().collect(),
+        }
     }
 }
 
-/// Returns the provider with all algorithms that the profile allows and this process supports, in the profile's order. If
-/// there are none, every handshake fails.
+/// Returns the provider with all algorithms that the profile allows and this process supports, in
+/// the profile's order. If there are none, every handshake fails.
 pub(crate) fn provider_of(profile: &CryptoProfile, can: &Abilities) -> Arc<CryptoProvider> {
     Arc::new(CryptoProvider {
-        cipher_suites: profile.suites.iter().filter(|one| can.suites.contains(one)).map(|one| suite(*one)).collect(),
-        kx_groups: profile.groups.iter().filter(|one| can.groups.contains(one)).map(|one| group(*one)).collect(),
+        cipher_suites: profile
+            .suites
+            .iter()
+            .filter(|one| can.suites.contains(one))
+            .map(|one| suite(*one))
+            .collect(),
+        kx_groups: profile
+            .groups
+            .iter()
+            .filter(|one| can.groups.contains(one))
+            .map(|one| group(*one))
+            .collect(),
         signature_verification_algorithms: ALGORITHMS,
         ..default_provider()
     })
@@ -73,12 +87,21 @@ mod tests {
 
     #[test]
     fn provider_offers_supported_groups_in_the_profiles_order() {
-        let names = |provider: &CryptoProvider| provider.kx_groups.iter().map(|g| g.name()).collect::<Vec<_>>();
+        let names = |provider: &CryptoProvider| {
+            provider.kx_groups.iter().map(|g| g.name()).collect::<Vec<_>>()
+        };
         let all = [NamedGroup::secp256r1MLKEM768, NamedGroup::secp384r1, NamedGroup::secp256r1];
         assert_eq!(names(&provider()), all);
-        let classical = Abilities { groups: [Group::Secp256r1, Group::Secp384r1].into(), ..Abilities::default() };
+        let classical = Abilities {
+            groups: [Group::Secp256r1, Group::Secp384r1].into(),
+            ..Abilities::default()
+        };
         assert_eq!(names(&provider_of(&CryptoProfile::default(), &classical)), all[1..]);
-        let hybrid = CryptoProfile { version: 2, groups: vec![Group::Secp256r1MlKem768], ..CryptoProfile::default() };
+        let hybrid = CryptoProfile {
+            version: 2,
+            groups: vec![Group::Secp256r1MlKem768],
+            ..CryptoProfile::default()
+        };
         assert_eq!(names(&provider_of(&hybrid, &Abilities::default())), all[..1]);
         assert!(names(&provider_of(&hybrid, &classical)).is_empty());
     }

@@ -44,7 +44,8 @@ impl ProxyAuth {
     pub(crate) fn read(&self) -> Result<String, ProxyError> {
         let error = |source| ProxyError::Secret { file: self.file.display().to_string(), source };
         let file = std::fs::File::open(&self.file).map_err(error)?;
-        let secret = io::read_to_string(io::Read::take(file, MAX_SECRET as u64 + 1)).map_err(error)?;
+        let secret =
+            io::read_to_string(io::Read::take(file, MAX_SECRET as u64 + 1)).map_err(error)?;
 
         let line = secret.trim_end_matches(['\r', '\n']);
         if line.len() > MAX_SECRET || !line.contains(':') || line.contains(['\r', '\n']) {
@@ -73,10 +74,14 @@ pub enum ProxyError {
     #[error("cannot read the proxy's name and password from {file}: {source}")]
     Secret { file: String, source: io::Error },
     /// The proxy requires a name and password, or rejected them.
-    #[error("the proxy {proxy} requires a name and password (407); set them in the file that the configuration names")]
+    #[error(
+        "the proxy {proxy} requires a name and password (407); set them in the file that the configuration names"
+    )]
     Unauthorised { proxy: Address },
     /// The proxy refused the target.
-    #[error("the proxy {proxy} rejected a connection to {target}: {status:?}; ask its operator to allow it")]
+    #[error(
+        "the proxy {proxy} rejected a connection to {target}: {status:?}; ask its operator to allow it"
+    )]
     Refused {
         proxy: Address,
         target: Address,
@@ -98,10 +103,17 @@ impl Proxy {
         })
     }
 
-    /// Opens a tunnel to `target` over `stream`, a connection to the proxy. The proxy resolves the name.
-    pub(crate) async fn tunnel(&self, stream: &mut TcpStream, target: &Address) -> Result<(), ProxyError> {
+    /// Opens a tunnel to `target` over `stream`, a connection to the proxy. The proxy resolves the
+    /// name.
+    pub(crate) async fn tunnel(
+        &self,
+        stream: &mut TcpStream,
+        target: &Address,
+    ) -> Result<(), ProxyError> {
         let auth = match &self.auth {
-            Some(auth) => format!("Proxy-Authorization: Basic {}\r\n", BASE64.encode(auth.read()?.as_bytes())),
+            Some(auth) => {
+                format!("Proxy-Authorization: Basic {}\r\n", BASE64.encode(auth.read()?.as_bytes()))
+            }
             None => String::new(),
         };
         let request = format!("CONNECT {target} HTTP/1.1\r\nHost: {target}\r\n{auth}\r\n");
@@ -109,7 +121,9 @@ impl Proxy {
         stream.write_all(request.as_bytes()).await.map_err(io)?;
 
         let answer = self.answer(stream).await?;
-        let status = String::from_utf8_lossy(answer.split(|&b| b == b'\r').next().unwrap_or_default()).into_owned();
+        let status =
+            String::from_utf8_lossy(answer.split(|&b| b == b'\r').next().unwrap_or_default())
+                .into_owned();
         let mut words = status.split(' ');
         let version = words.next().is_some_and(|word| word == "HTTP/1.1" || word == "HTTP/1.0");
 
@@ -133,7 +147,9 @@ impl Proxy {
                 return Err(ProxyError::NoProxy { proxy: self.address.clone() });
             }
             let byte = stream.read_u8().await;
-            answer.push(byte.map_err(|source| ProxyError::Io { proxy: self.address.clone(), source })?);
+            answer.push(
+                byte.map_err(|source| ProxyError::Io { proxy: self.address.clone(), source })?,
+            );
         }
         Ok(answer)
     }

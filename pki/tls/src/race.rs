@@ -5,8 +5,9 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 
-/// Tries the first address, and the next one as soon as an attempt fails or `stagger` has passed. Returns the first success and
-/// drops the other attempts. If all attempts fail, returns the error of each.
+/// Tries the first address, and the next one as soon as an attempt fails or `stagger` has passed.
+/// Returns the first success and drops the other attempts. If all attempts fail, returns the error
+/// of each.
 pub(crate) async fn race<A, T, E, F>(
     addresses: impl IntoIterator<Item = A>,
     stagger: Duration,

@@ -1,4 +1,5 @@
-//! Limits log lines for events that repeat, such as an excluded peer that connects several times a second.
+//! Limits log lines for events that repeat, such as an excluded peer that connects several times a
+//! second.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -20,8 +21,9 @@ struct LoggedEvent {
 }
 
 impl Repeats {
-    /// Returns `None` if the event was already logged within the last minute. Otherwise the caller must log it. The result is
-    /// then the number of occurrences that were not logged since the last time.
+    /// Returns `None` if the event was already logged within the last minute. Otherwise the caller
+    /// must log it. The result is then the number of occurrences that were not logged since the
+    /// last time.
     #[must_use]
     pub fn due(&self, what: &str, now: Instant) -> Option<u64> {
         let what = without_counts(what);
@@ -39,7 +41,8 @@ impl Repeats {
         if all.len() >= MAX_EVENTS {
             all.retain(|_, logged| now.duration_since(logged.at) < INTERVAL);
         }
-        // If it is still full, a peer causes more and more different events. Do not log them. The counters include them.
+        // If it is still full, a peer causes more and more different events. Do not log them. The
+        // counters include them.
         if all.len() >= MAX_EVENTS {
             return None;
         }
@@ -49,10 +52,13 @@ impl Repeats {
     }
 }
 
-/// Removes times and plain numbers, which differ for each occurrence of the same event. Keeps names and node ids.
+/// Removes times and plain numbers, which differ for each occurrence of the same event. Keeps names
+/// and node ids.
 fn without_counts(text: &str) -> String {
     let numeric = |word: &str| word.chars().all(|c| c.is_ascii_digit() || "-:.TZ".contains(c));
-    let counts = |word: &&str| !word.is_empty() && numeric(word) && (word.contains(':') || !word.contains('.'));
+    let counts = |word: &&str| {
+        !word.is_empty() && numeric(word) && (word.contains(':') || !word.contains('.'))
+    };
     text.split([' ', ',', ';']).filter(|word| !counts(word)).collect::<Vec<_>>().join(" ")
 }
 
@@ -75,16 +81,30 @@ mod tests {
     #[test]
     fn events_that_differ_only_in_time_are_equal() {
         let (repeats, start) = (Repeats::default(), Instant::now());
-        assert_eq!(repeats.due("0.2 expired on 2026-12-21, and it is 2026-12-22T15:05:04.1Z here", start), Some(0));
-        assert_eq!(repeats.due("0.2 expired on 2026-12-21, and it is 2026-12-22T15:05:05.2Z here", start), None);
-        assert_eq!(repeats.due("0.3 expired on 2026-12-21, and it is 2026-12-22T15:05:05.2Z here", start), Some(0));
+        assert_eq!(
+            repeats.due("0.2 expired on 2026-12-21, and it is 2026-12-22T15:05:04.1Z here", start),
+            Some(0)
+        );
+        assert_eq!(
+            repeats.due("0.2 expired on 2026-12-21, and it is 2026-12-22T15:05:05.2Z here", start),
+            None
+        );
+        assert_eq!(
+            repeats.due("0.3 expired on 2026-12-21, and it is 2026-12-22T15:05:05.2Z here", start),
+            Some(0)
+        );
     }
 
     #[test]
     fn number_of_remembered_events_is_limited() {
         let (repeats, start) = (Repeats::default(), Instant::now());
-        let logged = (0..10_000).filter(|n| repeats.due(&format!("peer-{n}"), start).is_some()).count();
+        let logged =
+            (0..10_000).filter(|n| repeats.due(&format!("peer-{n}"), start).is_some()).count();
         assert_eq!(logged, MAX_EVENTS);
-        assert_eq!(repeats.due("later", start + INTERVAL), Some(0), "new events must be logged after the interval");
+        assert_eq!(
+            repeats.due("later", start + INTERVAL),
+            Some(0),
+            "new events must be logged after the interval"
+        );
     }
 }

@@ -1,5 +1,5 @@
-//! Verifies revocation lists. They may come from any source, even over an untrusted connection, because only the CA's signature
-//! counts.
+//! Verifies revocation lists. They may come from any source, even over an untrusted connection,
+//! because only the CA's signature counts.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -39,30 +39,36 @@ pub struct RevocationList {
     pub number: u64,
     /// Time of issue, in Unix seconds.
     pub issued: i64,
-    /// Time of expiry, in Unix seconds. Afterwards, no certificate of the CA is accepted until there is a newer list.
+    /// Time of expiry, in Unix seconds. Afterwards, no certificate of the CA is accepted until
+    /// there is a newer list.
     pub next_update: i64,
     /// Revoked serial numbers, big-endian as in certificates.
     pub revoked: Arc<BTreeSet<Vec<u8>>>,
 }
 
 impl RevocationList {
-    /// Verifies that `issuer` signed `crl`, and that `issuer` is an anchor of `domain` or directly below one. Both are in
-    /// DER. Does not check dates, because the revocations in an expired list remain valid.
+    /// Verifies that `issuer` signed `crl`, and that `issuer` is an anchor of `domain` or directly
+    /// below one. Both are in DER. Does not check dates, because the revocations in an expired list
+    /// remain valid.
     pub fn prove(crl: &[u8], issuer: &[u8], domain: &Domain) -> Result<Self, RevocationError> {
         if crl.len() > MAX_DER {
             return refuse(format!("{} bytes; at most {MAX_DER} are allowed", crl.len()));
         }
 
-        let unreadable = |what: &str, why: String| RevocationError(format!("cannot read {what}: {why}"));
-        let facts = Certificate::read(issuer).map_err(|e| unreadable("its CA's certificate", e.to_string()))?;
-        let (_, ca) =
-            X509Certificate::from_der(issuer).map_err(|e| unreadable("its CA's certificate", e.to_string()))?;
-        let (rest, list) = CertificateRevocationList::from_der(crl).map_err(|e| unreadable("it", e.to_string()))?;
+        let unreadable =
+            |what: &str, why: String| RevocationError(format!("cannot read {what}: {why}"));
+        let facts = Certificate::read(issuer)
+            .map_err(|e| unreadable("its CA's certificate", e.to_string()))?;
+        let (_, ca) = X509Certificate::from_der(issuer)
+            .map_err(|e| unreadable("its CA's certificate", e.to_string()))?;
+        let (rest, list) = CertificateRevocationList::from_der(crl)
+            .map_err(|e| unreadable("it", e.to_string()))?;
         if !rest.is_empty() {
             return refuse(format!("{} extra bytes at the end", rest.len()));
         }
         // webpki rejects partial and delta lists, which are not supported.
-        webpki::OwnedCertRevocationList::from_der(crl).map_err(|e| unreadable("it", e.to_string()))?;
+        webpki::OwnedCertRevocationList::from_der(crl)
+            .map_err(|e| unreadable("it", e.to_string()))?;
 
         if !facts.is_ca || !may_sign_lists(&ca) {
             return refuse("its issuer may not sign revocation lists".to_owned());
@@ -85,7 +91,9 @@ impl RevocationList {
         };
         let number = list.crl_number().map(|number| number.to_bytes_be());
         let Some(number) = number.filter(|number| number.len() <= 8) else {
-            return refuse("the number is missing, or has more than 64 bits (RFC 5280, 5.2.3)".to_owned());
+            return refuse(
+                "the number is missing, or has more than 64 bits (RFC 5280, 5.2.3)".to_owned(),
+            );
         };
 
         Ok(Self {
@@ -94,18 +102,22 @@ impl RevocationList {
             number: number.iter().fold(0, |number, byte| number << 8 | u64::from(*byte)),
             issued: list.last_update().timestamp(),
             next_update: next_update.timestamp(),
-            revoked: Arc::new(list.iter_revoked_certificates().map(|entry| entry.raw_serial().to_vec()).collect()),
+            revoked: Arc::new(
+                list.iter_revoked_certificates().map(|entry| entry.raw_serial().to_vec()).collect(),
+            ),
         })
     }
 }
 
-/// Returns the anchor of the domain with the same name and key as the CA certificate `ca`, or `ca` itself if there is none. An
-/// authority's PKI may issue a new certificate for a site's CA, while the state keeps the original one.
+/// Returns the anchor of the domain with the same name and key as the CA certificate `ca`, or `ca`
+/// itself if there is none. An authority's PKI may issue a new certificate for a site's CA, while
+/// the state keeps the original one.
 pub(crate) fn as_anchored<'a>(domain: &'a Domain, ca: &'a [u8]) -> &'a [u8] {
     let Ok((_, parsed)) = X509Certificate::from_der(ca) else { return ca };
     let is_same = |anchor: &&Vec<u8>| {
         X509Certificate::from_der(anchor).is_ok_and(|(_, anchor)| {
-            (anchor.subject().as_raw(), anchor.public_key().raw) == (parsed.subject().as_raw(), parsed.public_key().raw)
+            (anchor.subject().as_raw(), anchor.public_key().raw)
+                == (parsed.subject().as_raw(), parsed.public_key().raw)
         })
     };
     domain.anchors.iter().find(is_same).map_or(ca, Vec::as_slice)

@@ -58,8 +58,9 @@ enum Kind {
     Nobody,
 }
 
-/// Returns true if a caller with this name may call the service. `None` is a caller without a certificate. This does not decide
-/// whether a change is allowed. That is checked when its signed envelope is applied.
+/// Returns true if a caller with this name may call the service. `None` is a caller without a
+/// certificate. This does not decide whether a change is allowed. That is checked when its signed
+/// envelope is applied.
 #[must_use]
 pub fn may_call(subject: Option<&Subject>, service: Service) -> bool {
     use Kind::{Agent, Nobody, Node, User, Workload};
@@ -113,7 +114,10 @@ mod tests {
                     Service::Public,
                 ],
             ),
-            (Some(Subject::Agent(name.clone())), &[Service::AgentApi, Service::Revocations, Service::Public]),
+            (
+                Some(Subject::Agent(name.clone())),
+                &[Service::AgentApi, Service::Revocations, Service::Public],
+            ),
             (
                 Some(Subject::User(UserId::new("u").unwrap())),
                 &[Service::Admin, Service::Enrol, Service::Revocations, Service::Public],

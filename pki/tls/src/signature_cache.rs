@@ -1,5 +1,6 @@
-//! Caches valid signatures. The same chains and revocation lists are verified for every connection at each handshake, new
-//! bundle and review, and verifying a P-384 signature takes one or two milliseconds.
+//! Caches valid signatures. The same chains and revocation lists are verified for every connection
+//! at each handshake, new bundle and review, and verifying a P-384 signature takes one or two
+//! milliseconds.
 
 use std::collections::HashSet;
 use std::sync::{LazyLock, Mutex, PoisonError};
@@ -8,8 +9,9 @@ use rustls::pki_types::{AlgorithmIdentifier, InvalidSignature, SignatureVerifica
 use verbund_identity::sha256;
 use verbund_model::Hash;
 
-/// Maximum number of signatures. The cache is cleared when it is full. Callers without a valid certificate cannot fill it. Paths
-/// are verified from the anchor down, so only signatures of trusted CAs are added.
+/// Maximum number of signatures. The cache is cleared when it is full. Callers without a valid
+/// certificate cannot fill it. Paths are verified from the anchor down, so only signatures of
+/// trusted CAs are added.
 const MAX_CACHED: usize = 8192;
 
 static VALID: LazyLock<Mutex<HashSet<Hash>>> = LazyLock::new(Mutex::default);
@@ -21,12 +23,18 @@ pub(crate) static P384: CachedAlgorithm = CachedAlgorithm(webpki::aws_lc_rs::ECD
 /// Both algorithms. Do not use them for handshake signatures, which never repeat.
 pub(crate) static BOTH: &[&dyn SignatureVerificationAlgorithm] = &[&P256, &P384];
 
-/// A signature algorithm with a cache. An entry is only valid for exactly the same key, message and signature.
+/// A signature algorithm with a cache. An entry is only valid for exactly the same key, message and
+/// signature.
 #[derive(Debug)]
 pub(crate) struct CachedAlgorithm(&'static dyn SignatureVerificationAlgorithm);
 
 impl SignatureVerificationAlgorithm for CachedAlgorithm {
-    fn verify_signature(&self, key: &[u8], message: &[u8], signature: &[u8]) -> Result<(), InvalidSignature> {
+    fn verify_signature(
+        &self,
+        key: &[u8],
+        message: &[u8],
+        signature: &[u8],
+    ) -> Result<(), InvalidSignature> {
         let algorithm = self.0.signature_alg_id();
         let mut bytes = Vec::with_capacity(64 + key.len() + signature.len() + message.len());
         for part in [algorithm.as_ref(), key, signature, message] {
@@ -83,7 +91,9 @@ mod tests {
             assert!(!good(&signer, b"another", &signature));
             assert!(!good(&signer, b"message", &flipped));
             assert!(!good(&stranger, b"message", &signature));
-            assert!(P384.verify_signature(signer.public_key_raw(), b"message", &signature).is_err());
+            assert!(
+                P384.verify_signature(signer.public_key_raw(), b"message", &signature).is_err()
+            );
         }
     }
 }

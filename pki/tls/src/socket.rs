@@ -20,9 +20,9 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Maximum number of bytes to read and discard in that time.
 const MAX_DISCARDED: u64 = 64 * 1024;
 
-/// Closes a socket so that the peer receives the last data, such as a TLS alert. In TLS 1.3, a client may already send data
-/// while its certificate is being rejected. Closing a socket with unread data causes a reset, which the client would see
-/// instead of the alert.
+/// Closes a socket so that the peer receives the last data, such as a TLS alert. In TLS 1.3, a
+/// client may already send data while its certificate is being rejected. Closing a socket with
+/// unread data causes a reset, which the client would see instead of the alert.
 pub(crate) async fn finish(mut stream: TcpStream) {
     let heard = async {
         stream.shutdown().await?;
@@ -32,11 +32,14 @@ pub(crate) async fn finish(mut stream: TcpStream) {
     let _ = tokio::time::timeout(CLOSE_TIMEOUT, heard).await;
 }
 
-/// Configures a connected socket to detect a peer that is lost or does not read. Fails if the socket is closed.
+/// Configures a connected socket to detect a peer that is lost or does not read. Fails if the
+/// socket is closed.
 pub fn prepare(stream: &TcpStream) -> io::Result<()> {
     stream.set_nodelay(true)?;
     let socket = SockRef::from(stream);
-    socket.set_tcp_keepalive(&TcpKeepalive::new().with_time(IDLE).with_interval(INTERVAL).with_retries(RETRIES))?;
+    socket.set_tcp_keepalive(
+        &TcpKeepalive::new().with_time(IDLE).with_interval(INTERVAL).with_retries(RETRIES),
+    )?;
     #[cfg(target_os = "linux")]
     socket.set_tcp_user_timeout(Some(USER_TIMEOUT))?;
     Ok(())

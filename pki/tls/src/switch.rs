@@ -12,7 +12,8 @@ const UNUSED: u8 = 0;
 const USED: u8 = 1;
 const ENDED: u8 = 2;
 
-/// Shared by a [`crate::PeerConnection`], the trust that can end it, and the keeper that can close it while idle.
+/// Shared by a [`crate::PeerConnection`], the trust that can end it, and the keeper that can close
+/// it while idle.
 #[derive(Debug, Default)]
 pub(crate) struct Switch {
     stage: AtomicU8,
@@ -32,7 +33,8 @@ impl Switch {
 
     /// Ends the connection if nothing was read from it yet. Returns true if it did.
     pub(crate) fn retire(&self, why: &str) -> bool {
-        let retired = self.stage.compare_exchange(UNUSED, ENDED, Ordering::SeqCst, Ordering::SeqCst).is_ok();
+        let retired =
+            self.stage.compare_exchange(UNUSED, ENDED, Ordering::SeqCst, Ordering::SeqCst).is_ok();
         if retired {
             let _ = self.why.set(why.to_owned());
             self.wake();
@@ -40,7 +42,8 @@ impl Switch {
         retired
     }
 
-    /// Marks the connection as used, because bytes were read. Fails if it has ended. Then the bytes must not be used.
+    /// Marks the connection as used, because bytes were read. Fails if it has ended. Then the bytes
+    /// must not be used.
     pub(crate) fn mark_used(&self) -> io::Result<()> {
         if self.stage.load(Ordering::Acquire) == USED {
             return Ok(());
@@ -80,7 +83,8 @@ impl Switch {
         self.check()
     }
 
-    /// Sets the observer, which is notified when the connection is first used and when it ends. There can only be one.
+    /// Sets the observer, which is notified when the connection is first used and when it ends.
+    /// There can only be one.
     pub(crate) fn observe(&self, observer: Arc<Notify>) {
         let _ = self.observer.set(observer);
     }

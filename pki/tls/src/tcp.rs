@@ -14,30 +14,35 @@ use crate::socket;
 /// Time that an address has to answer before the next one is tried beside it (RFC 8305, 8).
 pub(crate) const STAGGER: Duration = Duration::from_millis(250);
 
-/// Connects to the first address of a name that answers. The socket detects a peer that vanished. Fails if the name has no
-/// address, or if all addresses refuse the connection. The caller should set a time limit, because addresses that do not answer
-/// take minutes.
+/// Connects to the first address of a name that answers. The socket detects a peer that vanished.
+/// Fails if the name has no address, or if all addresses refuse the connection. The caller should
+/// set a time limit, because addresses that do not answer take minutes.
 pub async fn connect(address: &Address) -> Result<TcpStream, AttemptError> {
-    let resolved = tokio::net::lookup_host((address.host(), address.port())).await.map_err(AttemptError::Resolve)?;
+    let resolved = tokio::net::lookup_host((address.host(), address.port()))
+        .await
+        .map_err(AttemptError::Resolve)?;
     connect_to_any(resolved.collect()).await
 }
 
 /// Like [`connect`], for a name that is resolved already.
 pub async fn connect_to_any(resolved: Vec<SocketAddr>) -> Result<TcpStream, AttemptError> {
     let resolved = alternating(resolved);
-    let connected = race(resolved, STAGGER, TcpStream::connect).await.map_err(|mut errors| match errors.pop() {
-        Some(last) => AttemptError::Connect(last),
-        None => AttemptError::Resolve(io::ErrorKind::NotFound.into()),
+    let connected = race(resolved, STAGGER, TcpStream::connect).await.map_err(|mut errors| {
+        match errors.pop() {
+            Some(last) => AttemptError::Connect(last),
+            None => AttemptError::Resolve(io::ErrorKind::NotFound.into()),
+        }
     })?;
     socket::prepare(&connected).map_err(AttemptError::Connect)?;
     Ok(connected)
 }
 
-/// Returns IPv6 and IPv4 addresses in turn, beginning with the family that the system prefers (RFC 8305, 4). So if one family
-/// does not work, not all of its addresses delay the other family.
+/// Returns IPv6 and IPv4 addresses in turn, beginning with the family that the system prefers (RFC
+/// 8305, 4). So if one family does not work, not all of its addresses delay the other family.
 fn alternating(resolved: Vec<SocketAddr>) -> Vec<SocketAddr> {
     let Some(first) = resolved.first().map(SocketAddr::is_ipv6) else { return resolved };
-    let (preferred, other): (Vec<_>, Vec<_>) = resolved.into_iter().partition(|address| address.is_ipv6() == first);
+    let (preferred, other): (Vec<_>, Vec<_>) =
+        resolved.into_iter().partition(|address| address.is_ipv6() == first);
     let mut turns = Vec::with_capacity(preferred.len() + other.len());
     let (mut preferred, mut other) = (preferred.into_iter(), other.into_iter());
     loop {
@@ -77,7 +82,9 @@ mod tests {
         // Control: without the other address, there is no connection.
         let alone = tokio::time::timeout(STAGGER, connect_to_any(vec![silent])).await;
         assert!(alone.is_err(), "{alone:?}");
-        let connected = tokio::time::timeout(Duration::from_secs(20), connect_to_any(vec![silent, works])).await;
+        let connected =
+            tokio::time::timeout(Duration::from_secs(20), connect_to_any(vec![silent, works]))
+                .await;
         assert_eq!(connected.unwrap().unwrap().peer_addr().unwrap(), works);
     }
 

@@ -48,7 +48,8 @@ pub struct Applied {
     /// Sequence number of the current bundle.
     pub sequence: u64,
     pub closed: Vec<Closed>,
-    /// Domains with an invalid entry. No certificate in them is accepted until the entry is repaired.
+    /// Domains with an invalid entry. No certificate in them is accepted until the entry is
+    /// repaired.
     pub faults: Vec<DomainFault>,
 }
 
@@ -58,7 +59,8 @@ struct Live {
     role: Role,
     peer: Arc<Peer>,
     switch: Arc<Switch>,
-    /// True once the connection was checked again after it was added to the table. Data is only exchanged after that.
+    /// True once the connection was checked again after it was added to the table. Data is only
+    /// exchanged after that.
     verified: AtomicBool,
 }
 
@@ -123,7 +125,10 @@ impl Trust {
             closed: AtomicBool::new(false),
             changing: Mutex::default(),
             clock,
-            crypto: ArcSwap::from_pointee(Crypto::new(Abilities::default(), CryptoProfile::default())),
+            crypto: ArcSwap::from_pointee(Crypto::new(
+                Abilities::default(),
+                CryptoProfile::default(),
+            )),
             refused: Repeats::default(),
         })
     }
@@ -144,8 +149,8 @@ impl Trust {
         self.crypto.load().profile.clone()
     }
 
-    /// Sets the crypto profile for all new handshakes. Open connections continue. Returns false if the current profile is the
-    /// same or a newer one. Must not be called concurrently.
+    /// Sets the crypto profile for all new handshakes. Open connections continue. Returns false if
+    /// the current profile is the same or a newer one. Must not be called concurrently.
     pub fn set_profile(&self, profile: CryptoProfile) -> bool {
         let current = self.crypto.load();
         if profile.version <= current.profile.version {
@@ -192,8 +197,9 @@ impl Trust {
         self.lives().values().filter(|live| live.is_open()).map(|live| live.peer.clone()).collect()
     }
 
-    /// Installs `bundle`, and closes all connections that it no longer allows before it returns. Other connections continue. Does
-    /// nothing if the bundle is already installed. Blocks for about 0.5 ms for each connection of a changed domain.
+    /// Installs `bundle`, and closes all connections that it no longer allows before it returns.
+    /// Other connections continue. Does nothing if the bundle is already installed. Blocks for
+    /// about 0.5 ms for each connection of a changed domain.
     ///
     /// Fails without changes if the current bundle is newer.
     pub fn set_bundle(&self, bundle: Bundle) -> Result<Applied, BundleError> {
@@ -212,16 +218,21 @@ impl Trust {
         let faults = after.faults();
         report(&faults);
 
-        // New handshakes use the new bundle from here on. Connections accepted under the old one are in the table.
+        // New handshakes use the new bundle from here on. Connections accepted under the old one
+        // are in the table.
         self.compiled.store(after.clone());
         let lives = self.snapshot();
         let mut closed = close(&lives, |live| excluded(&after, &live.certificates, &live.peer.id));
 
-        // `excluded` has checked all keys in the peers' chains, but not the keys of anchors, because peers need not send those.
-        let newly_refused =
-            |key: &KeyId| after.bundle.refused_keys.contains(key) && !before.bundle.refused_keys.contains(key);
+        // `excluded` has checked all keys in the peers' chains, but not the keys of anchors,
+        // because peers need not send those.
+        let newly_refused = |key: &KeyId| {
+            after.bundle.refused_keys.contains(key) && !before.bundle.refused_keys.contains(key)
+        };
         let loses_anchor = |domain: &TrustDomain| match after.domains.get(domain) {
-            Some(Ok(anchored)) => anchored.anchors.iter().any(|anchor| newly_refused(&anchor.certificate.key)),
+            Some(Ok(anchored)) => {
+                anchored.anchors.iter().any(|anchor| newly_refused(&anchor.certificate.key))
+            }
             _ => true,
         };
         let changed = |live: &Arc<Live>| {
@@ -235,24 +246,30 @@ impl Trust {
         Ok(Applied { sequence: got, closed, faults })
     }
 
-    /// Adds a revocation list with its CA's certificate, both in DER. The list may come from any source, because its
-    /// signature is verified. Closes the connections of revoked certificates before it returns. Fails without changes if the
-    /// list is invalid or a replay of an older one.
-    pub fn take_list(&self, domain: &TrustDomain, der: &[u8], issuer: &[u8]) -> Result<ListUpdate, RevocationError> {
+    /// Adds a revocation list with its CA's certificate, both in DER. The list may come from any
+    /// source, because its signature is verified. Closes the connections of revoked certificates
+    /// before it returns. Fails without changes if the list is invalid or a replay of an older one.
+    pub fn take_list(
+        &self,
+        domain: &TrustDomain,
+        der: &[u8],
+        issuer: &[u8],
+    ) -> Result<ListUpdate, RevocationError> {
         let mut lists = self.changing.lock().unwrap_or_else(PoisonError::into_inner);
         let before = self.compiled.load_full();
         let update = lists.take(&before.bundle, domain, der, issuer, self.now())?;
         if update != ListUpdate::Known {
             self.compiled.store(Arc::new(Compiled::new(before.bundle.clone(), &lists)));
             let lives = self.snapshot();
-            let of_domain: Vec<_> = lives.into_iter().filter(|live| live.peer.id.trust_domain == *domain).collect();
+            let of_domain: Vec<_> =
+                lives.into_iter().filter(|live| live.peer.id.trust_domain == *domain).collect();
             close(&of_domain, |live| self.verify(&live.chain, live.role).map(drop));
         }
         Ok(update)
     }
 
-    /// Restores stored revocation lists at the start, before the first handshake. Lists of unknown domains take effect once
-    /// a bundle contains their domain.
+    /// Restores stored revocation lists at the start, before the first handshake. Lists of unknown
+    /// domains take effect once a bundle contains their domain.
     pub fn restore_lists(&self, all: impl IntoIterator<Item = (TrustDomain, Vec<u8>, Vec<u8>)>) {
         let mut lists = self.changing.lock().unwrap_or_else(PoisonError::into_inner);
         for (domain, der, issuer) in all {
@@ -263,13 +280,15 @@ impl Trust {
         self.compiled.store(Arc::new(Compiled::new(before.bundle.clone(), &lists)));
     }
 
-    /// Returns all current revocation lists, including expired ones. For each CA, the list with the highest number comes first.
+    /// Returns all current revocation lists, including expired ones. For each CA, the list with the
+    /// highest number comes first.
     #[must_use]
     pub fn lists(&self) -> Vec<HeldList> {
         self.changing.lock().unwrap_or_else(PoisonError::into_inner).all()
     }
 
-    /// Returns the expired lists of `domain`. No certificate of their CAs is accepted until there is a newer list.
+    /// Returns the expired lists of `domain`. No certificate of their CAs is accepted until there
+    /// is a newer list.
     #[must_use]
     pub fn lists_run_out(&self, domain: &TrustDomain) -> Vec<HeldList> {
         let now = self.now();
@@ -277,15 +296,16 @@ impl Trust {
         lists.newest(domain).filter(|held| held.list.next_update < now).cloned().collect()
     }
 
-    /// Closes all connections whose certificate or revocation list has expired. Must be called regularly, because time
-    /// passes without a new bundle.
+    /// Closes all connections whose certificate or revocation list has expired. Must be called
+    /// regularly, because time passes without a new bundle.
     pub fn review(&self) -> Applied {
         let closed = close(&self.snapshot(), |live| self.verify(&live.chain, live.role).map(drop));
         let compiled = self.compiled.load();
         Applied { sequence: compiled.bundle.sequence, closed, faults: compiled.faults() }
     }
 
-    /// Closes all connections of `id` after invalid messages, and returns their number. The peer may connect again.
+    /// Closes all connections of `id` after invalid messages, and returns their number. The peer
+    /// may connect again.
     pub fn hang_up(&self, id: &SpiffeId, why: &str) -> usize {
         let lives = self.snapshot();
         let open = lives.iter().filter(|live| live.peer.id == *id && !live.switch.is_ended());
@@ -305,19 +325,26 @@ impl Trust {
         self.verify(chain, role).map(|verified| verified.id)
     }
 
-    pub(crate) fn verify(&self, chain: &[CertificateDer<'_>], role: Role) -> Result<Verified, TrustError> {
-        let now = self.clock.current_time().ok_or(TrustError::Local("cannot read the system clock"))?;
+    pub(crate) fn verify(
+        &self,
+        chain: &[CertificateDer<'_>],
+        role: Role,
+    ) -> Result<Verified, TrustError> {
+        let now =
+            self.clock.current_time().ok_or(TrustError::Local("cannot read the system clock"))?;
         verify(&self.compiled.load(), chain, role, now)
     }
 
-    /// Logs a rejected certificate. Logs the same reason only once a minute, because excluded callers keep trying.
+    /// Logs a rejected certificate. Logs the same reason only once a minute, because excluded
+    /// callers keep trying.
     pub(crate) fn report_refused(&self, why: &TrustError) {
         if let Some(before) = self.refused.due(&why.to_string(), Instant::now()) {
             tracing::info!(%why, before, "rejected a caller's certificate; repeats are logged once a minute");
         }
     }
 
-    /// Returns the Unix time in seconds. If the clock cannot be read, returns the maximum, so everything counts as expired.
+    /// Returns the Unix time in seconds. If the clock cannot be read, returns the maximum, so
+    /// everything counts as expired.
     fn now(&self) -> i64 {
         self.clock.current_time().map_or(i64::MAX, crate::verify::seconds)
     }
@@ -326,8 +353,9 @@ impl Trust {
         self.clock.clone()
     }
 
-    /// Adds a connection to the table after its handshake, so that later changes of trust can close it. Checks it once more
-    /// *afterwards*, in case the bundle changed between handshake and insertion.
+    /// Adds a connection to the table after its handshake, so that later changes of trust can close
+    /// it. Checks it once more *afterwards*, in case the bundle changed between handshake and
+    /// insertion.
     pub(crate) fn adopt(
         self: &Arc<Self>,
         chain: Vec<CertificateDer<'static>>,
@@ -337,7 +365,14 @@ impl Trust {
     ) -> Result<Registration, TrustError> {
         let (certificates, _) = crate::verify::read(&chain)?;
         let number = self.next.fetch_add(1, Ordering::Relaxed);
-        let live = Arc::new(Live { chain, certificates, role, peer, switch, verified: AtomicBool::new(false) });
+        let live = Arc::new(Live {
+            chain,
+            certificates,
+            role,
+            peer,
+            switch,
+            verified: AtomicBool::new(false),
+        });
         self.lives().insert(number, live.clone());
         let registration = Registration { trust: self.clone(), number };
         self.verify(&live.chain, role)?;
@@ -346,8 +381,12 @@ impl Trust {
         Ok(registration)
     }
 
-    /// Adds the connection of a caller without a certificate, so that [`Trust::close`] can close it.
-    pub(crate) fn adopt_anonymous(self: &Arc<Self>, switch: Arc<Switch>) -> Result<Registration, TrustError> {
+    /// Adds the connection of a caller without a certificate, so that [`Trust::close`] can close
+    /// it.
+    pub(crate) fn adopt_anonymous(
+        self: &Arc<Self>,
+        switch: Arc<Switch>,
+    ) -> Result<Registration, TrustError> {
         let number = self.next.fetch_add(1, Ordering::Relaxed);
         self.anonymous().insert(number, switch);
         let registration = Registration { trust: self.clone(), number };

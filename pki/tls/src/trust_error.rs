@@ -22,7 +22,9 @@ pub enum TrustError {
     #[error("{id} is rejected: its site is excluded from the federation, or has left it")]
     ExcludedSite { id: SpiffeId },
     /// The name is excluded.
-    #[error("{id} is rejected: this name was removed from the federation; join again under a new name")]
+    #[error(
+        "{id} is rejected: this name was removed from the federation; join again under a new name"
+    )]
     ExcludedId { id: SpiffeId },
     /// A key of the chain is excluded or retired.
     #[error("{id} is rejected: the key {key} of its certificate or CA was excluded or retired")]
@@ -110,7 +112,8 @@ pub enum TrustError {
 }
 
 fn date(seconds: i64) -> String {
-    ASN1Time::from_timestamp(seconds).map_or_else(|_| format!("Unix second {seconds}"), |time| time.to_string())
+    ASN1Time::from_timestamp(seconds)
+        .map_or_else(|_| format!("Unix second {seconds}"), |time| time.to_string())
 }
 
 impl From<TrustError> for rustls::Error {
@@ -123,7 +126,9 @@ impl From<TrustError> for rustls::Error {
             | TrustError::Revoked { .. } => TlsCertificateError::Revoked,
             TrustError::Expired { .. } => TlsCertificateError::Expired,
             TrustError::NotYetValid { .. } => TlsCertificateError::NotValidYet,
-            TrustError::UnknownDomain { .. } | TrustError::NotVouchedFor { .. } => TlsCertificateError::UnknownIssuer,
+            TrustError::UnknownDomain { .. } | TrustError::NotVouchedFor { .. } => {
+                TlsCertificateError::UnknownIssuer
+            }
             TrustError::RevocationListExpired { .. } => TlsCertificateError::ExpiredRevocationList,
             other => TlsCertificateError::Other(OtherError(Arc::new(other))),
         })

@@ -1,4 +1,5 @@
-//! Certificate verifiers for rustls that use [`Trust`]. The one for servers also checks the expected name.
+//! Certificate verifiers for rustls that use [`Trust`]. The one for servers also checks the
+//! expected name.
 
 use std::fmt;
 use std::sync::{Arc, OnceLock};
@@ -39,16 +40,23 @@ impl Expected {
             Self::Id(id) => id == got,
             Self::Domain(domain) => domain == &got.trust_domain,
         };
-        if fits { Ok(()) } else { Err(TrustError::Unexpected { expected: self.to_string(), got: got.clone() }) }
+        if fits {
+            Ok(())
+        } else {
+            Err(TrustError::Unexpected { expected: self.to_string(), got: got.clone() })
+        }
     }
 }
 
-pub(crate) fn chain<'a>(leaf: &CertificateDer<'a>, rest: &[CertificateDer<'a>]) -> Vec<CertificateDer<'a>> {
+pub(crate) fn chain<'a>(
+    leaf: &CertificateDer<'a>,
+    rest: &[CertificateDer<'a>],
+) -> Vec<CertificateDer<'a>> {
     std::iter::once(leaf.clone()).chain(rest.iter().cloned()).collect()
 }
 
-/// The methods that are the same for clients and servers. They verify TLS 1.3 signatures with the algorithms of the
-/// profile.
+/// The methods that are the same for clients and servers. They verify TLS 1.3 signatures with the
+/// algorithms of the profile.
 macro_rules! signatures {
     () => {
         fn verify_tls12_signature(
@@ -129,8 +137,10 @@ impl ServerCertVerifier for ServerVerifier {
         _ocsp: &[u8],
         _now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        let verdict =
-            self.trust.verify(&chain(leaf, rest), Role::Server).and_then(|verified| self.expected.check(&verified.id));
+        let verdict = self
+            .trust
+            .verify(&chain(leaf, rest), Role::Server)
+            .and_then(|verified| self.expected.check(&verified.id));
         verdict.map(|()| ServerCertVerified::assertion()).map_err(|why| {
             let _ = self.why.set(why.clone());
             why.into()

@@ -7,8 +7,8 @@ use rustls::pki_types::{CertificateDer, TrustAnchor, UnixTime};
 use verbund_identity::{SpiffeId, Subject, TrustDomain, sha256};
 use verbund_model::KeyId;
 use webpki::{
-    EndEntityCert, ExpirationPolicy, KeyUsage, RevocationCheckDepth, RevocationOptionsBuilder, UnknownStatusPolicy,
-    VerifiedPath,
+    EndEntityCert, ExpirationPolicy, KeyUsage, RevocationCheckDepth, RevocationOptionsBuilder,
+    UnknownStatusPolicy, VerifiedPath,
 };
 
 use crate::bundle::{Anchor, Anchored, Compiled};
@@ -53,8 +53,14 @@ pub(crate) fn verify(
 ) -> Result<Verified, TrustError> {
     let (certificates, id) = read(chain)?;
     excluded(compiled, &certificates, &id)?;
-    let unknown = || TrustError::UnknownDomain { id: id.clone(), sequence: compiled.bundle.sequence };
-    let domain = compiled.domains.get(&id.trust_domain).ok_or_else(unknown)?.as_ref().map_err(Clone::clone)?;
+    let unknown =
+        || TrustError::UnknownDomain { id: id.clone(), sequence: compiled.bundle.sequence };
+    let domain = compiled
+        .domains
+        .get(&id.trust_domain)
+        .ok_or_else(unknown)?
+        .as_ref()
+        .map_err(Clone::clone)?;
     let anchors = usable_anchors(compiled, domain, &id, now)?;
     let check_path = |path: &VerifiedPath<'_>| {
         check_leaving(compiled, domain, &id, &certificates, path)?;
@@ -65,7 +71,8 @@ pub(crate) fn verify(
     Ok(Verified { id, leaf })
 }
 
-/// Checks that an anchor that is being replaced is only used for the CAs that are listed in `leaving`.
+/// Checks that an anchor that is being replaced is only used for the CAs that are listed in
+/// `leaving`.
 fn check_leaving(
     compiled: &Compiled,
     domain: &Anchored,
@@ -82,17 +89,30 @@ fn check_leaving(
     let below = match path.intermediate_certificates().next_back() {
         Some(ca) => {
             let spki = sha256(&ca.subject_public_key_info());
-            chain.iter().find(|certificate| certificate.spki == spki).map(|certificate| certificate.key)
+            chain
+                .iter()
+                .find(|certificate| certificate.spki == spki)
+                .map(|certificate| certificate.key)
         }
-        // The anchor issued the leaf itself. This is allowed if the anchor is an issuing CA in the PKI of an authority.
+        // The anchor issued the leaf itself. This is allowed if the anchor is an issuing CA in the
+        // PKI of an authority.
         None => Some(anchor.certificate.key),
     };
-    if below.is_some_and(|ca| known.contains(&ca)) { Ok(()) } else { Err(webpki::Error::UnknownIssuer) }
+    if below.is_some_and(|ca| known.contains(&ca)) {
+        Ok(())
+    } else {
+        Err(webpki::Error::UnknownIssuer)
+    }
 }
 
-/// Checks each certificate of the path against the revocation lists of its issuer, whose newest list must not have expired.
-/// Lists are matched by the issuer's key. webpki matches them by name, but a site may have several CAs with the same name.
-fn check_revoked(domain: &Anchored, path: &VerifiedPath<'_>, now: UnixTime) -> Result<(), webpki::Error> {
+/// Checks each certificate of the path against the revocation lists of its issuer, whose newest
+/// list must not have expired. Lists are matched by the issuer's key. webpki matches them by name,
+/// but a site may have several CAs with the same name.
+fn check_revoked(
+    domain: &Anchored,
+    path: &VerifiedPath<'_>,
+    now: UnixTime,
+) -> Result<(), webpki::Error> {
     let key = &path.anchor().subject_public_key_info;
     let anchor = domain.anchors.iter().find(|anchor| anchor.trust.subject_public_key_info == *key);
     let anchor = anchor.ok_or(webpki::Error::UnknownIssuer)?.certificate.spki;
@@ -118,7 +138,9 @@ fn check_revoked(domain: &Anchored, path: &VerifiedPath<'_>, now: UnixTime) -> R
 }
 
 /// Parses the chain and the name of its leaf.
-pub(crate) fn read(chain: &[CertificateDer<'_>]) -> Result<(Vec<Certificate>, SpiffeId), TrustError> {
+pub(crate) fn read(
+    chain: &[CertificateDer<'_>],
+) -> Result<(Vec<Certificate>, SpiffeId), TrustError> {
     if chain.is_empty() || chain.len() > MAX_CHAIN {
         return Err(TrustError::Length { got: chain.len() });
     }
@@ -127,8 +149,13 @@ pub(crate) fn read(chain: &[CertificateDer<'_>]) -> Result<(Vec<Certificate>, Sp
     Ok((certificates, id))
 }
 
-/// Fails if the name or a key of the chain is excluded. Runs before signatures are verified, because it is fast.
-pub(crate) fn excluded(compiled: &Compiled, chain: &[Certificate], id: &SpiffeId) -> Result<(), TrustError> {
+/// Fails if the name or a key of the chain is excluded. Runs before signatures are verified,
+/// because it is fast.
+pub(crate) fn excluded(
+    compiled: &Compiled,
+    chain: &[Certificate],
+    id: &SpiffeId,
+) -> Result<(), TrustError> {
     let bundle = &compiled.bundle;
     if bundle.excluded_sites.contains(&id.trust_domain.site) {
         return Err(TrustError::ExcludedSite { id: id.clone() });
@@ -141,7 +168,8 @@ pub(crate) fn excluded(compiled: &Compiled, chain: &[Certificate], id: &SpiffeId
     {
         return Err(TrustError::RefusedKey { id: id.clone(), key });
     }
-    match chain.iter().find(|certificate| is_refused(compiled, &id.trust_domain, &certificate.key)) {
+    match chain.iter().find(|certificate| is_refused(compiled, &id.trust_domain, &certificate.key))
+    {
         Some(certificate) => Err(TrustError::RefusedKey { id: id.clone(), key: certificate.key }),
         None => Ok(()),
     }
@@ -149,10 +177,12 @@ pub(crate) fn excluded(compiled: &Compiled, chain: &[Certificate], id: &SpiffeId
 
 fn is_refused(compiled: &Compiled, domain: &TrustDomain, key: &KeyId) -> bool {
     let bundle = &compiled.bundle;
-    bundle.refused_keys.contains(key) || bundle.domains.get(domain).is_some_and(|d| d.refused_keys.contains(key))
+    bundle.refused_keys.contains(key)
+        || bundle.domains.get(domain).is_some_and(|d| d.refused_keys.contains(key))
 }
 
-/// Returns the domain's anchors that are valid now and whose keys are not refused. webpki checks neither.
+/// Returns the domain's anchors that are valid now and whose keys are not refused. webpki checks
+/// neither.
 fn usable_anchors(
     compiled: &Compiled,
     domain: &Anchored,
@@ -187,12 +217,22 @@ pub(crate) fn verify_pinned(
     if !anchor.is_current(seconds(now)) {
         return Err(TrustError::AnchorsOutOfDate { id });
     }
-    verify_path(chain, &certificates[0], &id, role, now, std::slice::from_ref(&anchor.trust), &[], &|_| Ok(()))?;
+    verify_path(
+        chain,
+        &certificates[0],
+        &id,
+        role,
+        now,
+        std::slice::from_ref(&anchor.trust),
+        &[],
+        &|_| Ok(()),
+    )?;
     let leaf = certificates.into_iter().next().ok_or(TrustError::Length { got: 0 })?;
     Ok(Verified { id, leaf })
 }
 
-/// Builds and verifies a path from the leaf to an anchor with webpki (RFC 5280, 6). `check_path` can reject each path.
+/// Builds and verifies a path from the leaf to an anchor with webpki (RFC 5280, 6). `check_path`
+/// can reject each path.
 fn verify_path(
     chain: &[CertificateDer<'_>],
     leaf: &Certificate,
@@ -203,8 +243,9 @@ fn verify_path(
     crls: &[webpki::CertRevocationList<'_>],
     check_path: &dyn Fn(&VerifiedPath<'_>) -> Result<(), webpki::Error>,
 ) -> Result<(), TrustError> {
-    // webpki accepts a leaf without extended key usage, but ours must have it. Ours contain both usages, as SPIFFE requires
-    // (X509-SVID, 4.4). So the name decides whether the holder may be a server, which only nodes may be.
+    // webpki accepts a leaf without extended key usage, but ours must have it. Ours contain both
+    // usages, as SPIFFE requires (X509-SVID, 4.4). So the name decides whether the holder may be a
+    // server, which only nodes may be.
     if !leaf.may_act_as(role) || (role == Role::Server && !matches!(id.subject, Subject::Node(_))) {
         return Err(TrustError::Usage { id: id.clone(), role });
     }

@@ -26,7 +26,12 @@ pub(crate) struct Waiting {
 impl Waiting {
     /// Keeps at most `most` connections for each peer. A further one replaces the oldest.
     pub(crate) fn new(most: usize) -> Arc<Self> {
-        Arc::new(Self { most, parked: Mutex::default(), next: AtomicU64::new(0), arrived: Notify::new() })
+        Arc::new(Self {
+            most,
+            parked: Mutex::default(),
+            next: AtomicU64::new(0),
+            arrived: Notify::new(),
+        })
     }
 
     pub(crate) fn count(&self, id: &SpiffeId) -> usize {

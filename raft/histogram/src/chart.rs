@@ -54,7 +54,8 @@ impl<T> fmt::Display for Bars<'_, T> {
             writeln!(f, "{name}")?;
             let most = histogram.filled().map(|(_, count)| count).max().unwrap_or(1);
             for (least, count) in histogram.filled() {
-                let length = usize::try_from(count.saturating_mul(BAR).div_ceil(most).min(BAR)).unwrap_or(1);
+                let length =
+                    usize::try_from(count.saturating_mul(BAR).div_ceil(most).min(BAR)).unwrap_or(1);
                 writeln!(f, "{least:>10}  {} {count}", "█".repeat(length))?;
             }
             if self.percentiles {

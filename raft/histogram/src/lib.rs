@@ -1,11 +1,12 @@
-//! Histograms with buckets of powers of two. This crate replaces `base2histogram` of crates.io (`[patch.crates-io]`), and has
-//! only the parts that openraft uses.
+//! Histograms with buckets of powers of two. This crate replaces `base2histogram` of crates.io
+//! (`[patch.crates-io]`), and has only the parts that openraft uses.
 //!
-//! openraft counts the sizes of its batches in a dozen histograms. They can only be read if its feature `runtime-stats` is on.
-//! The published crate fills tables for sixteen bucket sizes at its first use and keeps them, which takes 25 MiB in each
-//! daemon, although openraft uses only one size. This crate computes the bounds of a bucket instead. The buckets are the same:
-//! four for each power of two. Remove this crate once the published one fills its tables on demand.
-//! Do not use it for other parts of Verbund.
+//! openraft counts the sizes of its batches in a dozen histograms. They can only be read if its
+//! feature `runtime-stats` is on. The published crate fills tables for sixteen bucket sizes at its
+//! first use and keeps them, which takes 25 MiB in each daemon, although openraft uses only one
+//! size. This crate computes the bounds of a bucket instead. The buckets are the same: four for
+//! each power of two. Remove this crate once the published one fills its tables on demand. Do not
+//! use it for other parts of Verbund.
 //!
 //! **Never in this crate**: a dependency, or anything that openraft does not call.
 
@@ -24,7 +25,8 @@ const GROUP: usize = 1 << (WIDTH - 1);
 /// Buckets for all values of 64 bits.
 const BUCKETS: usize = GROUP * (66 - WIDTH as usize);
 
-/// The number of values in each bucket. In the published crate, `T` is data for time slots, which openraft does not use.
+/// The number of values in each bucket. In the published crate, `T` is data for time slots, which
+/// openraft does not use.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Histogram<T = ()> {
     counts: Vec<u64>,
@@ -60,11 +62,17 @@ impl<T> Histogram<T> {
         self.counts.iter().fold(0, |sum, count| sum.saturating_add(*count))
     }
 
-    /// Returns the percentile `p` (0 to 1), rounded down to the least value of its bucket. 0 if there are no values.
+    /// Returns the percentile `p` (0 to 1), rounded down to the least value of its bucket. 0 if
+    /// there are no values.
     #[must_use]
     pub fn percentile(&self, p: f64) -> u64 {
-        // The loss of precision above 2^53 values does not matter here. A negative product becomes 0.
-        #[allow(clippy::cast_precision_loss, clippy::cast_possible_truncation, clippy::cast_sign_loss)]
+        // The loss of precision above 2^53 values does not matter here. A negative product
+        // becomes 0.
+        #[allow(
+            clippy::cast_precision_loss,
+            clippy::cast_possible_truncation,
+            clippy::cast_sign_loss
+        )]
         let rank = ((self.total() as f64 * p).ceil() as u64).max(1);
         let mut seen = 0u64;
         for (bucket, count) in self.counts.iter().enumerate() {
@@ -93,7 +101,11 @@ impl<T> Histogram<T> {
 
     /// Returns the least value and the count of each bucket that is not empty.
     fn filled(&self) -> impl Iterator<Item = (u64, u64)> + '_ {
-        self.counts.iter().enumerate().filter(|(_, count)| **count > 0).map(|(bucket, count)| (least(bucket), *count))
+        self.counts
+            .iter()
+            .enumerate()
+            .filter(|(_, count)| **count > 0)
+            .map(|(bucket, count)| (least(bucket), *count))
     }
 }
 

@@ -14,11 +14,13 @@ pub enum Strictness {
     /// More than half.
     #[default]
     Majority,
-    /// One more than a majority in sets of five and more, such as four of five. A group of voters that grants a lease and one
-    /// that ends it then have two voters in common. So a single lying voter cannot end a valid lease.
+    /// One more than a majority in sets of five and more, such as four of five. A group of voters
+    /// that grants a lease and one that ends it then have two voters in common. So a single lying
+    /// voter cannot end a valid lease.
     ///
-    /// If two voters are lost, a verdict has to wait until one is replaced, or until a user decides. Smaller sets need only a
-    /// majority, because they cannot tolerate both a loss and a lying voter.
+    /// If two voters are lost, a verdict has to wait until one is replaced, or until a user
+    /// decides. Smaller sets need only a majority, because they cannot tolerate both a loss and a
+    /// lying voter.
     OneLiar,
 }
 
@@ -33,7 +35,8 @@ impl Strictness {
     }
 }
 
-/// The values that statements must match at the log index of their verdict. Only then do they count.
+/// The values that statements must match at the log index of their verdict. Only then do they
+/// count.
 #[derive(Clone, Copy, Debug)]
 pub struct Demand<'a> {
     pub federation: FederationId,
@@ -73,15 +76,20 @@ pub enum CountError {
     },
 }
 
-/// Checks that `statements` are a verdict. The caller has **already verified** their signatures against the keys registered
-/// for their nodes.
+/// Checks that `statements` are a verdict. The caller has **already verified** their signatures
+/// against the keys registered for their nodes.
 ///
-/// Fails if there are too few. Also fails if any statement does not match, with an error that names the first such statement.
-pub fn count<'a>(statements: impl IntoIterator<Item = &'a Statement>, demand: &Demand<'_>) -> Result<(), CountError> {
+/// Fails if there are too few. Also fails if any statement does not match, with an error that names
+/// the first such statement.
+pub fn count<'a>(
+    statements: impl IntoIterator<Item = &'a Statement>,
+    demand: &Demand<'_>,
+) -> Result<(), CountError> {
     let mut nodes = BTreeSet::new();
     for statement in statements {
         let node = statement.node;
-        if statement.federation != demand.federation || statement.federation_generation != demand.federation_generation
+        if statement.federation != demand.federation
+            || statement.federation_generation != demand.federation_generation
         {
             return Err(CountError::Federation { node });
         }

@@ -23,15 +23,16 @@ pub struct Granted {
     pub incarnation: Incarnation,
 }
 
-/// The part of the replicated state, at one log index, that decides which exclusive workloads a cluster runs.
+/// The part of the replicated state, at one log index, that decides which exclusive workloads a
+/// cluster runs.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Desired {
     pub index: u64,
     /// `None` if no lease is open.
     pub lease: Option<Granted>,
-    /// The exclusive workloads that are **active** here, with the epoch of their activation. A workload that has to stop is
-    /// not included.
+    /// The exclusive workloads that are **active** here, with the epoch of their activation. A
+    /// workload that has to stop is not included.
     pub active: BTreeMap<WorkloadName, Epoch>,
 }
 

@@ -1,5 +1,5 @@
-//! The agent's part in guarding containers. It answers the guards' questions, and knows which containers may still run (rules 10
-//! and 11).
+//! The agent's part in guarding containers. It answers the guards' questions, and knows which
+//! containers may still run (rules 10 and 11).
 
 use std::collections::BTreeMap;
 
@@ -13,10 +13,13 @@ use crate::number::{Epoch, Incarnation};
 use crate::renewal::{Grant, Question};
 
 /// The reason why a guard does not get a grant.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, thiserror::Error)]
+#[derive(
+    Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, thiserror::Error,
+)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase", deny_unknown_fields)]
 pub enum Denied {
-    /// Another epoch is active here, or none. The container must end immediately ([`crate::Guard::denied`]).
+    /// Another epoch is active here, or none. The container must end immediately
+    /// ([`crate::Guard::denied`]).
     #[error("epoch {epoch} of {workload} is not active here: the container must end")]
     NotHere { workload: WorkloadName, epoch: Epoch },
     /// The guard should ask again. Earlier grants stay valid.
@@ -27,19 +30,19 @@ pub enum Denied {
 /// The reason why the agent knows that a workload's containers have stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Gone {
-    /// The kubelet confirmed that the pods are gone, and no new ones can start. This is required at fence level `agent`. At level
-    /// `guard`, it is faster than waiting.
+    /// The kubelet confirmed that the pods are gone, and no new ones can start. This is required at
+    /// fence level `agent`. At level `guard`, it is faster than waiting.
     Confirmed,
-    /// The kubelet did not confirm anything. But every container runs under a guard (fence level `guard`), and the guards have
-    /// ended them by now.
+    /// The kubelet did not confirm anything. But every container runs under a guard (fence level
+    /// `guard`), and the guards have ended them by now.
     Expired,
 }
 
 /// The content of a receipt. It counts only if its epoch is the one that has to stop.
 ///
-/// No other check is needed, because the log registers incarnations. A replaced process learns that it is superseded from the
-/// same desired state that tells it to stop. Without registration, a receipt from an older process could not be recognised. The
-/// model shows the consequence.
+/// No other check is needed, because the log registers incarnations. A replaced process learns that
+/// it is superseded from the same desired state that tells it to stop. Without registration, a
+/// receipt from an older process could not be recognised. The model shows the consequence.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Stopped {
@@ -64,11 +67,14 @@ pub enum NotYet {
     EarlierMayGrant { until: Tick },
     #[error("a container may run by its grant until tick {until}")]
     Granted { until: Tick },
-    #[error("a newer incarnation of this agent has started: it signs receipts, this process must end")]
+    #[error(
+        "a newer incarnation of this agent has started: it signs receipts, this process must end"
+    )]
     Superseded,
 }
 
-/// Answers the guards of a cluster. Each start of the agent creates a new one. It is used together with a [`Holder`].
+/// Answers the guards of a cluster. Each start of the agent creates a new one. It is used together
+/// with a [`Holder`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Default)]
 pub struct GuardGrants {
     /// The log index of the last desired state, or `None` before the first one.
@@ -87,8 +93,9 @@ impl GuardGrants {
         Self::default()
     }
 
-    /// Applies a desired state that [`Holder::adopt`] accepted. An epoch that is no longer active never gets a grant again, even
-    /// if a later state names it. A restart after a stop is a new activation, with a new epoch (rule 11).
+    /// Applies a desired state that [`Holder::adopt`] accepted. An epoch that is no longer active
+    /// never gets a grant again, even if a later state names it. A restart after a stop is a new
+    /// activation, with a new epoch (rule 11).
     pub fn adopt(&mut self, desired: &Desired) {
         if self.index.is_some_and(|known| desired.index < known) {
             return;
@@ -108,9 +115,14 @@ impl GuardGrants {
         *stopped = epoch.max(*stopped);
     }
 
-    /// Answers a guard for its workload **and epoch** (rule 10). Fails if that epoch is not active here, or if the lease is
-    /// not held.
-    pub fn answer(&mut self, question: &Question, holder: &Holder, now: Tick) -> Result<Grant, Denied> {
+    /// Answers a guard for its workload **and epoch** (rule 10). Fails if that epoch is not active
+    /// here, or if the lease is not held.
+    pub fn answer(
+        &mut self,
+        question: &Question,
+        holder: &Holder,
+        now: Tick,
+    ) -> Result<Grant, Denied> {
         let Question { workload, epoch, .. } = question;
         let not_here = || Denied::NotHere { workload: workload.clone(), epoch: *epoch };
         let index = self.index.ok_or(Denied::NoLease)?;
@@ -118,9 +130,13 @@ impl GuardGrants {
             return Err(not_here());
         }
         let until = holder.may_activate(index, now).map_err(|why| match why {
-            NoLease::Superseded | NoLease::NotRead | NoLease::NotLatest { .. } | NoLease::NotHeld => Denied::NoLease,
+            NoLease::Superseded
+            | NoLease::NotRead
+            | NoLease::NotLatest { .. }
+            | NoLease::NotHeld => Denied::NoLease,
         })?;
-        // The guard counts `remaining` by its own clock, which may be slower. The margin m covers that for a whole lease.
+        // The guard counts `remaining` by its own clock, which may be slower. The margin m covers
+        // that for a whole lease.
         let margin = holder.terms().map_or(0, |terms| terms.margin);
         let end = self.ends.entry(workload.clone()).or_default();
         *end = until.saturating_add(margin).max(*end);
@@ -135,11 +151,12 @@ impl GuardGrants {
         (epoch > stopped).then_some(epoch)
     }
 
-    /// Returns the receipt "stopped `workload`, `epoch`" if it may be signed now (rule 11). After that, this epoch does not get
-    /// any grants. Fails if a copy may still run, with the time to ask again if that is known.
+    /// Returns the receipt "stopped `workload`, `epoch`" if it may be signed now (rule 11). After
+    /// that, this epoch does not get any grants. Fails if a copy may still run, with the time to
+    /// ask again if that is known.
     ///
-    /// Earlier incarnations must have ended even if the kubelet confirmed the stop. One that still runs and holds a lease would
-    /// start the workload again.
+    /// Earlier incarnations must have ended even if the kubelet confirmed the stop. One that still
+    /// runs and holds a lease would start the workload again.
     pub fn may_sign_receipt(
         &mut self,
         workload: &WorkloadName,
@@ -167,8 +184,8 @@ impl GuardGrants {
         Ok(Stopped { cluster, workload: workload.clone(), epoch, incarnation })
     }
 
-    /// Returns true if guards have ended every container of `workload` that ever got a grant here, including grants of earlier
-    /// incarnations (rule 11).
+    /// Returns true if guards have ended every container of `workload` that ever got a grant here,
+    /// including grants of earlier incarnations (rule 11).
     #[must_use]
     pub fn nothing_runs(&self, workload: &WorkloadName, holder: &Holder, now: Tick) -> bool {
         is_alone(holder, now).is_ok() && self.have_ended(workload, now).is_ok()

@@ -1,4 +1,5 @@
-//! The guard is process 1 of a container. It never starts its program without a lease, and ends it before the lease ends.
+//! The guard is process 1 of a container. It never starts its program without a lease, and ends it
+//! before the lease ends.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +22,8 @@ pub enum Advice {
         /// The deadline minus the stop budget.
         until: Tick,
     },
-    /// End the program if it runs. Kill what is left of it at the deadline, and exit. This advice is final.
+    /// End the program if it runs. Kill what is left of it at the deadline, and exit. This advice
+    /// is final.
     End {
         /// When the lease ends, or 0 if there was no lease.
         deadline: Tick,
@@ -60,8 +62,9 @@ enum Phase {
 }
 
 impl Guard {
-    /// Creates a guard for a container of this workload and epoch. `id` must be random. `stop_budget` is the time that it takes
-    /// to end the program, in milliseconds. It includes killing the program and scheduling delays.
+    /// Creates a guard for a container of this workload and epoch. `id` must be random.
+    /// `stop_budget` is the time that it takes to end the program, in milliseconds. It includes
+    /// killing the program and scheduling delays.
     #[must_use]
     pub const fn new(workload: WorkloadName, epoch: Epoch, id: u64, stop_budget: u64) -> Self {
         Self {
@@ -76,18 +79,25 @@ impl Guard {
         }
     }
 
-    /// Returns a question, which must be sent **now**, because its grant counts from this call (rule 1).
+    /// Returns a question, which must be sent **now**, because its grant counts from this call
+    /// (rule 1).
     pub fn ask(&mut self, now: Tick) -> Question {
         while self.asked.len() >= QUESTIONS {
             self.asked.pop_first();
         }
         self.count.0 += 1;
         self.asked.insert(self.count, now);
-        Question { workload: self.workload.clone(), epoch: self.epoch, guard: self.id, nonce: self.count }
+        Question {
+            workload: self.workload.clone(),
+            epoch: self.epoch,
+            guard: self.id,
+            nonce: self.count,
+        }
     }
 
-    /// Accepts a grant and returns the new deadline, which never moves back. Fails if the grant is for another guard or not for
-    /// an open question, or if the program has already ended. Then nothing changes.
+    /// Accepts a grant and returns the new deadline, which never moves back. Fails if the grant is
+    /// for another guard or not for an open question, or if the program has already ended. Then
+    /// nothing changes.
     pub fn granted(&mut self, grant: &Grant) -> Result<Tick, GuardError> {
         let Question { workload, epoch, guard, nonce } = &grant.question;
         if *workload != self.workload || *epoch != self.epoch || *guard != self.id {
@@ -102,13 +112,14 @@ impl Guard {
         Ok(self.deadline)
     }
 
-    /// Handles the agent's denial. This epoch is not active here, so the program must end now and not only when the lease ends.
+    /// Handles the agent's denial. This epoch is not active here, so the program must end now and
+    /// not only when the lease ends.
     pub const fn denied(&mut self) {
         self.phase = Phase::Ended;
     }
 
-    /// Returns the next step. Call this before the program is started, and again at the tick that it returns. The program counts
-    /// as running from the first [`Advice::Run`].
+    /// Returns the next step. Call this before the program is started, and again at the tick that
+    /// it returns. The program counts as running from the first [`Advice::Run`].
     pub fn advice(&mut self, now: Tick) -> Advice {
         let until = self.deadline.saturating_sub(self.stop_budget);
         match self.phase {

@@ -16,7 +16,8 @@ use crate::settings::Terms;
 
 pub use error::{AdoptError, AnswerError, NoLease, RenewError};
 
-/// The maximum numbers of memberships and unanswered renewals that are remembered. Far fewer can be valid at a time.
+/// The maximum numbers of memberships and unanswered renewals that are remembered. Far fewer can be
+/// valid at a time.
 const MEMBERSHIPS: usize = 16;
 const RENEWALS: usize = 64;
 
@@ -46,8 +47,8 @@ struct Sent {
 }
 
 impl Holder {
-    /// Creates a holder without a lease, even if an earlier one held it (rule 9). `incarnation` is the number that the log
-    /// assigned to this start when the agent registered it (rule 2).
+    /// Creates a holder without a lease, even if an earlier one held it (rule 9). `incarnation` is
+    /// the number that the log assigned to this start when the agent registered it (rule 2).
     #[must_use]
     pub const fn start(cluster: ClusterName, incarnation: Incarnation, now: Tick) -> Self {
         Self {
@@ -74,11 +75,11 @@ impl Holder {
         self.incarnation
     }
 
-    /// Accepts a desired state. The first one must come from a linearizable read that began after the start (rule 9). Its
-    /// lease is usable because it is part of the same state (rule 8).
+    /// Accepts a desired state. The first one must come from a linearizable read that began after
+    /// the start (rule 9). Its lease is usable because it is part of the same state (rule 8).
     ///
-    /// Fails if the state is outdated. Then the earlier one stays. Also fails if a newer incarnation of the agent is registered.
-    /// Then the holder gives up its lease.
+    /// Fails if the state is outdated. Then the earlier one stays. Also fails if a newer
+    /// incarnation of the agent is registered. Then the holder gives up its lease.
     pub fn adopt(&mut self, desired: &Desired, read: Read) -> Result<(), AdoptError> {
         let fresh = matches!(read, Read::Linearizable { begun } if begun >= self.started);
         if self.known.is_none() && !fresh {
@@ -91,16 +92,22 @@ impl Holder {
         }
         if let Some(granted) = desired.lease {
             if desired.index < granted.opened {
-                return Err(AdoptError::BeforeOpening { index: desired.index, opened: granted.opened });
+                return Err(AdoptError::BeforeOpening {
+                    index: desired.index,
+                    opened: granted.opened,
+                });
             }
             self.check_incarnation(granted.incarnation)?;
         }
 
         let generation = desired.lease.map(|granted| granted.generation);
-        // The lease continues in the generation that replaces its own, so that nothing stops (rule 14). Each voter that granted it
-        // sees the opening only afterwards, and waits L + m from then on (rule 6).
+        // The lease continues in the generation that replaces its own, so that nothing stops (rule
+        // 14). Each voter that granted it sees the opening only afterwards, and waits L + m from
+        // then on (rule 6).
         let continues = |(held, until): (Generation, Tick)| {
-            generation.filter(|open| matches!(open.0.checked_sub(held.0), Some(0 | 1))).map(|open| (open, until))
+            generation
+                .filter(|open| matches!(open.0.checked_sub(held.0), Some(0 | 1)))
+                .map(|open| (open, until))
         };
 
         self.lease = self.lease.and_then(continues);
@@ -109,8 +116,8 @@ impl Holder {
         Ok(())
     }
 
-    /// Stores the voters of a membership, as reported by the daemon of this site. Earlier answers under this membership now
-    /// count.
+    /// Stores the voters of a membership, as reported by the daemon of this site. Earlier answers
+    /// under this membership now count.
     pub fn know(&mut self, membership: MembershipId, voters: Voters, now: Tick) {
         self.memberships.insert(membership, voters);
         while self.memberships.len() > MEMBERSHIPS {
@@ -123,8 +130,8 @@ impl Holder {
         }
     }
 
-    /// Returns a renewal, which must be sent to every voter **now**, because the lease counts from this call (rule 1). Fails if
-    /// there is no lease to renew.
+    /// Returns a renewal, which must be sent to every voter **now**, because the lease counts from
+    /// this call (rule 1). Fails if there is no lease to renew.
     pub fn renew(&mut self, now: Tick) -> Result<Renewal, RenewError> {
         if self.superseded {
             return Err(RenewError::Superseded);
@@ -149,8 +156,8 @@ impl Holder {
         })
     }
 
-    /// Accepts an answer, which must come from the voter that it names. Returns when the lease ends, if it is held now.
-    /// Fails if no renewal waits for this answer.
+    /// Accepts an answer, which must come from the voter that it names. Returns when the lease
+    /// ends, if it is held now. Fails if no renewal waits for this answer.
     pub fn answered(&mut self, answer: &Answer, now: Tick) -> Result<Option<Tick>, AnswerError> {
         let Renewal { cluster, generation, length, nonce, incarnation } = &answer.renewal;
         if *cluster != self.cluster || *incarnation != self.incarnation {
@@ -185,9 +192,9 @@ impl Holder {
         self.known.and_then(|(_, granted)| granted).map(|granted| granted.terms)
     }
 
-    /// Returns the time until which the workloads that are active in the desired state may start and run. Fails if the lease is
-    /// not held. Also fails if `index` is not the log index of the last accepted desired state, because an agent must not act on
-    /// an outdated one.
+    /// Returns the time until which the workloads that are active in the desired state may start
+    /// and run. Fails if the lease is not held. Also fails if `index` is not the log index of the
+    /// last accepted desired state, because an agent must not act on an outdated one.
     pub fn may_activate(&self, index: u64, now: Tick) -> Result<Tick, NoLease> {
         if self.superseded {
             return Err(NoLease::Superseded);
@@ -199,8 +206,9 @@ impl Holder {
         self.lease_until().filter(|until| now < *until).ok_or(NoLease::NotHeld)
     }
 
-    /// Returns the time from which no earlier incarnation of this agent can hold a lease. That is L + m after this incarnation
-    /// got its first lease, because from then on a majority refuses the earlier ones. Returns `None` before the first lease.
+    /// Returns the time from which no earlier incarnation of this agent can hold a lease. That is
+    /// L + m after this incarnation got its first lease, because from then on a majority refuses
+    /// the earlier ones. Returns `None` before the first lease.
     #[must_use]
     pub const fn alone_from(&self) -> Option<Tick> {
         self.alone_from
@@ -229,17 +237,22 @@ impl Holder {
     /// Takes the lease if a majority answered under one membership (rule 3).
     fn count_answers(&mut self, nonce: Nonce, now: Tick) {
         let Some(sent) = self.sent.get(&nonce) else { return };
-        let granted = |(id, nodes)| self.memberships.get(id).is_some_and(|voters| voters.is_majority(nodes));
+        let granted =
+            |(id, nodes)| self.memberships.get(id).is_some_and(|voters| voters.is_majority(nodes));
         let until = sent.until();
         if now >= until || !sent.answers.iter().any(granted) {
             return;
         }
         let generation = sent.generation;
-        let before = self.lease.filter(|(held, _)| *held == generation).map_or(0, |(_, until)| until);
+        let before =
+            self.lease.filter(|(held, _)| *held == generation).map_or(0, |(_, until)| until);
         self.lease = Some((generation, until.max(before)));
         self.sent.retain(|&other, _| other > nonce);
         if self.alone_from.is_none() {
-            let longest = self.known.and_then(|(_, granted)| granted).map_or(0, |granted| granted.longest.hold());
+            let longest = self
+                .known
+                .and_then(|(_, granted)| granted)
+                .map_or(0, |granted| granted.longest.hold());
             self.alone_from = Some(now.saturating_add(longest));
         }
     }

@@ -1,6 +1,8 @@
-//! The leader's decisions about a lease: when to ask the voters to end it, and when to open the next generation. Rule 14.
+//! The leader's decisions about a lease: when to ask the voters to end it, and when to open the
+//! next generation. Rule 14.
 //!
-//! They cannot break safety, because voters and apply check each step. They ensure that a lease never stays unusable.
+//! They cannot break safety, because voters and apply check each step. They ensure that a lease
+//! never stays unusable.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,7 +18,8 @@ use crate::view::Leases;
 /// An agent's request and a voter's report count for this long, in milliseconds.
 pub const RECENT: u64 = 3_000;
 
-/// An open generation that a voter refuses, or has not granted for some time ([`crate::Voter::expiries`]).
+/// An open generation that a voter refuses, or has not granted for some time
+/// ([`crate::Voter::expiries`]).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Expiry {
@@ -40,8 +43,8 @@ pub struct ExpiryReport {
 pub enum LeaseStep {
     /// Open this generation.
     Open(Generation),
-    /// Ask the voters to state that this generation has ended. Submit a verdict if enough do. Otherwise, replace the generation if
-    /// one does and [`LeaseFacts::may_open`] is true.
+    /// Ask the voters to state that this generation has ended. Submit a verdict if enough do.
+    /// Otherwise, replace the generation if one does and [`LeaseFacts::may_open`] is true.
     AskEnded(Generation),
 }
 
@@ -56,7 +59,8 @@ pub struct LeaseFacts<'a> {
     pub hold: u64,
     /// False if the cluster's site is lost or excluded.
     pub site_present: bool,
-    /// Milliseconds since the last request of the agent for which [`is_current_request`] was true at the leader.
+    /// Milliseconds since the last request of the agent for which [`is_current_request`] was true
+    /// at the leader.
     pub asked: Option<u64>,
     pub voters: &'a Voters,
     pub strictness: Strictness,
@@ -66,23 +70,31 @@ pub struct LeaseFacts<'a> {
 impl LeaseFacts<'_> {
     /// Returns the step that is due, if any.
     ///
-    /// A voter that is asked after L + m without a grant refuses the generation permanently. So the leader asks only if it expects a
-    /// verdict, or if it can replace a generation that is refused already.
+    /// A voter that is asked after L + m without a grant refuses the generation permanently. So the
+    /// leader asks only if it expects a verdict, or if it can replace a generation that is refused
+    /// already.
     #[must_use]
     pub fn step(&self) -> Option<LeaseStep> {
         if !self.open {
-            return self.may_open().then_some(LeaseStep::Open(Generation(self.generation.0.saturating_add(1))));
+            return self
+                .may_open()
+                .then_some(LeaseStep::Open(Generation(self.generation.0.saturating_add(1))));
         }
 
         let voters = || self.voters.configs.iter().flatten().copied();
-        let refused = voters().filter_map(|voter| self.expired_at(voter)).any(|expiry| expiry.refused);
+        let refused =
+            voters().filter_map(|voter| self.expired_at(voter)).any(|expiry| expiry.refused);
 
-        // Voters of older releases do not report. For them, the leader's own observation is the best guess.
+        // Voters of older releases do not report. For them, the leader's own observation is the
+        // best guess.
         let silent = self.asked.is_none_or(|age| age >= self.hold);
-        let would_confirm = |voter: &NodeId| self.report(*voter).map_or(silent, |_| self.expired_at(*voter).is_some());
+        let would_confirm = |voter: &NodeId| {
+            self.report(*voter).map_or(silent, |_| self.expired_at(*voter).is_some())
+        };
         let confirming: BTreeSet<NodeId> = voters().filter(would_confirm).collect();
-        let enough =
-            |set: &BTreeSet<NodeId>| set.intersection(&confirming).count() >= self.strictness.needed(set.len());
+        let enough = |set: &BTreeSet<NodeId>| {
+            set.intersection(&confirming).count() >= self.strictness.needed(set.len())
+        };
         let ended = self.voters.configs.iter().all(enough);
 
         (ended || (refused && self.may_open())).then_some(LeaseStep::AskEnded(self.generation))
@@ -98,7 +110,8 @@ impl LeaseFacts<'_> {
         self.reports.get(&voter).filter(|report| report.age <= RECENT)
     }
 
-    /// Returns the voter's entry for the open generation, if the voter would now state that it has ended.
+    /// Returns the voter's entry for the open generation, if the voter would now state that it has
+    /// ended.
     fn expired_at(&self, voter: NodeId) -> Option<&Expiry> {
         let report = self.report(voter)?;
         let expiry = report.expiries.get(self.cluster)?;
@@ -106,10 +119,12 @@ impl LeaseFacts<'_> {
     }
 }
 
-/// Returns true if a request comes from an agent that follows the log: it renews the open generation with the registered
-/// incarnation and the current length, or it asks for generation 0 while none is open.
+/// Returns true if a request comes from an agent that follows the log: it renews the open
+/// generation with the registered incarnation and the current length, or it asks for generation 0
+/// while none is open.
 ///
-/// A new generation would not help any other agent. It would only postpone the verdict, and with it the failover.
+/// A new generation would not help any other agent. It would only postpone the verdict, and with it
+/// the failover.
 #[must_use]
 pub fn is_current_request(renewal: &Renewal, leases: &dyn Leases) -> bool {
     match leases.lease(&renewal.cluster) {

@@ -1,11 +1,12 @@
-//! The lease protocol: which cluster may run an exclusive workload, and when that workload may start elsewhere
-//! (architecture/lease.md).
+//! The lease protocol: which cluster may run an exclusive workload, and when that workload may
+//! start elsewhere (architecture/lease.md).
 //!
-//! A majority of voters grants each cluster a lease for a limited time. A majority also ends it, after these voters have not
-//! granted it for long enough.
+//! A majority of voters grants each cluster a lease for a limited time. A majority also ends it,
+//! after these voters have not granted it for long enough.
 //!
-//! All decisions are state machines without I/O. The daemon, the agent and the guard run them unchanged, and the model in
-//! `tests/` checks the same code with every order of events within a bound.
+//! All decisions are state machines without I/O. The daemon, the agent and the guard run them
+//! unchanged, and the model in `tests/` checks the same code with every order of events within a
+//! bound.
 //!
 //! ```text
 //!   guard ──question──▶ agent ──renewal──▶ voter ─────statement──▶ log: verdict ──▶ activation elsewhere
@@ -32,15 +33,16 @@
 //! | 13 | a node that may have lost its refusals neither answers nor signs | [`Memory::Lost`] |
 //! | 14 | the leader closes a generation that enough voters no longer grant, and replaces one that any voter refuses. The holder keeps its lease across the replacement | [`LeaseFacts::step`], [`Voter::expiries`], [`Holder::adopt`] |
 //!
-//! Rules 1 to 13 prevent two active copies. Rule 14 ensures that one runs again. Its other half is in `verbund-machine`: no voter
-//! is replaced while a verdict is pending.
+//! Rules 1 to 13 prevent two active copies. Rule 14 ensures that one runs again. Its other half is
+//! in `verbund-machine`: no voter is replaced while a verdict is pending.
 //!
-//! **Time** is a [`Tick`]: milliseconds of the caller's `CLOCK_BOOTTIME`, which also counts while the machine is suspended.
-//! Ticks never travel between machines. Durations do, and the receiver counts them from the moment at which it sent its
-//! request. The ticks passed to one state machine never go back.
+//! **Time** is a [`Tick`]: milliseconds of the caller's `CLOCK_BOOTTIME`, which also counts while
+//! the machine is suspended. Ticks never travel between machines. Durations do, and the receiver
+//! counts them from the moment at which it sent its request. The ticks passed to one state machine
+//! never go back.
 //!
-//! **Never in this crate**: clocks, randomness, I/O, tokio, cryptography (the caller verifies statements first), and
-//! placement.
+//! **Never in this crate**: clocks, randomness, I/O, tokio, cryptography (the caller verifies
+//! statements first), and placement.
 
 mod count;
 mod desired;
@@ -73,5 +75,6 @@ pub use verbund_model::resource::{MembershipId, VoterFinding};
 pub use view::{Leases, OpenLease, View};
 pub use voter::{CannotClose, Closing, Memory, Refusal, Voter, VoterIdentity};
 
-/// Milliseconds of the caller's `CLOCK_BOOTTIME`. A tick has no meaning on another machine, or after a reboot.
+/// Milliseconds of the caller's `CLOCK_BOOTTIME`. A tick has no meaning on another machine, or
+/// after a reboot.
 pub type Tick = u64;

@@ -1,4 +1,5 @@
-//! The failure detector: decides for one node which sites are reachable. Parallel workloads depend on it, leases do not.
+//! The failure detector: decides for one node which sites are reachable. Parallel workloads depend
+//! on it, leases do not.
 
 use std::collections::BTreeMap;
 
@@ -7,8 +8,9 @@ use verbund_model::{NodeId, SiteName};
 
 use crate::Tick;
 
-/// The least time that a site may be away for an announced restart before it counts as unreachable, in milliseconds. A daemon can
-/// stop, start and replay its log in this time. Slower timings allow more ([`verbund_model::resource::Timings::restart`]).
+/// The least time that a site may be away for an announced restart before it counts as unreachable,
+/// in milliseconds. A daemon can stop, start and replay its log in this time. Slower timings allow
+/// more ([`verbund_model::resource::Timings::restart`]).
 pub const RESTART: u64 = 10_000;
 
 /// When a site becomes unreachable, and when it has returned. All times are in milliseconds.
@@ -31,7 +33,14 @@ pub struct LivenessSettings {
 
 impl Default for LivenessSettings {
     fn default() -> Self {
-        Self { silence: 2_000, steady: 5_000, steady_max: 80_000, memory: 300_000, stall: 1_000, restart: RESTART }
+        Self {
+            silence: 2_000,
+            steady: 5_000,
+            steady_max: 80_000,
+            memory: 300_000,
+            stall: 1_000,
+            restart: RESTART,
+        }
     }
 }
 
@@ -46,10 +55,11 @@ pub struct Start {
 /// The status of a site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Standing {
-    /// The site's heartbeats have arrived without a gap for long enough. Only this status ends a loss.
+    /// The site's heartbeats have arrived without a gap for long enough. Only this status ends a
+    /// loss.
     Reachable,
-    /// The site is not silent, but too few heartbeats prove that it runs. For example, this node has just started or was paused, the
-    /// settings have changed, or the site's daemon restarts.
+    /// The site is not silent, but too few heartbeats prove that it runs. For example, this node
+    /// has just started or was paused, the settings have changed, or the site's daemon restarts.
     Presumed {
         /// When it will be reachable, if there is no gap. `None` while no heartbeats arrive.
         until: Option<Tick>,
@@ -68,13 +78,14 @@ pub enum Standing {
 
 /// The failure detector: reads heartbeats and decides which sites are unreachable.
 ///
-/// A site is unreachable after `silence` without a heartbeat. It has returned once it has sent heartbeats without a gap for
-/// `steady`. Repeated losses lengthen that time, so a flapping site stays lost. After a pause of its own process, the failure
-/// detector reports no site as lost. Only heartbeats that arrived count for a return: time alone never brings a site back.
+/// A site is unreachable after `silence` without a heartbeat. It has returned once it has sent
+/// heartbeats without a gap for `steady`. Repeated losses lengthen that time, so a flapping site
+/// stays lost. After a pause of its own process, the failure detector reports no site as lost. Only
+/// heartbeats that arrived count for a return: time alone never brings a site back.
 ///
-/// A daemon may announce that it restarts. Its site then does not count as silent for at most `restart`, by this node's clock. Each start
-/// may announce this once, and again only after the daemon was back for `steady`. An announcement has no effect if the site is
-/// already lost.
+/// A daemon may announce that it restarts. Its site then does not count as silent for at most
+/// `restart`, by this node's clock. Each start may announce this once, and again only after the
+/// daemon was back for `steady`. An announcement has no effect if the site is already lost.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Liveness {
     settings: LivenessSettings,
@@ -84,7 +95,8 @@ pub struct Liveness {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Record {
-    /// Silence counts from this time: the last heartbeat, or a later time before which this node may have missed some.
+    /// Silence counts from this time: the last heartbeat, or a later time before which this node
+    /// may have missed some.
     heard: Tick,
     run: Option<Run>,
     lost: bool,
@@ -124,19 +136,24 @@ impl Liveness {
         self.sites.entry(site.clone()).or_insert(Record::new(now)).heard(now, &self.settings);
     }
 
-    /// Records a heartbeat from one start of a daemon. A new start ends the wait for its announced restart.
+    /// Records a heartbeat from one start of a daemon. A new start ends the wait for its announced
+    /// restart.
     pub fn heard_from(&mut self, site: &SiteName, start: Start, now: Tick) {
         self.heard(site, now);
         let steady = self.settings.steady;
         if let Some(record) = self.sites.get_mut(site)
-            && record.away.as_ref().is_some_and(|away| away.start.node == start.node && away.start != start)
+            && record
+                .away
+                .as_ref()
+                .is_some_and(|away| away.start.node == start.node && away.start != start)
         {
             record.away = None;
             record.may_leave = now.saturating_add(steady);
         }
     }
 
-    /// Records the last heartbeat of a daemon that stops, and announces to be back `within` this many milliseconds.
+    /// Records the last heartbeat of a daemon that stops, and announces to be back `within` this
+    /// many milliseconds.
     pub fn restarts(&mut self, site: &SiteName, start: Start, within: u64, now: Tick) {
         self.heard_from(site, start, now);
         let most = self.settings.restart;
@@ -149,14 +166,14 @@ impl Liveness {
         }
     }
 
-    /// Adds a site that should be reachable. The silence of a new site counts from now. Without this call, a site that never
-    /// sent a heartbeat has no status.
+    /// Adds a site that should be reachable. The silence of a new site counts from now. Without
+    /// this call, a site that never sent a heartbeat has no status.
     pub fn expect(&mut self, site: &SiteName, now: Tick) {
         self.sites.entry(site.clone()).or_insert(Record::new(now));
     }
 
-    /// Like [`Self::expect`], for a site that has just been admitted. Its daemon has yet to start, so it gets as much time as for an
-    /// announced restart.
+    /// Like [`Self::expect`], for a site that has just been admitted. Its daemon has yet to start,
+    /// so it gets as much time as for an announced restart.
     pub fn welcome(&mut self, site: &SiteName, now: Tick) {
         let ready = now.saturating_add(self.settings.restart.saturating_sub(self.settings.silence));
         self.expect(site, ready);
@@ -186,8 +203,8 @@ impl Liveness {
         self.sites.remove(site);
     }
 
-    /// Updates all sites. Call this several times within `stall`, even if there are no heartbeats. A longer gap means that this
-    /// process was paused.
+    /// Updates all sites. Call this several times within `stall`, even if there are no heartbeats.
+    /// A longer gap means that this process was paused.
     pub fn look(&mut self, now: Tick) {
         if now.saturating_sub(self.looked) > self.settings.stall {
             for record in self.sites.values_mut() {
@@ -201,14 +218,18 @@ impl Liveness {
         }
     }
 
-    /// Returns true if this node may sign now that `site` is unreachable. Always returns false for an unknown site, or if
-    /// [`Liveness::look`] was not called recently.
+    /// Returns true if this node may sign now that `site` is unreachable. Always returns false for
+    /// an unknown site, or if [`Liveness::look`] was not called recently.
     #[must_use]
     pub fn unreachable(&self, site: &SiteName, now: Tick) -> bool {
-        matches!(self.standing(site, now), Some(Standing::Silent { .. } | Standing::Returning { .. }))
+        matches!(
+            self.standing(site, now),
+            Some(Standing::Silent { .. } | Standing::Returning { .. })
+        )
     }
 
-    /// Returns the status of `site`. `None` if it is unknown, or if [`Liveness::look`] was not called recently.
+    /// Returns the status of `site`. `None` if it is unknown, or if [`Liveness::look`] was not
+    /// called recently.
     #[must_use]
     pub fn standing(&self, site: &SiteName, now: Tick) -> Option<Standing> {
         if now.saturating_sub(self.looked) > self.settings.stall {
@@ -216,7 +237,8 @@ impl Liveness {
         }
         let mut record = self.sites.get(site)?.clone();
         record.update(now, &self.settings);
-        let until = record.run.map(|run| run.first.saturating_add(record.time_to_return(&self.settings)));
+        let until =
+            record.run.map(|run| run.first.saturating_add(record.time_to_return(&self.settings)));
         Some(match (record.lost, until) {
             (false, _) if record.is_steady(&self.settings) => Standing::Reachable,
             (false, until) => Standing::Presumed { until },
@@ -228,7 +250,15 @@ impl Liveness {
 
 impl Record {
     const fn new(now: Tick) -> Self {
-        Self { heard: now, run: None, lost: false, losses: 0, returned: now, away: None, may_leave: 0 }
+        Self {
+            heard: now,
+            run: None,
+            lost: false,
+            losses: 0,
+            returned: now,
+            away: None,
+            may_leave: 0,
+        }
     }
 
     fn silent(&self, now: Tick, settings: &LivenessSettings) -> bool {
@@ -244,7 +274,8 @@ impl Record {
     }
 
     fn is_steady(&self, settings: &LivenessSettings) -> bool {
-        self.run.is_some_and(|run| run.last.saturating_sub(run.first) >= self.time_to_return(settings))
+        self.run
+            .is_some_and(|run| run.last.saturating_sub(run.first) >= self.time_to_return(settings))
     }
 
     fn update(&mut self, now: Tick, settings: &LivenessSettings) {
@@ -272,7 +303,8 @@ impl Record {
         }
     }
 
-    /// Counts silence from now on, for example after a pause of this process, which may have missed heartbeats.
+    /// Counts silence from now on, for example after a pause of this process, which may have missed
+    /// heartbeats.
     fn start_over(&mut self, now: Tick) {
         self.heard = now;
         self.lost = false;

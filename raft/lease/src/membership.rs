@@ -31,7 +31,8 @@ impl Voters {
         self.configs.iter().any(|set| set.contains(&node))
     }
 
-    /// Returns true if `nodes` are a majority of **each** set. Always false without sets, or with an empty set.
+    /// Returns true if `nodes` are a majority of **each** set. Always false without sets, or with
+    /// an empty set.
     #[must_use]
     pub fn is_majority(&self, nodes: &BTreeSet<NodeId>) -> bool {
         !self.configs.is_empty()
@@ -39,7 +40,8 @@ impl Voters {
     }
 }
 
-/// Returns the smallest number that is more than half of `size`. For an empty set that is 1, which cannot be reached.
+/// Returns the smallest number that is more than half of `size`. For an empty set that is 1, which
+/// cannot be reached.
 pub(crate) const fn majority(size: usize) -> usize {
     size / 2 + 1
 }
@@ -93,7 +95,8 @@ mod tests {
             }
         }
 
-        /// This also holds while the membership changes. A majority of both sets shares a voter with each majority of one set.
+        /// This also holds while the membership changes. A majority of both sets shares a voter
+        /// with each majority of one set.
         #[test]
         fn joint_majority_overlaps_each_side(a in some_set(), b in some_set(), one in some_set(), two in some_set()) {
             let joint = Voters::new(vec![one.clone(), two.clone()]);

@@ -20,20 +20,23 @@ macro_rules! number {
 }
 
 number! {
-    /// The generation of a cluster's lease (`leaseGeneration`). It increases with each opening. A closed generation never opens
-    /// again.
+    /// The generation of a cluster's lease (`leaseGeneration`). It increases with each opening. A
+    /// closed generation never opens again.
     Generation
 }
 number! {
-    /// Identifies one start of a cluster's agent. An agent registers each start in the log, which assigns an increasing number
-    /// (see [`crate::OpenLease::incarnation`]). 0 means that none is registered.
+    /// Identifies one start of a cluster's agent. An agent registers each start in the log, which
+    /// assigns an increasing number (see [`crate::OpenLease::incarnation`]). 0 means that none is
+    /// registered.
     Incarnation
 }
 number! {
-    /// Identifies one activation of a workload, and increases with each. Only the placement assigns it.
+    /// Identifies one activation of a workload, and increases with each. Only the placement assigns
+    /// it.
     Epoch
 }
 number! {
-    /// Identifies one request of a sender. A counter is enough, because each request also names the sender's start.
+    /// Identifies one request of a sender. A counter is enough, because each request also names the
+    /// sender's start.
     Nonce
 }

@@ -1,5 +1,6 @@
-//! The messages between holder, voters, agent and guard. The daemon in between forwards them unchanged, many in one message. It
-//! does not rely on leases itself, so it needs neither a clock nor a rule.
+//! The messages between holder, voters, agent and guard. The daemon in between forwards them
+//! unchanged, many in one message. It does not rely on leases itself, so it needs neither a clock
+//! nor a rule.
 
 use serde::{Deserialize, Serialize};
 use verbund_model::resource::MembershipId;
@@ -35,14 +36,21 @@ pub struct Answer {
 }
 
 /// Why a voter refuses a renewal.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, thiserror::Error)]
+#[derive(
+    Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, thiserror::Error,
+)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase", deny_unknown_fields)]
 pub enum Refused {
     /// Rule 13.
-    #[error("this node may have lost its record of refused leases, so it grants none; replace it by a new node")]
+    #[error(
+        "this node may have lost its record of refused leases, so it grants none; replace it by a new node"
+    )]
     Lost,
-    /// Rule 4, first half. After a start, the voter also waits until it has applied all entries that it may have applied before.
-    #[error("renewals are answered from index {needed} on, but {applied} is applied here: ask again")]
+    /// Rule 4, first half. After a start, the voter also waits until it has applied all entries
+    /// that it may have applied before.
+    #[error(
+        "renewals are answered from index {needed} on, but {applied} is applied here: ask again"
+    )]
     Behind {
         /// The log index that must be applied.
         needed: u64,
@@ -56,13 +64,19 @@ pub enum Refused {
     #[error("generation {generation} of the lease is refused for ever: wait for a new generation")]
     Ended { generation: Generation },
     /// Rule 2.
-    #[error("incarnation {asked} of the agent asks, but the newest is {newest}: only one agent may run for a cluster")]
+    #[error(
+        "incarnation {asked} of the agent asks, but the newest is {newest}: only one agent may run for a cluster"
+    )]
     Superseded { asked: Incarnation, newest: Incarnation },
     /// The registration of this incarnation is not applied here yet.
-    #[error("incarnation {asked} of the agent is not registered here yet (newest: {registered}): ask again")]
+    #[error(
+        "incarnation {asked} of the agent is not registered here yet (newest: {registered}): ask again"
+    )]
     Unregistered { asked: Incarnation, registered: Incarnation },
     /// Rule 12.
-    #[error("a lease of {asked} ms was asked for, but at most {allowed} ms are granted: read the settings again")]
+    #[error(
+        "a lease of {asked} ms was asked for, but at most {allowed} ms are granted: read the settings again"
+    )]
     TooLong { asked: u64, allowed: u64 },
 }
 
@@ -73,7 +87,8 @@ pub struct Question {
     pub workload: WorkloadName,
     /// The epoch with which the container was started.
     pub epoch: Epoch,
-    /// A random number that the guard chose at its start, so that it never accepts the grant of an earlier guard.
+    /// A random number that the guard chose at its start, so that it never accepts the grant of an
+    /// earlier guard.
     pub guard: u64,
     /// Increases with each question of a guard.
     pub nonce: Nonce,
@@ -85,6 +100,7 @@ pub struct Question {
 pub struct Grant {
     /// An exact copy of the request.
     pub question: Question,
-    /// How long the container may run, in milliseconds **from the moment at which the guard sent the question**.
+    /// How long the container may run, in milliseconds **from the moment at which the guard sent
+    /// the question**.
     pub remaining: u64,
 }

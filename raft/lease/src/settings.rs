@@ -3,7 +3,8 @@
 use serde::{Deserialize, Serialize};
 use verbund_model::resource::TimingsInForce;
 
-/// The length and margin with which the federation grants leases. They are part of the replicated state (rule 12).
+/// The length and margin with which the federation grants leases. They are part of the replicated
+/// state (rule 12).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Terms {
@@ -47,8 +48,8 @@ pub struct LeaseSettings {
     pub length: u64,
     /// m: how much longer voters wait.
     pub margin: u64,
-    /// ρ: the largest drift of each clock from true time, in millionths, while NTP slews it. The default covers chrony's
-    /// `maxslewrate` of one twelfth.
+    /// ρ: the largest drift of each clock from true time, in millionths, while NTP slews it. The
+    /// default covers chrony's `maxslewrate` of one twelfth.
     pub drift_ppm: u32,
     /// The resolution of the coarsest clock.
     pub granule: u64,
@@ -87,7 +88,9 @@ impl Default for LeaseSettings {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SettingsError {
     /// With such clocks, no duration can be guaranteed.
-    #[error("clocks that drift by {drift_ppm} ppm keep no lease: the drift must be below 500000 ppm")]
+    #[error(
+        "clocks that drift by {drift_ppm} ppm keep no lease: the drift must be below 500000 ppm"
+    )]
     Drift { drift_ppm: u32 },
     /// A voter could end a lease on which its holder still relies.
     #[error(
@@ -131,16 +134,20 @@ impl LeaseSettings {
 
     /// Returns the smallest safe margin: 2ρL/(1−ρ), rounded up, plus one granule.
     ///
-    /// The fastest voter must wait until the slowest holder's lease is over: (L + m)/(1 + ρ) ≥ L/(1 − ρ). The time that messages
-    /// take does not matter, because each side counts from the moment at which it sent its own.
+    /// The fastest voter must wait until the slowest holder's lease is over: (L + m)/(1 + ρ) ≥ L/(1
+    /// − ρ). The time that messages take does not matter, because each side counts from the moment
+    /// at which it sent its own.
     #[must_use]
     pub fn least_margin(&self) -> u64 {
         let drift = u64::from(self.drift_ppm).min(MILLION - 1);
-        (2 * drift).saturating_mul(self.length).div_ceil(MILLION - drift).saturating_add(self.granule)
+        (2 * drift)
+            .saturating_mul(self.length)
+            .div_ceil(MILLION - drift)
+            .saturating_add(self.granule)
     }
 
-    /// Returns how much of a lease is used up in the worst case during normal operation, by intervals, round trips and the stop
-    /// budget.
+    /// Returns how much of a lease is used up in the worst case during normal operation, by
+    /// intervals, round trips and the stop budget.
     #[must_use]
     pub const fn used(&self) -> u64 {
         self.renewal_interval
@@ -150,7 +157,8 @@ impl LeaseSettings {
             .saturating_add(self.stop_budget)
     }
 
-    /// Returns the longest time from a loss to the activation elsewhere. Operators see it before they choose settings.
+    /// Returns the longest time from a loss to the activation elsewhere. Operators see it before
+    /// they choose settings.
     #[must_use]
     pub const fn sum(&self) -> Sum {
         let total = self.terms().hold().saturating_add(self.activation);

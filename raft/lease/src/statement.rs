@@ -6,8 +6,8 @@ use verbund_model::{FederationId, NodeId};
 
 /// A voter's finding, with all values on which the finding depends (rules 7 and 13).
 ///
-/// A finding about a site names the number of the presence or absence that it ends. The state raises that number each time,
-/// so that an old statement never counts again.
+/// A finding about a site names the number of the presence or absence that it ends. The state
+/// raises that number each time, so that an old statement never counts again.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Statement {
@@ -23,16 +23,16 @@ pub struct Statement {
 const TYPE: &str = "application/vnd.verbund.statement.v1";
 
 impl Statement {
-    /// Returns the bytes that the node's registered key signs. Like everything that node keys sign, they are DSSE's
-    /// pre-authentication encoding, here of the type `application/vnd.verbund.statement.v1` and this body (numbers are
-    /// big-endian):
+    /// Returns the bytes that the node's registered key signs. Like everything that node keys sign,
+    /// they are DSSE's pre-authentication encoding, here of the type
+    /// `application/vnd.verbund.statement.v1` and this body (numbers are big-endian):
     ///
     /// ```text
     /// federation 32 | federation generation 4 | membership: term 8, node 8, index 8 | node 8 | kind 1 | length 1 | name | number 8
     /// ```
     ///
-    /// Kind, name and number are: 1, cluster, lease generation; or 2, site, presence (unreachable); or 3, site, absence
-    /// (returned). Names have at most 63 bytes.
+    /// Kind, name and number are: 1, cluster, lease generation; or 2, site, presence (unreachable);
+    /// or 3, site, absence (returned). Names have at most 63 bytes.
     #[must_use]
     pub fn message(&self) -> Vec<u8> {
         let (kind, name, number) = match &self.finding {
@@ -43,7 +43,8 @@ impl Statement {
         let mut body = Vec::with_capacity(78 + name.len());
         body.extend_from_slice(self.federation.0.as_bytes());
         body.extend_from_slice(&self.federation_generation.to_be_bytes());
-        for part in [self.membership.term, self.membership.node, self.membership.index, self.node.0] {
+        for part in [self.membership.term, self.membership.node, self.membership.index, self.node.0]
+        {
             body.extend_from_slice(&part.to_be_bytes());
         }
         body.push(kind);

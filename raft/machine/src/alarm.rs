@@ -15,8 +15,9 @@ pub enum Alarm {
         at: LogId,
         reason: Refusal,
     },
-    /// A node submitted a command that no honest node submits, not even one that lags behind: statements that do not
-    /// add up to a verdict, a wrong signature, or a command reserved for people. The command changed nothing.
+    /// A node submitted a command that no honest node submits, not even one that lags behind:
+    /// statements that do not add up to a verdict, a wrong signature, or a command reserved for
+    /// people. The command changed nothing.
     #[error(
         "{author} brought, through the leader {}, what no honest node brings, at {at}: {reason}",
         verbund_model::NodeId(at.node)
@@ -27,8 +28,8 @@ pub enum Alarm {
         author: NodeId,
         reason: Refusal,
     },
-    /// The coordinators issued two directives with the same number, so at least one of them signed both. Both stay in
-    /// force.
+    /// The coordinators issued two directives with the same number, so at least one of them signed
+    /// both. Both stay in force.
     #[error(
         "the coordinators issued two directives with the number {number}, of which the second was recorded at {at}"
     )]
@@ -40,9 +41,10 @@ pub enum Alarm {
 }
 
 impl Alarm {
-    /// Returns the alarm for an entry that was refused before its author was known. Returns `None` where an honest
-    /// leader may simply have been behind: after a key was revoked, its owner left, the crypto profile changed, or the
-    /// federation was recovered. Alarms are not part of the state or the audit log, so releases may differ here.
+    /// Returns the alarm for an entry that was refused before its author was known. Returns `None`
+    /// where an honest leader may simply have been behind: after a key was revoked, its owner left,
+    /// the crypto profile changed, or the federation was recovered. Alarms are not part of the
+    /// state or the audit log, so releases may differ here.
     pub(crate) fn of(at: LogId, refusal: &Refusal) -> Option<Self> {
         let overtaken = matches!(
             refusal,

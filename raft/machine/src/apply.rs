@@ -28,15 +28,21 @@ pub struct Applied {
     /// The record for the archive. The audit log's hash chain already covers it.
     pub record: AuditRecord,
     pub alarm: Option<Alarm>,
-    /// Set if this entry switched on a format that this build does not know. The node must then halt. It may not apply
-    /// further entries or keep any part of this one. After an update, it resumes before this entry.
+    /// Set if this entry switched on a format that this build does not know. The node must then
+    /// halt. It may not apply further entries or keep any part of this one. After an update, it
+    /// resumes before this entry.
     pub unknown_format: Option<u32>,
 }
 
 impl State {
-    /// Applies the entry at `at`. Any bytes get an answer, and it is the same on every replica. The caller applies each
-    /// committed entry once and in order.
-    pub fn apply(&mut self, at: LogId, entry: LogEntry<'_>, verifier: &dyn SignatureVerifier) -> Applied {
+    /// Applies the entry at `at`. Any bytes get an answer, and it is the same on every replica. The
+    /// caller applies each committed entry once and in order.
+    pub fn apply(
+        &mut self,
+        at: LogId,
+        entry: LogEntry<'_>,
+        verifier: &dyn SignatureVerifier,
+    ) -> Applied {
         let next = self.progress.time;
         match entry {
             LogEntry::Blank => self.close(at, next, RecordedEntry::Blank, None),
@@ -45,7 +51,9 @@ impl State {
                 let entry = RecordedEntry::Membership { membership: membership.clone(), basis };
                 self.close(at, next, entry, None)
             }
-            LogEntry::Founding { membership, directive } => self.found(at, membership, directive, verifier),
+            LogEntry::Founding { membership, directive } => {
+                self.found(at, membership, directive, verifier)
+            }
             LogEntry::Command(bytes) => self.command(at, bytes, verifier),
         }
     }
@@ -80,7 +88,12 @@ impl State {
                     self.remember_plan(at.index);
                 }
                 let unknown_format = Some(self.single().format).filter(|format| *format > FORMAT);
-                Applied { events, unknown_format, alarm, ..self.close(at, now, entry, Some(outcome)) }
+                Applied {
+                    events,
+                    unknown_format,
+                    alarm,
+                    ..self.close(at, now, entry, Some(outcome))
+                }
             }
             Err(refusal) => {
                 let alarm = Alarm::of(at, &refusal);
@@ -95,7 +108,10 @@ impl State {
         if last != Some(&plan) {
             self.tables.targets.put(index, Target(plan));
             while self.tables.targets.len() > MAX_TARGETS {
-                let Some(oldest) = self.tables.targets.iter().next().map(|(index, _)| *index) else { break };
+                let Some(oldest) = self.tables.targets.iter().next().map(|(index, _)| *index)
+                else {
+                    break;
+                };
                 self.tables.targets.take(&oldest);
             }
         }
@@ -103,11 +119,26 @@ impl State {
 
     /// Returns an outcome as the audit log and the state store it.
     pub(crate) fn to_keep(&self, outcome: &Outcome) -> Outcome {
-        if self.single().format < REFUSALS_WITHOUT_TEXT { outcome.clone() } else { outcome.without_words() }
+        if self.single().format < REFUSALS_WITHOUT_TEXT {
+            outcome.clone()
+        } else {
+            outcome.without_words()
+        }
     }
 
-    pub(crate) fn close(&mut self, at: LogId, time: Millis, entry: RecordedEntry, outcome: Option<Outcome>) -> Applied {
-        let record = AuditRecord { at, time, entry, outcome: outcome.as_ref().map(|outcome| self.to_keep(outcome)) };
+    pub(crate) fn close(
+        &mut self,
+        at: LogId,
+        time: Millis,
+        entry: RecordedEntry,
+        outcome: Option<Outcome>,
+    ) -> Applied {
+        let record = AuditRecord {
+            at,
+            time,
+            entry,
+            outcome: outcome.as_ref().map(|outcome| self.to_keep(outcome)),
+        };
         self.progress.chain = record.chain(&self.progress.chain);
         self.progress.applied = at;
         self.progress.time = time;

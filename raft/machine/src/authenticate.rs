@@ -1,8 +1,8 @@
-//! Finds out who signed an entry: all checks up to the signature. Nothing is stored here, so that nobody without a
-//! registered key can fill up the state.
+//! Finds out who signed an entry: all checks up to the signature. Nothing is stored here, so that
+//! nobody without a registered key can fill up the state.
 //!
-//! The error texts are this crate's own instead of a decoder's, because they are part of the audit log. The API that
-//! accepts envelopes gives authors more detail.
+//! The error texts are this crate's own instead of a decoder's, because they are part of the audit
+//! log. The API that accepts envelopes gives authors more detail.
 
 use verbund_identity::envelope::EnvelopeError;
 use verbund_identity::statement::StatementError;
@@ -30,7 +30,8 @@ pub(crate) struct Authenticated {
 }
 
 impl State {
-    /// Returns the statement in an envelope's bytes. Fails unless a registered key in good standing signed it.
+    /// Returns the statement in an envelope's bytes. Fails unless a registered key in good standing
+    /// signed it.
     pub(crate) fn authenticate(
         &self,
         envelope: &[u8],
@@ -38,7 +39,9 @@ impl State {
     ) -> Result<Authenticated, Refusal> {
         let envelope = Envelope::from_bytes(envelope).map_err(envelope_refusal)?;
         let signature = match &envelope.authentication {
-            Authentication::Direct { signature } | Authentication::Batch { signature, .. } => signature,
+            Authentication::Direct { signature } | Authentication::Batch { signature, .. } => {
+                signature
+            }
             Authentication::Passkey { .. } => return Err(not_enabled(phrase::passkey_authors())),
             Authentication::Gateway { .. } => return Err(not_enabled(phrase::gateway_authors())),
         };
@@ -50,7 +53,9 @@ impl State {
         let registered = self.check_key(&envelope.key)?;
         self.check_algorithm(registered)?;
         let author = &registered.key;
-        if !is_fixed_form(author.algorithm(), signature) || !verifier.verify_envelope(author, &envelope) {
+        if !is_fixed_form(author.algorithm(), signature)
+            || !verifier.verify_envelope(author, &envelope)
+        {
             return Err(Refusal::BadSignature { key: envelope.key });
         }
 
@@ -58,8 +63,8 @@ impl State {
         Ok(Authenticated { payload: envelope.payload_hash(), key: envelope.key, owner, statement })
     }
 
-    /// Fails if a statement has sealed parts, or names another key than its envelope. A leader must check this before it
-    /// appends the envelope. Otherwise replicas raise an alarm against it.
+    /// Fails if a statement has sealed parts, or names another key than its envelope. A leader must
+    /// check this before it appends the envelope. Otherwise replicas raise an alarm against it.
     pub fn check_statement_form(envelope: &Envelope, statement: &Statement) -> Result<(), Refusal> {
         if !statement.sealed.is_empty() {
             return Err(not_enabled(phrase::sealed_parts()));
@@ -70,17 +75,23 @@ impl State {
         Ok(())
     }
 
-    /// Checks whether the owner of a registered key could submit this command at `now`. Used for requests that are not
-    /// commands but need the same right. Fails with the refusal that the command would get.
+    /// Checks whether the owner of a registered key could submit this command at `now`. Used for
+    /// requests that are not commands but need the same right. Fails with the refusal that the
+    /// command would get.
     pub fn authorise(&self, key: &KeyId, command: &Command, now: Millis) -> Result<(), Refusal> {
         let registered = self.check_key(key)?;
         self.check_algorithm(registered)?;
         crate::authority::check(self, command, key, &registered.owner, now)
     }
 
-    /// Like [`State::authorise`], for the right to delete the data that a workload left, also after the workload was deleted.
-    /// Fails while an order's provider must keep that data.
-    pub fn authorise_clearing(&self, key: &KeyId, name: &WorkloadName, now: Millis) -> Result<(), Refusal> {
+    /// Like [`State::authorise`], for the right to delete the data that a workload left, also after
+    /// the workload was deleted. Fails while an order's provider must keep that data.
+    pub fn authorise_clearing(
+        &self,
+        key: &KeyId,
+        name: &WorkloadName,
+        now: Millis,
+    ) -> Result<(), Refusal> {
         let Some(owner) = self.last_owner(name).filter(|_| self.workload(name).is_none()) else {
             return self.authorise(key, &Command::DeleteWorkload { name: name.clone() }, now);
         };
@@ -102,12 +113,16 @@ impl State {
             return Err(Refusal::WrongFederation { found: statement.federation });
         }
         if statement.generation != federation.generation {
-            return Err(Refusal::WrongGeneration { found: statement.generation, current: federation.generation });
+            return Err(Refusal::WrongGeneration {
+                found: statement.generation,
+                current: federation.generation,
+            });
         }
         Ok(())
     }
 
-    /// Returns the key as registered at this index. Fails if it was revoked or its owner may not act.
+    /// Returns the key as registered at this index. Fails if it was revoked or its owner may not
+    /// act.
     fn check_key(&self, key: &KeyId) -> Result<&RegisteredKey, Refusal> {
         let registered = &self.key(key).ok_or(Refusal::UnknownKey { key: *key })?.value;
         if registered.revoked {
@@ -119,7 +134,8 @@ impl State {
             KeyOwner::User { organisation, .. } => self.check_organisation(organisation)?,
             KeyOwner::Node { node } => {
                 // Removing a node also revokes its key. This check holds even if that was missed.
-                let node = self.node(node).filter(|node| node.value.standing == NodeStanding::Active);
+                let node =
+                    self.node(node).filter(|node| node.value.standing == NodeStanding::Active);
                 let node = node.ok_or(Refusal::KeyRevoked { key: *key })?;
                 self.check_site(&node.value.site)?;
             }
@@ -132,14 +148,18 @@ impl State {
         Ok(registered)
     }
 
-    /// Fails if the current crypto profile does not allow the key's algorithm. Coordinators' keys always use the same
-    /// one.
+    /// Fails if the current crypto profile does not allow the key's algorithm. Coordinators' keys
+    /// always use the same one.
     fn check_algorithm(&self, registered: &RegisteredKey) -> Result<(), Refusal> {
         let algorithm = registered.key.algorithm();
         if registered.owner == KeyOwner::Coordinator || self.allows_author(algorithm) {
             return Ok(());
         }
-        Err(Refusal::AlgorithmRetired { key: registered.id, algorithm, profile: self.crypto_version() })
+        Err(Refusal::AlgorithmRetired {
+            key: registered.id,
+            algorithm,
+            profile: self.crypto_version(),
+        })
     }
 
     fn check_site(&self, name: &verbund_model::SiteName) -> Result<(), Refusal> {
@@ -151,7 +171,10 @@ impl State {
     }
 
     /// Fails if the organisation does not exist or may not act.
-    pub(crate) fn check_organisation(&self, organisation: &verbund_model::OrgName) -> Result<(), Refusal> {
+    pub(crate) fn check_organisation(
+        &self,
+        organisation: &verbund_model::OrgName,
+    ) -> Result<(), Refusal> {
         let what = || label::<verbund_model::resource::Organisation>(organisation);
         match self.organisation(organisation).map(|found| found.value.standing) {
             Some(Standing::Active | Standing::Leaving) => Ok(()),
@@ -167,7 +190,9 @@ impl State {
 /// Returns the refusal for bytes that are not a valid log entry.
 pub(crate) fn entry_refusal(error: EntryError) -> Refusal {
     match error {
-        EntryError::TooLarge { found } => too_large(phrase::log_entry(), found as u64, MAX_ENTRY as u64),
+        EntryError::TooLarge { found } => {
+            too_large(phrase::log_entry(), found as u64, MAX_ENTRY as u64)
+        }
         EntryError::Version { .. } => malformed(phrase::entry_version()),
         EntryError::Form => malformed(phrase::entry_form()),
     }
@@ -175,18 +200,22 @@ pub(crate) fn entry_refusal(error: EntryError) -> Refusal {
 
 fn envelope_refusal(error: EnvelopeError) -> Refusal {
     match error {
-        EnvelopeError::TooLarge { found } => {
-            too_large(phrase::envelope(), found as u64, verbund_identity::envelope::MAX_ENVELOPE as u64)
-        }
+        EnvelopeError::TooLarge { found } => too_large(
+            phrase::envelope(),
+            found as u64,
+            verbund_identity::envelope::MAX_ENVELOPE as u64,
+        ),
         EnvelopeError::Form { .. } => malformed(phrase::envelope_form()),
     }
 }
 
 fn statement_refusal(error: StatementError) -> Refusal {
     match error {
-        StatementError::TooLarge { found } => {
-            too_large(phrase::statement(), found as u64, verbund_identity::envelope::MAX_PAYLOAD as u64)
-        }
+        StatementError::TooLarge { found } => too_large(
+            phrase::statement(),
+            found as u64,
+            verbund_identity::envelope::MAX_PAYLOAD as u64,
+        ),
         StatementError::Form { .. } => malformed(phrase::statement_form()),
         StatementError::Version { .. } => malformed(phrase::statement_version()),
     }

@@ -21,7 +21,9 @@
 
 use verbund_model::catalogue::{Order, OrderStep};
 use verbund_model::phrase::{self, Phrase, ToPhrase};
-use verbund_model::resource::{Action, EvidenceSubject, KeyOwner, Millis, Node, Proposal, Site, User, UserRole};
+use verbund_model::resource::{
+    Action, EvidenceSubject, KeyOwner, Millis, Node, Proposal, Site, User, UserRole,
+};
 use verbund_model::{ClusterName, Command, KeyId, OrgName, Refusal, SiteName, WorkloadName};
 
 use crate::format::{COORDINATORS_DELETE_ENTRIES, ORDERS};
@@ -70,10 +72,15 @@ pub enum Scope<'a> {
 #[must_use]
 pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
     use Command as C;
-    use UserRole::{Administrator, CloudServiceAnbieter, CloudServiceKunde, Plattformbetreiber, Softwarebetreiber};
+    use UserRole::{
+        Administrator, CloudServiceAnbieter, CloudServiceKunde, Plattformbetreiber,
+        Softwarebetreiber,
+    };
     match command {
         // Signatures of sites prove themselves, and an author can only withdraw its own approval.
-        C::OpenSession {} | C::AppointCoordinators { .. } | C::WithdrawApproval { .. } => Needed::Member,
+        C::OpenSession {} | C::AppointCoordinators { .. } | C::WithdrawApproval { .. } => {
+            Needed::Member
+        }
         C::ObjectToAppointment { .. } => Needed::AnyCoordinator,
 
         C::Propose { .. } | C::Approve { .. } => Needed::Coordinator,
@@ -94,10 +101,15 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         C::SignDirective { .. } => Needed::AnyCoordinator,
 
         C::DeclareLost { site: None, .. } => Needed::Coordinator,
-        C::DeclareLost { site: Some(site), .. } => Needed::Role(Plattformbetreiber, site_of(state, site)),
+        C::DeclareLost { site: Some(site), .. } => {
+            Needed::Role(Plattformbetreiber, site_of(state, site))
+        }
         C::SetOrganisationRoles { organisation, .. } => {
-            let above = state.organisation(organisation).and_then(|found| found.value.parent.as_ref());
-            above.map_or(Needed::Coordinator, |above| Needed::Role(Administrator, Scope::Organisation(above)))
+            let above =
+                state.organisation(organisation).and_then(|found| found.value.parent.as_ref());
+            above.map_or(Needed::Coordinator, |above| {
+                Needed::Role(Administrator, Scope::Organisation(above))
+            })
         }
         C::CreateSubOrganisation { parent: organisation, .. }
         | C::UpdateOrganisation { organisation, .. }
@@ -108,7 +120,9 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         | C::BindRole { organisation, .. }
         | C::UnbindRole { organisation, .. }
         | C::SetOrganisationMaintenance { organisation, .. }
-        | C::Leave { organisation, .. } => Needed::Role(Administrator, Scope::Organisation(organisation)),
+        | C::Leave { organisation, .. } => {
+            Needed::Role(Administrator, Scope::Organisation(organisation))
+        }
 
         C::RequestAdmission { .. } => Needed::Invitation,
 
@@ -118,7 +132,10 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         | C::AddNode { site, .. } => Needed::Role(Plattformbetreiber, site_of(state, site)),
         C::UpdateNode { node, .. } | C::RemoveNode { node } => {
             let site = state.node(node).map(|node| &node.value.site);
-            Needed::Role(Plattformbetreiber, site.map_or(Scope::Nothing, |site| site_of(state, site)))
+            Needed::Role(
+                Plattformbetreiber,
+                site.map_or(Scope::Nothing, |site| site_of(state, site)),
+            )
         }
 
         C::ApplyCatalogueEntry { organisation, .. } => {
@@ -141,27 +158,44 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         | C::ResealSecret { site, .. } => Needed::Role(Plattformbetreiber, site_of(state, site)),
         C::SetLicenceVeto { veto } => Needed::Role(Plattformbetreiber, site_of(state, &veto.site)),
         // An excluded site's own confirmation is worthless, so a coordinator gives it.
-        C::ConfirmFence { cluster, .. } if state.is_at_excluded_site(cluster) => Needed::Coordinator,
+        C::ConfirmFence { cluster, .. } if state.is_at_excluded_site(cluster) => {
+            Needed::Coordinator
+        }
         C::CordonCluster { name: cluster, .. }
         | C::RemoveCluster { name: cluster }
-        | C::ConfirmFence { cluster, .. } => Needed::Role(Plattformbetreiber, cluster_of(state, cluster)),
-        C::ApplyEvidence { evidence } => Needed::Role(Plattformbetreiber, subject_of(state, &evidence.subject)),
+        | C::ConfirmFence { cluster, .. } => {
+            Needed::Role(Plattformbetreiber, cluster_of(state, cluster))
+        }
+        C::ApplyEvidence { evidence } => {
+            Needed::Role(Plattformbetreiber, subject_of(state, &evidence.subject))
+        }
         C::DeleteEvidence { name } => {
             let subject = state.evidence_named(name).map(|evidence| &evidence.value.subject);
-            Needed::Role(Plattformbetreiber, subject.map_or(Scope::Nothing, |subject| subject_of(state, subject)))
+            Needed::Role(
+                Plattformbetreiber,
+                subject.map_or(Scope::Nothing, |subject| subject_of(state, subject)),
+            )
         }
 
-        C::ReportFinding { finding } => Needed::Role(Plattformbetreiber, site_of(state, &finding.site)),
+        C::ReportFinding { finding } => {
+            Needed::Role(Plattformbetreiber, site_of(state, &finding.site))
+        }
         C::DeleteFinding { name } => {
             let site = state.finding(name).map(|finding| &finding.value.site);
-            Needed::Role(Plattformbetreiber, site.map_or(Scope::Nothing, |site| site_of(state, site)))
+            Needed::Role(
+                Plattformbetreiber,
+                site.map_or(Scope::Nothing, |site| site_of(state, site)),
+            )
         }
 
         C::TakeWorkload { proposal } => {
-            let new_owner = state.proposal(proposal).and_then(|proposal| new_owner(&proposal.value));
+            let new_owner =
+                state.proposal(proposal).and_then(|proposal| new_owner(&proposal.value));
             Needed::Role(Softwarebetreiber, new_owner.map_or(Scope::Nothing, Scope::Organisation))
         }
-        C::ApplyWorkload { organisation, .. } => Needed::Role(Softwarebetreiber, Scope::Organisation(organisation)),
+        C::ApplyWorkload { organisation, .. } => {
+            Needed::Role(Softwarebetreiber, Scope::Organisation(organisation))
+        }
         C::DeleteWorkload { name } if is_orphaned(state, name) => Needed::Coordinator,
         C::DeleteWorkload { name: workload }
         | C::ApplySecret { workload, .. }
@@ -171,17 +205,25 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         | C::Failback { workload, .. }
         | C::StartDrill { workload, .. }
         | C::RequestException { workload, .. }
-        | C::OpenChange { workload, .. } => Needed::Role(Softwarebetreiber, workload_of(state, workload)),
+        | C::OpenChange { workload, .. } => {
+            Needed::Role(Softwarebetreiber, workload_of(state, workload))
+        }
         C::OpenIncident { customer: Some(customer), .. } => {
             Needed::Role(CloudServiceKunde, Scope::Organisation(customer))
         }
-        C::OpenIncident { workload, .. } => operator_or_provider(state, workload, workload_of(state, workload)),
+        C::OpenIncident { workload, .. } => {
+            operator_or_provider(state, workload, workload_of(state, workload))
+        }
         C::CloseChange { name, .. } => {
             let owner = state.change(name).map(|change| &change.value.organisation);
             Needed::Role(Softwarebetreiber, owner.map_or(Scope::Nothing, Scope::Organisation))
         }
         C::CloseIncident { name } => match state.incident(name).map(|incident| &incident.value) {
-            Some(found) => operator_or_provider(state, &found.workload, Scope::Organisation(&found.organisation)),
+            Some(found) => operator_or_provider(
+                state,
+                &found.workload,
+                Scope::Organisation(&found.organisation),
+            ),
             None => Needed::Role(Softwarebetreiber, Scope::Nothing),
         },
 
@@ -201,7 +243,9 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         C::Apply { resource } => written::writer(state, resource),
         C::Delete { kind, name } => written::deleter(state, *kind, name),
 
-        C::GiveConsent { consent } => Needed::Role(CloudServiceKunde, Scope::Organisation(&consent.customer)),
+        C::GiveConsent { consent } => {
+            Needed::Role(CloudServiceKunde, Scope::Organisation(&consent.customer))
+        }
         C::WithdrawConsent { workload } => {
             let customer = state.consent(workload).map(|consent| &consent.value.customer);
             Needed::Role(CloudServiceKunde, customer.map_or(Scope::Nothing, Scope::Organisation))
@@ -224,10 +268,12 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
     }
 }
 
-/// Returns who may open and close the incidents of a workload that belongs to `scope`, or of an order.
+/// Returns who may open and close the incidents of a workload that belongs to `scope`, or of an
+/// order.
 fn operator_or_provider<'a>(state: &'a State, name: &WorkloadName, scope: Scope<'a>) -> Needed<'a> {
     // After an order has ended, another organisation may use its name for a workload.
-    let is_ordered = |order: &&Order| scope == Scope::Nothing || scope == Scope::Organisation(&order.provider);
+    let is_ordered =
+        |order: &&Order| scope == Scope::Nothing || scope == Scope::Organisation(&order.provider);
     match state.order(name).map(|order| &order.value).filter(is_ordered) {
         Some(order) => {
             let roles = [UserRole::Softwarebetreiber, UserRole::CloudServiceAnbieter];
@@ -247,7 +293,9 @@ pub(crate) const fn new_owner(proposal: &Proposal) -> Option<&OrgName> {
 
 /// Returns true if the workload's organisation was excluded, so none of its users can delete it.
 fn is_orphaned(state: &State, workload: &WorkloadName) -> bool {
-    state.workload(workload).is_some_and(|found| state.is_excluded_organisation(&found.value.organisation))
+    state
+        .workload(workload)
+        .is_some_and(|found| state.is_excluded_organisation(&found.value.organisation))
 }
 
 pub(crate) fn cluster_of<'a>(state: &'a State, cluster: &ClusterName) -> Scope<'a> {
@@ -267,11 +315,14 @@ fn workload_of<'a>(state: &'a State, workload: &WorkloadName) -> Scope<'a> {
 }
 
 pub(crate) fn site_of<'a>(state: &'a State, site: &SiteName) -> Scope<'a> {
-    state.site(site).map_or(Scope::Nothing, |site| Scope::Site(&site.value.organisation, &site.value.name))
+    state
+        .site(site)
+        .map_or(Scope::Nothing, |site| Scope::Site(&site.value.organisation, &site.value.name))
 }
 
-/// Checks whether the owner of `key` may submit the command at `now`. Fails with [`Refusal::NotAuthorised`], which
-/// names the author and the required role. Also fails if the site is excluded or the key has lapsed.
+/// Checks whether the owner of `key` may submit the command at `now`. Fails with
+/// [`Refusal::NotAuthorised`], which names the author and the required role. Also fails if the site
+/// is excluded or the key has lapsed.
 pub(crate) fn check(
     state: &State,
     command: &Command,
@@ -296,24 +347,31 @@ pub(crate) fn may(
         (Needed::CoordinatorOr(..), KeyOwner::Coordinator) => true,
         (Needed::Coordinator | Needed::AnyCoordinator, owner) => *owner == KeyOwner::Coordinator,
         (Needed::Invitation, owner) => *owner == KeyOwner::Invitation,
-        (Needed::Role(role, scope) | Needed::CoordinatorOr(role, scope), KeyOwner::User { organisation, user }) => {
+        (
+            Needed::Role(role, scope) | Needed::CoordinatorOr(role, scope),
+            KeyOwner::User { organisation, user },
+        ) => {
             let binding = state.role_binding(&(organisation.clone(), user.clone(), *role));
             binding.is_some_and(|binding| counts(organisation, &binding.value.sites, *scope))
         }
-        (Needed::EitherRole(roles, scope), _) => {
-            roles.iter().any(|role| may(state, Needed::Role(*role, *scope), key, owner, now).is_ok())
-        }
+        (Needed::EitherRole(roles, scope), _) => roles
+            .iter()
+            .any(|role| may(state, Needed::Role(*role, *scope), key, owner, now).is_ok()),
         (Needed::Person, owner) => matches!(owner, KeyOwner::User { .. } | KeyOwner::Coordinator),
         (Needed::Node, owner) => matches!(owner, KeyOwner::Node { .. }),
-        (Needed::NodeOrCoordinator, owner) => matches!(owner, KeyOwner::Node { .. } | KeyOwner::Coordinator),
+        (Needed::NodeOrCoordinator, owner) => {
+            matches!(owner, KeyOwner::Node { .. } | KeyOwner::Coordinator)
+        }
         (Needed::Agent(wanted), KeyOwner::Agent { cluster }) => cluster == *wanted,
         (Needed::Role(..) | Needed::CoordinatorOr(..) | Needed::Agent(_), _) => false,
     };
 
     if allowed {
         return match needed {
-            // The operator of an excluded site may still be an active member, but the site's resources can no longer be changed.
-            Needed::Role(_, Scope::Site(_, site)) | Needed::CoordinatorOr(_, Scope::Site(_, site))
+            // The operator of an excluded site may still be an active member, but the site's
+            // resources can no longer be changed.
+            Needed::Role(_, Scope::Site(_, site))
+            | Needed::CoordinatorOr(_, Scope::Site(_, site))
                 if state.is_excluded_site(site) =>
             {
                 Err(Refusal::Excluded { what: label::<Site>(site) })
@@ -330,11 +388,18 @@ pub(crate) fn may(
     Err(Refusal::NotAuthorised { author: author(key, owner), needed: needed.to_phrase() })
 }
 
-/// Returns true if a role in `organisation`, limited to `sites` (empty: no limit), covers the scope.
-fn counts(organisation: &OrgName, sites: &std::collections::BTreeSet<SiteName>, scope: Scope<'_>) -> bool {
+/// Returns true if a role in `organisation`, limited to `sites` (empty: no limit), covers the
+/// scope.
+fn counts(
+    organisation: &OrgName,
+    sites: &std::collections::BTreeSet<SiteName>,
+    scope: Scope<'_>,
+) -> bool {
     match scope {
         Scope::Organisation(wanted) => organisation == wanted && sites.is_empty(),
-        Scope::Site(wanted, site) => organisation == wanted && (sites.is_empty() || sites.contains(site)),
+        Scope::Site(wanted, site) => {
+            organisation == wanted && (sites.is_empty() || sites.contains(site))
+        }
         Scope::Nothing => true,
     }
 }
@@ -342,7 +407,9 @@ fn counts(organisation: &OrgName, sites: &std::collections::BTreeSet<SiteName>, 
 fn author(key: &KeyId, owner: &KeyOwner) -> Phrase {
     match owner {
         KeyOwner::Coordinator => phrase::coordinator(key.0.short()),
-        KeyOwner::User { organisation, user } => label::<User>(&(organisation.clone(), user.clone())),
+        KeyOwner::User { organisation, user } => {
+            label::<User>(&(organisation.clone(), user.clone()))
+        }
         KeyOwner::Node { node } => label::<Node>(node),
         KeyOwner::Invitation => phrase::invitations_key(),
         KeyOwner::Agent { cluster } => phrase::agent(cluster),
@@ -363,7 +430,9 @@ impl ToPhrase for Needed<'_> {
             Self::NodeOrCoordinator => phrase::node_or_coordinator(),
             Self::Agent(cluster) => phrase::agent(cluster),
             Self::CoordinatorOr(role, scope) => phrase::coordinator_or(Self::Role(*role, *scope)),
-            Self::Role(role, Scope::Organisation(organisation)) => phrase::user_with_role_in(role, organisation),
+            Self::Role(role, Scope::Organisation(organisation)) => {
+                phrase::user_with_role_in(role, organisation)
+            }
             Self::Role(role, Scope::Site(_, site)) => phrase::user_with_role_for(role, site),
             Self::Role(role, Scope::Nothing) => phrase::user_with_role(role),
         }
@@ -383,7 +452,9 @@ pub fn can_give(
         UserRole::Administrator | UserRole::Auditor => true,
         UserRole::Plattformbetreiber => has(&[O::Plattformbetreiber]),
         UserRole::Softwarebetreiber => has(&[O::Softwarebetreiber]),
-        UserRole::CloudServiceAnbieter => has(&[O::Plattformbetreiber, O::Softwarebetreiber, O::CloudIntegrator]),
+        UserRole::CloudServiceAnbieter => {
+            has(&[O::Plattformbetreiber, O::Softwarebetreiber, O::CloudIntegrator])
+        }
         UserRole::CloudServiceKunde => {
             has(&[O::CloudServiceKunde]) || (format >= ORDERS && has(&[O::CloudServiceVermittler]))
         }

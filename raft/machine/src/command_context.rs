@@ -4,7 +4,9 @@ use std::sync::Arc;
 use verbund_model::phrase::{self, Phrase};
 
 use verbund_identity::SignatureVerifier;
-use verbund_model::resource::{Federation, KeyOwner, Millis, Node, Site, Standing, Versioned, Workload};
+use verbund_model::resource::{
+    Federation, KeyOwner, Millis, Node, Site, Standing, Versioned, Workload,
+};
 use verbund_model::view::{Change, Kind};
 use verbund_model::{Accepted, Algorithm, Command, KeyId, Outcome, PublicKey, Refusal};
 
@@ -19,8 +21,9 @@ use crate::state::State;
 /// The result of a command.
 pub(crate) type Decision = Result<Accepted, Refusal>;
 
-/// The context of a command: the data that its rules can read, and the functions that change the state. Each rule
-/// completes all checks before it changes anything, so a refusal leaves nothing behind.
+/// The context of a command: the data that its rules can read, and the functions that change the
+/// state. Each rule completes all checks before it changes anything, so a refusal leaves nothing
+/// behind.
 pub(crate) struct CommandContext<'a> {
     pub(crate) state: &'a mut State,
     pub(crate) verifier: &'a dyn SignatureVerifier,
@@ -44,7 +47,16 @@ impl<'a> CommandContext<'a> {
         now: Millis,
         index: u64,
     ) -> Self {
-        Self { state, verifier, author, now, index, events: Vec::new(), false_cause: false, forked: None }
+        Self {
+            state,
+            verifier,
+            author,
+            now,
+            index,
+            events: Vec::new(),
+            false_cause: false,
+            forked: None,
+        }
     }
 }
 
@@ -52,7 +64,8 @@ impl CommandContext<'_> {
     /// Checks authority and precondition, then runs the command. The session was checked before.
     pub(crate) fn decide(&mut self) -> Decision {
         let (author, statement) = (self.author, &self.author.statement);
-        let may = authority::check(self.state, &statement.command, &author.key, &author.owner, self.now);
+        let may =
+            authority::check(self.state, &statement.command, &author.key, &author.owner, self.now);
         // An honest daemon submits only what its node may submit.
         self.false_cause |= may.is_err() && matches!(author.owner, KeyOwner::Node { .. });
         may?;
@@ -76,18 +89,45 @@ impl CommandContext<'_> {
             C::UpdateOrganisation { organisation, display_name, contact } => {
                 self.update_organisation(organisation, display_name.as_deref(), contact.as_deref())
             }
-            C::SetOrganisationRoles { organisation, roles } => self.set_organisation_roles(organisation, roles),
+            C::SetOrganisationRoles { organisation, roles } => {
+                self.set_organisation_roles(organisation, roles)
+            }
             C::TakeWorkload { proposal } => self.take_workload(proposal),
             C::WithdrawApproval { proposal } => self.withdraw_approval(proposal),
-            C::Invite { key, site, organisation, expires } => self.invite(key, site, organisation, *expires),
+            C::Invite { key, site, organisation, expires } => {
+                self.invite(key, site, organisation, *expires)
+            }
             C::RevokeInvitation { invitation } => self.revoke_invitation(invitation),
             C::RefuseAdmission { request, reason } => self.refuse_admission(request, reason),
-            C::CreateOrganisation { name, display_name, roles, administrator, administrator_key } => {
-                self.create_organisation(name, display_name, roles, None, administrator, administrator_key)
-            }
-            C::CreateSubOrganisation { parent, name, display_name, roles, administrator, administrator_key } => {
-                self.create_organisation(name, display_name, roles, Some(parent), administrator, administrator_key)
-            }
+            C::CreateOrganisation {
+                name,
+                display_name,
+                roles,
+                administrator,
+                administrator_key,
+            } => self.create_organisation(
+                name,
+                display_name,
+                roles,
+                None,
+                administrator,
+                administrator_key,
+            ),
+            C::CreateSubOrganisation {
+                parent,
+                name,
+                display_name,
+                roles,
+                administrator,
+                administrator_key,
+            } => self.create_organisation(
+                name,
+                display_name,
+                roles,
+                Some(parent),
+                administrator,
+                administrator_key,
+            ),
             C::SuspendOrganisation { name } => self.set_standing(name, Standing::Suspended),
             C::ResumeOrganisation { name } => self.set_standing(name, Standing::Active),
             C::SuspendSite { name } => self.set_site_standing(name, Standing::Suspended),
@@ -97,8 +137,12 @@ impl CommandContext<'_> {
             C::DeleteUser { organisation, user } => self.delete_user(organisation, user),
             C::AddUserKey { organisation, user, key } => self.add_user_key(organisation, user, key),
             C::RevokeUserKey { organisation, key } => self.revoke_user_key(organisation, key),
-            C::BindRole { organisation, user, role, sites } => self.bind_role(organisation, user, *role, sites),
-            C::UnbindRole { organisation, user, role } => self.unbind_role(organisation, user, *role),
+            C::BindRole { organisation, user, role, sites } => {
+                self.bind_role(organisation, user, *role, sites)
+            }
+            C::UnbindRole { organisation, user, role } => {
+                self.unbind_role(organisation, user, *role)
+            }
             C::Leave { organisation, site, step } => self.leave(organisation, site.as_ref(), *step),
             C::RequestAdmission { request, proofs } => self.request_admission(request, proofs),
             C::UpdateSite { site, land } => self.update_site(site, *land),
@@ -116,16 +160,22 @@ impl CommandContext<'_> {
             C::Order { name, step } => self.order(name, step),
             C::CloseMonth {} => Ok(self.close_month()),
             C::SetSiteFacts { site, facts } => self.set_site_facts(site, facts),
-            C::SetSiteMaintenance { site, maintenance } => self.set_site_maintenance(site, maintenance),
+            C::SetSiteMaintenance { site, maintenance } => {
+                self.set_site_maintenance(site, maintenance)
+            }
             C::SetOrganisationMaintenance { organisation, maintenance } => {
                 self.set_organisation_maintenance(organisation, maintenance)
             }
-            C::ApplyCluster { name, site, spec, agent_key } => self.apply_cluster(name, site, spec, agent_key),
+            C::ApplyCluster { name, site, spec, agent_key } => {
+                self.apply_cluster(name, site, spec, agent_key)
+            }
             C::CordonCluster { name, cordoned } => self.cordon_cluster(name, *cordoned),
             C::RemoveCluster { name } => self.remove_cluster(name),
             C::ApplyEvidence { evidence } => self.apply_evidence(evidence),
             C::DeleteEvidence { name } => self.delete_evidence(name),
-            C::ReviewEvidence { name, accepted, reason } => self.review_evidence(name, *accepted, reason),
+            C::ReviewEvidence { name, accepted, reason } => {
+                self.review_evidence(name, *accepted, reason)
+            }
             C::ReportFinding { finding } => self.report_finding(finding),
             C::DeleteFinding { name } => self.delete_finding(name),
             C::SetLicenceVeto { veto } => self.set_licence_veto(veto),
@@ -135,7 +185,9 @@ impl CommandContext<'_> {
             }
             C::ApproveException { name } => self.approve_exception(name),
             C::EndException { name, reason } => self.end_exception(name, reason),
-            C::OpenChange { name, workload, description } => self.open_change(name, workload, description),
+            C::OpenChange { name, workload, description } => {
+                self.open_change(name, workload, description)
+            }
             C::CloseChange { name, review } => self.close_change(name, review),
             C::CloseIncident { name } => self.close_incident(name),
             C::OpenIncident { name, workload, reason, customer } => {
@@ -148,8 +200,10 @@ impl CommandContext<'_> {
             C::RegisterStart { cluster } => self.register_start(cluster),
             C::Observe { cluster, observation } => self.observe(cluster, observation),
             C::ApplyWorkload { name, organisation, customer, spec, expect, emergency } => {
-                let (organisation, customer, spec) = (organisation.clone(), customer.clone(), spec.clone());
-                let workload = Workload { name: name.clone(), organisation, customer, spec, deleting: false };
+                let (organisation, customer, spec) =
+                    (organisation.clone(), customer.clone(), spec.clone());
+                let workload =
+                    Workload { name: name.clone(), organisation, customer, spec, deleting: false };
                 self.apply_workload(workload, *expect, emergency.as_deref())
             }
             C::DeleteWorkload { name } => self.delete_workload(name),
@@ -160,26 +214,39 @@ impl CommandContext<'_> {
                 self.reseal_secret(site, workload, name, *revision, recipients)
             }
             C::DeleteSecret { workload, name } => self.delete_secret(workload, name),
-            C::Failover { workload, to, accept_loss } => self.failover(workload, to.as_ref(), *accept_loss),
-            C::Relocate { workload, to, emergency } => self.relocate(workload, to, emergency.as_deref()),
+            C::Failover { workload, to, accept_loss } => {
+                self.failover(workload, to.as_ref(), *accept_loss)
+            }
+            C::Relocate { workload, to, emergency } => {
+                self.relocate(workload, to, emergency.as_deref())
+            }
             C::Failback { workload, emergency } => self.failback(workload, emergency.as_deref()),
-            C::StartDrill { workload, emergency } => self.start_drill(workload, emergency.as_deref()),
+            C::StartDrill { workload, emergency } => {
+                self.start_drill(workload, emergency.as_deref())
+            }
             C::SubmitVerdict { finding, statements } => self.submit_verdict(finding, statements),
-            C::OpenLease { cluster, generation, refusal } => self.open_lease(cluster, *generation, refusal.as_ref()),
+            C::OpenLease { cluster, generation, refusal } => {
+                self.open_lease(cluster, *generation, refusal.as_ref())
+            }
             C::PlanNext { verdict } => self.plan_next(*verdict),
             C::Replan { workload } => self.replan(workload),
             C::ReportCrypto { groups, suites } => self.report_crypto(groups, suites),
             C::ReportCopies { cluster, copies } => self.report_copies(cluster, copies),
-            C::ReportDatabase { cluster, workload, report } => self.report_database(cluster, workload, report),
+            C::ReportDatabase { cluster, workload, report } => {
+                self.report_database(cluster, workload, report)
+            }
             C::ProveCoordinator {} => Ok(self.prove_coordinator()),
             C::RetireCoordinator { key } => self.retire_coordinator(key),
-            C::AppointCoordinators { coordinators, signatures } => self.appoint_coordinators(coordinators, signatures),
-            C::WithdrawAppointment { site, appointment } => self.withdraw_appointment(site, appointment),
+            C::AppointCoordinators { coordinators, signatures } => {
+                self.appoint_coordinators(coordinators, signatures)
+            }
+            C::WithdrawAppointment { site, appointment } => {
+                self.withdraw_appointment(site, appointment)
+            }
             C::ObjectToAppointment { appointment } => self.object_to_appointment(appointment),
             C::InstallCoordinators { appointment } => self.install_coordinators(appointment),
-            C::ConfirmFence { workload, cluster, epoch } | C::Receipt { cluster, workload, epoch } => {
-                self.stopped(workload, cluster, *epoch)
-            }
+            C::ConfirmFence { workload, cluster, epoch }
+            | C::Receipt { cluster, workload, epoch } => self.stopped(workload, cluster, *epoch),
             C::ConfirmAnchor { site, anchor } => self.confirm_anchor(site, anchor),
         }
     }
@@ -192,7 +259,8 @@ impl CommandContext<'_> {
             self.state.index.enter(&T::object(Arc::clone(old)), false);
         }
         let created = old.as_ref().map_or(self.now, |old| old.created);
-        let held: Held<T> = Arc::new(Versioned { version: self.index, created, changed: self.now, value });
+        let held: Held<T> =
+            Arc::new(Versioned { version: self.index, created, changed: self.now, value });
         self.state.index.enter(&T::object(Arc::clone(&held)), true);
         T::table_mut(&mut self.state.tables).put(key, Arc::clone(&held));
         self.push_event(if old.is_some() { Change::Updated } else { Change::Created }, held);
@@ -235,18 +303,25 @@ impl CommandContext<'_> {
     pub(crate) fn absent<T: Stored>(&self, key: &T::Key) -> Result<(), Refusal> {
         match self.state.find::<T>(key) {
             None => Ok(()),
-            Some(found) => Err(Refusal::AlreadyExists { what: label::<T>(key), version: found.version }),
+            Some(found) => {
+                Err(Refusal::AlreadyExists { what: label::<T>(key), version: found.version })
+            }
         }
     }
 
-    /// Returns the id of an author's key. Fails unless the key is new, on its curve, and of an algorithm that the
-    /// crypto profile allows.
+    /// Returns the id of an author's key. Fails unless the key is new, on its curve, and of an
+    /// algorithm that the crypto profile allows.
     pub(crate) fn fresh_author(&self, field: &str, key: &PublicKey) -> Result<KeyId, Refusal> {
         self.fresh_key(field, key, &self.state.crypto_profile().authors)
     }
 
     /// As [`Self::fresh_author`], for a key of one of the `wanted` algorithms.
-    pub(crate) fn fresh_key(&self, field: &str, key: &PublicKey, wanted: &[Algorithm]) -> Result<KeyId, Refusal> {
+    pub(crate) fn fresh_key(
+        &self,
+        field: &str,
+        key: &PublicKey,
+        wanted: &[Algorithm],
+    ) -> Result<KeyId, Refusal> {
         check_key(field, key, wanted)?;
         let id = verbund_identity::key_id(key);
         self.state.never_excluded_key(&id)?;
@@ -284,7 +359,11 @@ pub(crate) fn check_key(field: &str, key: &PublicKey, wanted: &[Algorithm]) -> R
         let found = key.algorithm().as_str();
         return Err(invalid(field, phrase::wrong_algorithm(found, wanted)));
     }
-    if verbund_identity::is_on_curve(key) { Ok(()) } else { Err(invalid(field, phrase::off_curve())) }
+    if verbund_identity::is_on_curve(key) {
+        Ok(())
+    } else {
+        Err(invalid(field, phrase::off_curve()))
+    }
 }
 
 pub(crate) fn invalid(field: &str, reason: Phrase) -> Refusal {

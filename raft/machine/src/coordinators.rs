@@ -1,19 +1,22 @@
 //! How long coordinators' keys count.
 //!
-//! A key counts for a year after the last accepted entry that its owner signed. Then it has **lapsed** permanently,
-//! because nobody can tell a coordinator who was away from somebody who found the key. The time of each entry decides,
-//! so every replica gets the same result: a lapsed key decides nothing from the first late enough entry on.
+//! A key counts for a year after the last accepted entry that its owner signed. Then it has
+//! **lapsed** permanently, because nobody can tell a coordinator who was away from somebody who
+//! found the key. The time of each entry decides, so every replica gets the same result: a lapsed
+//! key decides nothing from the first late enough entry on.
 //!
-//! **Exclusions and recoveries work without the log**, where the nodes share no clock. If a clock decided
-//! whether a signature counts, two honest daemons could judge the same directive differently, and a directive in force
-//! could become invalid when it is read again. So only the set of coordinators counts there, which has a version. A
-//! lapsed key stays in that set for [`COORDINATOR_GRACE`], so that an unnoticed lapse does not prevent an exclusion.
-//! Then the log removes it (`RetireCoordinator`), the set gets its next version, and a key stolen long ago counts
-//! nowhere. While the log stands still, no key is removed: the coordinators that it knew last can recover it.
+//! **Exclusions and recoveries work without the log**, where the nodes share no clock. If a clock
+//! decided whether a signature counts, two honest daemons could judge the same directive
+//! differently, and a directive in force could become invalid when it is read again. So only the
+//! set of coordinators counts there, which has a version. A lapsed key stays in that set for
+//! [`COORDINATOR_GRACE`], so that an unnoticed lapse does not prevent an exclusion. Then the log
+//! removes it (`RetireCoordinator`), the set gets its next version, and a key stolen long ago
+//! counts nowhere. While the log stands still, no key is removed: the coordinators that it knew
+//! last can recover it.
 //!
-//! **A key can be declared lost**, because a year is long if too few coordinators are left to decide. It lapses after
-//! [`LOSS_NOTICE`] unless it is used before. This gives nobody any power: m stays the same, and two thirds of the sites
-//! choose the next coordinators.
+//! **A key can be declared lost**, because a year is long if too few coordinators are left to
+//! decide. It lapses after [`LOSS_NOTICE`] unless it is used before. This gives nobody any power: m
+//! stays the same, and two thirds of the sites choose the next coordinators.
 //!
 //! A signature on a directive does not renew a key, because nobody knows when it was made.
 
@@ -28,7 +31,8 @@ use crate::limits::{COORDINATOR_GRACE, COORDINATOR_LIFE};
 use crate::state::State;
 use crate::table::Row;
 
-/// When a coordinator's key was last used. A key that was not used since its registration has no row.
+/// When a coordinator's key was last used. A key that was not used since its registration has no
+/// row.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Proof(pub(crate) Millis);
 
@@ -51,7 +55,8 @@ impl Row for Loss {
     type Key = KeyId;
 }
 
-/// A coordinator's key that was declared lost but has not lapsed yet, with the coordinators and sites that declared it.
+/// A coordinator's key that was declared lost but has not lapsed yet, with the coordinators and
+/// sites that declared it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DeclaredLost {
     pub key: KeyId,
@@ -64,7 +69,8 @@ pub struct DeclaredLost {
 impl State {
     /// Returns the coordinators' keys that were declared lost and have not lapsed at `now`.
     pub fn declared_lost(&self, now: Millis) -> impl Iterator<Item = DeclaredLost> + '_ {
-        let waiting = self.tables.losses.iter().filter(move |(key, _)| self.life_of(**key).lives(now));
+        let waiting =
+            self.tables.losses.iter().filter(move |(key, _)| self.life_of(**key).lives(now));
         waiting.map(|(key, Loss { coordinators, sites, lapses })| DeclaredLost {
             key: *key,
             coordinators: coordinators.clone(),
@@ -73,7 +79,8 @@ impl State {
         })
     }
 
-    /// Returns the coordinators' keys in the order of their set, each with its expiry if it is not used again.
+    /// Returns the coordinators' keys in the order of their set, each with its expiry if it is not
+    /// used again.
     pub fn coordinators(&self) -> impl Iterator<Item = CoordinatorLife> + '_ {
         self.federation().value.coordinators.keys.iter().map(|key| self.life_of(key_id(key)))
     }
@@ -94,8 +101,9 @@ impl State {
 
     /// Returns true if the key belongs to a coordinator who may decide at `now`.
     pub(crate) fn may_decide(&self, key: &KeyId, now: Millis) -> bool {
-        let registered =
-            self.key(key).is_some_and(|key| key.value.owner == KeyOwner::Coordinator && !key.value.revoked);
+        let registered = self
+            .key(key)
+            .is_some_and(|key| key.value.owner == KeyOwner::Coordinator && !key.value.revoked);
         registered && self.life_of(*key).lives(now)
     }
 }

@@ -1,4 +1,5 @@
-//! The crypto profile in force, and the effects of a new profile: nodes that do not support it, and keys that it retires.
+//! The crypto profile in force, and the effects of a new profile: nodes that do not support it, and
+//! keys that it retires.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +14,9 @@ impl State {
     /// Returns the crypto profile in force, which applies to the next entry.
     #[must_use]
     pub fn crypto_profile(&self) -> CryptoProfile {
-        self.crypto_profiles().next_back().map_or_else(CryptoProfile::default, |held| held.value.clone())
+        self.crypto_profiles()
+            .next_back()
+            .map_or_else(CryptoProfile::default, |held| held.value.clone())
     }
 
     #[must_use]
@@ -21,7 +24,8 @@ impl State {
         self.crypto_profiles().next_back().map_or(1, |held| held.value.version)
     }
 
-    /// Returns the profile that applies to the entry at `index`: the last one that an earlier entry set.
+    /// Returns the profile that applies to the entry at `index`: the last one that an earlier entry
+    /// set.
     #[must_use]
     pub fn crypto_profile_at(&self, index: u64) -> CryptoProfile {
         let before = self.crypto_profiles().rev().find(|held| held.version < index);
@@ -44,7 +48,12 @@ impl State {
         let straggler = |node: &Node| {
             let obstacles = self.obstacles(node, profile);
             let (id, site) = (node.id, node.site.clone());
-            (!obstacles.is_empty()).then(|| Straggler { node: id, site, voter: voters.contains(&id), obstacles })
+            (!obstacles.is_empty()).then(|| Straggler {
+                node: id,
+                site,
+                voter: voters.contains(&id),
+                obstacles,
+            })
         };
         self.active_nodes().filter_map(|(node, _)| straggler(&node.value)).collect()
     }
@@ -63,14 +72,15 @@ impl State {
             }
         }
         let algorithm = self.key(&node.key).map(|key| key.value.key.algorithm());
-        if let Some(algorithm) = algorithm.filter(|algorithm| !profile.authors.contains(algorithm)) {
+        if let Some(algorithm) = algorithm.filter(|algorithm| !profile.authors.contains(algorithm))
+        {
             obstacles.push(Obstacle::Key { key: node.key, algorithm });
         }
         obstacles
     }
 
-    /// Returns the sets of voters, each of which needs a majority. Before the first membership entry, returns the
-    /// planned one.
+    /// Returns the sets of voters, each of which needs a majority. Before the first membership
+    /// entry, returns the planned one.
     fn voters_now(&self) -> Vec<BTreeSet<NodeId>> {
         let configs = self.membership().0.configs.clone();
         if configs.is_empty() { vec![voter_plan(self).voters] } else { configs }
@@ -88,17 +98,23 @@ impl State {
         let from = self.crypto_profile();
         let stragglers = self.stragglers(to);
         let quorum = self.keeps_quorum(&stragglers);
-        let mut retiring: Vec<RetiringKey> = self.keys().filter_map(|held| self.retires(&held.value, to)).collect();
-        retiring.sort_by_key(|retiring| (replacement_order(&retiring.owner), retiring.owner.clone(), retiring.key));
+        let mut retiring: Vec<RetiringKey> =
+            self.keys().filter_map(|held| self.retires(&held.value, to)).collect();
+        retiring.sort_by_key(|retiring| {
+            (replacement_order(&retiring.owner), retiring.owner.clone(), retiring.key)
+        });
         let downwards = to.rises_from(&from).err();
         CryptoPlan { from, to: to.clone(), downwards, stragglers, quorum, retiring }
     }
 
     fn retires(&self, key: &RegisteredKey, to: &CryptoProfile) -> Option<RetiringKey> {
         let algorithm = key.key.algorithm();
-        let counts = !key.revoked && key.owner != KeyOwner::Coordinator && !to.authors.contains(&algorithm);
+        let counts =
+            !key.revoked && key.owner != KeyOwner::Coordinator && !to.authors.contains(&algorithm);
         let lives = match &key.owner {
-            KeyOwner::Node { node } => self.node(node).is_some_and(|n| n.value.standing == NodeStanding::Active),
+            KeyOwner::Node { node } => {
+                self.node(node).is_some_and(|n| n.value.standing == NodeStanding::Active)
+            }
             // An invitation's key is used once, and a new invitation is easy to issue.
             KeyOwner::Invitation => false,
             _ => true,
@@ -107,8 +123,8 @@ impl State {
     }
 }
 
-/// Returns the order in which keys are replaced. People come first, because they register the other keys. Nodes come
-/// last, one at a time.
+/// Returns the order in which keys are replaced. People come first, because they register the other
+/// keys. Nodes come last, one at a time.
 const fn replacement_order(owner: &KeyOwner) -> u8 {
     match owner {
         KeyOwner::Coordinator | KeyOwner::Invitation | KeyOwner::User { .. } => 0,

@@ -12,16 +12,17 @@ pub const MAX_ENTRY: usize = MAX_ENVELOPE + 32;
 /// The leader's timestamp and an author's envelope. The leader chooses only the timestamp.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
-    /// The leader's time. The log's time never goes back, even if this does. Entries of the same millisecond share it:
-    /// if each took its own millisecond, more than a thousand entries a second would push the log's time ahead of every
-    /// clock.
+    /// The leader's time. The log's time never goes back, even if this does. Entries of the same
+    /// millisecond share it: if each took its own millisecond, more than a thousand entries a
+    /// second would push the log's time ahead of every clock.
     pub stamp: Millis,
     /// The author's envelope (`verbund_identity::Envelope::to_bytes`).
     #[serde(with = "verbund_identity::base64_bytes")]
     pub envelope: Vec<u8>,
 }
 
-/// Why bytes are not a log entry. The texts are part of the audit log, so they contain no error texts from libraries.
+/// Why bytes are not a log entry. The texts are part of the audit log, so they contain no error
+/// texts from libraries.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum EntryError {
     #[error("a log entry has at most {MAX_ENTRY} bytes, but this one has {found}")]

@@ -4,7 +4,8 @@ use verbund_model::view;
 
 use crate::object::Object;
 
-/// A change of one resource. It shares the typed value with the state, and is rendered only for a client that watches.
+/// A change of one resource. It shares the typed value with the state, and is rendered only for a
+/// client that watches.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StateEvent {
     /// Log index of the entry.
@@ -20,6 +21,11 @@ impl StateEvent {
     /// Renders the event as a watch reports it.
     #[must_use]
     pub fn render(&self) -> view::Event {
-        view::Event { index: self.index, part: self.part, change: self.change, resource: self.object.render() }
+        view::Event {
+            index: self.index,
+            part: self.part,
+            change: self.change,
+            resource: self.object.render(),
+        }
     }
 }

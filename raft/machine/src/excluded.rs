@@ -1,11 +1,13 @@
-//! Everything that was excluded: an add-only set of names and ids, and what an exclusion affects in the state.
+//! Everything that was excluded: an add-only set of names and ids, and what an exclusion affects in
+//! the state.
 
 use std::collections::BTreeSet;
 
 use verbund_identity::directive::Distrust;
 use verbund_identity::key_id;
 use verbund_model::resource::{
-    CoordinatorSet, DirectiveAction, ExcludedSite, Federation, KeyOwner, Node, Organisation, RecordedDirective, Site,
+    CoordinatorSet, DirectiveAction, ExcludedSite, Federation, KeyOwner, Node, Organisation,
+    RecordedDirective, Site,
 };
 use verbund_model::{ClusterName, KeyId, NodeId, OrgName, Phrase, PublicKey, Refusal, SiteName};
 
@@ -49,20 +51,22 @@ impl State {
         all
     }
 
-    /// Returns the federation as it was when a recorded directive was verified: with the coordinators who signed it,
-    /// even if others have replaced them since. Returns `None` if one of their keys was never registered here.
+    /// Returns the federation as it was when a recorded directive was verified: with the
+    /// coordinators who signed it, even if others have replaced them since. Returns `None` if one
+    /// of their keys was never registered here.
     #[must_use]
     pub fn ordered_by(&self, directive: &RecordedDirective) -> Option<Federation> {
         let signatures = directive.signed.signatures.iter();
         let keys = signatures.map(|one| self.key(&one.key).map(|found| found.value.key.clone()));
         let keys: Vec<PublicKey> = keys.collect::<Option<_>>()?;
         let threshold = u32::try_from(keys.len()).ok()?;
-        let coordinators = CoordinatorSet { version: directive.coordinator_set_version, keys, threshold };
+        let coordinators =
+            CoordinatorSet { version: directive.coordinator_set_version, keys, threshold };
         Some(Federation { coordinators, ..self.federation().value.clone() })
     }
 
-    /// Returns the order that excludes a site, with every node and key by which this state trusts it. Returns `None` if
-    /// the site does not exist or is already excluded.
+    /// Returns the order that excludes a site, with every node and key by which this state trusts
+    /// it. Returns `None` if the site does not exist or is already excluded.
     #[must_use]
     pub fn exclude_site_order(&self, site: &SiteName, reason: &str) -> Option<DirectiveAction> {
         self.site(site).filter(|_| !self.is_excluded_site(site))?;
@@ -70,11 +74,17 @@ impl State {
         Some(DirectiveAction::ExcludeSite { site, nodes, keys, reason: reason.to_owned() })
     }
 
-    /// Returns the order that excludes an organisation, with those below it and every node and key by which this state
-    /// trusts them. Names at most `room` keys of users. The others are distrusted once the log records the directive.
-    /// Returns `None` if the organisation does not exist or is already excluded.
+    /// Returns the order that excludes an organisation, with those below it and every node and key
+    /// by which this state trusts them. Names at most `room` keys of users. The others are
+    /// distrusted once the log records the directive. Returns `None` if the organisation does not
+    /// exist or is already excluded.
     #[must_use]
-    pub fn exclude_organisation_order(&self, name: &OrgName, reason: &str, room: usize) -> Option<DirectiveAction> {
+    pub fn exclude_organisation_order(
+        &self,
+        name: &OrgName,
+        reason: &str,
+        room: usize,
+    ) -> Option<DirectiveAction> {
         self.organisation(name).filter(|_| !self.is_excluded_organisation(name))?;
         let mut below = BTreeSet::from([name.clone()]);
         self.add_below(&mut below);
@@ -90,8 +100,8 @@ impl State {
         })
     }
 
-    /// Returns everything that an order excludes: what it names, and what belongs to that at this index. Leaves out the
-    /// keys of coordinators, who issue the orders.
+    /// Returns everything that an order excludes: what it names, and what belongs to that at this
+    /// index. Leaves out the keys of coordinators, who issue the orders.
     pub(crate) fn reach(&self, order: &DirectiveAction) -> Distrust {
         let mut reach = Distrust::default();
         reach.add(order);
@@ -118,10 +128,15 @@ impl State {
     fn add_below(&self, organisations: &mut BTreeSet<OrgName>) {
         loop {
             let below = |found: &&crate::Held<Organisation>| {
-                let above = found.value.parent.as_ref().is_some_and(|parent| organisations.contains(parent));
+                let above = found
+                    .value
+                    .parent
+                    .as_ref()
+                    .is_some_and(|parent| organisations.contains(parent));
                 above && !organisations.contains(&found.value.name)
             };
-            let more: Vec<OrgName> = self.organisations().filter(below).map(|found| found.value.name.clone()).collect();
+            let more: Vec<OrgName> =
+                self.organisations().filter(below).map(|found| found.value.name.clone()).collect();
             if more.is_empty() {
                 return;
             }
@@ -129,28 +144,45 @@ impl State {
         }
     }
 
-    fn sites_of<'a>(&'a self, organisations: &'a BTreeSet<OrgName>) -> impl Iterator<Item = &'a Site> {
-        self.sites().map(|site| &site.value).filter(|site| organisations.contains(&site.organisation))
+    fn sites_of<'a>(
+        &'a self,
+        organisations: &'a BTreeSet<OrgName>,
+    ) -> impl Iterator<Item = &'a Site> {
+        self.sites()
+            .map(|site| &site.value)
+            .filter(|site| organisations.contains(&site.organisation))
     }
 
     /// Returns the live keys of the organisations' users.
-    fn keys_of<'a>(&'a self, organisations: &'a BTreeSet<OrgName>) -> impl Iterator<Item = KeyId> + 'a {
-        let users = self.index.live_keys.iter().filter(|((organisation, _), _)| organisations.contains(organisation));
+    fn keys_of<'a>(
+        &'a self,
+        organisations: &'a BTreeSet<OrgName>,
+    ) -> impl Iterator<Item = KeyId> + 'a {
+        let users = self
+            .index
+            .live_keys
+            .iter()
+            .filter(|((organisation, _), _)| organisations.contains(organisation));
         users.flat_map(|(_, keys)| keys.iter().copied())
     }
 
-    /// Returns everything by which a site is trusted: its nodes, including removed ones, and its valid keys.
+    /// Returns everything by which a site is trusted: its nodes, including removed ones, and its
+    /// valid keys.
     fn traces_of(&self, site: &SiteName) -> ExcludedSite {
-        let nodes: Vec<&Node> = self.nodes().map(|node| &node.value).filter(|node| node.site == *site).collect();
+        let nodes: Vec<&Node> =
+            self.nodes().map(|node| &node.value).filter(|node| node.site == *site).collect();
         let of_ca = self.tables.marks.iter().filter(|(_, marked)| marked.0 == *site);
-        let mut keys: BTreeSet<KeyId> =
-            of_ca.filter_map(|(mark, _)| if let Mark::Key(key) = mark { Some(*key) } else { None }).collect();
+        let mut keys: BTreeSet<KeyId> = of_ca
+            .filter_map(|(mark, _)| if let Mark::Key(key) = mark { Some(*key) } else { None })
+            .collect();
         keys.extend(
-            self.site(site)
-                .into_iter()
-                .flat_map(|site| [key_id(&site.value.issuing_key), key_id(&site.value.sealing_key)]),
+            self.site(site).into_iter().flat_map(|site| {
+                [key_id(&site.value.issuing_key), key_id(&site.value.sealing_key)]
+            }),
         );
-        let agents = self.clusters_of(site).filter_map(|cluster| self.cluster(&cluster).map(|found| found.value.agent));
+        let agents = self
+            .clusters_of(site)
+            .filter_map(|cluster| self.cluster(&cluster).map(|found| found.value.agent));
         let live = |key: &KeyId| self.key(key).is_some_and(|key| !key.value.revoked);
         keys.extend(nodes.iter().map(|node| node.key).chain(agents).filter(live));
         ExcludedSite { site: site.clone(), nodes: nodes.iter().map(|node| node.id).collect(), keys }
@@ -166,13 +198,20 @@ impl State {
     }
 
     /// Fails with [`Refusal::Excluded`] if an organisation of this name was excluded.
-    pub(crate) fn never_excluded_organisation(&self, organisation: &OrgName) -> Result<(), Refusal> {
-        check_not_excluded(self.is_excluded_organisation(organisation), || label::<Organisation>(organisation))
+    pub(crate) fn never_excluded_organisation(
+        &self,
+        organisation: &OrgName,
+    ) -> Result<(), Refusal> {
+        check_not_excluded(self.is_excluded_organisation(organisation), || {
+            label::<Organisation>(organisation)
+        })
     }
 
     /// Fails with [`Refusal::Excluded`] if the key was excluded.
     pub(crate) fn never_excluded_key(&self, key: &KeyId) -> Result<(), Refusal> {
-        check_not_excluded(self.is_excluded_key(key), || label::<verbund_model::resource::RegisteredKey>(key))
+        check_not_excluded(self.is_excluded_key(key), || {
+            label::<verbund_model::resource::RegisteredKey>(key)
+        })
     }
 
     /// Returns the user who owns the key, if it is a user's.

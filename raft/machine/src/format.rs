@@ -1,7 +1,9 @@
-//! Log formats. Commands and rules of later releases have no effect until their format is switched on.
+//! Log formats. Commands and rules of later releases have no effect until their format is switched
+//! on.
 //!
-//! A build that does not know a command cannot read the statement that contains it, and refuses it as malformed. Until
-//! the command's format is switched on, builds that know the command must give exactly the same answer.
+//! A build that does not know a command cannot read the statement that contains it, and refuses it
+//! as malformed. Until the command's format is switched on, builds that know the command must give
+//! exactly the same answer.
 
 use verbund_identity::{Statement, StatementError};
 use verbund_model::resource::{Action, DatabaseReport, FailoverAuthority};
@@ -11,8 +13,8 @@ use verbund_model::{Command, WrittenResource};
 use crate::state::State;
 
 /// The latest log format that this build knows. Later formats are first switched on through the log
-/// ([`verbund_model::resource::Action::SwitchOn`]). Until then every build refuses them in the same words, so that
-/// nobody can halt a federation with bytes of a version that does not exist.
+/// ([`verbund_model::resource::Action::SwitchOn`]). Until then every build refuses them in the same
+/// words, so that nobody can halt a federation with bytes of a version that does not exist.
 ///
 /// | format | changes |
 /// |---|---|
@@ -30,11 +32,13 @@ pub const DATABASE_CHECKS: u32 = 7;
 pub(crate) const GAPS_ARE_UNMEASURED: u32 = 7;
 /// From this format on, catalogue entries can be offers that customers order.
 pub const ORDERS: u32 = 6;
-/// From this format on, the state keeps the owner of a deleted workload. No other organisation can use its name.
+/// From this format on, the state keeps the owner of a deleted workload. No other organisation can
+/// use its name.
 pub(crate) const LAST_OWNERS: u32 = 6;
 /// From this format on, one approval switches on any later format, including all between.
 pub(crate) const FORMATS_CAN_BE_SKIPPED: u32 = 6;
-/// From this format on, the state stores the federation's reasons for changes and incidents as values instead of text.
+/// From this format on, the state stores the federation's reasons for changes and incidents as
+/// values instead of text.
 pub(crate) const REASONS_ARE_VALUES: u32 = 5;
 /// From this format on, suspended members lose their votes to others.
 pub(crate) const SUSPENDED_LOSE_VOTES: u32 = 5;
@@ -49,7 +53,8 @@ pub(crate) const REFUSALS_WITHOUT_TEXT: u32 = 2;
 
 /// Returns true if one approval may switch on `format` where `current` is in force.
 ///
-/// Before format 6 that is the next format only, because released builds accept no other. The answer must not depend on
+/// Before format 6 that is the next format only, because released builds accept no other. The
+/// answer must not depend on
 /// [`FORMAT`]: replicas of two releases would differ.
 #[must_use]
 pub const fn may_follow(current: u32, format: u32) -> bool {
@@ -66,35 +71,49 @@ pub fn format_of(command: &Command) -> u32 {
         | Command::DeclareLost { .. }
         | Command::UpdateOrganisation { .. }
         | Command::SetOrganisationRoles { .. }
-        | Command::Propose { action: Action::IssueDirective { .. } | Action::HandOverWorkload { .. } } => 3,
+        | Command::Propose {
+            action: Action::IssueDirective { .. } | Action::HandOverWorkload { .. },
+        } => 3,
         Command::Apply { resource: WrittenResource::Zone(zone) } if zone.needs_format_7() => 7,
         Command::Apply { resource } => written_from(resource.kind()),
         Command::Delete { kind, .. } => written_from(*kind),
         Command::ReviewEvidence { .. } | Command::EndException { .. } => 4,
         Command::OpenIncident { .. } => 5,
         Command::ReportDatabase { report: DatabaseReport::Measured(_), .. } => DATABASE_CHECKS,
-        Command::Propose { action: Action::AppointAdministrator { .. } } | Command::ReportDatabase { .. } => 6,
+        Command::Propose { action: Action::AppointAdministrator { .. } }
+        | Command::ReportDatabase { .. } => 6,
         Command::Order { .. } | Command::CloseMonth {} => ORDERS,
-        Command::ApplyWorkload { spec, .. } if matches!(spec.failover, FailoverAuthority::WithinRpo) => DATABASE_CHECKS,
+        Command::ApplyWorkload { spec, .. }
+            if matches!(spec.failover, FailoverAuthority::WithinRpo) =>
+        {
+            DATABASE_CHECKS
+        }
         Command::ApplyWorkload { spec, .. } if spec.has_data_or_names() => 6,
         _ => 1,
     }
 }
 
-/// Returns the format from which on people write resources of a kind as a whole. For kinds that they never write,
-/// returns the format that introduced the command, or the kind if that came later.
+/// Returns the format from which on people write resources of a kind as a whole. For kinds that
+/// they never write, returns the format that introduced the command, or the kind if that came
+/// later.
 const fn written_from(kind: Kind) -> u32 {
     match kind.written_from() {
         Some(format) => format,
-        None if matches!(kind, Kind::Replication | Kind::CatalogueVersion | Kind::Order | Kind::Statement) => 6,
+        None if matches!(
+            kind,
+            Kind::Replication | Kind::CatalogueVersion | Kind::Order | Kind::Statement
+        ) =>
+        {
+            6
+        }
         None if matches!(kind, Kind::DatabaseCheck) => DATABASE_CHECKS,
         None => 4,
     }
 }
 
 impl State {
-    /// Returns the format that must be switched on before the command can be applied. Returns `None` if it can be
-    /// applied now.
+    /// Returns the format that must be switched on before the command can be applied. Returns
+    /// `None` if it can be applied now.
     #[must_use]
     pub fn lacks_format(&self, command: &Command) -> Option<u32> {
         Some(format_of(command)).filter(|format| *format > self.format())
@@ -111,15 +130,15 @@ impl State {
         if let Action::SwitchOn { format } = action { Some(*format) } else { None }
     }
 
-    /// Reads the statement in a payload exactly as a build would that knows only the formats switched on.
+    /// Reads the statement in a payload exactly as a build would that knows only the formats
+    /// switched on.
     pub(crate) fn read_statement(&self, payload: &[u8]) -> Result<Statement, StatementError> {
         let read = Statement::from_payload(payload);
         let is_later = match &read {
             Ok(statement) => self.lacks_format(&statement.command).is_some(),
             // Such a build fails on the unknown command before it checks the version.
-            Err(StatementError::Version { .. }) => {
-                serde_json::from_slice::<Statement>(payload).is_ok_and(|it| self.lacks_format(&it.command).is_some())
-            }
+            Err(StatementError::Version { .. }) => serde_json::from_slice::<Statement>(payload)
+                .is_ok_and(|it| self.lacks_format(&it.command).is_some()),
             Err(_) => false,
         };
         if is_later { Err(StatementError::Form { reason: String::new() }) } else { read }

@@ -4,15 +4,17 @@ use std::collections::BTreeSet;
 
 use verbund_identity::{CaCertificate, Genesis, GenesisError, key_id, sha256};
 use verbund_model::resource::{
-    CoordinatorSet, Federation, KeyOwner, Maintenance, Millis, Node, NodeStanding, Organisation, Policy, RegisteredKey,
-    RoleBinding, Site, Standing, TimingsInForce, User, UserRole, Versioned,
+    CoordinatorSet, Federation, KeyOwner, Maintenance, Millis, Node, NodeStanding, Organisation,
+    Policy, RegisteredKey, RoleBinding, Site, Standing, TimingsInForce, User, UserRole, Versioned,
 };
 use verbund_model::{FederationId, NodeId, PolicyName, PublicKey};
 
 use crate::command::check_timings;
 use crate::format::FORMAT;
 use crate::index::Index;
-use crate::limits::{MAX_ADDRESSES, MAX_ANCHORS, MAX_COORDINATORS, MAX_DISPLAY_NAME, MAX_DOCUMENT, MAX_USER_KEYS};
+use crate::limits::{
+    MAX_ADDRESSES, MAX_ANCHORS, MAX_COORDINATORS, MAX_DISPLAY_NAME, MAX_DOCUMENT, MAX_USER_KEYS,
+};
 use crate::log::LogId;
 use crate::object::{Held, Stored};
 use crate::record::chain_start;
@@ -23,14 +25,18 @@ use crate::tables::{Mark, Marked, Single, Tables, Target};
 const FIRST_POLICY: &str = "federation";
 
 impl State {
-    /// Returns the state before the first entry. Also fails for content that a later command would be refused for, such
-    /// as a trust anchor that is not a CA certificate, a duplicate key, or anything above its limit.
+    /// Returns the state before the first entry. Also fails for content that a later command would
+    /// be refused for, such as a trust anchor that is not a CA certificate, a duplicate key, or
+    /// anything above its limit.
     pub fn from_genesis(bytes: &[u8]) -> Result<Self, GenesisError> {
         let (genesis, id) = Genesis::from_bytes(bytes)?;
         let marks = marks(&genesis)?;
         check_limits(&genesis)?;
         if !(1..=FORMAT).contains(&genesis.format) {
-            let reason = format!("it is {}, and this daemon knows formats up to {FORMAT}: update it", genesis.format);
+            let reason = format!(
+                "it is {}, and this daemon knows formats up to {FORMAT}: update it",
+                genesis.format
+            );
             return Err(rule("format", reason));
         }
 
@@ -57,8 +63,12 @@ impl State {
         founding.tables.single.put((), single);
 
         let index: Index = founding.tables.index();
-        let progress =
-            Progress { applied: LogId::default(), time: genesis.time, chain: chain_start(bytes), entries: 0 };
+        let progress = Progress {
+            applied: LogId::default(),
+            time: genesis.time,
+            chain: chain_start(bytes),
+            entries: 0,
+        };
         Ok(Self { genesis: bytes.into(), progress, tables: founding.tables, index })
     }
 }
@@ -75,7 +85,12 @@ impl Founding {
         T::table_mut(&mut self.tables).put(key, Held::new(held));
     }
 
-    fn key(&mut self, key: &PublicKey, owner: KeyOwner, field: &'static str) -> Result<(), GenesisError> {
+    fn key(
+        &mut self,
+        key: &PublicKey,
+        owner: KeyOwner,
+        field: &'static str,
+    ) -> Result<(), GenesisError> {
         let id = key_id(key);
         if self.tables.keys.contains(&id) {
             return Err(rule(field, format!("the key {id} stands twice in the document")));
@@ -103,7 +118,10 @@ impl Founding {
             sites: BTreeSet::new(),
         });
         for key in &first.administrator_keys {
-            let owner = KeyOwner::User { organisation: first.name.clone(), user: first.administrator.clone() };
+            let owner = KeyOwner::User {
+                organisation: first.name.clone(),
+                user: first.administrator.clone(),
+            };
             self.key(key, owner, "organisation.administratorKeys")?;
         }
         Ok(())
@@ -146,7 +164,8 @@ fn federation(genesis: &Genesis, id: FederationId) -> Federation {
 fn marks(genesis: &Genesis) -> Result<BTreeSet<Mark>, GenesisError> {
     let mut marks = BTreeSet::from([Mark::Key(key_id(&genesis.site.issuing_key))]);
     for anchor in &genesis.site.anchors {
-        let anchor = CaCertificate::from_der(&anchor.0).map_err(|e| rule("site.anchors", e.to_string()))?;
+        let anchor =
+            CaCertificate::from_der(&anchor.0).map_err(|e| rule("site.anchors", e.to_string()))?;
         marks.insert(Mark::Key(key_id(&anchor.key)));
         marks.insert(Mark::Subject(sha256(&anchor.subject)));
     }

@@ -7,9 +7,12 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use verbund_identity::directive::Distrust;
 use verbund_model::resource::{
-    Cause, CopyRole, DirectiveAction, Millis, Node, NodeStanding, PlacedCopy, Placement, Site, Standing, Waiting,
+    Cause, CopyRole, DirectiveAction, Millis, Node, NodeStanding, PlacedCopy, Placement, Site,
+    Standing, Waiting,
 };
-use verbund_model::{CatalogueName, ClusterName, FindingName, KeyId, NodeId, OrgName, SiteName, UserId, WorkloadName};
+use verbund_model::{
+    CatalogueName, ClusterName, FindingName, KeyId, NodeId, OrgName, SiteName, UserId, WorkloadName,
+};
 use verbund_planner::{Inventory, Plan, Protection, Request, excluded, plan_batch};
 
 use crate::object::{Held, Stored};
@@ -33,24 +36,25 @@ pub struct Impact {
     pub nodes: BTreeSet<NodeId>,
     /// Keys that would no longer count.
     pub keys: BTreeSet<KeyId>,
-    /// Those of `keys` that the directive does not name. They lose their validity only when the log records the
-    /// directive.
+    /// Those of `keys` that the directive does not name. They lose their validity only when the log
+    /// records the directive.
     pub unnamed: BTreeSet<KeyId>,
     /// Users who would lose a key, as `organisation.user`.
     pub users: BTreeSet<String>,
-    /// Names and keys in the directive that are unknown or belong to remaining members, in words. They are most likely
-    /// a mistake.
+    /// Names and keys in the directive that are unknown or belong to remaining members, in words.
+    /// They are most likely a mistake.
     pub strays: BTreeSet<String>,
     /// Consequences for the quorum.
     pub quorum: Quorum,
     /// Workloads that would leave the excluded sites, the most urgent first.
     pub workloads: Vec<Moved>,
-    /// Workloads of the excluded organisations at any site. Nobody in these organisations could change them any longer.
+    /// Workloads of the excluded organisations at any site. Nobody in these organisations could
+    /// change them any longer.
     pub orphaned: BTreeSet<WorkloadName>,
     /// Catalogue entries that would be deleted.
     pub offerings: BTreeSet<CatalogueName>,
-    /// Secrets of remaining organisations that the excluded sites could open, as `workload.secret`. Their values must
-    /// be replaced.
+    /// Secrets of remaining organisations that the excluded sites could open, as `workload.secret`.
+    /// Their values must be replaced.
     pub secrets: BTreeSet<String>,
     /// Findings about remaining sites whose details the excluded sites can open. Fix these first.
     pub findings: BTreeSet<FindingName>,
@@ -65,11 +69,12 @@ pub struct Quorum {
     pub now: BTreeSet<NodeId>,
     /// Those of the present voters that would be left and are not lost.
     pub left: BTreeSet<NodeId>,
-    /// Number of voters that must be left so that the log can continue. This is a majority of the present voters.
-    /// During a change of voters, it is the larger majority of both sets.
+    /// Number of voters that must be left so that the log can continue. This is a majority of the
+    /// present voters. During a change of voters, it is the larger majority of both sets.
     pub needed: u32,
-    /// Whether enough voters are left. If not, only a directive that accepts the loss of the quorum makes sense. It
-    /// cuts the site off at once, and the log records it when there is a quorum again.
+    /// Whether enough voters are left. If not, only a directive that accepts the loss of the quorum
+    /// makes sense. It cuts the site off at once, and the log records it when there is a quorum
+    /// again.
     pub survives: bool,
     /// Nodes that would vote after the exclusion.
     pub after: BTreeSet<NodeId>,
@@ -88,8 +93,8 @@ pub struct Moved {
     pub from: BTreeSet<ClusterName>,
     /// Whether one of these copies is active.
     pub active: bool,
-    /// Clusters that would get an active copy or a standby instead. Empty if the workload only loses a standby, or fits
-    /// nowhere.
+    /// Clusters that would get an active copy or a standby instead. Empty if the workload only
+    /// loses a standby, or fits nowhere.
     pub to: BTreeSet<ClusterName>,
     /// Condition for which the workload would wait. `null` if there is none.
     pub waiting: Option<Waiting>,
@@ -126,7 +131,10 @@ impl State {
                 .filter(|secret| !reach.organisations.contains(&secret.value.organisation))
                 .map(|secret| format!("{}.{}", secret.value.workload, secret.value.name))
                 .collect(),
-            findings: self.findings_open_to(&reach.sites).map(|finding| finding.value.name.clone()).collect(),
+            findings: self
+                .findings_open_to(&reach.sites)
+                .map(|finding| finding.value.name.clone())
+                .collect(),
             organisations: reach.organisations,
             sites: reach.sites,
             nodes: reach.nodes,
@@ -134,8 +142,8 @@ impl State {
         }
     }
 
-    /// Returns a copy of this state with the sites excluded and their nodes removed. It is only for reading: log index
-    /// and chain stay the same.
+    /// Returns a copy of this state with the sites excluded and their nodes removed. It is only for
+    /// reading: log index and chain stay the same.
     fn without(&self, reach: &Distrust) -> Self {
         fn put<T: Stored>(state: &mut State, key: &T::Key, change: impl FnOnce(&mut T)) {
             let Some(old) = T::table(&state.tables).get(key).cloned() else { return };
@@ -160,7 +168,8 @@ impl State {
         let (membership, _) = self.membership();
         let is_there = |node: &NodeId| {
             let site = self.node(node).map(|node| &node.value.site);
-            let excluded = reach.nodes.contains(node) || site.is_some_and(|site| reach.sites.contains(site));
+            let excluded =
+                reach.nodes.contains(node) || site.is_some_and(|site| reach.sites.contains(site));
             !excluded && site.is_some_and(|site| !self.is_lost(site))
         };
         let left_of = |set: &BTreeSet<NodeId>| set.iter().filter(|node| is_there(node)).count();
@@ -170,40 +179,47 @@ impl State {
         Quorum {
             left: now.iter().filter(|node| is_there(node)).copied().collect(),
             needed: u32::try_from(needed).unwrap_or(u32::MAX),
-            survives: !now.is_empty() && membership.configs.iter().all(|set| left_of(set) >= majority(set)),
+            survives: !now.is_empty()
+                && membership.configs.iter().all(|set| left_of(set) >= majority(set)),
             after: voter_plan(after).voters,
             now,
         }
     }
 
-    /// Returns the workloads that would move. `self` is the state with the sites already excluded. Plans all workloads,
-    /// however many, because this does not run in apply.
+    /// Returns the workloads that would move. `self` is the state with the sites already excluded.
+    /// Plans all workloads, however many, because this does not run in apply.
     fn moved(&self, before: &Inventory, sites: &BTreeSet<SiteName>, now: Millis) -> Vec<Moved> {
         let Ok(change) = dry_ticket() else { return Vec::new() };
         let mut names = excluded(&self.index.inventory, sites);
         names.retain(|name| self.living(name).is_ok());
         let closed = self.any_site_closed(now);
         let request = |workload: &WorkloadName| {
-            let held = closed || self.living(workload).is_ok_and(|workload| self.is_held(workload, now));
+            let held =
+                closed || self.living(workload).is_ok_and(|workload| self.is_held(workload, now));
             let (workload, cause, change) = (workload.clone(), Cause::Excluded, change.clone());
             Request { workload, cause, now, target: None, change, held }
         };
         let requests: Vec<Request> = names.iter().map(request).collect();
         let plans = plan_batch(&self.index.inventory, &requests);
-        plans.iter().filter_map(|plan| self.moves(before.placement(&plan.placement.workload)?, plan, sites)).collect()
+        plans
+            .iter()
+            .filter_map(|plan| self.moves(before.placement(&plan.placement.workload)?, plan, sites))
+            .collect()
     }
 
     fn moves(&self, before: &Placement, plan: &Plan, sites: &BTreeSet<SiteName>) -> Option<Moved> {
         let workload = &self.workload(&before.workload)?.value;
         let is_there = |copy: &&PlacedCopy| {
             let cluster = self.cluster(&copy.cluster);
-            copy.role != CopyRole::Stopping && cluster.is_some_and(|cluster| sites.contains(&cluster.value.site))
+            copy.role != CopyRole::Stopping
+                && cluster.is_some_and(|cluster| sites.contains(&cluster.value.site))
         };
         let leaving: Vec<&PlacedCopy> = before.copies.iter().filter(is_there).collect();
 
         let stays = |copy: &&PlacedCopy| {
             let old = before.copies.iter().find(|old| old.cluster == copy.cluster);
-            copy.role == CopyRole::Stopping || old.is_some_and(|old| old.role == copy.role && old.epoch == copy.epoch)
+            copy.role == CopyRole::Stopping
+                || old.is_some_and(|old| old.role == copy.role && old.epoch == copy.epoch)
         };
 
         Some(Moved {
@@ -211,7 +227,13 @@ impl State {
             organisation: workload.organisation.clone(),
             active: leaving.iter().any(|copy| copy.role == CopyRole::Active),
             from: leaving.iter().map(|copy| copy.cluster.clone()).collect(),
-            to: plan.placement.copies.iter().filter(|copy| !stays(copy)).map(|copy| copy.cluster.clone()).collect(),
+            to: plan
+                .placement
+                .copies
+                .iter()
+                .filter(|copy| !stays(copy))
+                .map(|copy| copy.cluster.clone())
+                .collect(),
             fits: plan.placement.waiting != Some(Waiting::NotPlaceable)
                 && !plan.report.lacks.contains(&verbund_planner::Lack::Standby),
             waiting: plan.placement.waiting.clone(),
@@ -221,7 +243,9 @@ impl State {
 
     fn orphaned(&self, organisations: &BTreeSet<OrgName>) -> BTreeSet<WorkloadName> {
         let any = organisations.iter().any(|name| self.index.counts_of(name).workloads > 0);
-        let own = self.workloads().filter(|workload| any && organisations.contains(&workload.value.organisation));
+        let own = self
+            .workloads()
+            .filter(|workload| any && organisations.contains(&workload.value.organisation));
         own.map(|workload| workload.value.name.clone()).collect()
     }
 
@@ -231,12 +255,18 @@ impl State {
         for site in order.sites().iter().filter(|site| self.site(&site.site).is_none()) {
             strays.insert(format!("site {}", site.site));
         }
-        for organisation in order.organisations().iter().filter(|name| self.organisation(name).is_none()) {
+        for organisation in
+            order.organisations().iter().filter(|name| self.organisation(name).is_none())
+        {
             strays.insert(format!("organisation {organisation}"));
         }
 
-        let stays = |node: &NodeId| !self.node(node).is_some_and(|node| reach.sites.contains(&node.value.site));
-        strays.extend(order.nodes().iter().filter(|node| stays(node)).map(|node| format!("node {node}")));
+        let stays = |node: &NodeId| {
+            !self.node(node).is_some_and(|node| reach.sites.contains(&node.value.site))
+        };
+        strays.extend(
+            order.nodes().iter().filter(|node| stays(node)).map(|node| format!("node {node}")),
+        );
 
         for key in order.keys() {
             let Some(registered) = self.key(&key) else { continue };
@@ -246,9 +276,9 @@ impl State {
                 K::User { .. } | K::Invitation => true,
                 K::Coordinator => false,
                 K::Node { node } => !stays(node),
-                K::Agent { cluster } => {
-                    self.cluster(cluster).is_none_or(|cluster| reach.sites.contains(&cluster.value.site))
-                }
+                K::Agent { cluster } => self
+                    .cluster(cluster)
+                    .is_none_or(|cluster| reach.sites.contains(&cluster.value.site)),
             };
             if !own {
                 strays.insert(format!("key {key}"));

@@ -1,16 +1,16 @@
-//! Indexes derived from the tables, so that no rule has to walk over the state. They are never part of a snapshot or of
-//! the state's hash. A restored state builds them again.
+//! Indexes derived from the tables, so that no rule has to walk over the state. They are never part
+//! of a snapshot or of the state's hash. A restored state builds them again.
 
 mod orders;
 
 use imbl::{OrdMap, OrdSet};
 use verbund_model::resource::{
-    Evidence, EvidenceSubject, Exception, Incident, KeyOwner, LicenceVeto, Millis, Organisation, Placement,
-    RegisteredKey, RoleBinding, UserRole, Verdict, Workload,
+    Evidence, EvidenceSubject, Exception, Incident, KeyOwner, LicenceVeto, Millis, Organisation,
+    Placement, RegisteredKey, RoleBinding, UserRole, Verdict, Workload,
 };
 use verbund_model::{
-    ClusterName, EvidenceName, ExceptionName, FindingName, HostName, KeyId, OrgName, SecretName, SiteName, TicketName,
-    UserId, WorkloadName,
+    ClusterName, EvidenceName, ExceptionName, FindingName, HostName, KeyId, OrgName, SecretName,
+    SiteName, TicketName, UserId, WorkloadName,
 };
 use verbund_planner::Inventory;
 
@@ -109,22 +109,34 @@ impl Index {
 
         match object {
             Object::Organisation(held) => self.organisation(&held.value, present),
-            Object::User(held) => self.count(&held.value.organisation, present, |counts| &mut counts.users),
+            Object::User(held) => {
+                self.count(&held.value.organisation, present, |counts| &mut counts.users)
+            }
             Object::CatalogueEntry(held) => {
-                self.count(&held.value.organisation, present, |counts| &mut counts.catalogue_entries)
+                self.count(&held.value.organisation, present, |counts| {
+                    &mut counts.catalogue_entries
+                })
             }
             Object::RoleBinding(held) => self.role_binding(&held.value, present),
             Object::Key(held) => self.key(&held.value, present),
-            Object::Cluster(held) => self.clusters.set(&held.value.site, held.value.name.clone(), present),
+            Object::Cluster(held) => {
+                self.clusters.set(&held.value.site, held.value.name.clone(), present)
+            }
             Object::Workload(held) => self.workload(&held.value, present),
             Object::Placement(held) => self.placement(&held.value, present),
             Object::Evidence(held) => self.evidence(&held.value, present),
             Object::Verdict(held) => self.verdict(&held.value, present),
-            Object::Change(held) => self.changes.set(&held.value.workload, held.value.name.clone(), present),
+            Object::Change(held) => {
+                self.changes.set(&held.value.workload, held.value.name.clone(), present)
+            }
             Object::Incident(held) => self.incident(&held.value, present),
             Object::Exception(held) => self.exception(&held.value, present),
-            Object::Secret(held) => self.secrets.set(&held.value.workload, held.value.name.clone(), present),
-            Object::Finding(held) => self.findings.set(&held.value.site, held.value.name.clone(), present),
+            Object::Secret(held) => {
+                self.secrets.set(&held.value.workload, held.value.name.clone(), present)
+            }
+            Object::Finding(held) => {
+                self.findings.set(&held.value.site, held.value.name.clone(), present)
+            }
             Object::LicenceVeto(held) => self.licence_veto(&held.value, present),
             Object::CatalogueVersion(held) => {
                 self.orders.versions.set(&held.value.entry, held.value.version.clone(), present);
@@ -178,7 +190,9 @@ impl Index {
             } else {
                 self.hosts.remove(host);
             }
-            host.with_parents().skip(1).for_each(|parent| self.hosts_below.set(&parent, host.clone(), present));
+            host.with_parents()
+                .skip(1)
+                .for_each(|parent| self.hosts_below.set(&parent, host.clone(), present));
         }
     }
 
@@ -213,7 +227,11 @@ impl Index {
 
     fn incident(&mut self, incident: &Incident, present: bool) {
         self.incidents.set(&incident.workload, incident.name.clone(), present);
-        self.open_incidents.set(&incident.cluster, incident.name.clone(), present && !incident.resolved);
+        self.open_incidents.set(
+            &incident.cluster,
+            incident.name.clone(),
+            present && !incident.resolved,
+        );
     }
 
     fn exception(&mut self, exception: &Exception, present: bool) {
@@ -261,7 +279,9 @@ fn add_to_inventory(inventory: &mut Inventory, object: &Object) {
         Object::Replication(held) => inventory.put_replication(&held.value),
         Object::DatabaseCheck(held) => inventory.put_lag(&held.value.workload, held.value.lag),
         Object::Evidence(held) => inventory.put_evidence(&held.value),
-        Object::EvidenceReview(held) if held.value.accepted => inventory.remove_rejection(&held.value.evidence),
+        Object::EvidenceReview(held) if held.value.accepted => {
+            inventory.remove_rejection(&held.value.evidence)
+        }
         Object::EvidenceReview(held) => inventory.put_rejection(&held.value.evidence, held.changed),
         Object::Exception(held) => inventory.put_exception(&held.value),
         Object::Secret(held) => inventory.put_secret(&held.value),

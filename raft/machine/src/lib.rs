@@ -1,15 +1,18 @@
-//! The replicated state machine: `apply(state, entry) → outcome + events`, the same on every replica.
+//! The replicated state machine: `apply(state, entry) → outcome + events`, the same on every
+//! replica.
 //!
-//! This crate decides who may do what, in which order things happened, and what the state is afterwards. Everything
-//! follows from the bytes of the log. The only other input is a signature verifier, which is a pure function. Each
-//! entry leaves an audit record, chained by hash to the one before.
+//! This crate decides who may do what, in which order things happened, and what the state is
+//! afterwards. Everything follows from the bytes of the log. The only other input is a signature
+//! verifier, which is a pure function. Each entry leaves an audit record, chained by hash to the
+//! one before.
 //!
-//! The answers of apply are permanent. A replica of a later release that replays the log must give exactly the same
-//! ones, because outcomes are part of the audit log. So they contain no error texts from libraries, and a change of a
-//! rule or a limit is switched on through the log (architecture/state.md).
+//! The answers of apply are permanent. A replica of a later release that replays the log must give
+//! exactly the same ones, because outcomes are part of the audit log. So they contain no error
+//! texts from libraries, and a change of a rule or a limit is switched on through the log
+//! (architecture/state.md).
 //!
-//! **Never in this crate**: clocks, randomness, I/O, tokio, floating point, unordered maps, or a panic, whatever the
-//! bytes.
+//! **Never in this crate**: clocks, randomness, I/O, tokio, floating point, unordered maps, or a
+//! panic, whatever the bytes.
 
 pub mod alarm;
 pub mod apply;

@@ -141,8 +141,8 @@ pub const MAX_CLUSTER_ADDRESSES: u64 = 100_000;
 pub const MAX_ABSENCES: u64 = 10_000;
 /// How long the nodes of a site may be away, from the first announcement to the last end.
 pub const MAX_AWAY: Millis = 30 * 60 * 1000;
-/// The time without an absence after which a site may be away for [`MAX_AWAY`] again. No timings need longer to find a
-/// site lost.
+/// The time without an absence after which a site may be away for [`MAX_AWAY`] again. No timings
+/// need longer to find a site lost.
 pub const AWAY_PAUSE: Millis = 10 * 60 * 1000;
 /// The longest stop budget, in milliseconds.
 pub const MAX_STOP_BUDGET: u32 = 600_000;
@@ -152,7 +152,8 @@ pub const MAX_EXCEPTION: Millis = 5 * 366 * 24 * 60 * 60 * 1000;
 pub const MAX_WINDOWS: u64 = 8;
 /// Freezes of a workload, an organisation or a site.
 pub const MAX_FREEZES: u64 = 32;
-/// Number of verdicts to keep. Above it, the oldest ones whose workloads are all planned are deleted.
+/// Number of verdicts to keep. Above it, the oldest ones whose workloads are all planned are
+/// deleted.
 pub const KEPT_VERDICTS: usize = 1_000;
 /// How long a coordinator's key counts after it was last used.
 pub const COORDINATOR_LIFE: Millis = 365 * 24 * 60 * 60 * 1000;
@@ -166,6 +167,6 @@ pub const APPOINTMENT_NOTICE: Millis = 7 * 24 * 60 * 60 * 1000;
 pub const MAX_SITE_SIGNATURES: u64 = 32;
 /// Appointments that a site may sign before one takes effect.
 pub const MAX_APPOINTMENTS: u64 = 8;
-/// The precision with which the state records the last use of a coordinator's key. A smaller one would add a second
-/// change to almost every command.
+/// The precision with which the state records the last use of a coordinator's key. A smaller one
+/// would add a second change to almost every command.
 pub const PROOF_STEP: Millis = 24 * 60 * 60 * 1000;

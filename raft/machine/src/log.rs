@@ -8,7 +8,9 @@ use verbund_model::NodeId;
 use verbund_model::resource::SignedDirective;
 
 /// A position in the log: the leader that appended the entry, by term and node, and the index.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
+)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct LogId {
     pub term: u64,
@@ -27,8 +29,8 @@ impl fmt::Display for LogId {
 #[derive(Clone, Debug, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Membership {
-    /// The voters: one set, or two during a joint change, when a majority of each is needed. Empty before the first
-    /// entry.
+    /// The voters: one set, or two during a joint change, when a majority of each is needed. Empty
+    /// before the first entry.
     pub configs: Vec<BTreeSet<NodeId>>,
     /// Members that receive the log but do not vote.
     pub learners: BTreeSet<NodeId>,

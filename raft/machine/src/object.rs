@@ -1,5 +1,5 @@
-//! Any resource of the state with its version, as reads, lists and watches return it. All of this is generated from the
-//! declaration of the kinds ([`verbund_model::kinds`]).
+//! Any resource of the state with its version, as reads, lists and watches return it. All of this
+//! is generated from the declaration of the kinds ([`verbund_model::kinds`]).
 
 use std::fmt::Debug;
 use std::ops::Bound;
@@ -22,7 +22,9 @@ use crate::tables::Tables;
 pub type Held<T> = Arc<Versioned<T>>;
 
 /// A type whose values are the resources of one kind.
-pub(crate) trait Stored: Clone + PartialEq + Debug + Serialize + DeserializeOwned + JsonSchema {
+pub(crate) trait Stored:
+    Clone + PartialEq + Debug + Serialize + DeserializeOwned + JsonSchema
+{
     const TAG: u8;
     const KIND: Kind;
     const SHAPE: Shape;
@@ -148,7 +150,9 @@ verbund_model::kinds!(objects! {});
 
 /// Returns the name of a resource. The only resource of a kind is named after the kind.
 pub(crate) fn name_of<T: Stored>(held: &Versioned<T>) -> String {
-    Some(held.value.key().text()).filter(|text| !text.is_empty()).unwrap_or_else(|| T::KIND.plural().to_owned())
+    Some(held.value.key().text())
+        .filter(|text| !text.is_empty())
+        .unwrap_or_else(|| T::KIND.plural().to_owned())
 }
 
 /// Returns a resource as refusals name it, such as `site nord`.

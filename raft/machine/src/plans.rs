@@ -1,5 +1,5 @@
-//! Answers questions about placements: dry runs, reasons, and the workloads of each cluster. Nothing here changes the
-//! state.
+//! Answers questions about placements: dry runs, reasons, and the workloads of each cluster.
+//! Nothing here changes the state.
 
 use std::sync::Arc;
 
@@ -22,19 +22,22 @@ pub struct DryRun {
     pub index: u64,
     /// The resulting placement of the workload, with the reasons.
     pub plan: Plan,
-    /// Hash of the plan. As `expect` in `applyWorkload`, it ensures that exactly this plan is carried out.
+    /// Hash of the plan. As `expect` in `applyWorkload`, it ensures that exactly this plan is
+    /// carried out.
     pub hash: Hash,
-    /// The refusal that the change would get now without an emergency, because no window is open or there is a freeze.
-    /// `null` if the change is allowed now.
+    /// The refusal that the change would get now without an emergency, because no window is open or
+    /// there is a freeze. `null` if the change is allowed now.
     pub closed: Option<Refusal>,
 }
 
-/// Hashes the part of a plan that counts when it is compared with the one that a person saw: the copies with their
-/// roles and epochs, what the workload waits for, and where it goes. Times and names of changes do not count.
+/// Hashes the part of a plan that counts when it is compared with the one that a person saw: the
+/// copies with their roles and epochs, what the workload waits for, and where it goes. Times and
+/// names of changes do not count.
 #[must_use]
 pub fn plan_hash(placement: &Placement) -> Hash {
     type Copies<'a> = Vec<(&'a ClusterName, CopyRole, u64)>;
-    let copies: Copies<'_> = placement.copies.iter().map(|copy| (&copy.cluster, copy.role, copy.epoch)).collect();
+    let copies: Copies<'_> =
+        placement.copies.iter().map(|copy| (&copy.cluster, copy.role, copy.epoch)).collect();
     let waiting: &Option<Waiting> = &placement.waiting;
     let all = ("verbund.plan.v1", &placement.workload, copies, waiting, &placement.target);
     // Writing plain structures to a growing vector cannot fail.
@@ -48,8 +51,9 @@ impl State {
         &self.index.inventory
     }
 
-    /// Returns what `ApplyWorkload` would do at `now`, in the log's time. Fails as the command would, but does not
-    /// check the author. If a copy finds no place, the report gives the reasons for each cluster.
+    /// Returns what `ApplyWorkload` would do at `now`, in the log's time. Fails as the command
+    /// would, but does not check the author. If a copy finds no place, the report gives the reasons
+    /// for each cluster.
     pub fn plan_dry_run(&self, workload: &Workload, now: Millis) -> Result<DryRun, Refusal> {
         self.check_applied(workload)?;
         let mut plan = self.plan_applied(workload, now, dry_ticket()?)?;
@@ -64,8 +68,9 @@ impl State {
         Ok(self.dry(plan, closed))
     }
 
-    /// Returns what a move would do at `now`. People cause `Failover`, `Relocate`, `Failback` and `Drill`. Fails as the
-    /// command would, but checks neither the author nor whether a loss of data is accepted.
+    /// Returns what a move would do at `now`. People cause `Failover`, `Relocate`, `Failback` and
+    /// `Drill`. Fails as the command would, but checks neither the author nor whether a loss of
+    /// data is accepted.
     pub fn move_dry_run(
         &self,
         workload: &WorkloadName,
@@ -74,7 +79,8 @@ impl State {
         now: Millis,
     ) -> Result<DryRun, Refusal> {
         let found = self.living(workload)?;
-        let (planned, held, change) = (cause != Cause::Failover, self.is_held(found, now), dry_ticket()?);
+        let (planned, held, change) =
+            (cause != Cause::Failover, self.is_held(found, now), dry_ticket()?);
         let request = Request { workload: workload.clone(), cause, now, target, change, held };
         let plan = sound_plan(&self.index.inventory, &request)?;
         let closed = if planned { self.closed_to(found, &plan.placement, now) } else { None };
@@ -85,25 +91,33 @@ impl State {
         DryRun { index: self.applied().index, hash: plan_hash(&plan.placement), plan, closed }
     }
 
-    /// Checks each cluster against each placement rule. Returns `None` if the workload does not exist.
+    /// Checks each cluster against each placement rule. Returns `None` if the workload does not
+    /// exist.
     #[must_use]
     pub fn why(&self, workload: &WorkloadName, now: Millis) -> Option<Report> {
         why(&self.index.inventory, workload, now)
     }
 
-    /// Returns for each site whether the federation can lose it now, and what would not fit elsewhere.
+    /// Returns for each site whether the federation can lose it now, and what would not fit
+    /// elsewhere.
     #[must_use]
     pub fn capacity(&self, now: Millis) -> Vec<SiteLoss> {
-        dry_ticket().map_or_else(|_| Vec::new(), |change| capacity(&self.index.inventory, now, &change))
+        dry_ticket()
+            .map_or_else(|_| Vec::new(), |change| capacity(&self.index.inventory, now, &change))
     }
 
-    /// Returns the workloads with a copy on a cluster, each with that copy, by name. The cluster's agent carries this
-    /// out. A workload that is being deleted is included until its copy has stopped.
-    pub fn desired(&self, cluster: &ClusterName) -> impl Iterator<Item = (Held<Workload>, PlacedCopy)> + use<'_> {
+    /// Returns the workloads with a copy on a cluster, each with that copy, by name. The cluster's
+    /// agent carries this out. A workload that is being deleted is included until its copy has
+    /// stopped.
+    pub fn desired(
+        &self,
+        cluster: &ClusterName,
+    ) -> impl Iterator<Item = (Held<Workload>, PlacedCopy)> + use<'_> {
         let cluster = cluster.clone();
         self.index.copies.of(&cluster).into_iter().filter_map(move |name| {
             let workload = self.workload(&name)?;
-            let copy = self.placement(&name)?.value.copies.iter().find(|copy| copy.cluster == cluster)?;
+            let copy =
+                self.placement(&name)?.value.copies.iter().find(|copy| copy.cluster == cluster)?;
             Some((Arc::clone(workload), copy.clone()))
         })
     }
@@ -113,7 +127,8 @@ impl State {
         self.index.clusters.of(site).into_iter()
     }
 
-    /// Returns the verdicts with workloads that are still to be planned. `PlanNext` is due for each.
+    /// Returns the verdicts with workloads that are still to be planned. `PlanNext` is due for
+    /// each.
     pub fn pending_verdicts(&self) -> impl Iterator<Item = u64> + use<'_> {
         self.index.pending.iter().copied()
     }
@@ -127,6 +142,8 @@ impl State {
 
 /// Returns the name of the change in a plan that is not carried out.
 pub(crate) fn dry_ticket() -> Result<TicketName, Refusal> {
-    let wrong = |error: verbund_model::id::NameError| Refusal::Malformed { reason: Phrase::Text(error.to_string()) };
+    let wrong = |error: verbund_model::id::NameError| Refusal::Malformed {
+        reason: Phrase::Text(error.to_string()),
+    };
     TicketName::new("dry-run").map_err(wrong)
 }

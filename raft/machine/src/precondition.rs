@@ -5,10 +5,10 @@ use verbund_model::catalogue::Order;
 use verbund_model::phrase::{self, Phrase};
 use verbund_model::resource::Action;
 use verbund_model::resource::{
-    Admission, Appointment, CatalogueEntry, ChangeTicket, Cluster, Consent, CryptoProfile, Evidence, Exception,
-    Federation, Incident, Invitation, Lease, LicenceVeto, Node, Organisation, Placement, Policy, Proposal,
-    RecordedDirective, RegisteredKey, ReportedFinding, RoleBinding, SealedSecret, Site, TimingsInForce, User, Verdict,
-    Workload,
+    Admission, Appointment, CatalogueEntry, ChangeTicket, Cluster, Consent, CryptoProfile,
+    Evidence, Exception, Federation, Incident, Invitation, Lease, LicenceVeto, Node, Organisation,
+    Placement, Policy, Proposal, RecordedDirective, RegisteredKey, ReportedFinding, RoleBinding,
+    SealedSecret, Site, TimingsInForce, User, Verdict, Workload,
 };
 use verbund_model::{Command, Refusal};
 
@@ -22,9 +22,13 @@ pub(crate) struct Primary {
     version: Option<u64>,
 }
 
-/// Fails unless the condition holds: with [`Refusal::VersionMismatch`], [`Refusal::AlreadyExists`] or
-/// [`Refusal::NotFound`], or with [`Refusal::Invalid`] if the command is not about one resource.
-pub(crate) fn check(state: &State, condition: Option<Precondition>, command: &Command) -> Result<(), Refusal> {
+/// Fails unless the condition holds: with [`Refusal::VersionMismatch`], [`Refusal::AlreadyExists`]
+/// or [`Refusal::NotFound`], or with [`Refusal::Invalid`] if the command is not about one resource.
+pub(crate) fn check(
+    state: &State,
+    condition: Option<Precondition>,
+    command: &Command,
+) -> Result<(), Refusal> {
     let Some(condition) = condition else { return Ok(()) };
     let Some(Primary { what, version }) = primary(state, command) else {
         let reason = phrase::has_no_version();
@@ -59,17 +63,23 @@ fn primary(state: &State, command: &Command) -> Option<Primary> {
         | C::DeclareLost { .. }
         | C::AppointCoordinators { .. } => return None,
         C::Propose { action } => match action {
-            Action::SetPolicy { name, .. } | Action::DeletePolicy { name } => about::<Policy>(state, name),
+            Action::SetPolicy { name, .. } | Action::DeletePolicy { name } => {
+                about::<Policy>(state, name)
+            }
             Action::ReplaceVoter { lost } => about::<Node>(state, lost),
             Action::SetCoordinators { .. } => about::<Federation>(state, &()),
             Action::SetTimings { .. } => about::<TimingsInForce>(state, &()),
-            Action::SetCryptoProfile { profile, .. } => about::<CryptoProfile>(state, &profile.version),
+            Action::SetCryptoProfile { profile, .. } => {
+                about::<CryptoProfile>(state, &profile.version)
+            }
             Action::SwitchOn { .. } | Action::IssueDirective { .. } => return None,
             Action::ReplaceAnchor { site, .. } => about::<Site>(state, site),
             Action::HandOverWorkload { workload, .. } => about::<Workload>(state, workload),
             Action::AppointAdministrator { organisation, user: id, .. } => user(organisation, id),
         },
-        C::Approve { subject } if state.admission(subject).is_some() => about::<Admission>(state, subject),
+        C::Approve { subject } if state.admission(subject).is_some() => {
+            about::<Admission>(state, subject)
+        }
         C::Approve { subject: proposal }
         | C::SignDirective { proposal, .. }
         | C::TakeWorkload { proposal }
@@ -93,7 +103,8 @@ fn primary(state: &State, command: &Command) -> Option<Primary> {
         }
         C::AddUserKey { key, .. } => about::<RegisteredKey>(state, &verbund_identity::key_id(key)),
         C::RevokeUserKey { key, .. } => about::<RegisteredKey>(state, key),
-        C::BindRole { organisation, user, role, .. } | C::UnbindRole { organisation, user, role } => {
+        C::BindRole { organisation, user, role, .. }
+        | C::UnbindRole { organisation, user, role } => {
             about::<RoleBinding>(state, &(organisation.clone(), user.clone(), *role))
         }
         C::RequestAdmission { request, .. } => about::<Site>(state, &request.site),
@@ -102,27 +113,43 @@ fn primary(state: &State, command: &Command) -> Option<Primary> {
         | C::ReplaceSealingKey { site, .. }
         | C::ConfirmAnchor { site, .. } => about::<Site>(state, site),
         C::UpdateNode { node, .. } | C::RemoveNode { node } => about::<Node>(state, node),
-        C::ApplyCatalogueEntry { name, .. } | C::DeleteCatalogueEntry { name } => about::<CatalogueEntry>(state, name),
+        C::ApplyCatalogueEntry { name, .. } | C::DeleteCatalogueEntry { name } => {
+            about::<CatalogueEntry>(state, name)
+        }
         C::Order { name, .. } => about::<Order>(state, name),
-        C::SetSiteFacts { site, .. } | C::SetSiteMaintenance { site, .. } => about::<Site>(state, site),
+        C::SetSiteFacts { site, .. } | C::SetSiteMaintenance { site, .. } => {
+            about::<Site>(state, site)
+        }
         C::SetOrganisationMaintenance { organisation, .. }
         | C::UpdateOrganisation { organisation, .. }
-        | C::SetOrganisationRoles { organisation, .. } => about::<Organisation>(state, organisation),
+        | C::SetOrganisationRoles { organisation, .. } => {
+            about::<Organisation>(state, organisation)
+        }
         C::ApplyCluster { name: cluster, .. }
         | C::CordonCluster { name: cluster, .. }
         | C::RemoveCluster { name: cluster }
         | C::RegisterStart { cluster }
         | C::Observe { cluster, .. } => about::<Cluster>(state, cluster),
         C::ApplyEvidence { evidence } => about::<Evidence>(state, &evidence.name),
-        C::DeleteEvidence { name } | C::ReviewEvidence { name, .. } => about::<Evidence>(state, name),
+        C::DeleteEvidence { name } | C::ReviewEvidence { name, .. } => {
+            about::<Evidence>(state, name)
+        }
         C::ReportFinding { finding } => about::<ReportedFinding>(state, &finding.name),
         C::DeleteFinding { name } => about::<ReportedFinding>(state, name),
-        C::SetLicenceVeto { veto } => about::<LicenceVeto>(state, &(veto.site.clone(), veto.workload.clone())),
-        C::LiftLicenceVeto { site, workload } => about::<LicenceVeto>(state, &(site.clone(), workload.clone())),
-        C::ApplyWorkload { name, .. } | C::DeleteWorkload { name } => about::<Workload>(state, name),
+        C::SetLicenceVeto { veto } => {
+            about::<LicenceVeto>(state, &(veto.site.clone(), veto.workload.clone()))
+        }
+        C::LiftLicenceVeto { site, workload } => {
+            about::<LicenceVeto>(state, &(site.clone(), workload.clone()))
+        }
+        C::ApplyWorkload { name, .. } | C::DeleteWorkload { name } => {
+            about::<Workload>(state, name)
+        }
         C::ApplySecret { workload, name, .. }
         | C::ResealSecret { workload, name, .. }
-        | C::DeleteSecret { workload, name } => about::<SealedSecret>(state, &(workload.clone(), name.clone())),
+        | C::DeleteSecret { workload, name } => {
+            about::<SealedSecret>(state, &(workload.clone(), name.clone()))
+        }
         C::ConfirmFence { workload, .. }
         | C::Failover { workload, .. }
         | C::Relocate { workload, .. }
@@ -130,10 +157,12 @@ fn primary(state: &State, command: &Command) -> Option<Primary> {
         | C::StartDrill { workload, .. }
         | C::Replan { workload }
         | C::Receipt { workload, .. } => about::<Placement>(state, workload),
-        C::RequestException { name, .. } | C::ApproveException { name } | C::EndException { name, .. } => {
-            about::<Exception>(state, name)
+        C::RequestException { name, .. }
+        | C::ApproveException { name }
+        | C::EndException { name, .. } => about::<Exception>(state, name),
+        C::OpenChange { name, .. } | C::CloseChange { name, .. } => {
+            about::<ChangeTicket>(state, name)
         }
-        C::OpenChange { name, .. } | C::CloseChange { name, .. } => about::<ChangeTicket>(state, name),
         C::OpenIncident { name, .. } | C::CloseIncident { name } => about::<Incident>(state, name),
         C::Apply { resource } => return written::primary(state, resource.kind(), &resource.name()),
         C::Delete { kind, name } => return written::primary(state, *kind, name),

@@ -1,7 +1,8 @@
 //! The reasons for changes and incidents that the federation opens itself.
 //!
-//! The state stores them as values, in JSON in the same fields as people's texts, so that a release may word them
-//! differently. Up to format 4 it stores the words, so the words here must never change.
+//! The state stores them as values, in JSON in the same fields as people's texts, so that a release
+//! may word them differently. Up to format 4 it stores the words, so the words here must never
+//! change.
 
 use std::fmt;
 
@@ -90,7 +91,8 @@ pub(crate) enum IncidentReason {
         cluster: ClusterName,
         standby: Rows,
     },
-    /// The workload has failed over without the rows that its database may have acknowledged in this time.
+    /// The workload has failed over without the rows that its database may have acknowledged in
+    /// this time.
     RowsLeftBehind {
         cluster: ClusterName,
         since: Millis,
@@ -146,17 +148,25 @@ impl fmt::Display for IncidentReason {
             }
             Self::SiteLost { site } => write!(f, "site {site} was found lost"),
             Self::RowsMissing { cluster, standby } => {
-                write!(f, "the copy at cluster {cluster} is down, and there is no automatic failover: ")?;
+                write!(
+                    f,
+                    "the copy at cluster {cluster} is down, and there is no automatic failover: "
+                )?;
                 match standby {
                     Rows::None => f.write_str("no standby has the database"),
-                    Rows::Until(time) => write!(f, "the standby lacks the rows written since {}", rfc3339(*time)),
+                    Rows::Until(time) => {
+                        write!(f, "the standby lacks the rows written since {}", rfc3339(*time))
+                    }
                     Rows::AllButTheLast => f.write_str("the standby may lack the last rows"),
                     Rows::All => f.write_str("the standby has every row"),
                 }
             }
             Self::RowsLeftBehind { cluster, since, until } => {
                 let (since, until) = (rfc3339(*since), rfc3339(*until));
-                write!(f, "rows written from {since} to {until} may be missing; cluster {cluster} keeps them")
+                write!(
+                    f,
+                    "rows written from {since} to {until} may be missing; cluster {cluster} keeps them"
+                )
             }
             Self::NoCopy { cluster } => write!(f, "no copy may go on at cluster {cluster}"),
         }
@@ -166,7 +176,9 @@ impl fmt::Display for IncidentReason {
 impl State {
     /// Returns a reason as the state stores it.
     pub(crate) fn kept(&self, reason: &(impl Serialize + fmt::Display)) -> String {
-        let value = (self.format() >= REASONS_ARE_VALUES).then(|| serde_json::to_string(reason).ok()).flatten();
+        let value = (self.format() >= REASONS_ARE_VALUES)
+            .then(|| serde_json::to_string(reason).ok())
+            .flatten();
         value.unwrap_or_else(|| reason.to_string())
     }
 }

@@ -46,7 +46,9 @@ pub struct AuditRecord {
 /// Why bytes are not an audit record.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RecordError {
-    #[error("the audit record begins with version {found:?}, and this daemon knows version {VERSION}")]
+    #[error(
+        "the audit record begins with version {found:?}, and this daemon knows version {VERSION}"
+    )]
     Version {
         /// The first byte, if there is one.
         found: Option<u8>,
@@ -86,13 +88,16 @@ impl AuditRecord {
         }
         match postcard::take_from_bytes::<Self>(rest) {
             Ok((record, [])) => Ok(record),
-            Ok((_, rest)) => Err(RecordError::Form { reason: format!("{} bytes follow its end", rest.len()) }),
+            Ok((_, rest)) => {
+                Err(RecordError::Form { reason: format!("{} bytes follow its end", rest.len()) })
+            }
             Err(error) => Err(RecordError::Form { reason: error.to_string() }),
         }
     }
 
-    /// Returns the chain's hash after this record: SHA-256(previous ‖ term ‖ node ‖ index ‖ time ‖ entry ‖ outcome).
-    /// Numbers are eight bytes, big-endian. Entry and outcome begin with a byte for their kind and their length.
+    /// Returns the chain's hash after this record: SHA-256(previous ‖ term ‖ node ‖ index ‖ time ‖
+    /// entry ‖ outcome). Numbers are eight bytes, big-endian. Entry and outcome begin with a byte
+    /// for their kind and their length.
     #[must_use]
     pub fn chain(&self, previous: &Hash) -> Hash {
         let mut hasher = Sha256::new();
@@ -105,18 +110,28 @@ impl AuditRecord {
             RecordedEntry::Blank => part(&mut hasher, 0, &[]),
             RecordedEntry::Membership { membership, basis } => {
                 // Writing plain structures to a growing vector cannot fail.
-                part(&mut hasher, 1, &postcard::to_stdvec(&(membership, basis)).unwrap_or_default());
+                part(
+                    &mut hasher,
+                    1,
+                    &postcard::to_stdvec(&(membership, basis)).unwrap_or_default(),
+                );
             }
             RecordedEntry::Command(bytes) => part(&mut hasher, 2, bytes),
             RecordedEntry::Founding { membership, directive } => {
                 // Writing plain structures to a growing vector cannot fail.
-                part(&mut hasher, 3, &postcard::to_stdvec(&(membership, directive)).unwrap_or_default());
+                part(
+                    &mut hasher,
+                    3,
+                    &postcard::to_stdvec(&(membership, directive)).unwrap_or_default(),
+                );
             }
         }
 
         match &self.outcome {
             None => part(&mut hasher, 0, &[]),
-            Some(outcome) => part(&mut hasher, 1, &postcard::to_stdvec(outcome).unwrap_or_default()),
+            Some(outcome) => {
+                part(&mut hasher, 1, &postcard::to_stdvec(outcome).unwrap_or_default())
+            }
         }
         Hash(hasher.finalize().into())
     }

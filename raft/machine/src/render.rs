@@ -1,5 +1,5 @@
-//! Renders resources as people and programs see them. Secrets are sealed before they reach the state, so nothing needs to
-//! be redacted.
+//! Renders resources as people and programs see them. Secrets are sealed before they reach the
+//! state, so nothing needs to be redacted.
 
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -18,15 +18,22 @@ use crate::object::{Object, Stored, name_of};
 use crate::reason;
 
 impl Object {
-    /// Renders the resource in its declarative form. `status` contains the fields that the federation sets.
+    /// Renders the resource in its declarative form. `status` contains the fields that the
+    /// federation sets.
     #[must_use]
     pub fn render(&self) -> Resource {
         let mut resource = self.plain();
         match self {
             Self::Federation(held) => resource.metadata.name = held.value.name.to_string(),
-            Self::Change(held) => set(&mut resource.spec, "description", json!(reason::of_change(&held.value))),
-            Self::Incident(held) => set(&mut resource.spec, "reason", json!(reason::of_incident(&held.value))),
-            Self::Invitation(held) => set(&mut resource.status, "used", json!(InvitationState::from(&held.value.used))),
+            Self::Change(held) => {
+                set(&mut resource.spec, "description", json!(reason::of_change(&held.value)))
+            }
+            Self::Incident(held) => {
+                set(&mut resource.spec, "reason", json!(reason::of_incident(&held.value)))
+            }
+            Self::Invitation(held) => {
+                set(&mut resource.status, "used", json!(InvitationState::from(&held.value.used)))
+            }
             _ => {}
         }
         resource
@@ -53,7 +60,8 @@ struct InvitationState {
     /// Whether the invitation is open, was revoked, or was used.
     #[schemars(extend("enum" = ["open", "revoked", "used"]))]
     state: &'static str,
-    /// Hash of the request for admission for which the invitation was used. Absent if it was not used.
+    /// Hash of the request for admission for which the invitation was used. Absent if it was not
+    /// used.
     #[serde(skip_serializing_if = "Option::is_none")]
     request: Option<Hash>,
 }
@@ -77,8 +85,11 @@ fn set(object: &mut Value, field: &str, value: Value) {
 pub(crate) fn resource<T: Stored>(held: &Versioned<T>) -> Resource {
     let shape = T::SHAPE;
     let mut spec = fields(&held.value);
-    let mut status: Map<String, Value> =
-        shape.status.iter().filter_map(|field| spec.remove(*field).map(|value| ((*field).to_owned(), value))).collect();
+    let mut status: Map<String, Value> = shape
+        .status
+        .iter()
+        .filter_map(|field| spec.remove(*field).map(|value| ((*field).to_owned(), value)))
+        .collect();
 
     for field in NAMING {
         spec.remove(field);

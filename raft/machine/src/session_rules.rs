@@ -1,4 +1,5 @@
-//! The rules of sessions: each statement is applied once, and its author can ask for the outcome again.
+//! The rules of sessions: each statement is applied once, and its author can ask for the outcome
+//! again.
 
 use verbund_model::phrase::{self};
 use verbund_model::resource::{Invitation, InvitationUse, KeyOwner, Millis};
@@ -8,12 +9,13 @@ use crate::command_context::{CommandContext, Decision, invalid, outcome};
 use crate::limits::{MAX_SESSIONS, MAX_VALIDITY, SESSION_LENGTH, WINDOW};
 use crate::session::{Answer, InvitationAnswer, LastSession, Session};
 
-/// How many answers of ended sessions one entry deletes: more than it can add, but few enough to stay fast.
+/// How many answers of ended sessions one entry deletes: more than it can add, but few enough to
+/// stay fast.
 const SWEEP_LIMIT: usize = 64;
 
 impl CommandContext<'_> {
-    /// Returns the stored answer if the statement was sent before. Otherwise applies it, and stores the answer in the
-    /// author's session.
+    /// Returns the stored answer if the statement was sent before. Otherwise applies it, and stores
+    /// the answer in the author's session.
     pub(crate) fn answer(&mut self) -> Outcome {
         self.sweep();
         let not_after = self.author.statement.not_after;
@@ -35,18 +37,23 @@ impl CommandContext<'_> {
         Err(Refusal::ValidTooLong { not_after, now: self.now, limit: MAX_VALIDITY })
     }
 
-    /// An invitation has no session. Its request is recognised by its bytes, and only an accepted one is stored.
+    /// An invitation has no session. Its request is recognised by its bytes, and only an accepted
+    /// one is stored.
     fn answer_invitation(&mut self) -> Outcome {
         let (key, payload) = (self.author.key, self.author.payload);
         let used = self.state.find::<Invitation>(&key).map(|invitation| invitation.value.used);
         if let Some(InvitationUse::Used { request }) = used {
-            let first = self.state.tables.invitation_answers.get(&key).filter(|_| request == payload);
+            let first =
+                self.state.tables.invitation_answers.get(&key).filter(|_| request == payload);
             let spent = || Refusal::InvitationSpent { reason: phrase::used_for(request.short()) };
             return first.map_or_else(|| Outcome::Refused(spent()), |first| first.outcome.clone());
         }
         let outcome = outcome(self.decide_invitation());
         if matches!(outcome, Outcome::Accepted(_)) {
-            self.state.tables.invitation_answers.put(key, InvitationAnswer { outcome: outcome.clone() });
+            self.state
+                .tables
+                .invitation_answers
+                .put(key, InvitationAnswer { outcome: outcome.clone() });
         }
         outcome
     }
@@ -95,7 +102,8 @@ impl CommandContext<'_> {
     fn check_open_sessions(&self) -> Result<(), Refusal> {
         let key = self.author.key;
         let of_key = self.state.tables.sessions.range((key, 0)..=(key, u64::MAX));
-        let ends: Vec<Millis> = of_key.map(|(_, session)| session.until).filter(|until| self.now < *until).collect();
+        let ends: Vec<Millis> =
+            of_key.map(|(_, session)| session.until).filter(|until| self.now < *until).collect();
         match ends.iter().min() {
             Some(first_end) if ends.len() >= MAX_SESSIONS as usize => {
                 Err(Refusal::TooManySessions { limit: MAX_SESSIONS, first_end: *first_end })
@@ -107,7 +115,8 @@ impl CommandContext<'_> {
     fn answer_in_session(&mut self) -> Outcome {
         let (number, sequence) = (self.author.statement.session, self.author.statement.sequence);
         let found = self.state.tables.sessions.get(&(self.author.key, number));
-        let Some(session) = found.filter(|session| self.now <= forgotten_at(session)).cloned() else {
+        let Some(session) = found.filter(|session| self.now <= forgotten_at(session)).cloned()
+        else {
             return Outcome::Refused(Refusal::NoSession { session: number });
         };
 
@@ -129,8 +138,8 @@ impl CommandContext<'_> {
             return Outcome::Refused(Refusal::NoSession { session: number });
         }
 
-        // A refusal is stored, too: what was refused as valid for too long must not be applied when it is sent again
-        // later.
+        // A refusal is stored, too: what was refused as valid for too long must not be applied when
+        // it is sent again later.
         let outcome = outcome(self.check_validity().and_then(|()| self.decide()));
         self.remember(session, &outcome);
         outcome
@@ -138,7 +147,8 @@ impl CommandContext<'_> {
 
     fn remember(&mut self, mut session: Session, outcome: &Outcome) {
         let sequence = self.author.statement.sequence;
-        let answer = Answer { payload: self.author.payload, outcome: self.state.to_keep(outcome).into() };
+        let answer =
+            Answer { payload: self.author.payload, outcome: self.state.to_keep(outcome).into() };
         self.state.tables.answers.put((session.id, sequence), answer);
         if sequence <= session.highest {
             return;
@@ -151,7 +161,8 @@ impl CommandContext<'_> {
         self.state.tables.sessions.put((self.author.key, self.author.statement.session), session);
     }
 
-    /// Deletes up to `limit` answers of a session, up to the sequence number `last`. Returns true if there were fewer.
+    /// Deletes up to `limit` answers of a session, up to the sequence number `last`. Returns true
+    /// if there were fewer.
     fn forget(&mut self, session: u64, last: u64, limit: usize) -> bool {
         let range = self.state.tables.answers.range((session, 0)..=(session, last));
         let places: Vec<(u64, u64)> = range.take(limit).map(|(place, _)| *place).collect();
@@ -161,9 +172,12 @@ impl CommandContext<'_> {
         places.len() < limit
     }
 
-    /// Deletes the session that ended first, a few answers at a time, once none of its statements can be repeated.
+    /// Deletes the session that ended first, a few answers at a time, once none of its statements
+    /// can be repeated.
     fn sweep(&mut self) {
-        let Some(((until, id), place)) = self.state.index.session_ends.get_min().copied() else { return };
+        let Some(((until, id), place)) = self.state.index.session_ends.get_min().copied() else {
+            return;
+        };
         if self.now <= until.saturating_add(MAX_VALIDITY) {
             return;
         }

@@ -1,5 +1,5 @@
-//! Writes the state as records, and restores it from them. Each record can be written and read on its own, so
-//! neither side needs a second copy of the state in memory.
+//! Writes the state as records, and restores it from them. Each record can be written and read on
+//! its own, so neither side needs a second copy of the state in memory.
 //!
 //! ```text
 //! 0x00 version header       where the log stood, and the genesis bytes
@@ -63,7 +63,9 @@ pub enum RestoreError {
     },
     #[error("the snapshot ends after {records} records, without its trailer: fetch it again")]
     Cut { records: u64 },
-    #[error("the snapshot is damaged: its {what} is {found}, but its trailer says {wanted}: fetch it again")]
+    #[error(
+        "the snapshot is damaged: its {what} is {found}, but its trailer says {wanted}: fetch it again"
+    )]
     Damaged {
         /// The name of the compared value.
         what: &'static str,
@@ -81,12 +83,19 @@ impl State {
         })
     }
 
-    /// Returns the records that differ from those of `before`, or all if it is `None`. In a store that keeps records by
-    /// name, they turn the old state into this one. The first is the header, the last is the trailer.
-    pub fn changed_records<'a>(&'a self, before: Option<&'a Self>) -> impl Iterator<Item = Change> + use<'a> {
+    /// Returns the records that differ from those of `before`, or all if it is `None`. In a store
+    /// that keeps records by name, they turn the old state into this one. The first is the header,
+    /// the last is the trailer.
+    pub fn changed_records<'a>(
+        &'a self,
+        before: Option<&'a Self>,
+    ) -> impl Iterator<Item = Change> + use<'a> {
         let header = self.header_record();
-        let trailer =
-            Trailer { entries: self.tables.len() as u64, state: self.tables.sum().to_hash(), header: sha256(&header) };
+        let trailer = Trailer {
+            entries: self.tables.len() as u64,
+            state: self.tables.sum().to_hash(),
+            header: sha256(&header),
+        };
         // Writing plain structures to a growing vector cannot fail.
         let trailer = postcard::to_extend(&trailer, Vec::new()).unwrap_or_default();
         let named = |tag, rest| std::iter::once((vec![tag], Some(rest)));
@@ -148,11 +157,12 @@ impl Restore {
         Ok(())
     }
 
-    /// Returns the state if the records were a complete, undamaged snapshot. Only signed heads prove that it is the
-    /// *federation's* state.
+    /// Returns the state if the records were a complete, undamaged snapshot. Only signed heads
+    /// prove that it is the *federation's* state.
     pub fn finish(self) -> Result<State, RestoreError> {
         let cut = RestoreError::Cut { records: self.records };
-        let (Some((progress, genesis, header)), Some((entries, state, wanted_header))) = (self.header, self.trailer)
+        let (Some((progress, genesis, header)), Some((entries, state, wanted_header))) =
+            (self.header, self.trailer)
         else {
             return Err(cut);
         };
@@ -166,7 +176,10 @@ impl Restore {
 
         let switched_on = self.tables.single.get(&()).map_or(0, |single| single.format);
         if switched_on > crate::format::FORMAT {
-            return Err(RestoreError::SwitchedOn { found: switched_on, known: crate::format::FORMAT });
+            return Err(RestoreError::SwitchedOn {
+                found: switched_on,
+                known: crate::format::FORMAT,
+            });
         }
 
         let index = self.tables.index();
@@ -176,7 +189,11 @@ impl Restore {
     }
 }
 
-fn same<T: PartialEq + ToString>(what: &'static str, found: &T, wanted: &T) -> Result<(), RestoreError> {
+fn same<T: PartialEq + ToString>(
+    what: &'static str,
+    found: &T,
+    wanted: &T,
+) -> Result<(), RestoreError> {
     if found == wanted {
         return Ok(());
     }
@@ -187,7 +204,9 @@ fn read_header(record: &[u8]) -> Result<(Progress, Arc<[u8]>, Hash), RestoreErro
     match record.get(1) {
         Some(&FORMAT) => {}
         Some(&found) => return Err(RestoreError::Format { found }),
-        None => return Err(RestoreError::Record { record: 0, reason: "it has no format".to_owned() }),
+        None => {
+            return Err(RestoreError::Record { record: 0, reason: "it has no format".to_owned() });
+        }
     }
     let header: Header = read(0, &record[2..])?;
     let genesis = Genesis::from_bytes(&header.genesis);
@@ -198,7 +217,10 @@ fn read_header(record: &[u8]) -> Result<(Progress, Arc<[u8]>, Hash), RestoreErro
 fn read<'de, T: Deserialize<'de>>(record: u64, bytes: &'de [u8]) -> Result<T, RestoreError> {
     match postcard::take_from_bytes::<T>(bytes) {
         Ok((value, [])) => Ok(value),
-        Ok((_, rest)) => Err(RestoreError::Record { record, reason: format!("{} bytes follow its end", rest.len()) }),
+        Ok((_, rest)) => Err(RestoreError::Record {
+            record,
+            reason: format!("{} bytes follow its end", rest.len()),
+        }),
         Err(error) => Err(RestoreError::Record { record, reason: error.to_string() }),
     }
 }

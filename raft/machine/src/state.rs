@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use verbund_identity::Head;
-use verbund_model::resource::{Federation, Millis, Node, NodeStanding, Site, TimingsInForce, Versioned};
+use verbund_model::resource::{
+    Federation, Millis, Node, NodeStanding, Site, TimingsInForce, Versioned,
+};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Hash, KeyId, NodeId};
 
@@ -14,8 +16,8 @@ use crate::object::{self, Held, Object, Stored};
 use crate::session::SessionInfo;
 use crate::tables::Tables;
 
-/// The whole replicated state at one index. A clone is O(1) and shares all data, so readers can keep one as long as
-/// they like without blocking anybody.
+/// The whole replicated state at one index. A clone is O(1) and shares all data, so readers can
+/// keep one as long as they like without blocking anybody.
 #[derive(Clone, Debug)]
 pub struct State {
     pub(crate) genesis: Arc<[u8]>,
@@ -24,7 +26,8 @@ pub struct State {
     pub(crate) index: Index,
 }
 
-/// The position up to which the log was applied. The audit log's hash chain covers it, but the state's hash does not.
+/// The position up to which the log was applied. The audit log's hash chain covers it, but the
+/// state's hash does not.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub(crate) struct Progress {
     pub(crate) applied: LogId,
@@ -83,23 +86,29 @@ impl State {
     /// Returns the position and hashes of this replica, which nodes sign and compare.
     #[must_use]
     pub fn head(&self) -> Head {
-        Head { index: self.progress.applied.index, chain: self.progress.chain, state: self.tables.sum().to_hash() }
+        Head {
+            index: self.progress.applied.index,
+            chain: self.progress.chain,
+            state: self.tables.sum().to_hash(),
+        }
     }
 
-    /// Computes the state's hash from every entry again. If it differs from `head().state`, memory is damaged.
+    /// Computes the state's hash from every entry again. If it differs from `head().state`, memory
+    /// is damaged.
     #[must_use]
     pub fn recompute_hash(&self) -> Hash {
         self.tables.recompute().to_hash()
     }
 
-    /// Returns the last entry applied. At genesis this is all zero, which is also a valid position for the log's first
-    /// entry: see [`State::entries`].
+    /// Returns the last entry applied. At genesis this is all zero, which is also a valid position
+    /// for the log's first entry: see [`State::entries`].
     #[must_use]
     pub const fn applied(&self) -> LogId {
         self.progress.applied
     }
 
-    /// Returns how many entries were applied since genesis. 0 means none, whatever [`State::applied`] returns.
+    /// Returns how many entries were applied since genesis. 0 means none, whatever
+    /// [`State::applied`] returns.
     #[must_use]
     pub const fn entries(&self) -> u64 {
         self.progress.entries
@@ -111,16 +120,16 @@ impl State {
         self.progress.time
     }
 
-    /// Returns the last membership applied, which has no voters before the first one, and its id: the position of the
-    /// last entry that changed a set of voters.
+    /// Returns the last membership applied, which has no voters before the first one, and its id:
+    /// the position of the last entry that changed a set of voters.
     #[must_use]
     pub fn membership(&self) -> (&Membership, LogId) {
         let single = self.single();
         (&single.membership, single.membership_id)
     }
 
-    /// Returns the voters that `voter_plan` chose when `basis` had been applied. Returns `None` if `basis` is not
-    /// applied yet, or is older than the last 64 changes of the plan.
+    /// Returns the voters that `voter_plan` chose when `basis` had been applied. Returns `None` if
+    /// `basis` is not applied yet, or is older than the last 64 changes of the plan.
     #[must_use]
     pub fn voter_target(&self, basis: u64) -> Option<&BTreeSet<NodeId>> {
         if basis > self.progress.applied.index {
@@ -129,7 +138,8 @@ impl State {
         self.tables.targets.range(..=basis).next_back().map(|(_, target)| &target.0)
     }
 
-    /// Returns what a key's author needs to know about its sessions. Returns `None` if it never opened one.
+    /// Returns what a key's author needs to know about its sessions. Returns `None` if it never
+    /// opened one.
     #[must_use]
     pub fn last_session(&self, key: &KeyId) -> Option<SessionInfo> {
         let last = self.tables.last_sessions.get(key)?;
@@ -137,7 +147,8 @@ impl State {
         Some(SessionInfo { number: last.number, until: last.until, highest })
     }
 
-    /// Returns a resource in its declarative form. The federation has its own name as the resource's name.
+    /// Returns a resource in its declarative form. The federation has its own name as the
+    /// resource's name.
     #[must_use]
     pub fn get(&self, kind: Kind, name: &str) -> Option<Resource> {
         self.object(kind, name).map(|object| object.render())
@@ -149,8 +160,9 @@ impl State {
         object::one(&self.tables, kind, name)
     }
 
-    /// Returns up to `limit` resources of a kind in the order of their keys, starting after the one named `after`,
-    /// which may no longer exist. Returns none if `after` is not a valid name of that kind.
+    /// Returns up to `limit` resources of a kind in the order of their keys, starting after the one
+    /// named `after`, which may no longer exist. Returns none if `after` is not a valid name of
+    /// that kind.
     #[must_use]
     pub fn list(&self, kind: Kind, after: Option<&str>, limit: usize) -> Vec<Resource> {
         self.objects(kind, after, limit).iter().map(Object::render).collect()
@@ -174,7 +186,8 @@ impl State {
 
     fn with_site<'a>(&'a self, node: &'a Held<Node>) -> Option<(&'a Held<Node>, &'a Held<Site>)> {
         let site = self.site(&node.value.site)?;
-        let takes_part = node.value.standing == NodeStanding::Active && site.value.standing.is_member();
+        let takes_part =
+            node.value.standing == NodeStanding::Active && site.value.standing.is_member();
         takes_part.then_some((node, site))
     }
 

@@ -1,10 +1,13 @@
-//! Voters' statements about leases and sites (lease.md 7): which ones count now, and whether they are enough.
+//! Voters' statements about leases and sites (lease.md 7): which ones count now, and whether they
+//! are enough.
 
 use std::collections::BTreeSet;
 
 use verbund_identity::{SignatureVerifier, is_fixed_form};
 use verbund_lease::{CountError, Demand, Statement, Strictness, Voters, count};
-use verbund_model::resource::{MembershipId, Node, NodeStanding, RegisteredKey, SignedFinding, VoterFinding};
+use verbund_model::resource::{
+    MembershipId, Node, NodeStanding, RegisteredKey, SignedFinding, VoterFinding,
+};
 use verbund_model::{NodeId, Refusal};
 
 use crate::log::LogId;
@@ -12,19 +15,32 @@ use crate::object::label;
 use crate::state::State;
 
 impl State {
-    /// Returns the statements that count now, one for each voter under the membership in force. Returns `None` if they
-    /// are too few for a verdict. Does not check signatures: see [`State::check_statement`].
+    /// Returns the statements that count now, one for each voter under the membership in force.
+    /// Returns `None` if they are too few for a verdict. Does not check signatures: see
+    /// [`State::check_statement`].
     #[must_use]
-    pub fn counted(&self, finding: &VoterFinding, statements: &[SignedFinding]) -> Option<Vec<SignedFinding>> {
+    pub fn counted(
+        &self,
+        finding: &VoterFinding,
+        statements: &[SignedFinding],
+    ) -> Option<Vec<SignedFinding>> {
         let (membership, in_force) = self.membership();
-        let (in_force, voters, mut seen) = (membership_id(in_force), membership.voters(), BTreeSet::new());
-        let counts = |signed: &&SignedFinding| signed.membership == in_force && voters.contains(&signed.node);
-        let fitting: Vec<SignedFinding> =
-            statements.iter().filter(counts).filter(|signed| seen.insert(signed.node)).cloned().collect();
+        let (in_force, voters, mut seen) =
+            (membership_id(in_force), membership.voters(), BTreeSet::new());
+        let counts = |signed: &&SignedFinding| {
+            signed.membership == in_force && voters.contains(&signed.node)
+        };
+        let fitting: Vec<SignedFinding> = statements
+            .iter()
+            .filter(counts)
+            .filter(|signed| seen.insert(signed.node))
+            .cloned()
+            .collect();
         self.check_count(finding, &fitting).is_ok().then_some(fitting)
     }
 
-    /// Fails unless the node that the statement names signed it with its registered key, and may still make statements.
+    /// Fails unless the node that the statement names signed it with its registered key, and may
+    /// still make statements.
     pub fn check_statement(
         &self,
         finding: &VoterFinding,
@@ -39,13 +55,25 @@ impl State {
     }
 
     /// Fails unless all of the statements count and are enough.
-    pub(crate) fn check_count(&self, finding: &VoterFinding, statements: &[SignedFinding]) -> Result<(), CountError> {
+    pub(crate) fn check_count(
+        &self,
+        finding: &VoterFinding,
+        statements: &[SignedFinding],
+    ) -> Result<(), CountError> {
         let strict = self.timings().value.timings.one_liar;
-        self.count_with(finding, statements, if strict { Strictness::OneLiar } else { Strictness::Majority })
+        self.count_with(
+            finding,
+            statements,
+            if strict { Strictness::OneLiar } else { Strictness::Majority },
+        )
     }
 
     /// Returns true if the statements are enough when no voter is assumed to lie.
-    pub(crate) fn has_majority(&self, finding: &VoterFinding, statements: &[SignedFinding]) -> bool {
+    pub(crate) fn has_majority(
+        &self,
+        finding: &VoterFinding,
+        statements: &[SignedFinding],
+    ) -> bool {
         self.count_with(finding, statements, Strictness::Majority).is_ok()
     }
 
@@ -68,7 +96,8 @@ impl State {
             strictness,
         };
 
-        let stated: Vec<Statement> = statements.iter().map(|signed| self.stated(finding, signed)).collect();
+        let stated: Vec<Statement> =
+            statements.iter().map(|signed| self.stated(finding, signed)).collect();
         count(&stated, &demand)
     }
 

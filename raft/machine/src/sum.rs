@@ -1,11 +1,12 @@
-//! The state's hash: a sum that is updated with each changed entry, so that no change costs a walk over the whole
-//! state.
+//! The state's hash: a sum that is updated with each changed entry, so that no change costs a walk
+//! over the whole state.
 
 use sha2::{Digest as _, Sha256};
 use verbund_model::Hash;
 
-/// A 256-bit wrapping sum of SHA-256 digests, in four little-endian limbs. It detects divergence, not attacks: an
-/// attacker who can choose entries freely could construct two states with the same sum.
+/// A 256-bit wrapping sum of SHA-256 digests, in four little-endian limbs. It detects divergence,
+/// not attacks: an attacker who can choose entries freely could construct two states with the same
+/// sum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
 pub(crate) struct Sum([u64; 4]);
 

@@ -10,8 +10,8 @@ use serde::de::DeserializeOwned;
 
 use crate::sum::Sum;
 
-/// A row of a table. Tag, key and value form an entry's bytes: in the stored state, in snapshots and in the state's
-/// hash.
+/// A row of a table. Tag, key and value form an entry's bytes: in the stored state, in snapshots
+/// and in the state's hash.
 pub(crate) trait Row: Clone + PartialEq + Debug + Serialize + DeserializeOwned {
     /// Identifies the table. It is never reused for another one.
     const TAG: u8;
@@ -35,12 +35,13 @@ impl<R: Row> Default for Table<R> {
 pub(crate) fn row_bytes<R: Row>(key: &R::Key, row: &R) -> Vec<u8> {
     let mut out = Vec::with_capacity(256);
     out.push(R::TAG);
-    // Serialising a row never fails, and a vector grows. An empty result would show as a different hash on every
-    // replica.
+    // Serialising a row never fails, and a vector grows. An empty result would show as a different
+    // hash on every replica.
     postcard::to_extend(&(key, row), out).unwrap_or_default()
 }
 
-/// A change of one entry: the bytes that name it (tag and key), and those of its value, or `None` if it was deleted.
+/// A change of one entry: the bytes that name it (tag and key), and those of its value, or `None`
+/// if it was deleted.
 pub type Change = (Vec<u8>, Option<Vec<u8>>);
 
 fn change<R: Row>(key: &R::Key, row: Option<&R>) -> Change {
@@ -83,13 +84,19 @@ impl<R: Row> Table<R> {
         self.rows.iter()
     }
 
-    pub(crate) fn range(&self, range: impl RangeBounds<R::Key>) -> impl DoubleEndedIterator<Item = (&R::Key, &R)> {
+    pub(crate) fn range(
+        &self,
+        range: impl RangeBounds<R::Key>,
+    ) -> impl DoubleEndedIterator<Item = (&R::Key, &R)> {
         self.rows.range::<_, R::Key>(range)
     }
 
-    /// Returns the rows in which this table differs from `before`, as old and new. The cost depends on the difference
-    /// if one table was derived from the other.
-    pub(crate) fn differences<'a>(&'a self, before: &'a Self) -> impl Iterator<Item = (Option<&'a R>, Option<&'a R>)> {
+    /// Returns the rows in which this table differs from `before`, as old and new. The cost depends
+    /// on the difference if one table was derived from the other.
+    pub(crate) fn differences<'a>(
+        &'a self,
+        before: &'a Self,
+    ) -> impl Iterator<Item = (Option<&'a R>, Option<&'a R>)> {
         before.rows.diff(&self.rows).map(|item| match item {
             DiffItem::Add(_, new) => (None, Some(new)),
             DiffItem::Update { old: (_, old), new: (_, new) } => (Some(old), Some(new)),
@@ -97,13 +104,19 @@ impl<R: Row> Table<R> {
         })
     }
 
-    /// Returns the changes that turn `before`, or an empty table, into this one. The cost depends on the difference if
-    /// one table was derived from the other.
-    pub(crate) fn changes<'a>(&'a self, before: Option<&'a Self>) -> impl Iterator<Item = Change> + use<'a, R> {
-        let all = before.is_none().then(|| self.rows.iter().map(|(key, row)| change(key, Some(row))));
+    /// Returns the changes that turn `before`, or an empty table, into this one. The cost depends
+    /// on the difference if one table was derived from the other.
+    pub(crate) fn changes<'a>(
+        &'a self,
+        before: Option<&'a Self>,
+    ) -> impl Iterator<Item = Change> + use<'a, R> {
+        let all =
+            before.is_none().then(|| self.rows.iter().map(|(key, row)| change(key, Some(row))));
         let changed = before.map(|before| {
             before.rows.diff(&self.rows).map(|item| match item {
-                DiffItem::Add(key, row) | DiffItem::Update { new: (key, row), .. } => change(key, Some(row)),
+                DiffItem::Add(key, row) | DiffItem::Update { new: (key, row), .. } => {
+                    change(key, Some(row))
+                }
                 DiffItem::Remove(key, _) => change::<R>(key, None),
             })
         });

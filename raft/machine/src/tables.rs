@@ -61,7 +61,8 @@ impl Row for Single {
     type Key = ();
 }
 
-/// The last epoch of a deleted workload. A new workload with the same name continues from there (I6).
+/// The last epoch of a deleted workload. A new workload with the same name continues from there
+/// (I6).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct LastEpoch(pub(crate) u64);
 
@@ -70,7 +71,8 @@ impl Row for LastEpoch {
     type Key = WorkloadName;
 }
 
-/// The organisation of a deleted workload. It may still list and delete the data that the workload left.
+/// The organisation of a deleted workload. It may still list and delete the data that the workload
+/// left.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct LastOwner(pub(crate) OrgName);
 
@@ -79,7 +81,8 @@ impl Row for LastOwner {
     type Key = WorkloadName;
 }
 
-/// The end of a time without a quorum, by its start. The row exists until all statements have counted that time.
+/// The end of a time without a quorum, by its start. The row exists until all statements have
+/// counted that time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct GapEnd(pub(crate) Millis);
 
@@ -152,7 +155,8 @@ macro_rules! all_tables {
 
             /// Returns the changes that turn `before`, or empty tables, into these.
             pub(crate) fn changes<'a>(&'a self, before: Option<&'a Self>) -> impl Iterator<Item = Change> + use<'a> {
-                // A chain of all tables would be a type that is nested more deeply than the compiler allows.
+                // A chain of all tables would be a type that is nested more deeply than the
+                // compiler allows.
                 let tables: Vec<Box<dyn Iterator<Item = Change> + Send + 'a>> =
                     vec![$(Box::new(self.$field.changes(before.map(|before| &before.$field)))),*];
                 tables.into_iter().flatten()
@@ -188,7 +192,8 @@ verbund_model::kinds!(tables! {
 });
 
 fn put_back<R: Row>(table: &mut Table<R>, bytes: &[u8]) -> Result<(), String> {
-    let ((key, row), rest) = postcard::take_from_bytes::<(R::Key, R)>(bytes).map_err(|e| e.to_string())?;
+    let ((key, row), rest) =
+        postcard::take_from_bytes::<(R::Key, R)>(bytes).map_err(|e| e.to_string())?;
     if !rest.is_empty() {
         return Err(format!("{} bytes follow its end", rest.len()));
     }

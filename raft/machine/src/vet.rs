@@ -1,9 +1,9 @@
 //! The changes of the Raft group's members that a follower accepts into its log.
 //!
-//! The answer depends only on the current membership, the proposed one and the state at `basis`. So all nodes that have
-//! applied `basis` give the same answer, however much further they are. For this, a leader waits until it has applied
-//! the membership that it changes: a basis from before the last change of voters is refused, because it could bring
-//! back a removed voter.
+//! The answer depends only on the current membership, the proposed one and the state at `basis`. So
+//! all nodes that have applied `basis` give the same answer, however much further they are. For
+//! this, a leader waits until it has applied the membership that it changes: a basis from before
+//! the last change of voters is refused, because it could bring back a removed voter.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -33,7 +33,9 @@ impl fmt::Display for Voters {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum VetError {
     /// This replica cannot decide yet.
-    #[error("the membership names basis {basis}, but only {applied} is applied here: hold it until then")]
+    #[error(
+        "the membership names basis {basis}, but only {applied} is applied here: hold it until then"
+    )]
     BasisAhead { basis: u64, applied: u64 },
     /// The plan of that time is no longer known, or voters have changed since.
     #[error("the membership names basis {basis}, but wanted is {oldest} or later")]
@@ -56,14 +58,19 @@ pub enum VetError {
 }
 
 impl State {
-    /// Checks whether `proposed` may follow `current`, the membership in effect at that position of the log, if the
-    /// leader derived it from the state at `basis`. Allowed are:
+    /// Checks whether `proposed` may follow `current`, the membership in effect at that position of
+    /// the log, if the leader derived it from the state at `basis`. Allowed are:
     ///
     /// - the genesis node alone, as the first membership
     /// - the same voters with other learners
     /// - the joint step from the current voters to those planned at `basis`
     /// - the end of a joint step
-    pub fn vet_membership(&self, current: &Membership, proposed: &Membership, basis: u64) -> Result<(), VetError> {
+    pub fn vet_membership(
+        &self,
+        current: &Membership,
+        proposed: &Membership,
+        basis: u64,
+    ) -> Result<(), VetError> {
         if current.configs.is_empty() {
             return self.vet_first(proposed);
         }
@@ -84,7 +91,12 @@ impl State {
         Err(VetError::First { found: Voters(proposed.configs.clone()), wanted: Voters(wanted) })
     }
 
-    fn vet_voters(&self, current: &Membership, proposed: &Membership, basis: u64) -> Result<(), VetError> {
+    fn vet_voters(
+        &self,
+        current: &Membership,
+        proposed: &Membership,
+        basis: u64,
+    ) -> Result<(), VetError> {
         if proposed.configs == current.configs {
             return Ok(());
         }
@@ -97,7 +109,8 @@ impl State {
         let oldest = self.oldest_basis();
         let target = self.voter_target(basis).filter(|_| basis >= oldest);
         let target = target.ok_or(VetError::BasisTooOld { basis, oldest })?;
-        // A change in progress may also be redirected: back to the old voters, or on to those of a newer plan.
+        // A change in progress may also be redirected: back to the old voters, or on to those of a
+        // newer plan.
         let (Some(from), Some(going_to)) = (current.configs.first(), current.configs.last()) else {
             return Ok(()); // never: `current` has voters, or the first rule applied
         };
@@ -124,7 +137,12 @@ impl State {
         self.membership().1.index.max(first_known)
     }
 
-    fn vet_learners(&self, current: &Membership, proposed: &Membership, basis: u64) -> Result<(), VetError> {
+    fn vet_learners(
+        &self,
+        current: &Membership,
+        proposed: &Membership,
+        basis: u64,
+    ) -> Result<(), VetError> {
         let voters = proposed.voters();
         for &node in &proposed.learners {
             if voters.contains(&node) {

@@ -57,8 +57,8 @@ struct Candidate {
     suspended: bool,
 }
 
-/// Plans the largest odd number of voters up to [`MAX_VOTERS`], with one for each organisation. Nodes are chosen in
-/// this order:
+/// Plans the largest odd number of voters up to [`MAX_VOTERS`], with one for each organisation.
+/// Nodes are chosen in this order:
 ///
 /// 1. those whose site was not found lost
 /// 2. those that are not suspended
@@ -66,8 +66,8 @@ struct Candidate {
 /// 4. those in Länder with fewer voters
 /// 5. those with the lower id
 ///
-/// So a lost or suspended voter is replaced as soon as another candidate is available. If voters can be in two Länder,
-/// they are, even if a current voter has to go for it.
+/// So a lost or suspended voter is replaced as soon as another candidate is available. If voters
+/// can be in two Länder, they are, even if a current voter has to go for it.
 #[must_use]
 pub fn voter_plan(state: &State) -> VoterPlan {
     let candidates = candidates(state);
@@ -77,7 +77,10 @@ pub fn voter_plan(state: &State) -> VoterPlan {
     let size = if size.is_multiple_of(2) { size.saturating_sub(1) } else { size };
     let mut chosen = choose(&candidates, size);
     spread(&candidates, &mut chosen);
-    VoterPlan { warnings: warnings(possible, &chosen), voters: chosen.iter().map(|c| c.node).collect() }
+    VoterPlan {
+        warnings: warnings(possible, &chosen),
+        voters: chosen.iter().map(|c| c.node).collect(),
+    }
 }
 
 fn candidates(state: &State) -> Vec<Candidate> {
@@ -85,20 +88,25 @@ fn candidates(state: &State) -> Vec<Candidate> {
     let voting = state.membership().0.configs.last();
     let settled = !is_verdict_pending(state);
 
-    let candidate = |(node, site): (&crate::Held<verbund_model::resource::Node>, &crate::Held<_>)| {
-        let site: &Site = &site.value;
-        Candidate {
-            node: node.value.id,
-            organisation: site.organisation.clone(),
-            land: site.land,
-            votes_now: voting.is_some_and(|voters| voters.contains(&node.value.id)),
-            lost: settled && state.is_lost(&site.name),
-            suspended: settled && state.format() >= SUSPENDED_LOSE_VOTES && is_suspended(state, site),
-        }
-    };
+    let candidate =
+        |(node, site): (&crate::Held<verbund_model::resource::Node>, &crate::Held<_>)| {
+            let site: &Site = &site.value;
+            Candidate {
+                node: node.value.id,
+                organisation: site.organisation.clone(),
+                land: site.land,
+                votes_now: voting.is_some_and(|voters| voters.contains(&node.value.id)),
+                lost: settled && state.is_lost(&site.name),
+                suspended: settled
+                    && state.format() >= SUSPENDED_LOSE_VOTES
+                    && is_suspended(state, site),
+            }
+        };
 
     // A leaving site gives up its vote early, as long as another one can take it.
-    let stays = |site: &crate::Held<verbund_model::resource::Site>| site.value.standing != Standing::Leaving;
+    let stays = |site: &crate::Held<verbund_model::resource::Site>| {
+        site.value.standing != Standing::Leaving
+    };
     let any_stays = state.active_nodes().any(|(_, site)| stays(site));
     state.active_nodes().filter(|(_, site)| !any_stays || stays(site)).map(candidate).collect()
 }
@@ -109,13 +117,19 @@ fn is_suspended(state: &State, site: &Site) -> bool {
     [Some(site.standing), organisation].contains(&Some(Standing::Suspended))
 }
 
-/// Returns true if a verdict is pending: some of its workloads are not planned yet, or the current voters have yet to
-/// end a lease of a lost or excluded site. A change of voters would restart their wait (lease.md 14).
+/// Returns true if a verdict is pending: some of its workloads are not planned yet, or the current
+/// voters have yet to end a lease of a lost or excluded site. A change of voters would restart
+/// their wait (lease.md 14).
 fn is_verdict_pending(state: &State) -> bool {
     let open = |cluster| state.lease(&cluster).is_some_and(|lease| lease.value.open);
-    let mut lost = state.presences().filter(|presence| presence.value.lost).map(|presence| &presence.value.site);
-    let mut excluded =
-        state.sites().filter(|site| site.value.standing == Standing::Excluded).map(|site| &site.value.name);
+    let mut lost = state
+        .presences()
+        .filter(|presence| presence.value.lost)
+        .map(|presence| &presence.value.site);
+    let mut excluded = state
+        .sites()
+        .filter(|site| site.value.standing == Standing::Excluded)
+        .map(|site| &site.value.name);
     let mut is_open = |site| state.clusters_of(site).any(open);
     state.pending_verdicts().next().is_some() || lost.any(&mut is_open) || excluded.any(is_open)
 }
@@ -124,9 +138,12 @@ fn choose(candidates: &[Candidate], size: usize) -> Vec<&Candidate> {
     let mut chosen: Vec<&Candidate> = Vec::with_capacity(size);
     let mut lands: BTreeMap<Land, usize> = BTreeMap::new();
     while chosen.len() < size {
-        let free = candidates.iter().filter(|c| chosen.iter().all(|other| other.organisation != c.organisation));
-        let best =
-            free.min_by_key(|c| (c.lost, c.suspended, !c.votes_now, lands.get(&c.land).copied().unwrap_or(0), c.node));
+        let free = candidates
+            .iter()
+            .filter(|c| chosen.iter().all(|other| other.organisation != c.organisation));
+        let best = free.min_by_key(|c| {
+            (c.lost, c.suspended, !c.votes_now, lands.get(&c.land).copied().unwrap_or(0), c.node)
+        });
         let Some(best) = best else { break };
         *lands.entry(best.land).or_default() += 1;
         chosen.push(best);
@@ -134,14 +151,15 @@ fn choose(candidates: &[Candidate], size: usize) -> Vec<&Candidate> {
     chosen
 }
 
-/// If all chosen nodes are in one Land, gives one place to a candidate in another: the one with the lowest id. It
-/// replaces the voter of its own organisation, or else the one with the highest id.
+/// If all chosen nodes are in one Land, gives one place to a candidate in another: the one with the
+/// lowest id. It replaces the voter of its own organisation, or else the one with the highest id.
 fn spread<'a>(candidates: &'a [Candidate], chosen: &mut [&'a Candidate]) {
     let Some(land) = single_land(chosen).filter(|_| chosen.len() > 1) else { return };
     let elsewhere = candidates.iter().filter(|c| c.land != land && !c.lost && !c.suspended);
     let Some(other) = elsewhere.min_by_key(|c| c.node) else { return };
     let own = chosen.iter().position(|c| c.organisation == other.organisation);
-    let highest = chosen.iter().enumerate().max_by_key(|(_, c)| c.node).map(|(position, _)| position);
+    let highest =
+        chosen.iter().enumerate().max_by_key(|(_, c)| c.node).map(|(position, _)| position);
     if let Some(place) = own.or(highest).and_then(|position| chosen.get_mut(position)) {
         *place = other;
     }

@@ -1,5 +1,5 @@
-//! Resources that people write as a whole: the rules that all kinds share. The rules of a single kind are in its
-//! implementation of [`Written`].
+//! Resources that people write as a whole: the rules that all kinds share. The rules of a single
+//! kind are in its implementation of [`Written`].
 
 use verbund_model::id::ResourceKey as _;
 use verbund_model::phrase::{self, Phrase};
@@ -33,7 +33,8 @@ pub(crate) trait Written: Stored {
         Ok(())
     }
 
-    /// Applies the other changes that follow. `None` stands for a resource that does not exist yet, or was deleted.
+    /// Applies the other changes that follow. `None` stands for a resource that does not exist yet,
+    /// or was deleted.
     fn follow(_before: Option<&Self>, _after: Option<&Self>, _context: &mut CommandContext<'_>) {}
 }
 
@@ -46,7 +47,8 @@ macro_rules! written {
             }
         }
 
-        /// Returns who may delete the resource with this name. Any member may learn that it does not exist.
+        /// Returns who may delete the resource with this name. Any member may learn that it does
+        /// not exist.
         pub(crate) fn deleter<'a>(state: &'a State, kind: Kind, name: &str) -> Needed<'a> {
             match kind {
                 $(Kind::$kind => named::<$value>(state, name).map_or(Needed::Member, |found| found.value.deleter(state)),)*
@@ -79,7 +81,10 @@ macro_rules! written {
 
 verbund_model::written_kinds!(written! {});
 
-fn named<'a, T: Stored>(state: &'a State, name: &str) -> Option<&'a verbund_model::resource::Versioned<T>> {
+fn named<'a, T: Stored>(
+    state: &'a State,
+    name: &str,
+) -> Option<&'a verbund_model::resource::Versioned<T>> {
     T::Key::parse(name).and_then(|key| state.find::<T>(&key))
 }
 
@@ -90,9 +95,15 @@ impl CommandContext<'_> {
             return Ok(Accepted::Unchanged { version: old.version });
         }
 
-        // The right to write the old content was checked before. The new content needs it, too, so that nobody writes
-        // on behalf of others.
-        authority::may(self.state, value.writer(self.state), &self.author.key, &self.author.owner, self.now)?;
+        // The right to write the old content was checked before. The new content needs it, too, so
+        // that nobody writes on behalf of others.
+        authority::may(
+            self.state,
+            value.writer(self.state),
+            &self.author.key,
+            &self.author.owner,
+            self.now,
+        )?;
         let old = old.map(|old| old.value);
         value.check(old.as_ref(), self)?;
         if old.is_none() {

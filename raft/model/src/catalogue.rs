@@ -1,4 +1,5 @@
-//! The service catalogue (Servicekatalog): what providers offer, what customers order, and what it costs.
+//! The service catalogue (Servicekatalog): what providers offer, what customers order, and what it
+//! costs.
 
 mod decimal;
 mod offer;
@@ -8,10 +9,12 @@ mod statement;
 
 pub use decimal::{Decimal, DecimalError};
 pub use offer::{
-    Approval, CatalogueVersion, Category, LifeCycle, Offer, OfferVersion, OrderTerms, Price, Promises, ServiceLevel,
-    ServicePlan, Support, VersionError,
+    Approval, CatalogueVersion, Category, LifeCycle, Offer, OfferVersion, OrderTerms, Price,
+    Promises, ServiceLevel, ServicePlan, Support, VersionError,
 };
-pub use order::{Order, OrderExport, OrderState, OrderStep, RestoreDrill, SealedPart, WantedChange};
+pub use order::{
+    Order, OrderExport, OrderState, OrderStep, RestoreDrill, SealedPart, WantedChange,
+};
 pub use parameters::{Parameter, ParameterFault, ParameterType, Parameters};
 pub use statement::{Health, Measure, Meter, MonthlyStatement, StatementLine, Unit, availability};
 

@@ -1,5 +1,5 @@
-//! Commands: one variant for each change that an author can request. The table in `verbund-machine::authority` defines who
-//! may use which.
+//! Commands: one variant for each change that an author can request. The table in
+//! `verbund-machine::authority` defines who may use which.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,15 +9,15 @@ use serde::{Deserialize, Serialize};
 use crate::catalogue::{OrderName, OrderStep};
 use crate::document::Document;
 use crate::id::{
-    CatalogueName, ClusterName, EvidenceName, ExceptionName, FindingName, Hash, KeyId, NodeId, OrgName, SecretName,
-    SiteName, TicketName, UserId, WorkloadName,
+    CatalogueName, ClusterName, EvidenceName, ExceptionName, FindingName, Hash, KeyId, NodeId,
+    OrgName, SecretName, SiteName, TicketName, UserId, WorkloadName,
 };
 use crate::key::PublicKey;
 use crate::resource::{
-    Action, Address, AdmissionRequest, AuthorityStep, ClusterSpec, Consent, CoordinatorSet, CopyReport, DatabaseReport,
-    Der, Evidence, Group, Land, LeaveStep, LicenceVeto, Maintenance, Millis, Observation, OrgRole, Proofs, Recipient,
-    ReportedFinding, Sealed, SignedDirective, SignedFinding, SiteFacts, SiteSignature, Suite, UserRole, VoterFinding,
-    WorkloadSpec,
+    Action, Address, AdmissionRequest, AuthorityStep, ClusterSpec, Consent, CoordinatorSet,
+    CopyReport, DatabaseReport, Der, Evidence, Group, Land, LeaveStep, LicenceVeto, Maintenance,
+    Millis, Observation, OrgRole, Proofs, Recipient, ReportedFinding, Sealed, SignedDirective,
+    SignedFinding, SiteFacts, SiteSignature, Suite, UserRole, VoterFinding, WorkloadSpec,
 };
 use crate::view::Kind;
 use crate::written::WrittenResource;
@@ -30,12 +30,14 @@ pub enum Command {
     /// Any author except an invitation opens the session that the statement names.
     OpenSession {},
 
-    /// A coordinator proposes an action on which m coordinators must agree. The proposal counts as the first approval.
+    /// A coordinator proposes an action on which m coordinators must agree. The proposal counts as
+    /// the first approval.
     Propose {
         /// The proposed action.
         action: Action,
     },
-    /// A coordinator approves a request for admission or a proposal. The approval of m coordinators is required.
+    /// A coordinator approves a request for admission or a proposal. The approval of m coordinators
+    /// is required.
     Approve {
         /// Hash of the request or proposal.
         subject: Hash,
@@ -57,7 +59,8 @@ pub enum Command {
         /// Id of the invitation's one-time key.
         invitation: KeyId,
     },
-    /// A coordinator permanently refuses a request for admission. The site can apply again with a new invitation.
+    /// A coordinator permanently refuses a request for admission. The site can apply again with a
+    /// new invitation.
     RefuseAdmission {
         /// Hash of the request. It must not have been admitted.
         request: Hash,
@@ -88,8 +91,8 @@ pub enum Command {
         name: OrgName,
     },
 
-    /// A coordinator suspends a site. The site stays a member. Nothing new is placed there, and running workloads leave
-    /// by planned moves.
+    /// A coordinator suspends a site. The site stays a member. Nothing new is placed there, and
+    /// running workloads leave by planned moves.
     SuspendSite {
         /// Name of the site.
         name: SiteName,
@@ -99,8 +102,8 @@ pub enum Command {
         /// Name of the site.
         name: SiteName,
     },
-    /// A node or coordinator records a directive that m coordinators have signed. The daemons already enforce it. Its
-    /// signatures are the proof, so any node or coordinator may submit it.
+    /// A node or coordinator records a directive that m coordinators have signed. The daemons
+    /// already enforce it. Its signatures are the proof, so any node or coordinator may submit it.
     RecordDirective {
         /// The signed directive.
         directive: SignedDirective,
@@ -130,7 +133,8 @@ pub enum Command {
         /// Key of the user (P-256).
         key: PublicKey,
     },
-    /// An administrator deletes a user, revokes all keys of the user, and deletes all role bindings.
+    /// An administrator deletes a user, revokes all keys of the user, and deletes all role
+    /// bindings.
     DeleteUser {
         /// Name of the user's organisation.
         organisation: OrgName,
@@ -174,8 +178,8 @@ pub enum Command {
         role: UserRole,
     },
 
-    /// An administrator carries out one step by which the organisation, or one of its sites, leaves the federation in
-    /// good order.
+    /// An administrator carries out one step by which the organisation, or one of its sites, leaves
+    /// the federation in good order.
     Leave {
         /// Name of the organisation.
         organisation: OrgName,
@@ -207,7 +211,8 @@ pub enum Command {
         /// The step.
         step: AuthorityStep,
     },
-    /// A Plattformbetreiber replaces the sealing key of its site. From then on, others seal secrets for the new key.
+    /// A Plattformbetreiber replaces the sealing key of its site. From then on, others seal secrets
+    /// for the new key.
     ReplaceSealingKey {
         /// Name of the site.
         site: SiteName,
@@ -222,8 +227,9 @@ pub enum Command {
         key: PublicKey,
         /// Addresses of the node.
         addresses: Vec<Address>,
-        /// Signature of the site's issuing CA. It covers `PAE("application/vnd.verbund.node.v1", body)`, where the body
-        /// consists of the federation's id, the site's name and the node's key, separated by line feeds.
+        /// Signature of the site's issuing CA. It covers
+        /// `PAE("application/vnd.verbund.node.v1", body)`, where the body consists of the
+        /// federation's id, the site's name and the node's key, separated by line feeds.
         issuing_proof: Der,
         /// Signature of the node's key over the same bytes.
         node_proof: Der,
@@ -247,19 +253,21 @@ pub enum Command {
         name: CatalogueName,
         /// Name of the author's organisation.
         organisation: OrgName,
-        /// Version of the schema that the document follows. With 2, a document with `plans` or `promises` must be a
-        /// complete offer, which customers can order.
+        /// Version of the schema that the document follows. With 2, a document with `plans` or
+        /// `promises` must be a complete offer, which customers can order.
         schema_version: u32,
         /// Description of the offered service.
         document: Document,
     },
-    /// A Cloud-Service-Anbieter deletes a catalogue entry of its organisation. A coordinator can delete any entry.
+    /// A Cloud-Service-Anbieter deletes a catalogue entry of its organisation. A coordinator can
+    /// delete any entry.
     DeleteCatalogueEntry {
         /// Name of the entry.
         name: CatalogueName,
     },
 
-    /// A Plattformbetreiber sets the properties of its site that determine which workloads may run there.
+    /// A Plattformbetreiber sets the properties of its site that determine which workloads may run
+    /// there.
     SetSiteFacts {
         /// Name of the site.
         site: SiteName,
@@ -273,7 +281,8 @@ pub enum Command {
         /// Maintenance windows and freezes. Without any, planned moves may happen at any time.
         maintenance: Maintenance,
     },
-    /// An administrator sets the times at which planned moves of the organisation's workloads may happen.
+    /// An administrator sets the times at which planned moves of the organisation's workloads may
+    /// happen.
     SetOrganisationMaintenance {
         /// Name of the organisation.
         organisation: OrgName,
@@ -298,7 +307,8 @@ pub enum Command {
         /// Whether new workloads are kept away from the cluster.
         cordoned: bool,
     },
-    /// A Plattformbetreiber removes a cluster of its site. The cluster must not have any copies of workloads.
+    /// A Plattformbetreiber removes a cluster of its site. The cluster must not have any copies of
+    /// workloads.
     RemoveCluster {
         /// Name of the cluster.
         name: ClusterName,
@@ -313,7 +323,8 @@ pub enum Command {
         /// Name of the evidence.
         name: EvidenceName,
     },
-    /// A Plattformbetreiber refuses to run a workload at its site because of the workload's licence.
+    /// A Plattformbetreiber refuses to run a workload at its site because of the workload's
+    /// licence.
     SetLicenceVeto {
         /// The licence veto.
         veto: LicenceVeto,
@@ -325,8 +336,8 @@ pub enum Command {
         /// Name of the workload.
         workload: WorkloadName,
     },
-    /// A Plattformbetreiber confirms that a copy in a cluster of its site has stopped and will not start again. For an
-    /// excluded site, a coordinator confirms it.
+    /// A Plattformbetreiber confirms that a copy in a cluster of its site has stopped and will not
+    /// start again. For an excluded site, a coordinator confirms it.
     ConfirmFence {
         /// Name of the workload.
         workload: WorkloadName,
@@ -336,32 +347,34 @@ pub enum Command {
         epoch: u64,
     },
 
-    /// A Softwarebetreiber creates or replaces a workload of its organisation. The workload is placed at once.
+    /// A Softwarebetreiber creates or replaces a workload of its organisation. The workload is
+    /// placed at once.
     ApplyWorkload {
         /// Name of the workload.
         name: WorkloadName,
         /// Name of the author's organisation.
         organisation: OrgName,
-        /// Name of the organisation whose data the workload processes. `null` if this is the author's organisation.
+        /// Name of the organisation whose data the workload processes. `null` if this is the
+        /// author's organisation.
         customer: Option<OrgName>,
         /// The desired state of the workload.
         spec: WorkloadSpec,
-        /// Hash of the plan that the author has seen. The command is refused if the plan has changed. `null` accepts
-        /// any plan.
+        /// Hash of the plan that the author has seen. The command is refused if the plan has
+        /// changed. `null` accepts any plan.
         expect: Option<Hash>,
-        /// Reason for an emergency change. With it, running copies may move outside of the maintenance windows if
-        /// necessary.
+        /// Reason for an emergency change. With it, running copies may move outside of the
+        /// maintenance windows if necessary.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         emergency: Option<String>,
     },
-    /// A Softwarebetreiber deletes a workload of its organisation. Its copies are stopped, and its placement is deleted
-    /// with the last copy.
+    /// A Softwarebetreiber deletes a workload of its organisation. Its copies are stopped, and its
+    /// placement is deleted with the last copy.
     DeleteWorkload {
         /// Name of the workload.
         name: WorkloadName,
     },
-    /// A Softwarebetreiber seals a secret of its workload. This creates the secret, replaces its values, or seals the
-    /// same values again.
+    /// A Softwarebetreiber seals a secret of its workload. This creates the secret, replaces its
+    /// values, or seals the same values again.
     ApplySecret {
         /// Name of the workload.
         workload: WorkloadName,
@@ -369,13 +382,15 @@ pub enum Command {
         name: SecretName,
         /// The sealed values. The author seals them before sending them.
         sealed: Sealed,
-        /// Whether the author declares that the values are the same as in the previous revision. Sites that could open
-        /// that revision then still know the values, and the secret stays listed until its values are replaced.
+        /// Whether the author declares that the values are the same as in the previous revision.
+        /// Sites that could open that revision then still know the values, and the secret stays
+        /// listed until its values are replaced.
         same_values: bool,
         /// Whether the Plattformbetreiber of a recipient may seal the secret for further sites.
         delegated: bool,
     },
-    /// A Plattformbetreiber seals a delegated secret for further sites. Its own site must be able to open the secret.
+    /// A Plattformbetreiber seals a delegated secret for further sites. Its own site must be able
+    /// to open the secret.
     ResealSecret {
         /// Name of the author's site, which must be a recipient.
         site: SiteName,
@@ -395,34 +410,36 @@ pub enum Command {
         /// Name of the secret.
         name: SecretName,
     },
-    /// A Softwarebetreiber moves a workload without waiting for the old copy to stop, usually because its cluster is
-    /// lost.
+    /// A Softwarebetreiber moves a workload without waiting for the old copy to stop, usually
+    /// because its cluster is lost.
     Failover {
         /// Name of the workload.
         workload: WorkloadName,
         /// Name of the target cluster. `null` selects the standby, or the best place.
         to: Option<ClusterName>,
-        /// Whether recent writes may be lost that the old copy has not passed on. Must be `true` if the old copy is not
-        /// lost.
+        /// Whether recent writes may be lost that the old copy has not passed on. Must be `true` if
+        /// the old copy is not lost.
         accept_loss: bool,
     },
-    /// A Softwarebetreiber moves a workload as planned. The old copy stops before the new one starts, and no data is
-    /// lost.
+    /// A Softwarebetreiber moves a workload as planned. The old copy stops before the new one
+    /// starts, and no data is lost.
     Relocate {
         /// Name of the workload.
         workload: WorkloadName,
         /// Name of the target cluster.
         to: ClusterName,
-        /// Reason for an emergency change. With it, the workload moves without waiting for a maintenance window.
+        /// Reason for an emergency change. With it, the workload moves without waiting for a
+        /// maintenance window.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         emergency: Option<String>,
     },
-    /// A Softwarebetreiber moves a workload back to the cluster where it ran before its last move. This is a planned
-    /// move.
+    /// A Softwarebetreiber moves a workload back to the cluster where it ran before its last move.
+    /// This is a planned move.
     Failback {
         /// Name of the workload.
         workload: WorkloadName,
-        /// Reason for an emergency change. With it, the workload moves without waiting for a maintenance window.
+        /// Reason for an emergency change. With it, the workload moves without waiting for a
+        /// maintenance window.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         emergency: Option<String>,
     },
@@ -430,7 +447,8 @@ pub enum Command {
     StartDrill {
         /// Name of the workload.
         workload: WorkloadName,
-        /// Reason for an emergency change. With it, the workload moves without waiting for a maintenance window.
+        /// Reason for an emergency change. With it, the workload moves without waiting for a
+        /// maintenance window.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         emergency: Option<String>,
     },
@@ -452,16 +470,19 @@ pub enum Command {
         /// Name of the exception.
         name: ExceptionName,
     },
-    /// A Softwarebetreiber opens a standard change. Until it is closed, the workload's automatic moves use it.
+    /// A Softwarebetreiber opens a standard change. Until it is closed, the workload's automatic
+    /// moves use it.
     OpenChange {
-        /// Name of the change. Names that begin with `chg-` or `inc-` are reserved for the federation.
+        /// Name of the change. Names that begin with `chg-` or `inc-` are reserved for the
+        /// federation.
         name: TicketName,
         /// Name of the workload.
         workload: WorkloadName,
         /// Description of the change.
         description: String,
     },
-    /// A Softwarebetreiber closes a standard change that is no longer needed, or an emergency change after its review.
+    /// A Softwarebetreiber closes a standard change that is no longer needed, or an emergency
+    /// change after its review.
     CloseChange {
         /// Name of the change.
         name: TicketName,
@@ -475,7 +496,8 @@ pub enum Command {
         name: TicketName,
     },
 
-    /// A Cloud-Service-Kunde consents to the processing of its data at certain sites, or changes these sites.
+    /// A Cloud-Service-Kunde consents to the processing of its data at certain sites, or changes
+    /// these sites.
     GiveConsent {
         /// The consent.
         consent: Consent,
@@ -499,8 +521,9 @@ pub enum Command {
         cluster: ClusterName,
         /// The new lease generation, which is the last one plus 1.
         generation: u64,
-        /// Statement of a voter that it refuses the present generation. Required if that generation is still open. The
-        /// new generation then replaces it, and the copies continue under the new one.
+        /// Statement of a voter that it refuses the present generation. Required if that generation
+        /// is still open. The new generation then replaces it, and the copies continue under the
+        /// new one.
         refusal: Option<SignedFinding>,
     },
     /// A node requests plans for the next workloads that a verdict affects.
@@ -522,8 +545,9 @@ pub enum Command {
         suites: BTreeSet<Suite>,
     },
 
-    /// An agent registers its start. The start's number is the `version` in the outcome, which is the log index of the
-    /// entry. From then on, voters renew the cluster's lease only for this start.
+    /// An agent registers its start. The start's number is the `version` in the outcome, which is
+    /// the log index of the entry. From then on, voters renew the cluster's lease only for this
+    /// start.
     RegisterStart {
         /// Name of the cluster.
         cluster: ClusterName,
@@ -542,8 +566,8 @@ pub enum Command {
         /// The state of each copy.
         copies: Vec<CopyReport>,
     },
-    /// An agent confirms that a copy has stopped. Either the kubelet confirmed this, or all permissions of its guards
-    /// have expired.
+    /// An agent confirms that a copy has stopped. Either the kubelet confirmed this, or all
+    /// permissions of its guards have expired.
     Receipt {
         /// Name of the cluster.
         cluster: ClusterName,
@@ -553,16 +577,18 @@ pub enum Command {
         epoch: u64,
     },
 
-    /// A coordinator shows that its key is still in use. This is necessary only after a year without any other change
-    /// or approval.
+    /// A coordinator shows that its key is still in use. This is necessary only after a year
+    /// without any other change or approval.
     ProveCoordinator {},
-    /// A node removes a coordinator's key from the set of coordinators, because the key lapsed long ago.
+    /// A node removes a coordinator's key from the set of coordinators, because the key lapsed long
+    /// ago.
     RetireCoordinator {
         /// Id of the key.
         key: KeyId,
     },
-    /// Any author except an invitation submits signatures of sites that appoint coordinators because fewer than m are
-    /// left. The signatures are the proof, so they may come from any of these authors.
+    /// Any author except an invitation submits signatures of sites that appoint coordinators
+    /// because fewer than m are left. The signatures are the proof, so they may come from any of
+    /// these authors.
     AppointCoordinators {
         /// The new coordinators. The version must be the present one plus 1.
         coordinators: CoordinatorSet,
@@ -576,7 +602,8 @@ pub enum Command {
         /// Hash of the appointment.
         appointment: Hash,
     },
-    /// A coordinator objects to an appointment, also with a lapsed key. The objections of m coordinators stop it.
+    /// A coordinator objects to an appointment, also with a lapsed key. The objections of m
+    /// coordinators stop it.
     ObjectToAppointment {
         /// Hash of the appointment.
         appointment: Hash,
@@ -603,25 +630,29 @@ pub enum Command {
         /// Name of the finding.
         name: FindingName,
     },
-    /// A coordinator signs a proposed directive. The directive takes effect with the signature of the m-th coordinator.
+    /// A coordinator signs a proposed directive. The directive takes effect with the signature of
+    /// the m-th coordinator.
     SignDirective {
         /// Hash of the proposal.
         proposal: Hash,
         /// Raw signature `r ‖ s` with the smaller `s`, by the author's key. It covers
-        /// `PAE("application/vnd.verbund.directive.v1+json", payload)`, with the payload of the proposed directive.
+        /// `PAE("application/vnd.verbund.directive.v1+json", payload)`, with the payload of the
+        /// proposed directive.
         signature: Der,
     },
-    /// A coordinator, or the Plattformbetreiber of a site, declares the keys of other coordinators lost, because fewer
-    /// than m are left. If such a key signs anything within 30 days, its declaration ends.
+    /// A coordinator, or the Plattformbetreiber of a site, declares the keys of other coordinators
+    /// lost, because fewer than m are left. If such a key signs anything within 30 days, its
+    /// declaration ends.
     DeclareLost {
         /// Ids of the lost keys.
         keys: BTreeSet<KeyId>,
-        /// Name of the site for which a Plattformbetreiber makes the declaration. Absent if the author is a
-        /// coordinator.
+        /// Name of the site for which a Plattformbetreiber makes the declaration. Absent if the
+        /// author is a coordinator.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         site: Option<SiteName>,
     },
-    /// An administrator changes the name or contact of its organisation. Missing fields stay as they are.
+    /// An administrator changes the name or contact of its organisation. Missing fields stay as
+    /// they are.
     UpdateOrganisation {
         /// Name of the organisation.
         organisation: OrgName,
@@ -632,27 +663,28 @@ pub enum Command {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         contact: Option<String>,
     },
-    /// A coordinator sets the roles of an organisation. For a sub-organisation, the administrator of its parent
-    /// organisation sets them.
+    /// A coordinator sets the roles of an organisation. For a sub-organisation, the administrator
+    /// of its parent organisation sets them.
     SetOrganisationRoles {
         /// Name of the organisation.
         organisation: OrgName,
         /// The new roles, which replace all previous ones.
         roles: BTreeSet<OrgRole>,
     },
-    /// A Softwarebetreiber agrees to take over a workload that a proposal hands to its organisation.
+    /// A Softwarebetreiber agrees to take over a workload that a proposal hands to its
+    /// organisation.
     TakeWorkload {
         /// Hash of the proposal.
         proposal: Hash,
     },
-    /// An author withdraws its approval of a proposal that is not complete yet. A proposal without approvals is
-    /// deleted.
+    /// An author withdraws its approval of a proposal that is not complete yet. A proposal without
+    /// approvals is deleted.
     WithdrawApproval {
         /// Hash of the proposal.
         proposal: Hash,
     },
-    /// A coordinator accepts or rejects evidence. Rejected evidence is invalid until a coordinator accepts it or its
-    /// replacement.
+    /// A coordinator accepts or rejects evidence. Rejected evidence is invalid until a coordinator
+    /// accepts it or its replacement.
     ReviewEvidence {
         /// Name of the evidence.
         name: EvidenceName,
@@ -662,21 +694,23 @@ pub enum Command {
         #[serde(default, skip_serializing_if = "String::is_empty")]
         reason: String,
     },
-    /// A Softwarebetreiber reports a problem with its workload, or a Cloud-Service-Kunde with a workload that processes
-    /// its data. The incident stays open until it is closed.
+    /// A Softwarebetreiber reports a problem with its workload, or a Cloud-Service-Kunde with a
+    /// workload that processes its data. The incident stays open until it is closed.
     OpenIncident {
-        /// Name of the incident. Names that begin with `chg-` or `inc-` are reserved for the federation.
+        /// Name of the incident. Names that begin with `chg-` or `inc-` are reserved for the
+        /// federation.
         name: TicketName,
         /// Name of the workload.
         workload: WorkloadName,
         /// Description of the problem.
         reason: String,
-        /// Name of the customer that reports the incident. Absent if the workload's organisation reports it.
+        /// Name of the customer that reports the incident. Absent if the workload's organisation
+        /// reports it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         customer: Option<OrgName>,
     },
-    /// Creates a resource that is written as a whole, or replaces the resource of the same name. The kind determines
-    /// the required role.
+    /// Creates a resource that is written as a whole, or replaces the resource of the same name.
+    /// The kind determines the required role.
     Apply {
         /// The resource.
         resource: WrittenResource,
@@ -711,6 +745,7 @@ pub enum Command {
         /// The step.
         step: OrderStep,
     },
-    /// A node closes statements whose month is over, and deletes statements and orders that ended 13 months ago.
+    /// A node closes statements whose month is over, and deletes statements and orders that ended
+    /// 13 months ago.
     CloseMonth {},
 }

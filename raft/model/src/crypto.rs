@@ -29,7 +29,8 @@ pub enum Obstacle {
         /// Suites that the node supports.
         can: BTreeSet<Suite>,
     },
-    /// The profile no longer allows the algorithm of the node's key. A node with another key must replace it.
+    /// The profile no longer allows the algorithm of the node's key. A node with another key must
+    /// replace it.
     #[error("its key {key} is of algorithm {}: another node must take its place", .algorithm.as_str())]
     Key {
         /// Id of the key.
@@ -40,7 +41,11 @@ pub enum Obstacle {
 }
 
 fn join<T: ToString>(all: &BTreeSet<T>) -> String {
-    if all.is_empty() { "none".to_owned() } else { all.iter().rev().map(T::to_string).collect::<Vec<_>>().join(", ") }
+    if all.is_empty() {
+        "none".to_owned()
+    } else {
+        all.iter().rev().map(T::to_string).collect::<Vec<_>>().join(", ")
+    }
 }
 
 /// A node that cannot follow a new crypto profile.
@@ -77,15 +82,15 @@ pub struct CryptoPlan {
     pub from: CryptoProfile,
     /// The requested profile.
     pub to: CryptoProfile,
-    /// Reason why the requested profile cannot replace the present one. Profiles can only become stronger. `null` if
-    /// the change is allowed.
+    /// Reason why the requested profile cannot replace the present one. Profiles can only become
+    /// stronger. `null` if the change is allowed.
     pub downwards: Option<NotUpwards>,
     /// Nodes that cannot follow. The change is refused unless the coordinators name each of them.
     pub stragglers: Vec<Straggler>,
     /// Whether a majority of the voters can follow. If not, the change is refused in any case.
     pub quorum: bool,
-    /// Keys that must be replaced before the change, in the order in which to replace them. Users come first, then
-    /// agents, then nodes.
+    /// Keys that must be replaced before the change, in the order in which to replace them. Users
+    /// come first, then agents, then nodes.
     pub retiring: Vec<RetiringKey>,
 }
 

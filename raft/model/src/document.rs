@@ -11,8 +11,10 @@ use serde_json::{Map, Value};
 /// The deepest nesting that a document may have.
 pub const MAX_DEPTH: usize = 32;
 
-/// A JSON object of any form. Keys must not be repeated, and objects and lists can be nested at most 32 levels deep.
-// It is stored as canonical text, with sorted keys and without white space. Binary formats contain this text.
+/// A JSON object of any form. Keys must not be repeated, and objects and lists can be nested at
+/// most 32 levels deep.
+// It is stored as canonical text, with sorted keys and without white space. Binary formats contain
+// this text.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, JsonSchema)]
 #[schemars(transparent)]
 pub struct Document(#[schemars(with = "Map<String, Value>")] Arc<str>);
@@ -76,12 +78,14 @@ impl<'de> Deserialize<'de> for Document {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         if deserializer.is_human_readable() {
             let strict = Strict::deserialize(deserializer)?;
-            Self::from_value(&strict.0)
-                .ok_or_else(|| de::Error::custom(format!("a document is a JSON object at most {MAX_DEPTH} deep")))
+            Self::from_value(&strict.0).ok_or_else(|| {
+                de::Error::custom(format!("a document is a JSON object at most {MAX_DEPTH} deep"))
+            })
         } else {
             let text = String::deserialize(deserializer)?;
             let strict: Strict = serde_json::from_str(&text).map_err(de::Error::custom)?;
-            Self::from_value(&strict.0).ok_or_else(|| de::Error::custom("not the text of a document"))
+            Self::from_value(&strict.0)
+                .ok_or_else(|| de::Error::custom("not the text of a document"))
         }
     }
 }
@@ -125,7 +129,9 @@ impl<'de> Visitor<'de> for StrictVisitor {
     }
 
     fn visit_f64<E: de::Error>(self, value: f64) -> Result<Value, E> {
-        serde_json::Number::from_f64(value).map(Value::Number).ok_or_else(|| E::custom("not a finite number"))
+        serde_json::Number::from_f64(value)
+            .map(Value::Number)
+            .ok_or_else(|| E::custom("not a finite number"))
     }
 
     fn visit_str<E>(self, value: &str) -> Result<Value, E> {
@@ -149,7 +155,9 @@ impl<'de> Visitor<'de> for StrictVisitor {
         while let Some(key) = access.next_key::<String>()? {
             let Strict(value) = access.next_value()?;
             if fields.contains_key(&key) {
-                return Err(de::Error::custom(format!("the key {key:?} stands twice in one object")));
+                return Err(de::Error::custom(format!(
+                    "the key {key:?} stands twice in one object"
+                )));
             }
             fields.insert(key, value);
         }

@@ -13,7 +13,8 @@ pub use host::{HostError, HostName};
 pub use key::ResourceKey;
 pub(crate) use key::key_by_text;
 pub use name::{
-    CatalogueName, ClusterName, EvidenceName, ExceptionName, FindingName, NameError, OrgName, PlanName, PolicyName,
-    SecretName, SiteName, SuspensionName, TaskName, TicketName, UnitName, UserId, WorkloadName,
+    CatalogueName, ClusterName, EvidenceName, ExceptionName, FindingName, NameError, OrgName,
+    PlanName, PolicyName, SecretName, SiteName, SuspensionName, TaskName, TicketName, UnitName,
+    UserId, WorkloadName,
 };
 pub use node::{NodeId, NodeIdError};

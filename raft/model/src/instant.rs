@@ -2,8 +2,8 @@
 
 use crate::resource::Millis;
 
-/// Formats a time as RFC 3339, in UTC with milliseconds, such as `2026-11-22T17:02:11.000Z`. After the year 9999, where RFC
-/// 3339 ends, the year has more digits.
+/// Formats a time as RFC 3339, in UTC with milliseconds, such as `2026-11-22T17:02:11.000Z`. After
+/// the year 9999, where RFC 3339 ends, the year has more digits.
 #[must_use]
 pub fn rfc3339(time: Millis) -> String {
     let (days, within) = (time / 86_400_000, time % 86_400_000);
@@ -15,13 +15,14 @@ pub fn rfc3339(time: Millis) -> String {
 
 /// Returns year, month and day of the proleptic Gregorian calendar, `days` after 1970-01-01.
 ///
-/// Counts in eras of 400 years. Years begin in March, so that the leap day is the last one (H. Hinnant, "chrono-compatible
-/// low-level date algorithms").
+/// Counts in eras of 400 years. Years begin in March, so that the leap day is the last one (H.
+/// Hinnant, "chrono-compatible low-level date algorithms").
 #[must_use]
 pub fn civil(days: u64) -> (u64, u64, u64) {
     let shifted = days.saturating_add(719_468);
     let (era, day_of_era) = (shifted / 146_097, shifted % 146_097);
-    let year_of_era = (day_of_era - day_of_era / 1_460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
+    let year_of_era =
+        (day_of_era - day_of_era / 1_460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
     let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
     let march_month = (5 * day_of_year + 2) / 153;
     let day = day_of_year - (153 * march_month + 2) / 5 + 1;
@@ -49,11 +50,13 @@ mod tests {
 
     #[test]
     fn counts_every_day_of_four_centuries() {
-        let leap = |y: u64| y.is_multiple_of(4) && (!y.is_multiple_of(100) || y.is_multiple_of(400));
+        let leap =
+            |y: u64| y.is_multiple_of(4) && (!y.is_multiple_of(100) || y.is_multiple_of(400));
         let (mut year, mut month, mut day) = (1970, 1, 1);
         for days in 0..146_097 {
             assert_eq!(civil(days), (year, month, day));
-            let length = [31, 28 + u64::from(leap(year)), 31, 30, 31, 30, 31, 31, 30, 31, 30, 31][month as usize - 1];
+            let length = [31, 28 + u64::from(leap(year)), 31, 30, 31, 30, 31, 31, 30, 31, 30, 31]
+                [month as usize - 1];
             (year, month, day) = match (day == length, month == 12) {
                 (false, _) => (year, month, day + 1),
                 (true, false) => (year, month + 1, 1),

@@ -9,7 +9,9 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
 /// The algorithm of a registered key. It cannot change after the registration.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "lowercase")]
 #[schemars(rename = "KeyAlgorithm")]
 pub enum Algorithm {
@@ -49,8 +51,8 @@ pub struct KeyError {
     pub got: String,
 }
 
-/// A public key: algorithm and uncompressed point `04 ‖ x ‖ y` (SEC 1, 2.3.3). Only the form is checked here. The
-/// registration of the key checks that the point is on its curve.
+/// A public key: algorithm and uncompressed point `04 ‖ x ‖ y` (SEC 1, 2.3.3). Only the form is
+/// checked here. The registration of the key checks that the point is on its curve.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PublicKey {
     algorithm: Algorithm,

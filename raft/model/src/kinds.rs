@@ -1,5 +1,5 @@
-//! Declares every kind of resource. The names of kinds in URLs and on the command line, the tables of the state, reading,
-//! listing and watching, and the schemas of the API are generated from it.
+//! Declares every kind of resource. The names of kinds in URLs and on the command line, the tables
+//! of the state, reading, listing and watching, and the schemas of the API are generated from it.
 
 /// Calls the macro `$then` with `$with`, and with the declaration of every kind:
 ///
@@ -12,17 +12,19 @@
 /// }
 /// ```
 ///
-/// The words for refusals never change: records of the first format contain them, and programs read them.
+/// The words for refusals never change: records of the first format contain them, and programs read
+/// them.
 ///
-/// Tags are part of the state's hash and of snapshots. Never change or reuse one, nor the tags of the tables that only
-/// `verbund-machine` has.
+/// Tags are part of the state's hash and of snapshots. Never change or reuse one, nor the tags of
+/// the tables that only `verbund-machine` has.
 #[macro_export]
 macro_rules! kinds {
     ($then:ident! $with:tt) => {
         $then! {
             $with
 
-            /// The federation. This is the only resource of its kind, and has the federation's name.
+            /// The federation. This is the only resource of its kind, and has the federation's
+            /// name.
             Federation: $crate::resource::Federation {
                 "federations", "the federation", 1;
                 federation: () = |_| ();
@@ -119,13 +121,15 @@ macro_rules! kinds {
                 evidence, evidence_named: $crate::EvidenceName = |evidence| evidence.name.clone();
                 status [] times ["validUntil"]
             }
-            /// The lease of a cluster, named like the cluster. A cluster that never had a lease has no such resource.
+            /// The lease of a cluster, named like the cluster. A cluster that never had a lease has
+            /// no such resource.
             Lease: $crate::resource::Lease {
                 "leases", "the lease of cluster", 17;
                 leases, lease: $crate::ClusterName = |lease| lease.cluster.clone();
                 status ["generation", "open", "openedAt"] times []
             }
-            /// The presence or loss of a site, named like the site. A site that was never lost has no such resource.
+            /// The presence or loss of a site, named like the site. A site that was never lost has
+            /// no such resource.
             Presence: $crate::resource::Presence {
                 "presences", "the presence of site", 18;
                 presences, presence: $crate::SiteName = |presence| presence.site.clone();
@@ -161,15 +165,16 @@ macro_rules! kinds {
                 consents, consent: $crate::WorkloadName = |consent| consent.workload.clone();
                 status [] times []
             }
-            /// A Plattformbetreiber's refusal to run a workload because of its licence, named `site.workload`.
+            /// A Plattformbetreiber's refusal to run a workload because of its licence, named
+            /// `site.workload`.
             LicenceVeto: $crate::resource::LicenceVeto {
                 "licence-vetoes", "licence veto", 24;
                 licence_vetoes, licence_veto: ($crate::SiteName, $crate::WorkloadName) =
                     |veto| (veto.site.clone(), veto.workload.clone());
                 status [] times []
             }
-            /// The timings of leases and of the detection of lost sites. This is the only resource of its kind, named
-            /// `timings`.
+            /// The timings of leases and of the detection of lost sites. This is the only resource
+            /// of its kind, named `timings`.
             Timings: $crate::resource::TimingsInForce {
                 "timings", "the timings", 25;
                 timings: () = |_| ();
@@ -188,7 +193,8 @@ macro_rules! kinds {
                     |secret| (secret.workload.clone(), secret.name.clone());
                 status ["exposed", "valuesSince"] times [] lifted "sealed"
             }
-            /// A version of the crypto profile, named by its number. Version 1 is built in and not listed.
+            /// A version of the crypto profile, named by its number. Version 1 is built in and not
+            /// listed.
             CryptoProfile: $crate::resource::CryptoProfile {
                 "crypto-profiles", "crypto profile", 44;
                 crypto_profiles, crypto_profile_of: u64 = |profile| profile.version;
@@ -269,19 +275,22 @@ macro_rules! kinds {
                 sealing_keys, sealing_key: $crate::KeyId = |key| key.holder;
                 status [] times []
             }
-            /// A coordinator's sealed signature of an exclusion, named by the hash of the signature.
+            /// A coordinator's sealed signature of an exclusion, named by the hash of the
+            /// signature.
             SealedSignature: $crate::resource::SealedSignature {
                 "sealed-signatures", "sealed signature", 63;
                 sealed_signatures, sealed_signature: $crate::Hash = |signature| signature.name;
                 status [] times []
             }
-            /// The key for which the orders of an organisation are sealed, named like the organisation.
+            /// The key for which the orders of an organisation are sealed, named like the
+            /// organisation.
             OrganisationKey: $crate::resource::OrganisationKey {
                 "organisation-keys", "the key of organisation", 64;
                 organisation_keys, organisation_key: $crate::OrgName = |key| key.organisation.clone();
                 status [] times []
             }
-            /// An earlier version of a catalogue entry, named `entry.version` with hyphens for the version's dots.
+            /// An earlier version of a catalogue entry, named `entry.version` with hyphens for the
+            /// version's dots.
             CatalogueVersion: $crate::catalogue::CatalogueVersion {
                 "catalogue-versions", "catalogue version", 65;
                 catalogue_versions, catalogue_version: ($crate::CatalogueName, $crate::catalogue::OfferVersion) =
@@ -323,11 +332,11 @@ macro_rules! kinds {
     };
 }
 
-/// Calls the macro `$then` with `$with`, and with the kinds that people write as a whole. Each has the type of its values,
-/// the first log format with such resources, and the field that names one.
+/// Calls the macro `$then` with `$with`, and with the kinds that people write as a whole. Each has
+/// the type of its values, the first log format with such resources, and the field that names one.
 ///
-/// They need no commands of their own: `verbund apply`, `verbund delete` and the API handle them. Their implementation of
-/// `Written` in `verbund-machine` checks the content, and who may write it.
+/// They need no commands of their own: `verbund apply`, `verbund delete` and the API handle them.
+/// Their implementation of `Written` in `verbund-machine` checks the content, and who may write it.
 #[macro_export]
 macro_rules! written_kinds {
     ($then:ident! $with:tt) => {

@@ -1,8 +1,9 @@
-//! Local time in Germany, without a time zone database. Central European Time is one hour ahead of UTC, and two hours from
-//! the last Sunday of March to the last Sunday of October, each at 01:00 UTC (Richtlinie 2000/84/EG; valid since 1996).
+//! Local time in Germany, without a time zone database. Central European Time is one hour ahead of
+//! UTC, and two hours from the last Sunday of March to the last Sunday of October, each at 01:00
+//! UTC (Richtlinie 2000/84/EG; valid since 1996).
 //!
-//! Replicas of two releases must compute the same times. With a library such as jiff, they would depend on each
-//! machine's time zone database, or on the one in each release.
+//! Replicas of two releases must compute the same times. With a library such as jiff, they would
+//! depend on each machine's time zone database, or on the one in each release.
 
 use std::fmt;
 use std::str::FromStr;
@@ -18,7 +19,9 @@ const HOUR: Millis = 60 * MINUTE;
 const DAY: Millis = 24 * HOUR;
 
 /// A day of the week.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "kebab-case")]
 pub enum Weekday {
     /// Monday.
@@ -39,7 +42,8 @@ pub enum Weekday {
 
 impl Weekday {
     /// All days, from Monday.
-    pub const ALL: [Self; 7] = [Self::Mon, Self::Tue, Self::Wed, Self::Thu, Self::Fri, Self::Sat, Self::Sun];
+    pub const ALL: [Self; 7] =
+        [Self::Mon, Self::Tue, Self::Wed, Self::Thu, Self::Fri, Self::Sat, Self::Sun];
 
     /// Returns the weekday of a day that is counted from 1970-01-01, a Thursday.
     #[must_use]
@@ -102,7 +106,8 @@ impl FromStr for Date {
             let mut parts = text.splitn(3, '-');
             let (year, month) = (digits(parts.next()?, 4)?, digits(parts.next()?, 2)?);
             let date = (year, month, digits(parts.next()?, 2)?);
-            let day = (year >= 1996 && (1..=12).contains(&month) && date.2 >= 1).then(|| day_of(date))?;
+            let day =
+                (year >= 1996 && (1..=12).contains(&month) && date.2 >= 1).then(|| day_of(date))?;
             // A date that does not exist, such as February 30, converts back to a different date.
             (civil(day) == date).then_some(Self { day })
         };
@@ -143,7 +148,10 @@ impl FromStr for TimeOfDay {
             let (hour, minute) = text.split_once(':')?;
             let (hour, minute) = (digits(hour, 2)?, digits(minute, 2)?);
             let minute = (minute < 60).then_some(hour * 60 + minute)?;
-            u16::try_from(minute).ok().filter(|minute| *minute <= Self::END.minute).map(|minute| Self { minute })
+            u16::try_from(minute)
+                .ok()
+                .filter(|minute| *minute <= Self::END.minute)
+                .map(|minute| Self { minute })
         };
         parsed().ok_or_else(|| LocalError::Time(shown(text)))
     }
@@ -201,14 +209,16 @@ impl FromStr for Month {
     type Err = LocalError;
 
     fn from_str(text: &str) -> Result<Self, LocalError> {
-        let first: Date = format!("{text}-01").parse().map_err(|_| LocalError::Month(shown(text)))?;
+        let first: Date =
+            format!("{text}-01").parse().map_err(|_| LocalError::Month(shown(text)))?;
         Ok(Self::of_day(first.day))
     }
 }
 
 crate::id::key_by_text!(Month);
 
-/// Returns the start of the same day of the month, `months` later. If that month is too short, returns its end.
+/// Returns the start of the same day of the month, `months` later. If that month is too short,
+/// returns its end.
 #[must_use]
 pub fn months_later(time: Millis, months: u16) -> Millis {
     let (now, later) = (Month::of(time), Month::of(time).plus(months));
@@ -256,8 +266,9 @@ pub fn day_at(time: Millis) -> u64 {
     time.saturating_add(offset(time)) / DAY
 }
 
-/// Returns the first instant at which the local clock shows `time` or a later time on `day`, which is counted from
-/// 1970-01-01. If a time occurs twice, that is the first occurrence. If it is skipped, that is the end of the gap.
+/// Returns the first instant at which the local clock shows `time` or a later time on `day`, which
+/// is counted from 1970-01-01. If a time occurs twice, that is the first occurrence. If it is
+/// skipped, that is the end of the gap.
 #[must_use]
 pub fn instant(day: u64, time: TimeOfDay) -> Millis {
     let shown = day.saturating_mul(DAY).saturating_add(Millis::from(time.minute) * MINUTE);

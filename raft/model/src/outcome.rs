@@ -1,4 +1,5 @@
-//! The outcome of an entry: accepted, or refused with a reason. It is the same on every replica, and part of the audit log.
+//! The outcome of an entry: accepted, or refused with a reason. It is the same on every replica,
+//! and part of the audit log.
 
 use std::fmt;
 
@@ -16,8 +17,8 @@ use crate::resource::{MaintenanceOf, Millis};
 pub enum Outcome {
     /// The command was accepted.
     Accepted(Accepted),
-    /// The command was refused. Nothing changed, except that the session of an authenticated author remembers the
-    /// refusal.
+    /// The command was refused. Nothing changed, except that the session of an authenticated author
+    /// remembers the refusal.
     Refused(Refusal),
 }
 
@@ -214,7 +215,8 @@ pub enum Refusal {
         /// The rule, and what to do.
         what: Phrase,
     },
-    /// A planned move is not allowed now, because no maintenance window is open or there is a freeze.
+    /// A planned move is not allowed now, because no maintenance window is open or there is a
+    /// freeze.
     NotNow {
         /// Name of the workload that would move.
         workload: WorkloadName,
@@ -222,8 +224,8 @@ pub enum Refusal {
         by: MaintenanceOf,
         /// Reason of the freeze. `null` if there is no freeze, but no window is open.
         freeze: Option<String>,
-        /// Next time at which the move is allowed, in milliseconds since 1970, if nothing changes before. `null` if the
-        /// windows never overlap.
+        /// Next time at which the move is allowed, in milliseconds since 1970, if nothing changes
+        /// before. `null` if the windows never overlap.
         next: Option<Millis>,
     },
     /// A directive has excluded the named member or key.
@@ -255,8 +257,8 @@ pub enum Refusal {
 }
 
 impl Outcome {
-    /// Returns the outcome without words. Outcomes that are compared or kept permanently must not depend on a release's
-    /// wording.
+    /// Returns the outcome without words. Outcomes that are compared or kept permanently must not
+    /// depend on a release's wording.
     #[must_use]
     pub fn without_words(&self) -> Self {
         match self {
@@ -283,18 +285,24 @@ impl Refusal {
             Self::UnknownKey { key } => phrase::unknown_key(key),
             Self::KeyRevoked { key } => phrase::key_revoked(key),
             Self::BadSignature { key } => phrase::bad_signature(key),
-            Self::Expired { not_after, now } => phrase::expired(Phrase::Time(*not_after), Phrase::Time(*now)),
+            Self::Expired { not_after, now } => {
+                phrase::expired(Phrase::Time(*not_after), Phrase::Time(*now))
+            }
             Self::ValidTooLong { not_after, now, .. } => {
                 phrase::valid_too_long(Phrase::Time(*not_after), Phrase::Time(*now))
             }
             Self::NoSession { session } => phrase::no_session(session),
             Self::SessionNotNew { session, last } => phrase::session_not_new(session, last),
-            Self::TooManySessions { limit, first_end } => phrase::too_many_sessions(limit, Phrase::Time(*first_end)),
+            Self::TooManySessions { limit, first_end } => {
+                phrase::too_many_sessions(limit, Phrase::Time(*first_end))
+            }
             Self::SequenceTooOld { sequence, oldest } => phrase::sequence_too_old(sequence, oldest),
             Self::SequenceReused { sequence } => phrase::sequence_reused(sequence),
             Self::NotAuthorised { author, needed } => phrase::not_authorised(author, needed),
             Self::Suspended { what } => phrase::suspended(what),
-            Self::VersionMismatch { what, expected, found } => phrase::version_mismatch(what, found, expected),
+            Self::VersionMismatch { what, expected, found } => {
+                phrase::version_mismatch(what, found, expected)
+            }
             Self::AlreadyExists { what, version } => phrase::already_exists(what, version),
             Self::NotFound { what } => phrase::not_found(what),
             Self::Invalid { field, reason } => phrase::invalid(field, reason),
@@ -321,7 +329,8 @@ impl Refusal {
         }
     }
 
-    /// Returns the phrases in its fields, in the order of the fields. Records and programs have only their words.
+    /// Returns the phrases in its fields, in the order of the fields. Records and programs have
+    /// only their words.
     pub fn phrases(&mut self) -> Vec<&mut Phrase> {
         match self {
             Self::Malformed { reason }
@@ -356,13 +365,15 @@ impl Refusal {
         }
     }
 
-    /// Returns the phrases with their structure, so that the receiver can use its own words ([`Self::with_phrases`]).
+    /// Returns the phrases with their structure, so that the receiver can use its own words
+    /// ([`Self::with_phrases`]).
     #[must_use]
     pub fn whole(&self) -> Vec<Whole> {
         self.clone().phrases().into_iter().map(|phrase| Whole(phrase.clone())).collect()
     }
 
-    /// Restores the structure of the phrases from [`Self::whole`]. Ignores a phrase whose words differ.
+    /// Restores the structure of the phrases from [`Self::whole`]. Ignores a phrase whose words
+    /// differ.
     #[must_use]
     pub fn with_phrases(mut self, said: Vec<Whole>) -> Self {
         for (words, Whole(said)) in self.phrases().into_iter().zip(said) {
@@ -386,7 +397,8 @@ impl Refusal {
         refusal
     }
 
-    /// Returns true if the words were removed ([`Self::without_words`]). Only the first answer to a statement has them.
+    /// Returns true if the words were removed ([`Self::without_words`]). Only the first answer to a
+    /// statement has them.
     #[must_use]
     pub fn lacks_words(&self) -> bool {
         self.clone().phrases().into_iter().any(|phrase| phrase.is_empty())
@@ -437,8 +449,8 @@ impl fmt::Display for Refusal {
 
 impl std::error::Error for Refusal {}
 
-/// Serialises a refusal as JSON together with the structure of its phrases. Daemons send it to each other, because each uses
-/// its own words. Earlier releases read only the words.
+/// Serialises a refusal as JSON together with the structure of its phrases. Daemons send it to each
+/// other, because each uses its own words. Earlier releases read only the words.
 pub mod with_phrases {
     use serde::de::Error as _;
     use serde::ser::Error as _;
@@ -468,7 +480,8 @@ pub mod with_phrases {
         let mut value = Value::deserialize(deserializer)?;
         let phrases = fields(&mut value).and_then(|fields| fields.remove(PHRASES));
         let refusal: Refusal = from_value(value).map_err(D::Error::custom)?;
-        Ok(refusal.with_phrases(phrases.and_then(|phrases| from_value(phrases).ok()).unwrap_or_default()))
+        Ok(refusal
+            .with_phrases(phrases.and_then(|phrases| from_value(phrases).ok()).unwrap_or_default()))
     }
 }
 
@@ -487,7 +500,9 @@ mod tests {
     #[test]
     fn phrases_keep_their_structure_between_daemons() {
         let json = serde_json::to_string(&WithPhrases(missing())).unwrap();
-        let WithPhrases(Refusal::NotFound { what }) = serde_json::from_str(&json).unwrap() else { panic!("{json}") };
+        let WithPhrases(Refusal::NotFound { what }) = serde_json::from_str(&json).unwrap() else {
+            panic!("{json}")
+        };
         assert!(what.is_of(Kind::Site));
         let old: Refusal = serde_json::from_str(&json).unwrap();
         assert_eq!(old, missing(), "a daemon that knows only texts must read the refusal");

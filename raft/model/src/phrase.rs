@@ -1,9 +1,10 @@
-//! The text of refusals as values: the name of a sentence, and the values in it. Each user interface translates them
-//! with the message files.
+//! The text of refusals as values: the name of a sentence, and the values in it. Each user
+//! interface translates them with the message files.
 //!
-//! The sentences in this crate are what programs read in the fields of a refusal, and what records of the first format
-//! contain. Once released, they never change. Add a new sentence to `sentences.rs`, and to the German message file. The
-//! English one contains only better words for released sentences.
+//! The sentences in this crate are what programs read in the fields of a refusal, and what records
+//! of the first format contain. Once released, they never change. Add a new sentence to
+//! `sentences.rs`, and to the German message file. The English one contains only better words for
+//! released sentences.
 
 mod sentences;
 
@@ -15,8 +16,8 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::catalogue::{Decimal, OfferVersion};
 use crate::id::{
-    CatalogueName, ClusterName, EvidenceName, ExceptionName, FederationId, Hash, HostName, KeyId, NodeId, OrgName,
-    PlanName, SecretName, SiteName, TicketName, UnitName, UserId, WorkloadName,
+    CatalogueName, ClusterName, EvidenceName, ExceptionName, FederationId, Hash, HostName, KeyId,
+    NodeId, OrgName, PlanName, SecretName, SiteName, TicketName, UnitName, UserId, WorkloadName,
 };
 use crate::instant::rfc3339;
 use crate::local::{Date, Month, TimeOfDay};
@@ -35,8 +36,8 @@ pub struct Sentence {
     words: &'static str,
 }
 
-/// A part of a refusal's text. It serialises as its words, because records and programs have only these. [`Whole`]
-/// serialises its structure.
+/// A part of a refusal's text. It serialises as its words, because records and programs have only
+/// these. [`Whole`] serialises its structure.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(remote = "Self", rename_all = "camelCase")]
 pub enum Phrase {
@@ -62,7 +63,8 @@ pub enum Phrase {
 pub struct Whole(#[serde(with = "Phrase")] pub Phrase);
 
 impl Phrase {
-    /// Returns the first value with this name, such as `organisation`. Searches nested phrases, too.
+    /// Returns the first value with this name, such as `organisation`. Searches nested phrases,
+    /// too.
     #[must_use]
     pub fn value(&self, name: &str) -> Option<&Self> {
         let Self::Said(sentence, values) = self else { return None };
@@ -126,7 +128,9 @@ impl Sentence {
         f.write_str(parts.next().unwrap_or_default())?;
         for part in parts {
             let (name, rest) = part.split_once('}').unwrap_or((part, ""));
-            if let Some(value) = self.values.iter().position(|value| *value == name).and_then(|at| values.get(at)) {
+            if let Some(value) =
+                self.values.iter().position(|value| *value == name).and_then(|at| values.get(at))
+            {
                 write!(f, "{}", value.0)?;
             }
             f.write_str(rest)?;
@@ -241,14 +245,18 @@ mod tests {
         let said = of_organisation_not(&site, "{owner}", "lgln");
         assert_eq!(said.to_string(), "site nord belongs to organisation {owner}, not lgln");
         assert!(said.value("what").unwrap().is_of(Kind::Site) && said.value("nobody").is_none());
-        assert_eq!(Phrase::List(vec![Whole(site), Whole(Phrase::Number(3))]).to_string(), "site nord, 3");
+        assert_eq!(
+            Phrase::List(vec![Whole(site), Whole(Phrase::Number(3))]).to_string(),
+            "site nord, 3"
+        );
         assert_eq!(Phrase::Resource(Kind::Timings, String::new()).to_string(), "the timings");
     }
 
     #[test]
     fn sentences_use_exactly_their_values() {
         for sentence in SENTENCES {
-            let named = sentence.words.split('{').skip(1).filter_map(|part| Some(part.split_once('}')?.0));
+            let named =
+                sentence.words.split('{').skip(1).filter_map(|part| Some(part.split_once('}')?.0));
             assert_eq!(named.collect::<Vec<_>>(), sentence.values, "{}", sentence.name);
             assert!(
                 std::ptr::eq(sentence_named(sentence.name).unwrap(), sentence),

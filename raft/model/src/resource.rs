@@ -1,7 +1,7 @@
 //! The resources of the replicated state.
 //!
-//! No type here skips fields or is untagged, because the same derives serve JSON and the binary snapshot. Only
-//! [`WorkloadSpec`] has a binary form of its own.
+//! No type here skips fields or is untagged, because the same derives serve JSON and the binary
+//! snapshot. Only [`WorkloadSpec`] has a binary form of its own.
 
 mod address;
 mod admission;
@@ -36,31 +36,40 @@ mod words;
 mod workload;
 
 pub use address::{API_NETWORK, Address, AddressError};
-pub use admission::{Admission, AdmissionRefusal, AdmissionRequest, Invitation, InvitationUse, Proofs};
+pub use admission::{
+    Admission, AdmissionRefusal, AdmissionRequest, Invitation, InvitationUse, Proofs,
+};
 pub use amounts::Amounts;
 pub use authority::{AuthorityPhase, AuthorityStep, SiteAuthority};
 pub use away::NodeAbsence;
 pub use catalogue::{CatalogueEntry, Policy};
 pub use cluster::{
-    Cluster, ClusterSpec, ClusterStanding, Evidence, EvidenceSubject, Lease, LicenceVeto, Observation, Presence,
+    Cluster, ClusterSpec, ClusterStanding, Evidence, EvidenceSubject, Lease, LicenceVeto,
+    Observation, Presence,
 };
 pub use coordinator::{Appointment, CoordinatorLife, CoordinatorName, SiteSignature};
-pub use crypto::{AlgorithmError, CryptoAbility, CryptoProfile, Group, NotUpwards, ProfileField, Suite};
+pub use crypto::{
+    AlgorithmError, CryptoAbility, CryptoProfile, Group, NotUpwards, ProfileField, Suite,
+};
 pub use database_check::{DatabaseCheck, Lag, Measurement, Stuck, WalEnd};
-pub use directive::{DirectiveSignature, ExcludedSite, Order as DirectiveAction, RecordedDirective, SignedDirective};
-pub use federation::{Action, CoordinatorSet, Federation, Proposal, Timings, TimingsInForce, TimingsProfile};
+pub use directive::{
+    DirectiveSignature, ExcludedSite, Order as DirectiveAction, RecordedDirective, SignedDirective,
+};
+pub use federation::{
+    Action, CoordinatorSet, Federation, Proposal, Timings, TimingsInForce, TimingsProfile,
+};
 pub use finding::ReportedFinding;
 pub use land::{LAENDER, Land, LandError};
 pub use maintenance::{Closed, Freeze, Maintenance, MaintenanceOf, Window, next_open};
 pub use names::{ClusterAddresses, DnsZone, ServedName, ZoneUpdates};
 pub use organisation::{Contact, LeaveStep, OrgRole, Organisation, Standing};
 pub use place::{
-    ApiKind, Confidentiality, Coordinates, DistanceClass, EvidenceKind, KubernetesVersion, Network, Operator,
-    Requirements, Schutzbedarf, SiteFacts, Stage, Zone,
+    ApiKind, Confidentiality, Coordinates, DistanceClass, EvidenceKind, KubernetesVersion, Network,
+    Operator, Requirements, Schutzbedarf, SiteFacts, Stage, Zone,
 };
 pub use placement::{
-    AwaitedDecision, Cause, ChangeKind, ChangeTicket, CopyPhase, CopyReport, CopyRole, Incident, MembershipId,
-    PlacedCopy, Placement, SignedFinding, Verdict, VoterFinding, Waiting,
+    AwaitedDecision, Cause, ChangeKind, ChangeTicket, CopyPhase, CopyReport, CopyRole, Incident,
+    MembershipId, PlacedCopy, Placement, SignedFinding, Verdict, VoterFinding, Waiting,
 };
 pub use recovery::{Absence, AbsentNode, LogEnd, Recovery, SignedLogEnd};
 pub use replication::{Data, DatabaseCopy, DatabaseReport, ReplicaState, Replication, Rows};
@@ -73,7 +82,9 @@ pub use suspension::Suspension;
 pub use task::Task;
 pub use user::{KeyOwner, RegisteredKey, RoleBinding, User, UserRole};
 pub(crate) use words::words;
-pub use workload::{Consent, Exception, FailoverAuthority, FenceLevel, Mode, Standby, Workload, WorkloadSpec};
+pub use workload::{
+    Consent, Exception, FailoverAuthority, FenceLevel, Mode, Standby, Workload, WorkloadSpec,
+};
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

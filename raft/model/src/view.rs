@@ -41,13 +41,15 @@ macro_rules! names {
                 match self { $(Self::$kind => stringify!($kind),)* }
             }
 
-            /// Returns the words before a resource's name in refusals, such as `catalogue entry`. Programs read them.
+            /// Returns the words before a resource's name in refusals, such as `catalogue entry`.
+            /// Programs read them.
             #[must_use]
             pub const fn said(self) -> &'static str {
                 match self { $(Self::$kind => $said,)* }
             }
 
-            /// Returns the fields that contain times: RFC 3339 for people, milliseconds since 1970 in the state.
+            /// Returns the fields that contain times: RFC 3339 for people, milliseconds since 1970
+            /// in the state.
             #[must_use]
             pub const fn times(self) -> &'static [&'static str] {
                 match self { $(Self::$kind => &[$($time),*],)* }
@@ -77,7 +79,8 @@ impl FromStr for Kind {
 
     /// Accepts the plural (`sites`) or the name (`Site`), the latter in any case.
     fn from_str(text: &str) -> Result<Self, KindError> {
-        let found = Self::ALL.iter().find(|k| k.plural() == text || k.as_str().eq_ignore_ascii_case(text));
+        let found =
+            Self::ALL.iter().find(|k| k.plural() == text || k.as_str().eq_ignore_ascii_case(text));
         found.copied().ok_or_else(|| KindError { got: text.chars().take(80).collect() })
     }
 }

@@ -1,4 +1,5 @@
-//! Resources that people write as a whole: one command creates and changes them, and one deletes them.
+//! Resources that people write as a whole: one command creates and changes them, and one deletes
+//! them.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -30,8 +31,8 @@ macro_rules! written {
         }
 
         impl Kind {
-            /// Returns the first log format in which people write resources of this kind as a whole. `None` if this kind has
-            /// its own commands.
+            /// Returns the first log format in which people write resources of this kind as a
+            /// whole. `None` if this kind has its own commands.
             #[must_use]
             pub const fn written_from(self) -> Option<u32> {
                 match self {

@@ -68,8 +68,9 @@ impl std::fmt::Debug for NodeHandle {
 }
 
 impl NodeHandle {
-    /// Writes an envelope to the log. Returns the outcome once it is applied **at this node**, so that later reads here
-    /// include it. The same bytes can be sent again, and take effect only once.
+    /// Writes an envelope to the log. Returns the outcome once it is applied **at this node**, so
+    /// that later reads here include it. The same bytes can be sent again, and take effect only
+    /// once.
     ///
     /// Each [`SubmitError`] shows whether anything may have been written.
     pub async fn submit(&self, envelope: impl Into<Bytes>) -> Result<Submitted, SubmitError> {
@@ -81,8 +82,8 @@ impl NodeHandle {
         self.0.reads.linearize().await
     }
 
-    /// Returns the state at this node, which may be stale, and the time since this node last knew that its leader was
-    /// running. That is `None` if it never did since its start. Never fails.
+    /// Returns the state at this node, which may be stale, and the time since this node last knew
+    /// that its leader was running. That is `None` if it never did since its start. Never fails.
     #[must_use]
     pub fn read_stale(&self) -> (Arc<State>, Option<Duration>) {
         (self.0.local.published.state(), self.age())
@@ -105,8 +106,8 @@ impl NodeHandle {
         self.0.local.published.wait_for(index, wait).await
     }
 
-    /// Returns a watch for changes after index `after`, in order, without gaps or repeats. Fails with [`Gone`] if they
-    /// are no longer kept.
+    /// Returns a watch for changes after index `after`, in order, without gaps or repeats. Fails
+    /// with [`Gone`] if they are no longer kept.
     pub fn watch(&self, after: u64) -> Result<Watch, Gone> {
         Watch::new(self.0.feed.clone(), after)
     }
@@ -121,8 +122,8 @@ impl NodeHandle {
         self.0.local.alarms.all()
     }
 
-    /// Returns the newest index up to `most` for which a majority of active sites signed the same head. Also returns
-    /// these heads.
+    /// Returns the newest index up to `most` for which a majority of active sites signed the same
+    /// head. Also returns these heads.
     #[must_use]
     pub fn vouched_heads(&self, most: u64) -> Option<(u64, Vec<SignedHead>)> {
         self.0.head_tracker.vouched(most)
@@ -138,18 +139,28 @@ impl NodeHandle {
         &self.0.archive_start
     }
 
-    /// Fetches the audit records `first..=last` from a peer, at most a million, for a member that joined later. The
-    /// caller must verify that they belong to the chain. Returns `None` if the peer no longer has them.
-    pub async fn fetch_records(&self, from: NodeId, first: u64, last: u64) -> Result<Option<Vec<Bytes>>, String> {
+    /// Fetches the audit records `first..=last` from a peer, at most a million, for a member that
+    /// joined later. The caller must verify that they belong to the chain. Returns `None` if the
+    /// peer no longer has them.
+    pub async fn fetch_records(
+        &self,
+        from: NodeId,
+        first: u64,
+        last: u64,
+    ) -> Result<Option<Vec<Bytes>>, String> {
         let peers = &self.0.peers;
-        let request =
-            peers.request(from, crate::local::proto::FetchRequest { first, last }, Some(Duration::from_secs(60)));
+        let request = peers.request(
+            from,
+            crate::local::proto::FetchRequest { first, last },
+            Some(Duration::from_secs(60)),
+        );
         let fail = |status: tonic::Status| status.message().to_owned();
         let mut replies = peers.archive(from).fetch(request).await.map_err(fail)?.into_inner();
         let mut records = Vec::new();
         loop {
             match replies.message().await {
-                Ok(Some(reply)) => records.extend(reply.records.iter().map(|record| Bytes::copy_from_slice(record))),
+                Ok(Some(reply)) => records
+                    .extend(reply.records.iter().map(|record| Bytes::copy_from_slice(record))),
                 Ok(None) => return Ok(Some(records)),
                 Err(status) if status.code() == tonic::Code::OutOfRange => return Ok(None),
                 Err(status) => return Err(fail(status)),
@@ -157,7 +168,8 @@ impl NodeHandle {
         }
     }
 
-    /// Sets the implementation that answers questions of other nodes. Only the first call has an effect.
+    /// Sets the implementation that answers questions of other nodes. Only the first call has an
+    /// effect.
     pub fn answer_inquiries(&self, inquiries: Arc<dyn Inquiries>) {
         let _ = self.0.inquiries.set(inquiries);
     }
@@ -167,21 +179,26 @@ impl NodeHandle {
         self.0.peers.inquire(node, question).await
     }
 
-    /// Sends lease renewals for clusters of this site to every voter. Returns for each renewal, in order, the answers
-    /// that came in time. The certificate of each answer belongs to the voter with which it is returned.
+    /// Sends lease renewals for clusters of this site to every voter. Returns for each renewal, in
+    /// order, the answers that came in time. The certificate of each answer belongs to the voter
+    /// with which it is returned.
     pub async fn renew(&self, renewals: &[verbund_lease::Renewal]) -> Vec<Vec<RenewalResult>> {
         self.0.rounds.renew(renewals).await
     }
 
     /// Sends one renewal to every voter, and returns each answer as soon as it arrives.
     #[must_use]
-    pub fn renew_each(&self, renewal: verbund_lease::Renewal) -> futures::stream::BoxStream<'static, RenewalResult> {
+    pub fn renew_each(
+        &self,
+        renewal: verbund_lease::Renewal,
+    ) -> futures::stream::BoxStream<'static, RenewalResult> {
         let mut count = self.0.head_tracker.held_leases.clone().count(&renewal);
         let note = move |(_, said): &RenewalResult| said.iter().for_each(&mut count);
         self.0.rounds.renew_each(renewal).inspect(note).boxed()
     }
 
-    /// Returns the clusters that hold no lease, as the nodes of their sites have observed it in [`Self::renew_each`].
+    /// Returns the clusters that hold no lease, as the nodes of their sites have observed it in
+    /// [`Self::renew_each`].
     #[must_use]
     pub fn unheld_leases(&self) -> std::collections::BTreeMap<verbund_model::ClusterName, Unheld> {
         self.0.head_tracker.held_leases.unheld(&self.0.local.published.state())
@@ -193,12 +210,14 @@ impl NodeHandle {
     }
 
     /// Returns the status of each active site, as this node sees it.
-    pub async fn standings(&self) -> std::collections::BTreeMap<verbund_model::SiteName, verbund_lease::Standing> {
+    pub async fn standings(
+        &self,
+    ) -> std::collections::BTreeMap<verbund_model::SiteName, verbund_lease::Standing> {
         self.0.lease_voter.standings().await
     }
 
-    /// Returns the sites that send heartbeats again but do not count as reachable yet, each with the remaining
-    /// milliseconds.
+    /// Returns the sites that send heartbeats again but do not count as reachable yet, each with
+    /// the remaining milliseconds.
     pub async fn returning(&self) -> std::collections::BTreeMap<verbund_model::SiteName, u64> {
         self.0.lease_voter.returning().await
     }
@@ -220,8 +239,9 @@ impl NodeHandle {
         let _ = self.0.raft.trigger().transfer_leader(node.0).await;
     }
 
-    /// Announces that this node stops and will return, so that its site does not count as lost during a restart
-    /// ([`verbund_lease::RESTART`]). Call it before [`Self::shutdown`] if the node is to start again.
+    /// Announces that this node stops and will return, so that its site does not count as lost
+    /// during a restart ([`verbund_lease::RESTART`]). Call it before [`Self::shutdown`] if the node
+    /// is to start again.
     pub async fn say_back_soon(&self) {
         self.0.rounds.say_back_soon().await;
     }

@@ -23,7 +23,8 @@ pub(crate) const MAX_DIRECTIVES: usize = 1024;
 const MAX_WAITING: usize = 4;
 /// The maximum number of senders for which such directives are kept.
 const MAX_SENDERS: usize = 32;
-/// The number of rejected directives whose hashes are remembered, so that peers need not send them again.
+/// The number of rejected directives whose hashes are remembered, so that peers need not send them
+/// again.
 const MAX_REJECTED: usize = 64;
 
 /// A directive, and what this node knows about it.
@@ -60,12 +61,18 @@ struct DirectiveState {
     lines: u64,
     /// The nodes to which this node has forwarded it, because another node could not reach them.
     passed_on: BTreeSet<NodeId>,
-    /// Set until the directive is on disk: the federation against which the signatures were verified.
+    /// Set until the directive is on disk: the federation against which the signatures were
+    /// verified.
     unkept: Option<Federation>,
 }
 
 impl DirectiveState {
-    fn new(directive: Directive, signed: SignedDirective, heard: Millis, unkept: Option<Federation>) -> Self {
+    fn new(
+        directive: Directive,
+        signed: SignedDirective,
+        heard: Millis,
+        unkept: Option<Federation>,
+    ) -> Self {
         let (receipts, passed_on) = (BTreeMap::new(), BTreeSet::new());
         Self { directive, signed, heard, receipts, in_effect: false, lines: 0, passed_on, unkept }
     }
@@ -110,12 +117,16 @@ impl DirectiveStore {
     ) -> Result<Self, StoreFailure> {
         let mut directives = Directives::default();
         for (directive, stored, receipts) in rows::read(&tables, federation, verifier)? {
-            let receipts = receipts.into_iter().map(|signed| (signed.receipt.node, signed)).collect();
+            let receipts =
+                receipts.into_iter().map(|signed| (signed.receipt.node, signed)).collect();
             let hash = Directive::hash_of(&stored.signed);
             // They take effect before the first connection.
             let (signed, heard) = (stored.signed, stored.heard);
-            let state =
-                DirectiveState { receipts, in_effect: true, ..DirectiveState::new(directive, signed, heard, None) };
+            let state = DirectiveState {
+                receipts,
+                in_effect: true,
+                ..DirectiveState::new(directive, signed, heard, None)
+            };
             directives.hold(hash, state);
         }
         Ok(Self { tables, directives: Mutex::new(directives), changed: watch::Sender::new(0) })
@@ -151,10 +162,16 @@ impl DirectiveStore {
     /// Returns the directives whose forbidden connections may still be open.
     pub(crate) fn not_in_effect(&self) -> Vec<Hash> {
         let directives = self.directives();
-        directives.held.iter().filter(|(_, state)| !state.in_effect).map(|(hash, _)| *hash).collect()
+        directives
+            .held
+            .iter()
+            .filter(|(_, state)| !state.in_effect)
+            .map(|(hash, _)| *hash)
+            .collect()
     }
 
-    /// Notes that all connections which these directives forbid are closed, and how many there were.
+    /// Notes that all connections which these directives forbid are closed, and how many there
+    /// were.
     pub(crate) fn note_effect(&self, hashes: &[Hash], lines: u64) {
         let mut directives = self.directives();
         for hash in hashes {
@@ -169,8 +186,9 @@ impl DirectiveStore {
         self.directives().held.len() >= MAX_DIRECTIVES
     }
 
-    /// Holds a verified directive, which distrusts the excluded members from now on. After a restart it is lost unless
-    /// [`Self::keep`] has written it to disk. Returns false if it was already held.
+    /// Holds a verified directive, which distrusts the excluded members from now on. After a
+    /// restart it is lost unless [`Self::keep`] has written it to disk. Returns false if it was
+    /// already held.
     pub(crate) fn hold(
         &self,
         directive: Directive,
@@ -192,7 +210,11 @@ impl DirectiveStore {
     /// Writes a held directive to disk, if it is not there yet. Blocks on the disk.
     pub(crate) fn keep(&self, hash: &Hash) -> Result<(), StoreFailure> {
         let unkept = |state: &DirectiveState| {
-            Some(Stored { heard: state.heard, federation: state.unkept.clone()?, signed: state.signed.clone() })
+            Some(Stored {
+                heard: state.heard,
+                federation: state.unkept.clone()?,
+                signed: state.signed.clone(),
+            })
         };
         let unkept = self.directives().held.get(hash).and_then(unkept);
         let Some(stored) = unkept else { return Ok(()) };
@@ -203,7 +225,8 @@ impl DirectiveStore {
         Ok(())
     }
 
-    /// Keeps a directive until its coordinators are known. It replaces only directives of the same sender.
+    /// Keeps a directive until its coordinators are known. It replaces only directives of the same
+    /// sender.
     pub(crate) fn put_aside(&self, from: Option<NodeId>, signed: SignedDirective) {
         let mut directives = self.directives();
         if directives.aside.len() >= MAX_SENDERS && !directives.aside.contains_key(&from) {
@@ -219,10 +242,14 @@ impl DirectiveStore {
         }
     }
 
-    /// Removes and returns the directives that wait for their coordinators, so that they are tried again.
+    /// Removes and returns the directives that wait for their coordinators, so that they are tried
+    /// again.
     pub(crate) fn take_aside(&self) -> Vec<(Option<NodeId>, SignedDirective)> {
         let aside = std::mem::take(&mut self.directives().aside);
-        aside.into_iter().flat_map(|(from, all)| all.into_iter().map(move |signed| (from, signed))).collect()
+        aside
+            .into_iter()
+            .flat_map(|(from, all)| all.into_iter().map(move |signed| (from, signed)))
+            .collect()
     }
 
     /// Remembers that a directive was rejected.
@@ -237,7 +264,8 @@ impl DirectiveStore {
         }
     }
 
-    /// Adds a verified receipt. Returns false if its directive is not held, or the node's receipt is already there.
+    /// Adds a verified receipt. Returns false if its directive is not held, or the node's receipt
+    /// is already there.
     pub(crate) fn add_receipt(&self, signed: SignedReceipt) -> bool {
         let mut directives = self.directives();
         let Some(state) = directives.held.get_mut(&signed.receipt.directive) else { return false };
@@ -252,7 +280,10 @@ impl DirectiveStore {
     }
 
     pub(crate) fn has_receipt(&self, directive: &Hash, node: NodeId) -> bool {
-        self.directives().held.get(directive).is_some_and(|state| state.receipts.contains_key(&node))
+        self.directives()
+            .held
+            .get(directive)
+            .is_some_and(|state| state.receipts.contains_key(&node))
     }
 
     /// Writes all receipts to disk. Blocks on the disk.
@@ -262,7 +293,12 @@ impl DirectiveStore {
             let receipts = |(hash, state): (&Hash, &DirectiveState)| {
                 (hash.to_string(), state.receipts.values().cloned().collect())
             };
-            directives.held.iter().filter(|(_, state)| !state.receipts.is_empty()).map(receipts).collect()
+            directives
+                .held
+                .iter()
+                .filter(|(_, state)| !state.receipts.is_empty())
+                .map(receipts)
+                .collect()
         };
         if let Err(error) = rows::keep_receipts(&self.tables, &all) {
             tracing::warn!(%error, "cannot write receipts to disk; after a restart, peers are asked for them again");
@@ -285,12 +321,17 @@ impl DirectiveStore {
         all
     }
 
-    /// Returns the directives that peers need not send: those on disk, rejected ones, and those that wait for their
-    /// coordinators.
+    /// Returns the directives that peers need not send: those on disk, rejected ones, and those
+    /// that wait for their coordinators.
     pub(crate) fn known(&self) -> Vec<Hash> {
         let directives = self.directives();
         let aside = directives.aside.values().flatten().map(Directive::hash_of);
-        directives.kept().map(|(hash, _)| *hash).chain(directives.declined.iter().copied()).chain(aside).collect()
+        directives
+            .kept()
+            .map(|(hash, _)| *hash)
+            .chain(directives.declined.iter().copied())
+            .chain(aside)
+            .collect()
     }
 
     /// Returns for each directive on disk a digest of the nodes with a receipt.
@@ -298,8 +339,8 @@ impl DirectiveStore {
         self.directives().kept().map(|(hash, state)| (*hash, digest_of(state))).collect()
     }
 
-    /// Returns a digest of the directives on disk, and one of their receipts. Two nodes with equal digests have nothing
-    /// to exchange.
+    /// Returns a digest of the directives on disk, and one of their receipts. Two nodes with equal
+    /// digests have nothing to exchange.
     pub(crate) fn digests(&self) -> [Hash; 2] {
         let directives = self.directives();
         let (directives, receipts): (Vec<_>, Vec<_>) =
@@ -310,16 +351,24 @@ impl DirectiveStore {
     /// Returns the receipts of this node, `me`, for the given directives.
     pub(crate) fn own_receipts(&self, wanted: &[Hash], me: NodeId) -> Vec<SignedReceipt> {
         let directives = self.directives();
-        wanted.iter().filter_map(|hash| directives.held.get(hash)?.receipts.get(&me).cloned()).collect()
+        wanted
+            .iter()
+            .filter_map(|hash| directives.held.get(hash)?.receipts.get(&me).cloned())
+            .collect()
     }
 
     /// Returns the receipts for one directive.
     pub(crate) fn receipts(&self, directive: &Hash) -> Vec<SignedReceipt> {
         let directives = self.directives();
-        directives.held.get(directive).map(|state| state.receipts.values().cloned().collect()).unwrap_or_default()
+        directives
+            .held
+            .get(directive)
+            .map(|state| state.receipts.values().cloned().collect())
+            .unwrap_or_default()
     }
 
-    /// Notes that this node forwards a directive to another one. Returns false if it has done so before.
+    /// Notes that this node forwards a directive to another one. Returns false if it has done so
+    /// before.
     pub(crate) fn note_passed_on(&self, directive: &Hash, to: NodeId) -> bool {
         self.directives().held.get_mut(directive).is_some_and(|state| state.passed_on.insert(to))
     }
@@ -335,10 +384,14 @@ impl DirectiveStore {
             .collect()
     }
 
-    /// Returns the receipts that a peer may lack. These are the receipts of directives for which it reported another
-    /// digest, and of directives that it does not know. The peer cannot use receipts of a directive that it knows but
-    /// does not hold.
-    pub(crate) fn receipts_beyond(&self, known: &BTreeSet<Hash>, digests: &BTreeMap<Hash, Hash>) -> Vec<SignedReceipt> {
+    /// Returns the receipts that a peer may lack. These are the receipts of directives for which it
+    /// reported another digest, and of directives that it does not know. The peer cannot use
+    /// receipts of a directive that it knows but does not hold.
+    pub(crate) fn receipts_beyond(
+        &self,
+        known: &BTreeSet<Hash>,
+        digests: &BTreeMap<Hash, Hash>,
+    ) -> Vec<SignedReceipt> {
         let directives = self.directives();
         let differs = |hash: &Hash, state: &DirectiveState| match digests.get(hash) {
             Some(digest) => *digest != digest_of(state),
@@ -359,17 +412,21 @@ impl DirectiveStore {
         directives.distrust.nodes.contains(&node) || directives.distrust.sites.contains(site)
     }
 
-    /// Adds the distrusted keys and sites to a bundle. Directives about the site `own` are left out, so that an
-    /// excluded site's daemon still serves its own agents.
+    /// Adds the distrusted keys and sites to a bundle. Directives about the site `own` are left
+    /// out, so that an excluded site's daemon still serves its own agents.
     pub(crate) fn add_to(&self, bundle: &mut Bundle, own: &SiteName) {
         let directives = self.directives();
-        for state in directives.held.values().filter(|state| !Self::is_about(&state.directive, own)) {
+        for state in directives.held.values().filter(|state| !Self::is_about(&state.directive, own))
+        {
             bundle.refused_keys.extend(state.directive.order.keys());
-            bundle.excluded_sites.extend(state.directive.order.sites().into_iter().map(|out| out.site));
+            bundle
+                .excluded_sites
+                .extend(state.directive.order.sites().into_iter().map(|out| out.site));
         }
     }
 
-    /// Returns true if a directive excludes the site itself. Then the site's daemon does not sign a receipt.
+    /// Returns true if a directive excludes the site itself. Then the site's daemon does not sign a
+    /// receipt.
     pub(crate) fn is_about(directive: &Directive, own: &SiteName) -> bool {
         directive.order.sites().iter().any(|out| out.site == *own)
     }
@@ -396,8 +453,8 @@ impl DirectiveStore {
         self.directives().held.get(hash).map(|state| state.directive.clone())
     }
 
-    /// Returns true if a node signs receipts for a directive: all nodes for exclusions, only the founder for a
-    /// recovery.
+    /// Returns true if a node signs receipts for a directive: all nodes for exclusions, only the
+    /// founder for a recovery.
     fn answers(directive: &Directive, me: NodeId, own: &SiteName) -> bool {
         match directive.order.recovery() {
             None => !Self::is_about(directive, own),
@@ -411,9 +468,13 @@ impl DirectiveStore {
     /// Returns the directives that are in effect and on disk, but have no receipt of this node yet.
     pub(crate) fn unanswered(&self, me: NodeId, own: &SiteName) -> Vec<Unanswered> {
         let directives = self.directives();
-        let open = directives.kept().filter(|(_, state)| state.in_effect && !state.receipts.contains_key(&me));
+        let open = directives
+            .kept()
+            .filter(|(_, state)| state.in_effect && !state.receipts.contains_key(&me));
         let answerable = open.filter(|(_, state)| Self::answers(&state.directive, me, own));
-        answerable.map(|(hash, state)| Unanswered { hash: *hash, heard: state.heard, lines: state.lines }).collect()
+        answerable
+            .map(|(hash, state)| Unanswered { hash: *hash, heard: state.heard, lines: state.lines })
+            .collect()
     }
 }
 

@@ -13,7 +13,8 @@ use verbund_model::resource::{Der, SignedDirective};
 use verbund_model::{Accepted, NodeId, Outcome, Refusal};
 
 use crate::consensus::raft::{
-    AppendEntries, Body, Command, Entry, Membership, Payload, SnapshotMeta, Vote, codec, stream, wire,
+    AppendEntries, Body, Command, Entry, Membership, Payload, SnapshotMeta, Vote, codec, stream,
+    wire,
 };
 use crate::consensus::submit::{SubmitError, Submitted, read_result, write_result};
 use crate::local::proto;
@@ -32,19 +33,31 @@ fn decode<M: Message + Default>(bytes: &[u8]) -> Option<M> {
     M::decode(bytes).ok()
 }
 
-fn kind<M: Message>(samples: impl IntoIterator<Item = M>, rewrite: fn(&[u8]) -> Option<Vec<u8>>) -> PeerMessage {
-    PeerMessage { samples: samples.into_iter().map(|sample| sample.encode_to_vec()).collect(), rewrite }
+fn kind<M: Message>(
+    samples: impl IntoIterator<Item = M>,
+    rewrite: fn(&[u8]) -> Option<Vec<u8>>,
+) -> PeerMessage {
+    PeerMessage {
+        samples: samples.into_iter().map(|sample| sample.encode_to_vec()).collect(),
+        rewrite,
+    }
 }
 
 /// Returns the messages of the Raft protocol.
 #[must_use]
 pub fn raft_messages() -> Vec<PeerMessage> {
     let (vote, last) = (Vote::new_committed(3, 1), codec::log_id(3, 1, 7));
-    let replies = [Ok(Some(last)), Err(StreamAppendError::Conflict(last)), Err(StreamAppendError::HigherVote(vote))];
+    let replies = [
+        Ok(Some(last)),
+        Err(StreamAppendError::Conflict(last)),
+        Err(StreamAppendError::HigherVote(vote)),
+    ];
 
     vec![
         kind([wire::vote_request(&VoteRequest::new(vote, Some(last)))], |bytes| {
-            Some(wire::vote_request(&wire::read_vote_request(&decode(bytes)?).ok()?).encode_to_vec())
+            Some(
+                wire::vote_request(&wire::read_vote_request(&decode(bytes)?).ok()?).encode_to_vec(),
+            )
         }),
         kind([wire::vote_reply(&VoteResponse::new(vote, Some(last), true))], |bytes| {
             Some(wire::vote_reply(&wire::read_vote_reply(&decode(bytes)?).ok()?).encode_to_vec())
@@ -52,11 +65,16 @@ pub fn raft_messages() -> Vec<PeerMessage> {
         kind([7, u64::MAX - 4].map(|previous| wire::append(&append(vote, previous))), |bytes| {
             let read = wire::read_append(&decode(bytes)?).ok()?;
             let ids = read.prev_log_id.iter().chain(read.entries.iter().map(|entry| &entry.log_id));
-            assert!(ids.is_sorted_by(|a, b| a.index.checked_add(1) == Some(b.index)), "entries are not consecutive");
+            assert!(
+                ids.is_sorted_by(|a, b| a.index.checked_add(1) == Some(b.index)),
+                "entries are not consecutive"
+            );
             Some(wire::append(&read).encode_to_vec())
         }),
         kind(replies.iter().map(wire::append_reply), |bytes| {
-            Some(wire::append_reply(&wire::read_append_reply(&decode(bytes)?).ok()?).encode_to_vec())
+            Some(
+                wire::append_reply(&wire::read_append_reply(&decode(bytes)?).ok()?).encode_to_vec(),
+            )
         }),
         kind([wire::transfer(&TransferLeaderRequest::new(vote, 2, Some(last)))], |bytes| {
             Some(wire::transfer(&wire::read_transfer(&decode(bytes)?).ok()?).encode_to_vec())
@@ -66,7 +84,8 @@ pub fn raft_messages() -> Vec<PeerMessage> {
 
 /// Returns an append with one entry of each kind.
 fn append(vote: Vote, previous: u64) -> AppendEntries {
-    let membership = Membership::new_with_defaults(vec![BTreeSet::from([1, 2]), BTreeSet::from([2, 3])], [4]);
+    let membership =
+        Membership::new_with_defaults(vec![BTreeSet::from([1, 2]), BTreeSet::from([2, 3])], [4]);
     let directive = SignedDirective { payload: Der(b"{}".to_vec()), signatures: Vec::new() };
     let bodies = [
         Body::Blank,
@@ -84,18 +103,30 @@ fn append(vote: Vote, previous: u64) -> AppendEntries {
 /// Returns the other messages that have a reader of our own.
 #[must_use]
 pub fn other_messages() -> Vec<PeerMessage> {
-    let outcomes =
-        [Outcome::Accepted(Accepted::Changed { version: 7 }), Outcome::Refused(Refusal::NoSession { session: 1 })];
-    let results =
-        outcomes.map(|outcome| Ok(Submitted { outcome, index: 7 })).into_iter().chain([Err(SubmitError::NoLeader)]);
+    let outcomes = [
+        Outcome::Accepted(Accepted::Changed { version: 7 }),
+        Outcome::Refused(Refusal::NoSession { session: 1 }),
+    ];
+    let results = outcomes
+        .map(|outcome| Ok(Submitted { outcome, index: 7 }))
+        .into_iter()
+        .chain([Err(SubmitError::NoLeader)]);
     let process = |address: &str| Some(proto::Process { start: 1, address: address.to_owned() });
     let refusal = PeerRefusal::ForgedMembership { index: 7, why: "not planned".to_owned() };
 
     vec![
-        kind(results.map(write_result), |bytes| Some(write_result(read_result(decode(bytes)?)).encode_to_vec())),
-        kind([proto::RunsTwice { first: process("192.0.2.1"), second: process("2001:db8::1") }], |bytes| {
-            Some(proto::RunsTwice::from(Twice::read(NodeId(1), &decode(bytes)?)?).encode_to_vec())
+        kind(results.map(write_result), |bytes| {
+            Some(write_result(read_result(decode(bytes)?)).encode_to_vec())
         }),
+        kind(
+            [proto::RunsTwice { first: process("192.0.2.1"), second: process("2001:db8::1") }],
+            |bytes| {
+                Some(
+                    proto::RunsTwice::from(Twice::read(NodeId(1), &decode(bytes)?)?)
+                        .encode_to_vec(),
+                )
+            },
+        ),
         PeerMessage {
             samples: vec![refusal.status().details().to_vec()],
             rewrite: |bytes| {
@@ -122,7 +153,10 @@ pub fn accepts_members(state: &State, report: &[u8]) -> bool {
 #[must_use]
 pub fn write_snapshot(state: &State) -> Vec<u8> {
     let (at, mut all) = (state.applied(), Vec::new());
-    let meta = SnapshotMeta { last_log_id: Some(codec::log_id(at.term, at.node, at.index)), ..SnapshotMeta::default() };
+    let meta = SnapshotMeta {
+        last_log_id: Some(codec::log_id(at.term, at.node, at.index)),
+        ..SnapshotMeta::default()
+    };
     let Ok(()) = stream::write(state, &meta, |piece| {
         all.extend(piece);
         Ok::<(), Infallible>(())
@@ -131,7 +165,10 @@ pub fn write_snapshot(state: &State) -> Vec<u8> {
 }
 
 /// Reads a snapshot that arrives in pieces at a node with this state.
-pub fn read_snapshot<'a>(state: &State, mut pieces: impl Iterator<Item = &'a [u8]>) -> io::Result<State> {
+pub fn read_snapshot<'a>(
+    state: &State,
+    mut pieces: impl Iterator<Item = &'a [u8]>,
+) -> io::Result<State> {
     let mut incoming = stream::Incoming::new();
     pieces.try_for_each(|piece| incoming.push(piece))?;
     incoming.finish(&state.federation().value.id).map(|(_, state)| state)

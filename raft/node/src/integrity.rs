@@ -1,5 +1,5 @@
-//! Signed log heads. Nodes exchange them every second, outside the log. Differing heads reveal a fork, and equal heads
-//! of a majority become a checkpoint.
+//! Signed log heads. Nodes exchange them every second, outside the log. Differing heads reveal a
+//! fork, and equal heads of a majority become a checkpoint.
 
 mod active_sites;
 mod checkpoint;
@@ -38,8 +38,9 @@ pub(crate) use member_catch_up::MemberCatchUp;
 
 /// The maximum number of heads that are read from one message.
 const MOST: usize = 256;
-/// The number of latest multiples that get a checkpoint. Under load, several multiples pass between two exchanges, and
-/// nodes reach them at different times. If only the newest one counted, a majority might never sign the same index.
+/// The number of latest multiples that get a checkpoint. Under load, several multiples pass between
+/// two exchanges, and nodes reach them at different times. If only the newest one counted, a
+/// majority might never sign the same index.
 const MULTIPLES: u64 = 8;
 /// The newest heads of other nodes are written to disk after this many exchanges.
 const KEEP: u32 = 10;
@@ -58,7 +59,11 @@ pub struct HeadSettings {
 
 impl Default for HeadSettings {
     fn default() -> Self {
-        Self { interval: Duration::from_secs(1), checkpoint_every: 4096, quiet: Duration::from_secs(60) }
+        Self {
+            interval: Duration::from_secs(1),
+            checkpoint_every: 4096,
+            quiet: Duration::from_secs(60),
+        }
     }
 }
 
@@ -97,7 +102,8 @@ impl HeadTracker {
         settings: HeadSettings,
         store: &Store,
     ) -> Result<Self, StoreFailure> {
-        let witness = Witness::open(store.tables().clone(), local.generation, settings.interval * KEEP)?;
+        let witness =
+            Witness::open(store.tables().clone(), local.generation, settings.interval * KEEP)?;
 
         Ok(Self {
             started: Instant::now(),
@@ -121,7 +127,8 @@ impl HeadTracker {
 
     /// Signs a head of this node. Returns `None` and logs the error if the key cannot be used.
     fn sign(&self, head: Head) -> Option<SignedHead> {
-        let (federation, generation, node) = (self.local.federation, self.local.generation, self.local.id);
+        let (federation, generation, node) =
+            (self.local.federation, self.local.generation, self.local.id);
         match self.signer.sign(&SignedHead::message(&federation, generation, &head, node)) {
             Ok(signature) => Some(SignedHead { federation, generation, head, node, signature }),
             Err(error) => {
@@ -135,8 +142,8 @@ impl HeadTracker {
     /// Signs the newest head and those at the marks. Blocks on the disk and the key.
     fn sign_due(&self) {
         let Some(newest) = self.ring.newest() else { return };
-        // Entries are applied before they are durable. If a node signed more than its log contains after a power
-        // failure, it would be treated like one with an old disk.
+        // Entries are applied before they are durable. If a node signed more than its log contains
+        // after a power failure, it would be treated like one with an old disk.
         if let Err(error) = self.log.flush() {
             tracing::debug!(%error, "log closed; not signing a log head");
             return;
@@ -147,7 +154,9 @@ impl HeadTracker {
             if self.known_heads().own.contains_key(&index) {
                 continue;
             }
-            let Some(signed) = self.ring.at(index).and_then(|head| self.sign(head)) else { continue };
+            let Some(signed) = self.ring.at(index).and_then(|head| self.sign(head)) else {
+                continue;
+            };
             self.known_heads().own.insert(index, signed);
         }
 
@@ -159,8 +168,8 @@ impl HeadTracker {
         }
     }
 
-    /// Returns the indexes whose heads this node sends: the newest, the last multiple of [`STEP`], and the multiples
-    /// that get a checkpoint.
+    /// Returns the indexes whose heads this node sends: the newest, the last multiple of [`STEP`],
+    /// and the multiples that get a checkpoint.
     fn marks(&self, newest: u64) -> BTreeSet<u64> {
         let multiples = self.multiples(newest);
         multiples.chain([newest, newest - newest % STEP]).filter(|index| *index > 0).collect()
@@ -170,11 +179,15 @@ impl HeadTracker {
     fn multiples(&self, newest: u64) -> impl Iterator<Item = u64> + use<> {
         let every = self.settings.checkpoint_every.max(1);
         let last = newest / every;
-        (last.saturating_sub(MULTIPLES - 1)..=last).rev().map(move |count| count * every).filter(|index| *index > 0)
+        (last.saturating_sub(MULTIPLES - 1)..=last)
+            .rev()
+            .map(move |count| count * every)
+            .filter(|index| *index > 0)
     }
 
-    /// Returns a message with this node's heads. If it is the peer's turn, the message also contains the heads of other
-    /// nodes. In large federations, it contains this node's older heads only then, too.
+    /// Returns a message with this node's heads. If it is the peer's turn, the message also
+    /// contains the heads of other nodes. In large federations, it contains this node's older heads
+    /// only then, too.
     pub(crate) fn message(&self, turn: bool) -> proto::HeadsMessage {
         let mut known_heads = self.known_heads();
         if known_heads.told.is_none() {
@@ -186,14 +199,20 @@ impl HeadTracker {
 
         let few = known_heads.seen.nodes() <= exchange::RELAYS;
         // It was set above.
-        let (own, relayed, members) = known_heads.told.as_ref().map_or_else(Default::default, |told| {
-            let own = if turn || few { &told.own } else { &told.news };
-            let others = turn.then_some(&told.relayed).into_iter().flatten();
-            (own.clone(), told.proofs.iter().chain(others).cloned().collect::<Vec<Bytes>>(), told.members)
-        });
+        let (own, relayed, members) =
+            known_heads.told.as_ref().map_or_else(Default::default, |told| {
+                let own = if turn || few { &told.own } else { &told.news };
+                let others = turn.then_some(&told.relayed).into_iter().flatten();
+                (
+                    own.clone(),
+                    told.proofs.iter().chain(others).cloned().collect::<Vec<Bytes>>(),
+                    told.members,
+                )
+            });
         drop(known_heads);
 
-        let [directives, receipts] = self.directive_store.digests().map(|digest| digest.0.to_vec().into());
+        let [directives, receipts] =
+            self.directive_store.digests().map(|digest| digest.0.to_vec().into());
         let clock = self.local.clock.now();
         let (low_disk, full_disk) = (self.disk.is_low(), self.disk.is_full());
         let message = proto::HeadsMessage {
@@ -206,7 +225,8 @@ impl HeadTracker {
             twice: None,
             low_disk,
             full_disk,
-            hears_no_leader: self.local.published.age().unwrap_or_else(|| self.started.elapsed()) >= LAG,
+            hears_no_leader: self.local.published.age().unwrap_or_else(|| self.started.elapsed())
+                >= LAG,
             unheld: self.held_leases.report(),
         };
         #[cfg(feature = "tamper")]
@@ -232,7 +252,8 @@ impl HeadTracker {
         known_heads.leader_contact.note(from, message.hears_no_leader, Instant::now());
         if message.low_disk {
             let since = self.local.clock.now();
-            known_heads.low_disks.entry(from).or_insert(LowDisk { since, full: false }).full = message.full_disk;
+            known_heads.low_disks.entry(from).or_insert(LowDisk { since, full: false }).full =
+                message.full_disk;
         } else {
             known_heads.low_disks.remove(&from);
         }
@@ -263,15 +284,19 @@ impl HeadTracker {
         self.known_heads().settled.get(&head.node).is_some_and(|upto| head.head.index <= *upto)
     }
 
-    /// Returns true if the head belongs to this federation, and the registered key of its node signed it.
+    /// Returns true if the head belongs to this federation, and the registered key of its node
+    /// signed it.
     pub(crate) fn is_signed(&self, from: NodeId, head: &SignedHead) -> bool {
         if head.federation != self.local.federation || head.generation != self.local.generation {
             return false;
         }
         let state = self.local.published.state();
         let Some(node) = state.node(&head.node) else { return false };
-        let Some(key) = state.key(&node.value.key).filter(|key| !key.value.revoked) else { return false };
-        let signed = self.local.verifier.verify(&key.value.key, &head.signed_message(), &head.signature);
+        let Some(key) = state.key(&node.value.key).filter(|key| !key.value.revoked) else {
+            return false;
+        };
+        let signed =
+            self.local.verifier.verify(&key.value.key, &head.signed_message(), &head.signature);
         if !signed {
             self.local.raise(Alarm::ForgedHead { from, node: head.node });
         }
@@ -288,7 +313,8 @@ impl HeadTracker {
         if let Some(known) = known_heads.seen.enter(&head) {
             known_heads.findings.keep_proof(&head);
             drop(known_heads);
-            self.local.raise(Alarm::Equivocation { one: Box::new(known), other: Box::new(head.clone()) });
+            self.local
+                .raise(Alarm::Equivocation { one: Box::new(known), other: Box::new(head.clone()) });
             self.compare(&head);
         }
     }
@@ -337,7 +363,8 @@ impl HeadTracker {
             }
         }
 
-        let against: Vec<NodeId> = differing.iter().map(|h| h.node).filter(|node| voters.contains(node)).collect();
+        let against: Vec<NodeId> =
+            differing.iter().map(|h| h.node).filter(|node| voters.contains(node)).collect();
         if !i_vote && against.len() * 2 > voters.len() {
             let own = differing.iter().find_map(|head| self.ring.at(head.head.index));
             if let Some(own) = own {
@@ -362,22 +389,30 @@ impl HeadTracker {
         last.push_front(took);
     }
 
-    /// Returns the round-trip time to each node. The shortest of the last exchanges counts, because the others include
-    /// waiting for a processor.
+    /// Returns the round-trip time to each node. The shortest of the last exchanges counts, because
+    /// the others include waiting for a processor.
     pub(crate) fn delays(&self) -> BTreeMap<NodeId, Duration> {
         let known_heads = self.known_heads();
-        known_heads.took.iter().filter_map(|(node, last)| Some((*node, *last.iter().min()?))).collect()
+        known_heads
+            .took
+            .iter()
+            .filter_map(|(node, last)| Some((*node, *last.iter().min()?)))
+            .collect()
     }
 
     /// Returns the nodes that sent a message within `recent`, and whose disks have free space.
     pub(crate) fn with_room(&self, recent: Duration) -> BTreeSet<NodeId> {
         let known_heads = self.known_heads();
-        let heard = known_heads.heard.iter().filter(|(_, (at, _))| at.elapsed() <= recent).map(|(node, _)| *node);
+        let heard = known_heads
+            .heard
+            .iter()
+            .filter(|(_, (at, _))| at.elapsed() <= recent)
+            .map(|(node, _)| *node);
         heard.filter(|node| !known_heads.low_disks.contains_key(node)).collect()
     }
 
-    /// Returns the nodes that have missed an entry or have not heard the leader for seconds, and when this node noticed
-    /// it.
+    /// Returns the nodes that have missed an entry or have not heard the leader for seconds, and
+    /// when this node noticed it.
     pub(crate) fn lagging(&self) -> BTreeMap<NodeId, Millis> {
         self.known_heads().lagging.clone()
     }
@@ -405,17 +440,25 @@ impl HeadTracker {
         self.known_heads().low_disks.clone()
     }
 
-    /// Returns the time since the last message of each node, and the index of its newest signed head.
+    /// Returns the time since the last message of each node, and the index of its newest signed
+    /// head.
     pub(crate) fn heard(&self) -> BTreeMap<NodeId, (Duration, Option<u64>)> {
         let known_heads = self.known_heads();
-        known_heads.heard.iter().map(|(node, (at, _))| (*node, (at.elapsed(), known_heads.seen.newest(node)))).collect()
+        known_heads
+            .heard
+            .iter()
+            .map(|(node, (at, _))| (*node, (at.elapsed(), known_heads.seen.newest(node))))
+            .collect()
     }
 
-    /// Returns the greatest index for which each other active node has ever signed a head, as far as this node knows.
+    /// Returns the greatest index for which each other active node has ever signed a head, as far
+    /// as this node knows.
     pub(crate) fn newest_seen(&self) -> BTreeMap<NodeId, u64> {
         let state = self.local.published.state();
         let mut seen = self.witness.indexes();
-        seen.retain(|node, _| state.node(node).is_some_and(|node| node.value.standing == NodeStanding::Active));
+        seen.retain(|node, _| {
+            state.node(node).is_some_and(|node| node.value.standing == NodeStanding::Active)
+        });
         seen
     }
 
@@ -424,13 +467,14 @@ impl HeadTracker {
         self.witness.of(node)
     }
 
-    /// Writes the newest heads of other nodes to disk, if that is due or `at_once` is set. Blocks on the disk.
+    /// Writes the newest heads of other nodes to disk, if that is due or `at_once` is set. Blocks
+    /// on the disk.
     pub(crate) fn keep_witness(&self, at_once: bool) {
         self.witness.keep(at_once);
     }
 
-    /// Returns the nodes that know of a change of members after `applied`. Those with the newest change come first,
-    /// then those with the latest message.
+    /// Returns the nodes that know of a change of members after `applied`. Those with the newest
+    /// change come first, then those with the latest message.
     pub(crate) fn knowing_newer_members(&self, applied: u64) -> Vec<NodeId> {
         let known_heads = self.known_heads();
         let knowing = known_heads.heard.iter().filter(|(_, (_, members))| *members > applied);
@@ -440,7 +484,8 @@ impl HeadTracker {
         knowing.into_iter().map(|(.., node)| node).collect()
     }
 
-    /// Clears all alarms if an operator has asked for it. If their causes persist, they return with the next entries.
+    /// Clears all alarms if an operator has asked for it. If their causes persist, they return with
+    /// the next entries.
     fn clear_if_asked(&self) {
         if !self.local.alarms.are_to_be_cleared() {
             return;
@@ -448,16 +493,20 @@ impl HeadTracker {
         self.clear();
         match self.local.alarms.clear() {
             Ok(()) => tracing::info!("alarms cleared by an operator"),
-            Err(error) => tracing::error!(%error, "cannot clear the alarms; they remain in effect, retrying"),
+            Err(error) => {
+                tracing::error!(%error, "cannot clear the alarms; they remain in effect, retrying")
+            }
         }
     }
 
-    /// Forgets the results of comparisons. Nodes whose alarms are not cleared yet still send the same heads, which
-    /// would raise the alarm again. So the heads of the nodes that differed are ignored up to the newest known index.
+    /// Forgets the results of comparisons. Nodes whose alarms are not cleared yet still send the
+    /// same heads, which would raise the alarm again. So the heads of the nodes that differed are
+    /// ignored up to the newest known index.
     fn clear(&self) {
         let newest = self.witness.indexes();
         let mut known_heads = self.known_heads();
-        let guilty: BTreeSet<NodeId> = known_heads.findings.proofs().iter().map(|head| head.node).collect();
+        let guilty: BTreeSet<NodeId> =
+            known_heads.findings.proofs().iter().map(|head| head.node).collect();
         known_heads.settled.extend(newest.into_iter().filter(|(node, _)| guilty.contains(node)));
         known_heads.forget();
     }

@@ -1,9 +1,11 @@
-//! This voter's part in leases, and the detection of unreachable sites (lease.md). `verbund-lease` contains the rules.
+//! This voter's part in leases, and the detection of unreachable sites (lease.md). `verbund-lease`
+//! contains the rules.
 //!
-//! Every node sends a heartbeat to every voter several times a second, together with lease renewals for its site's
-//! clusters. A voter decides with its lease table ([`verbund_lease::Voter`]) and its failure detector
-//! ([`verbund_lease::Liveness`]). Both use its own clock, which also counts while the machine is suspended. On request,
-//! the voter signs its own findings. Replicas derive a verdict from enough signed statements.
+//! Every node sends a heartbeat to every voter several times a second, together with lease renewals
+//! for its site's clusters. A voter decides with its lease table ([`verbund_lease::Voter`]) and its
+//! failure detector ([`verbund_lease::Liveness`]). Both use its own clock, which also counts while
+//! the machine is suspended. On request, the voter signs its own findings. Replicas derive a
+//! verdict from enough signed statements.
 
 mod beat;
 mod lease_voter;

@@ -1,8 +1,9 @@
 //! A member of the federation's replicated log.
 //!
-//! The daemon uses [`NodeHandle`] for everything: writes ([`NodeHandle::submit`]) and linearizable reads
-//! ([`NodeHandle::read`]) at any node, a feed of changes ([`NodeHandle::watch`]), and the node's status
-//! ([`NodeHandle::status`]). To get to know this crate, start with `api`, then read `supervisor`.
+//! The daemon uses [`NodeHandle`] for everything: writes ([`NodeHandle::submit`]) and linearizable
+//! reads ([`NodeHandle::read`]) at any node, a feed of changes ([`NodeHandle::watch`]), and the
+//! node's status ([`NodeHandle::status`]). To get to know this crate, start with `api`, then read
+//! `supervisor`.
 //!
 //! A module imports only modules above it in this table. `.ci/purity` checks that.
 //!
@@ -20,8 +21,9 @@
 //! | `supervisor` | builds all parts, starts and stops them |
 //! | `fuzzing` | the readers of peer messages, for fuzz targets; only with the feature of that name |
 //!
-//! **Never in this crate**: permissions, which are checked when an entry is applied; private keys; a clock that could
-//! influence applied entries; an answer to a peer before its certificate, standing and sender were compared.
+//! **Never in this crate**: permissions, which are checked when an entry is applied; private keys;
+//! a clock that could influence applied entries; an answer to a peer before its certificate,
+//! standing and sender were compared.
 
 mod api;
 mod consensus;
@@ -58,5 +60,7 @@ pub use local::tamper;
 pub use peers::inquiry::{Inquiries, MAX_ANSWER, MAX_QUESTION, NoAnswer};
 pub use peers::route::route_to;
 pub use peers::transport::{bundle_of, routes_of};
-pub use recovery::{CarryOutError, LostEntry, RestoreAs, RestoreError, Restoring, carry_out, lost_entries};
+pub use recovery::{
+    CarryOutError, LostEntry, RestoreAs, RestoreError, Restoring, carry_out, lost_entries,
+};
 pub use supervisor::config::{NodeConfig, NodeParts, StartError};

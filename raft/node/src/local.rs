@@ -1,5 +1,5 @@
-//! The data that every part of a node reads and updates: its identity, its clock, the applied state, alarms and
-//! counters.
+//! The data that every part of a node reads and updates: its identity, its clock, the applied
+//! state, alarms and counters.
 
 pub(crate) mod alarm;
 pub(crate) mod boottime;
@@ -31,7 +31,8 @@ use verifier::CachedVerifier;
 
 /// Signs log heads, receipts and findings with this node's registered key.
 pub trait HeadSigner: Send + Sync {
-    /// Returns the raw `r ‖ s` signature over `message`, with low `s`. Fails if the key cannot be used.
+    /// Returns the raw `r ‖ s` signature over `message`, with low `s`. Fails if the key cannot be
+    /// used.
     fn sign(&self, message: &[u8]) -> Result<Vec<u8>, String>;
 }
 
@@ -40,7 +41,8 @@ pub(crate) struct Local {
     pub(crate) id: NodeId,
     pub(crate) federation: FederationId,
     pub(crate) generation: u32,
-    /// When this process started, by its own clock. Distinguishes it from other processes of the same node.
+    /// When this process started, by its own clock. Distinguishes it from other processes of the
+    /// same node.
     pub(crate) start: Millis,
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) peer_clocks: PeerClocks,
@@ -64,7 +66,8 @@ impl Local {
         self.peer_clocks.ahead(self.clock.now())
     }
 
-    /// Returns by how many milliseconds a node's clock is ahead of the federation's time, or `None` if it is unknown.
+    /// Returns by how many milliseconds a node's clock is ahead of the federation's time, or `None`
+    /// if it is unknown.
     pub(crate) fn clock_error(&self, node: NodeId) -> Option<i64> {
         let own = self.clock.now();
         let own_error = difference(own, self.peer_clocks.federation_time(own));

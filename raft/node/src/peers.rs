@@ -105,7 +105,12 @@ impl Peers {
     }
 
     /// Returns a request with the metadata that names its sender and receiver.
-    pub(crate) fn request<T>(&self, node: NodeId, message: T, timeout: Option<Duration>) -> Request<T> {
+    pub(crate) fn request<T>(
+        &self,
+        node: NodeId,
+        message: T,
+        timeout: Option<Duration>,
+    ) -> Request<T> {
         let mut request = Request::new(message);
         if let Some(timeout) = timeout {
             request.set_timeout(timeout);
@@ -140,7 +145,8 @@ impl Peers {
     /// Notes that a peer refused a Raft message of this node.
     pub(crate) fn note_refusal(&self, by: NodeId, refusal: &PeerRefusal) {
         let me = self.local.id;
-        if let Some(before) = self.logged.due(&format!("{by} {refusal}"), std::time::Instant::now()) {
+        if let Some(before) = self.logged.due(&format!("{by} {refusal}"), std::time::Instant::now())
+        {
             tracing::warn!(peer = %by, %refusal, before,
                 "a peer rejected a Raft message of this node; retrying, repeats are logged once a minute");
         }

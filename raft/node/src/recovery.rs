@@ -1,5 +1,5 @@
-//! Recovery after the permanent loss of a quorum, as far as it concerns this node's store: the signed end of its log,
-//! the founding of the next generation, and stores restored from a backup.
+//! Recovery after the permanent loss of a quorum, as far as it concerns this node's store: the
+//! signed end of its log, the founding of the next generation, and stores restored from a backup.
 //!
 //! ```text
 //! directive, m of n ──▶ survivor: checks the end of its log ──▶ on disk, the node stops ──▶ `carry_out`: the store

@@ -33,7 +33,9 @@ use crate::consensus::service::raft::{RaftService, Receiving, forget};
 use crate::consensus::submit::{Edge, Submitter};
 use crate::directive_store::DirectiveStore;
 use crate::directives::service::DirectivesService;
-use crate::directives::{DirectiveCatchUp, DirectiveGossip, DirectiveHandler, OldGenerationNotifier};
+use crate::directives::{
+    DirectiveCatchUp, DirectiveGossip, DirectiveHandler, OldGenerationNotifier,
+};
 use crate::integrity::service::HeadsService;
 use crate::integrity::{Exchange, HeadTracker, MemberCatchUp};
 use crate::leases::service::LeaseService;
@@ -71,16 +73,18 @@ const TELL: Duration = Duration::from_secs(2);
 const MAX_STREAMS: u32 = 512;
 
 impl NodeHandle {
-    /// Starts a node on its store. The node loads snapshot and log, serves peers, and takes part in the federation. If
-    /// this fails, nothing keeps running.
+    /// Starts a node on its store. The node loads snapshot and log, serves peers, and takes part in
+    /// the federation. If this fails, nothing keeps running.
     pub async fn start(config: NodeConfig, parts: NodeParts) -> Result<Self, StartError> {
         let NodeParts { store, trust, connections, incoming, verifier, signer, clock } = parts;
         let genesis = State::from_genesis(&config.genesis)?;
         check_store(&store, &config, &genesis)?;
-        let mut raft_config = config.timing.to_openraft(genesis.federation().value.id.to_string())?;
+        let mut raft_config =
+            config.timing.to_openraft(genesis.federation().value.id.to_string())?;
         let local = local(&config, &genesis, &store, verifier, clock)?;
         raft_config.enable_elect &= !local.participation.is_restored();
-        let directive_store = DirectiveStore::open(store.tables().clone(), &local.federation, &*local.verifier)?;
+        let directive_store =
+            DirectiveStore::open(store.tables().clone(), &local.federation, &*local.verifier)?;
         if let Some(ended) = judge(local.generation, &directive_store.proven(), &[]) {
             return Err(ended.into());
         }
@@ -98,20 +102,38 @@ impl NodeHandle {
             feed: feed.clone(),
             members_changed: members_changed.clone(),
         };
-        let machine = Machine::new(local.clone(), outputs, genesis, durable.clone(), sending.clone());
+        let machine =
+            Machine::new(local.clone(), outputs, genesis, durable.clone(), sending.clone());
         let last = store.log().last().map_err(raft_error)?;
         let begun = last.is_some() || store.log().purged().map_err(raft_error)?.is_some();
         let refusals = (store.tables().clone(), recall(store.tables(), begun)?);
         let log = Log::new(store.log().clone(), archive.clone());
         let network = Network::new(peers.clone(), sending.clone());
-        let raft = Raft::new(config.id.0, Arc::new(raft_config), network, log, machine).await.map_err(raft_error)?;
+        let raft = Raft::new(config.id.0, Arc::new(raft_config), network, log, machine)
+            .await
+            .map_err(raft_error)?;
         if config.found {
             found(&raft, config.id).await?;
         }
-        let purge = Purge { raft: raft.clone(), sending, disk: disk.clone(), kept: config.timing.kept_entries };
+        let purge = Purge {
+            raft: raft.clone(),
+            sending,
+            disk: disk.clone(),
+            kept: config.timing.kept_entries,
+        };
         let reads = Reads::start(local.clone(), raft.clone(), peers.clone());
-        let edge = Edge { local: local.clone(), reads: reads.clone(), directive_store: directive_store.clone() };
-        let submitter = Submitter::start(edge, raft.clone(), peers.clone(), disk.clone(), config.pending_writes);
+        let edge = Edge {
+            local: local.clone(),
+            reads: reads.clone(),
+            directive_store: directive_store.clone(),
+        };
+        let submitter = Submitter::start(
+            edge,
+            raft.clone(),
+            peers.clone(),
+            disk.clone(),
+            config.pending_writes,
+        );
         let raft_service = RaftService {
             local: local.clone(),
             gate: gate.clone(),
@@ -133,8 +155,10 @@ impl NodeHandle {
         let head_tracker = Arc::new(head_tracker?);
         let last = last.map_or(0, |last| last.index);
         let log = (store.log().clone(), last);
-        let lease_voter = Arc::new(LeaseVoter::new(local.clone(), raft.clone(), signer.clone(), refusals, log));
-        let rounds = Rounds { local: local.clone(), peers: peers.clone(), lease_voter: lease_voter.clone() };
+        let lease_voter =
+            Arc::new(LeaseVoter::new(local.clone(), raft.clone(), signer.clone(), refusals, log));
+        let rounds =
+            Rounds { local: local.clone(), peers: peers.clone(), lease_voter: lease_voter.clone() };
 
         let site = connections.own().trust_domain.site;
         let transport = Arc::new(Transport {
@@ -160,7 +184,8 @@ impl NodeHandle {
             site: site.clone(),
             signed: Mutex::default(),
         };
-        let gossip = Arc::new(DirectiveGossip::new(local.clone(), peers.clone(), directive_store.clone()));
+        let gossip =
+            Arc::new(DirectiveGossip::new(local.clone(), peers.clone(), directive_store.clone()));
         let directive_handler = Arc::new(DirectiveHandler {
             local: local.clone(),
             directive_store,
@@ -199,9 +224,25 @@ impl NodeHandle {
         Ok(node)
     }
 
-    fn spawn_tasks(&self, config: &NodeConfig, incoming: Incoming, raft_service: RaftService, purge: Purge) {
-        let Inner { local, raft, peers, gate, head_tracker, directive_handler, lease_voter, rounds, tasks, .. } =
-            &*self.0;
+    fn spawn_tasks(
+        &self,
+        config: &NodeConfig,
+        incoming: Incoming,
+        raft_service: RaftService,
+        purge: Purge,
+    ) {
+        let Inner {
+            local,
+            raft,
+            peers,
+            gate,
+            head_tracker,
+            directive_handler,
+            lease_voter,
+            rounds,
+            tasks,
+            ..
+        } = &*self.0;
         let DirectiveHandler { transport, gossip, site, .. } = &**directive_handler;
         let (directives_due, due) = mpsc::channel(DUE);
 
@@ -216,11 +257,18 @@ impl NodeHandle {
         tasks.spawn("catch up on directives", catch_up.run());
         tasks.spawn("follow members in the transport", transport.clone().run());
         let heads = head_tracker.clone();
-        let signed =
-            Box::new(move || heads.heard().into_iter().filter_map(|(node, (_, at))| Some((node, at?))).collect());
-        tasks.spawn("follow members in Raft", Members { local: local.clone(), raft: raft.clone(), signed }.run());
+        let signed = Box::new(move || {
+            heads.heard().into_iter().filter_map(|(node, (_, at))| Some((node, at?))).collect()
+        });
+        tasks.spawn(
+            "follow members in Raft",
+            Members { local: local.clone(), raft: raft.clone(), signed }.run(),
+        );
         tasks.spawn("purge the log", purge.run());
-        tasks.spawn("write the state's image", write_image(local.clone(), raft.clone(), config.timing.image_interval));
+        tasks.spawn(
+            "write the state's image",
+            write_image(local.clone(), raft.clone(), config.timing.image_interval),
+        );
         let exchange = Exchange {
             local: local.clone(),
             head_tracker: head_tracker.clone(),
@@ -267,22 +315,31 @@ impl NodeHandle {
         let Inner { local, gate, .. } = &*self.0;
         let incoming = incoming.inspect(move |connection| {
             let peer = connection.as_ref().ok().and_then(|connection| connection.peer());
-            // One of the two may have missed directives. If the queue is full, the next exchange of heads asks again.
+            // One of the two may have missed directives. If the queue is full, the next exchange of
+            // heads asks again.
             if let Some(Subject::Node(peer)) = peer.map(|peer| &peer.id.subject) {
                 let _ = directives_due.try_send(*peer);
             }
         });
 
-        let heads =
-            HeadsService { local: local.clone(), gate: gate.clone(), head_tracker: self.0.head_tracker.clone() };
-        let lease = LeaseService { local: local.clone(), gate: gate.clone(), lease_voter: self.0.lease_voter.clone() };
+        let heads = HeadsService {
+            local: local.clone(),
+            gate: gate.clone(),
+            head_tracker: self.0.head_tracker.clone(),
+        };
+        let lease = LeaseService {
+            local: local.clone(),
+            gate: gate.clone(),
+            lease_voter: self.0.lease_voter.clone(),
+        };
         let inquiry = InquiryService {
             gate: gate.clone(),
             inquiries: self.0.inquiries.clone(),
             places: Arc::new(Semaphore::new(MAX_CONCURRENT)),
         };
         let directive_handler = self.0.directive_handler.clone();
-        let directives = DirectivesService { gate: gate.clone(), directive_handler, calls: Arc::default() };
+        let directives =
+            DirectivesService { gate: gate.clone(), directive_handler, calls: Arc::default() };
         let forward = ForwardService {
             local: local.clone(),
             gate: gate.clone(),
@@ -303,8 +360,12 @@ impl NodeHandle {
                 .add_service(RaftServer::new(raft).max_decoding_message_size(MAX_MESSAGE))
                 .add_service(HeadsServer::new(heads).max_decoding_message_size(MAX_MESSAGE))
                 .add_service(LeaseServer::new(lease).max_decoding_message_size(MAX_MESSAGE))
-                .add_service(InquiryServer::new(inquiry).max_decoding_message_size(2 * MAX_QUESTION))
-                .add_service(DirectivesServer::new(directives).max_decoding_message_size(MAX_EXCHANGE))
+                .add_service(
+                    InquiryServer::new(inquiry).max_decoding_message_size(2 * MAX_QUESTION),
+                )
+                .add_service(
+                    DirectivesServer::new(directives).max_decoding_message_size(MAX_EXCHANGE),
+                )
                 .add_service(ForwardServer::new(forward).max_decoding_message_size(MAX_MESSAGE))
                 .add_service(ArchiveServer::new(archive).max_decoding_message_size(MAX_MESSAGE))
                 .serve_with_incoming(incoming);
@@ -341,8 +402,8 @@ fn local(
     clock: Arc<dyn Clock>,
 ) -> Result<Arc<Local>, StartError> {
     let alarms = directory(store.dir());
-    let alarms =
-        Alarms::open(&alarms).map_err(|source| StartError::Alarms { dir: alarms.display().to_string(), source })?;
+    let alarms = Alarms::open(&alarms)
+        .map_err(|source| StartError::Alarms { dir: alarms.display().to_string(), source })?;
 
     if store.archive().next().is_none() {
         store.archive().start_at(0).map_err(raft_error)?;
@@ -370,13 +431,21 @@ fn local(
 /// Starts the threads that check signatures of entries before they are applied.
 fn helpers(local: &Local) -> Helpers {
     let published = local.published.clone();
-    Helpers::start(&local.verifier, Arc::new(move |command: &[u8]| signed_by(&published.state(), command)))
+    Helpers::start(
+        &local.verifier,
+        Arc::new(move |command: &[u8]| signed_by(&published.state(), command)),
+    )
 }
 
-/// Opens the image of the state. This blocks, so it runs on another thread, which returns the store as well.
-async fn open_image(store: Store, federation: FederationId) -> Result<(Store, Durable), StartError> {
-    let opened =
-        tokio::task::spawn_blocking(move || Durable::open(&store, &federation).map(|durable| (store, durable)));
+/// Opens the image of the state. This blocks, so it runs on another thread, which returns the store
+/// as well.
+async fn open_image(
+    store: Store,
+    federation: FederationId,
+) -> Result<(Store, Durable), StartError> {
+    let opened = tokio::task::spawn_blocking(move || {
+        Durable::open(&store, &federation).map(|durable| (store, durable))
+    });
     opened.await.unwrap_or_else(|error| Err(error.into())).map_err(raft_error)
 }
 
@@ -388,7 +457,8 @@ async fn found(raft: &Raft, id: NodeId) -> Result<(), StartError> {
     raft.initialize(std::collections::BTreeMap::from([(id.0, ())])).await.map_err(raft_error)
 }
 
-/// Writes the state's image whenever the state has changed, so that a restart replays only the latest entries.
+/// Writes the state's image whenever the state has changed, so that a restart replays only the
+/// latest entries.
 async fn write_image(local: Arc<Local>, raft: Raft, interval: Duration) {
     loop {
         tokio::time::sleep(interval).await;
@@ -399,8 +469,8 @@ async fn write_image(local: Arc<Local>, raft: Raft, interval: Duration) {
     }
 }
 
-/// Stops a node whose generation has ended, after it has informed its peers of the reason. The survivor of a recovery
-/// stops at once, because its log must not grow.
+/// Stops a node whose generation has ended, after it has informed its peers of the reason. The
+/// survivor of a recovery stops at once, because its log must not grow.
 async fn halt_if_ended(local: Arc<Local>, raft: Raft) {
     local.participation.wait_until_ended().await;
     raft.runtime_config().elect(false);

@@ -1,6 +1,6 @@
-//! Measures how long planning takes. `cargo bench -p verbund-planner` prints a table. Its last line is the path of a JSON
-//! list of rows {name, case, unit, ours, peer, ratio, goal, met}, which have the same form in every benchmark of the
-//! project.
+//! Measures how long planning takes. `cargo bench -p verbund-planner` prints a table. Its last line
+//! is the path of a JSON list of rows {name, case, unit, ours, peer, ratio, goal, met}, which have
+//! the same form in every benchmark of the project.
 //!
 //! Everything runs in one thread. Times are CPU times, so that other programs do not affect them.
 
@@ -16,12 +16,15 @@ use support::large::{CpuTime, federation, fill, request, workload};
 use support::state::{NOW, change, name};
 use verbund_model::SiteName;
 use verbund_model::resource::{Cause, Lease, Presence, VoterFinding};
-use verbund_planner::{BATCH, Inventory, Request, capacity, lost, plan, plan_batch, why, would_change};
+use verbund_planner::{
+    BATCH, Inventory, Request, capacity, lost, plan, plan_batch, why, would_change,
+};
 
 const SITES: usize = 250;
 const CLUSTERS: usize = 1000;
 const WORKLOADS: usize = 100_000;
-/// If all clusters are of one kind, each is tried for each workload. That is the worst case, so it has fewer workloads.
+/// If all clusters are of one kind, each is tried for each workload. That is the worst case, so it
+/// has fewer workloads.
 const OF_ONE_KIND: usize = 20_000;
 /// How many changed workloads are planned one by one.
 const SINGLES: usize = 2000;
@@ -49,7 +52,16 @@ fn row(name: &str, case: &str, unit: &str, ours: f64, goal: Option<f64>) -> Row 
     eprintln!("{name}: {ours:.3} {unit}");
     let met = goal.map(|limit| ours < limit);
     let (name, case, unit) = (name.to_owned(), case.to_owned(), unit.to_owned());
-    Row { name, case, unit, ours: Some(ours), peer: None, ratio: None, goal: goal.map(Goal::Below), met }
+    Row {
+        name,
+        case,
+        unit,
+        ours: Some(ours),
+        peer: None,
+        ratio: None,
+        goal: goal.map(Goal::Below),
+        met,
+    }
 }
 
 fn seconds(time: Duration) -> f64 {
@@ -62,12 +74,29 @@ fn millis(time: Duration) -> f64 {
 
 fn main() {
     let mut rows = vec![];
-    // The goal is for a federation with different zones, protection needs and stages. One kind only is the worst case.
-    measure(WORKLOADS, false, "100,000 workloads, 1,000 clusters of 27 kinds, 250 sites", &mut rows);
-    measure(OF_ONE_KIND, true, "20,000 workloads, 1,000 clusters of one kind, 250 sites", &mut rows);
+    // The goal is for a federation with different zones, protection needs and stages. One kind only
+    // is the worst case.
+    measure(
+        WORKLOADS,
+        false,
+        "100,000 workloads, 1,000 clusters of 27 kinds, 250 sites",
+        &mut rows,
+    );
+    measure(
+        OF_ONE_KIND,
+        true,
+        "20,000 workloads, 1,000 clusters of one kind, 250 sites",
+        &mut rows,
+    );
     let gib = most_memory().map(|bytes| bytes as f64 / f64::from(1 << 30));
     if let Some(gib) = gib {
-        rows.push(row("most memory (peak resident)", "all of the above, one after the other", "GiB", gib, Some(1.0)));
+        rows.push(row(
+            "most memory (peak resident)",
+            "all of the above, one after the other",
+            "GiB",
+            gib,
+            Some(1.0),
+        ));
     }
     print(&rows);
     let folder = target().join("bench");
@@ -88,7 +117,13 @@ fn measure(workloads: usize, one_group: bool, case: &str, rows: &mut Vec<Row>) {
     let placed = plans.iter().filter(|plan| plan.report.lacks.is_empty()).count();
     assert_eq!(placed, workloads, "every workload must be placed, or the result is meaningless");
     drop(plans);
-    rows.push(row("place all, in one call", case, "s", seconds(whole), Some(2.0).filter(|_| !one_group)));
+    rows.push(row(
+        "place all, in one call",
+        case,
+        "s",
+        seconds(whole),
+        Some(2.0).filter(|_| !one_group),
+    ));
 
     let begun = CpuTime::now();
     for batch in requests.chunks(BATCH) {
@@ -97,9 +132,14 @@ fn measure(workloads: usize, one_group: bool, case: &str, rows: &mut Vec<Row>) {
         }
     }
     rows.push(row("place all, in batches of 64, kept", case, "s", seconds(begun.elapsed()), None));
-    let asked: Vec<Request> = requests.iter().map(|one| Request { cause: Cause::Room, ..one.clone() }).collect();
+    let asked: Vec<Request> =
+        requests.iter().map(|one| Request { cause: Cause::Room, ..one.clone() }).collect();
     let begun = CpuTime::now();
-    let due = asked.chunks(1024).flat_map(|some| would_change(&inventory, some)).filter(|changes| *changes).count();
+    let due = asked
+        .chunks(1024)
+        .flat_map(|some| would_change(&inventory, some))
+        .filter(|changes| *changes)
+        .count();
     assert_eq!(due, 0, "placed workloads must need no new plan");
     rows.push(row(
         "look whether anything is due, all",
@@ -143,7 +183,8 @@ fn singles(inventory: &mut Inventory, one_group: bool, case: &str) -> Vec<Row> {
         text.name = name_of(WORKLOADS + number);
         inventory.put_workload(&text);
         let begun = CpuTime::now();
-        let plan = verbund_planner::plan(inventory, &support::large::request(&text.name, Cause::Applied));
+        let plan =
+            verbund_planner::plan(inventory, &support::large::request(&text.name, Cause::Applied));
         new.push(begun.elapsed());
         inventory.put_placement(&plan.placement);
     }
@@ -157,15 +198,17 @@ fn singles(inventory: &mut Inventory, one_group: bool, case: &str) -> Vec<Row> {
     ]
 }
 
-/// Loses a site. Its parallel workloads move immediately, its exclusive ones when their leases end. Also measures the
-/// longest batch.
+/// Loses a site. Its parallel workloads move immediately, its exclusive ones when their leases end.
+/// Also measures the longest batch.
 fn loss(inventory: &Inventory, case: &str) -> Vec<Row> {
     let mut inventory = inventory.clone();
     let site: SiteName = name("site-1");
 
     let begun = CpuTime::now();
     inventory.put_presence(&Presence { site: site.clone(), number: 1, lost: true });
-    let clusters = (0..CLUSTERS).filter(|number| number % SITES == 1).map(|number| name(&format!("cluster-{number}")));
+    let clusters = (0..CLUSTERS)
+        .filter(|number| number % SITES == 1)
+        .map(|number| name(&format!("cluster-{number}")));
     let findings = std::iter::once(VoterFinding::Unreachable { site, presence: 1 })
         .chain(clusters.map(|cluster| VoterFinding::LeaseEnded { cluster, generation: 1 }));
 
@@ -179,7 +222,8 @@ fn loss(inventory: &Inventory, case: &str) -> Vec<Row> {
         concerned += names.len();
         for batch in names.chunks(BATCH) {
             let started = CpuTime::now();
-            let requests: Vec<Request> = batch.iter().map(|name| request(name, Cause::Verdict { index: 1 })).collect();
+            let requests: Vec<Request> =
+                batch.iter().map(|name| request(name, Cause::Verdict { index: 1 })).collect();
             for plan in plan_batch(&inventory, &requests) {
                 inventory.put_placement(&plan.placement);
             }
@@ -200,8 +244,12 @@ fn print(rows: &[Row]) {
         let ours = row.ours.unwrap_or_default();
         let goal = row.goal.map_or_else(String::new, |Goal::Below(limit)| format!("< {limit}"));
         let met = row.met.map_or("", |met| if met { "met" } else { "NOT met" });
-        writeln!(text, "{:<52} {ours:>9.3} {:<4} {goal:<6} {met:<8} {}", row.name, row.unit, row.case)
-            .expect("writing to a string cannot fail");
+        writeln!(
+            text,
+            "{:<52} {ours:>9.3} {:<4} {goal:<6} {met:<8} {}",
+            row.name, row.unit, row.case
+        )
+        .expect("writing to a string cannot fail");
     }
     print!("{text}");
 }

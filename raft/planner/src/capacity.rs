@@ -34,15 +34,18 @@ pub struct SiteLoss {
 
 /// Returns the effect of losing each member site, in the order of names.
 ///
-/// Workloads are planned as after the loss, without waiting for decisions, and with every old copy there proven stopped.
-/// `change` is only a name for the trial plans.
+/// Workloads are planned as after the loss, without waiting for decisions, and with every old copy
+/// there proven stopped. `change` is only a name for the trial plans.
 #[must_use]
 pub fn capacity(inventory: &Inventory, now: Millis, change: &TicketName) -> Vec<SiteLoss> {
-    // One workspace for all sites. Each loss is tried there and undone, so that filters and distances are computed once.
+    // One workspace for all sites. Each loss is tried there and undone, so that filters and
+    // distances are computed once.
     let mut workspace = Workspace::of_all(inventory, now);
     let hits = hits(inventory);
     let members = inventory.sites.keys().filter(|site| !inventory.is_excluded(site));
-    members.map(|site| loss(&mut workspace, site, hits.get(site).map_or(&[], Vec::as_slice), change)).collect()
+    members
+        .map(|site| loss(&mut workspace, site, hits.get(site).map_or(&[], Vec::as_slice), change))
+        .collect()
 }
 
 /// A workload with an active copy or a standby at a site.
@@ -70,14 +73,23 @@ fn hits(inventory: &Inventory) -> BTreeMap<&SiteName, Vec<Hit<'_>>> {
     hits
 }
 
-fn loss<'a>(workspace: &mut Workspace<'a>, site: &'a SiteName, hits: &[Hit<'a>], change: &TicketName) -> SiteLoss {
+fn loss<'a>(
+    workspace: &mut Workspace<'a>,
+    site: &'a SiteName,
+    hits: &[Hit<'a>],
+    change: &TicketName,
+) -> SiteLoss {
     let clusters = workspace.inventory.site_clusters.get(site);
-    let is_here = |copy: &PlacedCopy| clusters.is_some_and(|clusters| clusters.contains(&copy.cluster));
+    let is_here =
+        |copy: &PlacedCopy| clusters.is_some_and(|clusters| clusters.contains(&copy.cluster));
     let count = |role| {
-        let has = |hit: &&Hit<'_>| hit.placement.copies.iter().any(|copy| copy.role == role && is_here(copy));
+        let has = |hit: &&Hit<'_>| {
+            hit.placement.copies.iter().any(|copy| copy.role == role && is_here(copy))
+        };
         u32::try_from(hits.iter().filter(has).count()).unwrap_or(u32::MAX)
     };
-    let lacked: Vec<Vec<Lack>> = hits.iter().map(|hit| workspace.lacks(hit.demand, &hit.placement.copies)).collect();
+    let lacked: Vec<Vec<Lack>> =
+        hits.iter().map(|hit| workspace.lacks(hit.demand, &hit.placement.copies)).collect();
 
     workspace.lose(site);
     let left = hits.iter().map(|hit| {
@@ -91,9 +103,17 @@ fn loss<'a>(workspace: &mut Workspace<'a>, site: &'a SiteName, hits: &[Hit<'a>],
     let (mut would_not_fit, mut without_standby) = (vec![], vec![]);
     for ((hit, left), lacked) in hits.iter().zip(left).zip(lacked) {
         let (workload, now) = (hit.demand.name.clone(), workspace.now);
-        let request =
-            Request { workload, cause: Cause::Released, now, target: None, change: change.clone(), held: false };
-        let after = plan_one(workspace, &request, hit.demand, Some(&left), Authority::Ignored).placement.copies;
+        let request = Request {
+            workload,
+            cause: Cause::Released,
+            now,
+            target: None,
+            change: change.clone(),
+            held: false,
+        };
+        let after = plan_one(workspace, &request, hit.demand, Some(&left), Authority::Ignored)
+            .placement
+            .copies;
         workspace.settle(hit.demand, &left.copies, &after);
         let lacks = workspace.lacks(hit.demand, &after);
         if lacks.contains(&Lack::Active) && !lacked.contains(&Lack::Active) {

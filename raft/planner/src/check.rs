@@ -1,5 +1,5 @@
-//! The independent checker of placements (I16). It checks the planner's result against the hard rules, with its own code and
-//! from the state alone.
+//! The independent checker of placements (I16). It checks the planner's result against the hard
+//! rules, with its own code and from the state alone.
 
 mod fits;
 mod moves;
@@ -31,7 +31,9 @@ pub enum Violation {
         "the epoch of the copy at {cluster} or of the placement does not follow: it only rises by activations (I6)"
     )]
     Epoch { cluster: ClusterName },
-    #[error("the placement's epoch goes from {before} to {after} with {activations} activations (I6)")]
+    #[error(
+        "the placement's epoch goes from {before} to {after} with {activations} activations (I6)"
+    )]
     PlacementEpoch { before: u64, after: u64, activations: usize },
     #[error("the copy at {cluster} would run under generation {found}, open is {open:?}")]
     Generation {
@@ -42,7 +44,9 @@ pub enum Violation {
     },
     #[error("the old copy at {0} is not proven stopped (I5)")]
     NotFenced(ClusterName),
-    #[error("the copy at {0} would vanish: only a receipt or a person's confirmation takes one away")]
+    #[error(
+        "the copy at {0} would vanish: only a receipt or a person's confirmation takes one away"
+    )]
     Vanished(ClusterName),
     /// A new copy starts in the role "stopping", or a standby is to be stopped.
     #[error("the copy at {0} is to be stopped, but nothing was active there")]
@@ -53,12 +57,15 @@ pub enum Violation {
     /// The placement waits although nothing is missing, or does not contain what it waits for.
     #[error("the placement says wrongly for what it waits")]
     Waiting,
-    #[error("the database at {0} may lack acknowledged rows, and nobody has accepted their loss (I17)")]
+    #[error(
+        "the database at {0} may lack acknowledged rows, and nobody has accepted their loss (I17)"
+    )]
     LacksData(ClusterName),
 }
 
-/// Checks that `placement` may replace the one in `inventory`. Unchanged copies must satisfy only the rules that bind
-/// running copies ([`Rule::binds_what_runs`]). New, moved and activated copies must satisfy every rule now.
+/// Checks that `placement` may replace the one in `inventory`. Unchanged copies must satisfy only
+/// the rules that bind running copies ([`Rule::binds_what_runs`]). New, moved and activated copies
+/// must satisfy every rule now.
 pub fn check(inventory: &Inventory, placement: &Placement, now: Millis) -> Result<(), Violation> {
     let demand = inventory.demands.get(&placement.workload);
     let demand = demand.ok_or_else(|| Violation::UnknownWorkload(placement.workload.clone()))?;

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use verbund_model::resource::{
-    Amounts, ApiKind, ClusterSpec, Confidentiality, EvidenceKind, FailoverAuthority, KubernetesVersion, Mode, Network,
-    Requirements, Schutzbedarf, Stage, Standby, Workload, Zone,
+    Amounts, ApiKind, ClusterSpec, Confidentiality, EvidenceKind, FailoverAuthority,
+    KubernetesVersion, Mode, Network, Requirements, Schutzbedarf, Stage, Standby, Workload, Zone,
 };
 use verbund_model::{Document, OrgName, SecretName, SiteName, WorkloadName};
 
@@ -19,8 +19,8 @@ pub(crate) const fn group(spec: &ClusterSpec) -> Group {
 /// The demands of a workload on its site. Many workloads have the same ones.
 pub(crate) type SiteDemand = (bool, BTreeSet<EvidenceKind>, BTreeSet<SiteName>);
 
-/// Everything that a workload demands of a place, except for amounts. Many workloads have the same shape, so that a batch
-/// tries it once.
+/// Everything that a workload demands of a place, except for amounts. Many workloads have the same
+/// shape, so that a batch tries it once.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Shape {
     pub(crate) zone: Zone,
@@ -36,7 +36,8 @@ pub(crate) struct Shape {
     pub(crate) storage_classes: BTreeSet<String>,
     pub(crate) ingress_classes: BTreeSet<String>,
     pub(crate) labels: BTreeMap<String, String>,
-    /// The kinds that the cluster must know: the demanded ones, and those in manifests that do not define them.
+    /// The kinds that the cluster must know: the demanded ones, and those in manifests that do not
+    /// define them.
     pub(crate) kinds: BTreeSet<ApiKind>,
     /// The kinds that are known to be cluster-scoped.
     pub(crate) cluster_kinds: BTreeSet<ApiKind>,
@@ -70,7 +71,8 @@ pub(crate) struct Demand {
     pub(crate) priority: u16,
     /// `within-rpo` counts as `automatic` here.
     pub(crate) failover: FailoverAuthority,
-    /// With `failover: within-rpo`, the longest time whose rows may be lost without a person, in milliseconds.
+    /// With `failover: within-rpo`, the longest time whose rows may be lost without a person, in
+    /// milliseconds.
     pub(crate) allowed_loss: Option<u64>,
     /// `data.wait` in seconds, or `None` for a workload without `data`.
     pub(crate) data_wait: Option<u32>,
@@ -82,20 +84,29 @@ impl Demand {
         Self {
             name: workload.name.clone(),
             organisation: workload.organisation.clone(),
-            customer: workload.customer.clone().filter(|customer| *customer != workload.organisation),
+            customer: workload
+                .customer
+                .clone()
+                .filter(|customer| *customer != workload.organisation),
             shape: Arc::new(shape(&spec.requirements, &spec.manifests)),
             secrets: spec.sealed().cloned().collect(),
             amounts: spec.requirements.amounts.clone(),
             mode: spec.mode.clone(),
             standby: spec.standby,
             priority: spec.priority,
-            failover: if spec.failover.is_automatic() { FailoverAuthority::Automatic } else { spec.failover },
-            allowed_loss: (spec.failover == FailoverAuthority::WithinRpo).then(|| u64::from(spec.rpo) * 1_000),
+            failover: if spec.failover.is_automatic() {
+                FailoverAuthority::Automatic
+            } else {
+                spec.failover
+            },
+            allowed_loss: (spec.failover == FailoverAuthority::WithinRpo)
+                .then(|| u64::from(spec.rpo) * 1_000),
             data_wait: spec.data.as_ref().map(|data| data.wait),
         }
     }
 
-    /// Returns the organisation near which the workload should run: the owner of the data, else the operator.
+    /// Returns the organisation near which the workload should run: the owner of the data, else the
+    /// operator.
     pub(crate) fn home(&self) -> &OrgName {
         self.customer.as_ref().unwrap_or(&self.organisation)
     }
@@ -119,7 +130,12 @@ fn shape(wanted: &Requirements, manifests: &[Document]) -> Shape {
         .kinds
         .iter()
         .cloned()
-        .chain(brought.kinds.into_iter().filter(|k| !brought.defined.contains(&(k.group.clone(), k.kind.clone()))))
+        .chain(
+            brought
+                .kinds
+                .into_iter()
+                .filter(|k| !brought.defined.contains(&(k.group.clone(), k.kind.clone()))),
+        )
         .collect();
 
     Shape {
@@ -165,11 +181,16 @@ impl Brought {
         for manifest in manifests {
             let object = manifest.to_value();
             let text = |pointer: &str| object.pointer(pointer).and_then(|value| value.as_str());
-            let (Some(version), Some(kind)) = (text("/apiVersion"), text("/kind")) else { continue };
+            let (Some(version), Some(kind)) = (text("/apiVersion"), text("/kind")) else {
+                continue;
+            };
             let (group, version) = version.split_once('/').unwrap_or(("", version));
-            if let (true, "CustomResourceDefinition", Some(of), Some(name)) =
-                (group == "apiextensions.k8s.io", kind, text("/spec/group"), text("/spec/names/kind"))
-            {
+            if let (true, "CustomResourceDefinition", Some(of), Some(name)) = (
+                group == "apiextensions.k8s.io",
+                kind,
+                text("/spec/group"),
+                text("/spec/names/kind"),
+            ) {
                 let defined = (of.to_owned(), name.to_owned());
                 if text("/spec/scope") == Some("Cluster") {
                     scoped.insert(defined.clone());
@@ -189,8 +210,8 @@ impl Brought {
     }
 }
 
-/// The cluster-scoped kinds of Kubernetes itself, by group. The scope of other kinds is not known here: the agent asks its
-/// API server, and refuses cluster-scoped kinds that are not listed.
+/// The cluster-scoped kinds of Kubernetes itself, by group. The scope of other kinds is not known
+/// here: the agent asks its API server, and refuses cluster-scoped kinds that are not listed.
 const CLUSTER_SCOPED: &[(&str, &[&str])] = &[
     ("", &["Namespace", "Node", "PersistentVolume"]),
     (
@@ -213,9 +234,14 @@ const CLUSTER_SCOPED: &[(&str, &[&str])] = &[
     ("rbac.authorization.k8s.io", &["ClusterRole", "ClusterRoleBinding"]),
     ("resource.k8s.io", &["DeviceClass", "ResourceSlice"]),
     ("scheduling.k8s.io", &["PriorityClass"]),
-    ("storage.k8s.io", &["CSIDriver", "CSINode", "StorageClass", "VolumeAttachment", "VolumeAttributesClass"]),
+    (
+        "storage.k8s.io",
+        &["CSIDriver", "CSINode", "StorageClass", "VolumeAttachment", "VolumeAttributesClass"],
+    ),
 ];
 
 fn is_cluster_scoped(kind: &ApiKind) -> bool {
-    CLUSTER_SCOPED.iter().any(|(group, kinds)| *group == kind.group && kinds.contains(&kind.kind.as_str()))
+    CLUSTER_SCOPED
+        .iter()
+        .any(|(group, kinds)| *group == kind.group && kinds.contains(&kind.kind.as_str()))
 }

@@ -4,13 +4,14 @@ use verbund_model::resource::{Coordinates, DistanceClass};
 
 /// The earth's mean radius in kilometres (IUGG).
 const RADIUS: f64 = 6_371.008_8;
-/// Two sites are georedundant from this distance on, in kilometres (BSI, Kriterien für die Standortwahl).
+/// Two sites are georedundant from this distance on, in kilometres (BSI, Kriterien für die
+/// Standortwahl).
 pub const GEOREDUNDANT: u32 = 200;
 /// Below this distance, in kilometres, not even an exception makes two sites georedundant.
 pub const WITH_REASON: u32 = 100;
 
-/// Returns the distance between two places in whole kilometres, as the crow flies. Uses the haversine formula on a sphere,
-/// with trigonometry that is the same on every platform.
+/// Returns the distance between two places in whole kilometres, as the crow flies. Uses the
+/// haversine formula on a sphere, with trigonometry that is the same on every platform.
 #[must_use]
 pub fn kilometres(from: Coordinates, to: Coordinates) -> u32 {
     Point::of(from).kilometres(Point::of(to))

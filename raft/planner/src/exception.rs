@@ -11,9 +11,12 @@ pub const GEOREDUNDANCY: &str = "georedundancy";
 /// How many coordinators must approve an exception (Rahmenwerk 2.2).
 pub const APPROVALS: usize = 2;
 
-/// Returns true if an approved exception that has not ended allows the workload a standby 100 to 200 km away.
+/// Returns true if an approved exception that has not ended allows the workload a standby 100 to
+/// 200 km away.
 pub(crate) fn allows_nearer(inventory: &Inventory, workload: &WorkloadName, now: Millis) -> bool {
     inventory.exceptions_of(workload).any(|exception| {
-        exception.rule == GEOREDUNDANCY && exception.until > now && exception.approvals.len() >= APPROVALS
+        exception.rule == GEOREDUNDANCY
+            && exception.until > now
+            && exception.approvals.len() >= APPROVALS
     })
 }

@@ -5,8 +5,8 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use verbund_model::resource::{
-    Cluster, ClusterStanding, Consent, Coordinates, CopyRole, DistanceClass, EvidenceKind, LicenceVeto, Millis,
-    Operator, PlacedCopy, Standing,
+    Cluster, ClusterStanding, Consent, Coordinates, CopyRole, DistanceClass, EvidenceKind,
+    LicenceVeto, Millis, Operator, PlacedCopy, Standing,
 };
 use verbund_model::{ClusterName, SecretName, SiteName};
 
@@ -24,8 +24,8 @@ pub(crate) struct Ask<'a> {
     pub(crate) now: Millis,
 }
 
-/// A filter that does not depend on the workload's other copies. Its variant shows what it reads, so that results can be
-/// reused.
+/// A filter that does not depend on the workload's other copies. Its variant shows what it reads,
+/// so that results can be reused.
 enum Filter {
     /// Reads what the cluster itself offers: [`crate::offer::Offer`].
     Cluster(fn(&Shape, &Cluster) -> Option<Reason>),
@@ -51,7 +51,10 @@ const FILTERS: &[(Rule, Filter)] = &[
     (Rule::PublicControl, Filter::Site(public_control)),
     (Rule::Iso27001, Filter::Site(|ask, view| evidence(ask, view, EvidenceKind::Iso27001))),
     (Rule::C5, Filter::Site(|ask, view| evidence(ask, view, EvidenceKind::C5))),
-    (Rule::CncfConformance, Filter::Site(|ask, view| evidence(ask, view, EvidenceKind::CncfConformance))),
+    (
+        Rule::CncfConformance,
+        Filter::Site(|ask, view| evidence(ask, view, EvidenceKind::CncfConformance)),
+    ),
     (Rule::ScsKaas, Filter::Site(|ask, view| evidence(ask, view, EvidenceKind::ScsKaas))),
     (Rule::Networks, Filter::Cluster(networks)),
     (Rule::Kubernetes, Filter::Cluster(kubernetes)),
@@ -101,7 +104,8 @@ fn membership(_: &Ask<'_>, view: &ClusterView<'_>) -> Option<Reason> {
 fn site_standing(_: &Ask<'_>, view: &ClusterView<'_>) -> Option<Reason> {
     let found = view.site.map(|site| site.standing);
     // The rule `Membership` reports excluded sites.
-    (!matches!(found, Some(Standing::Active | Standing::Excluded))).then_some(Reason::SiteStanding { found })
+    (!matches!(found, Some(Standing::Active | Standing::Excluded)))
+        .then_some(Reason::SiteStanding { found })
 }
 
 fn organisation_standing(_: &Ask<'_>, view: &ClusterView<'_>) -> Option<Reason> {
@@ -123,7 +127,9 @@ fn cluster_standing(_: &Shape, cluster: &Cluster) -> Option<Reason> {
 fn observation(_: &Shape, cluster: &Cluster) -> Option<Reason> {
     match &cluster.observation {
         None => Some(Reason::NotObserved),
-        Some(seen) => (!seen.ready).then(|| Reason::NotReady { impairment: seen.impairment.clone() }),
+        Some(seen) => {
+            (!seen.ready).then(|| Reason::NotReady { impairment: seen.impairment.clone() })
+        }
     }
 }
 
@@ -154,7 +160,8 @@ fn country(_: &Ask<'_>, view: &ClusterView<'_>) -> Option<Reason> {
 
 fn public_control(ask: &Ask<'_>, view: &ClusterView<'_>) -> Option<Reason> {
     let found = view.facts.map(|facts| facts.operator);
-    (ask.shape.important && found != Some(Operator::Public)).then_some(Reason::PublicControl { found })
+    (ask.shape.important && found != Some(Operator::Public))
+        .then_some(Reason::PublicControl { found })
 }
 
 fn evidence(ask: &Ask<'_>, view: &ClusterView<'_>, kind: EvidenceKind) -> Option<Reason> {
@@ -282,14 +289,22 @@ const SEARCHES: &[(Rule, Search)] = &[
     (Rule::DistinctSites, distinct_sites),
 ];
 
-/// Returns true if a place from [`Subject::fits`] also fits this search. `away` returns the kilometres to another copy.
-pub(crate) fn suits(seek: &Seek<'_>, view: &ClusterView<'_>, away: impl Fn(&Other<'_>) -> Option<u32>) -> bool {
-    SEARCHES.iter().all(|(_, search)| search(seek, view).is_none()) && distance(seek, away).is_none()
+/// Returns true if a place from [`Subject::fits`] also fits this search. `away` returns the
+/// kilometres to another copy.
+pub(crate) fn suits(
+    seek: &Seek<'_>,
+    view: &ClusterView<'_>,
+    away: impl Fn(&Other<'_>) -> Option<u32>,
+) -> bool {
+    SEARCHES.iter().all(|(_, search)| search(seek, view).is_none())
+        && distance(seek, away).is_none()
 }
 
 /// Returns every reason why a place does not fit this search.
 pub(crate) fn objections(seek: &Seek<'_>, view: &ClusterView<'_>) -> Vec<Reason> {
-    let away = |other: &Other<'_>| other.coordinates.zip(view.coordinates()).map(|(from, to)| kilometres(from, to));
+    let away = |other: &Other<'_>| {
+        other.coordinates.zip(view.coordinates()).map(|(from, to)| kilometres(from, to))
+    };
     let searched = SEARCHES.iter().filter_map(|(_, search)| search(seek, view));
     searched.chain(distance(seek, away)).collect()
 }
@@ -301,10 +316,18 @@ fn licence_veto(seek: &Seek<'_>, view: &ClusterView<'_>) -> Option<Reason> {
 
 fn consent(seek: &Seek<'_>, view: &ClusterView<'_>) -> Option<Reason> {
     let customer = seek.subject.demand.customer.as_ref()?;
-    let given = seek.subject.consent.filter(|consent| consent.customer == *customer).map(|consent| &consent.sites);
+    let given = seek
+        .subject
+        .consent
+        .filter(|consent| consent.customer == *customer)
+        .map(|consent| &consent.sites);
     let wanted = view.site_name();
     let covered = given.is_some_and(|sites| sites.is_empty() || sites.contains(wanted));
-    (!covered).then(|| Reason::Consent { customer: customer.clone(), found: given.cloned(), wanted: wanted.clone() })
+    (!covered).then(|| Reason::Consent {
+        customer: customer.clone(),
+        found: given.cloned(),
+        wanted: wanted.clone(),
+    })
 }
 
 /// A site can open only what was sealed for its current key.
@@ -314,7 +337,11 @@ fn secrets(seek: &Seek<'_>, view: &ClusterView<'_>) -> Option<Reason> {
         return None;
     }
     let opens = |name: &&SecretName| {
-        let sealed_for = seek.subject.secrets.and_then(|all| all.get(*name)).and_then(|to| to.get(view.site_name()));
+        let sealed_for = seek
+            .subject
+            .secrets
+            .and_then(|all| all.get(*name))
+            .and_then(|to| to.get(view.site_name()));
         sealed_for.zip(view.site).is_some_and(|(key, site)| *key == site.sealing_key)
     };
     let found: BTreeSet<SecretName> = needed.iter().filter(opens).cloned().collect();
@@ -329,16 +356,22 @@ fn lease(seek: &Seek<'_>, view: &ClusterView<'_>) -> Option<Reason> {
 
 fn capacity(seek: &Seek<'_>, view: &ClusterView<'_>) -> Option<Reason> {
     let holds = seek.has_at(view);
-    Compute::ALL.into_iter().zip(seek.subject.amounts).enumerate().find_map(|(i, (resource, wanted))| {
-        let found = view.free(i, if holds { wanted } else { 0 });
-        (found < wanted).then_some(Reason::Capacity { resource, found, wanted })
-    })
+    Compute::ALL.into_iter().zip(seek.subject.amounts).enumerate().find_map(
+        |(i, (resource, wanted))| {
+            let found = view.free(i, if holds { wanted } else { 0 });
+            (found < wanted).then_some(Reason::Capacity { resource, found, wanted })
+        },
+    )
 }
 
 fn extended_resources(seek: &Seek<'_>, view: &ClusterView<'_>) -> Option<Reason> {
     seek.subject.demand.amounts.extended.iter().find_map(|(name, wanted)| {
         let found = view.free_extended(name, if seek.has_at(view) { *wanted } else { 0 });
-        (found < *wanted).then(|| Reason::ExtendedResource { name: name.clone(), found, wanted: *wanted })
+        (found < *wanted).then(|| Reason::ExtendedResource {
+            name: name.clone(),
+            found,
+            wanted: *wanted,
+        })
     })
 }
 

@@ -5,20 +5,24 @@ use std::sync::Arc;
 
 use imbl::{OrdMap, OrdSet};
 use verbund_model::resource::{
-    Cluster, Consent, CopyRole, Evidence, EvidenceKind, EvidenceSubject, Exception, Lag, Lease, LicenceVeto, Millis,
-    Organisation, PlacedCopy, Placement, Presence, Replication, SealedSecret, Site, SiteFacts, Standing, Workload,
+    Cluster, Consent, CopyRole, Evidence, EvidenceKind, EvidenceSubject, Exception, Lag, Lease,
+    LicenceVeto, Millis, Organisation, PlacedCopy, Placement, Presence, Replication, SealedSecret,
+    Site, SiteFacts, Standing, Workload,
 };
-use verbund_model::{ClusterName, EvidenceName, ExceptionName, OrgName, PublicKey, SecretName, SiteName, WorkloadName};
+use verbund_model::{
+    ClusterName, EvidenceName, ExceptionName, OrgName, PublicKey, SecretName, SiteName,
+    WorkloadName,
+};
 
 use crate::demand::{Demand, Group, Shape, group};
 use crate::offer::Offer;
 use crate::sum::Sum;
 
-/// An index of the state for planning. Cloning is O(1). Each change is O(log n), and O(copies) for placements. The result
-/// depends only on the current content, not on the order of changes.
+/// An index of the state for planning. Cloning is O(1). Each change is O(log n), and O(copies) for
+/// placements. The result depends only on the current content, not on the order of changes.
 ///
-/// Add everything that the state contains, also suspended or expired items: filters check standings, presences and dates
-/// themselves.
+/// Add everything that the state contains, also suspended or expired items: filters check
+/// standings, presences and dates themselves.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Inventory {
     pub(crate) organisations: OrdMap<OrgName, Standing>,
@@ -39,7 +43,8 @@ pub struct Inventory {
     exceptions: OrdMap<ExceptionName, Exception>,
     excepted: OrdMap<WorkloadName, OrdSet<ExceptionName>>,
     pub(crate) vetoes: OrdMap<WorkloadName, OrdMap<SiteName, LicenceVeto>>,
-    /// The secrets of each workload, with the sites to which they are sealed, and for which key of theirs.
+    /// The secrets of each workload, with the sites to which they are sealed, and for which key of
+    /// theirs.
     pub(crate) secrets: OrdMap<WorkloadName, OrdMap<SecretName, Arc<Recipients>>>,
     pub(crate) demands: OrdMap<WorkloadName, Arc<Demand>>,
     /// The shapes of the demands, each with the number of workloads that share it.
@@ -80,7 +85,11 @@ fn leave<K: Ord + Clone, V: Ord + Clone>(map: &mut OrdMap<K, OrdSet<V>>, key: &K
 }
 
 /// Removes `item` from the map at `key`, and the map when it is empty.
-fn forget<K: Ord + Clone, I: Ord + Clone, V: Clone>(map: &mut OrdMap<K, OrdMap<I, V>>, key: &K, item: &I) {
+fn forget<K: Ord + Clone, I: Ord + Clone, V: Clone>(
+    map: &mut OrdMap<K, OrdMap<I, V>>,
+    key: &K,
+    item: &I,
+) {
     if let Some(items) = map.get_mut(key) {
         items.remove(item);
         if items.is_empty() {
@@ -161,8 +170,8 @@ impl Inventory {
         }
     }
 
-    /// Stores the last generation of a cluster's lease. Keep it when the cluster is removed: a closed lease proves that old
-    /// copies have stopped.
+    /// Stores the last generation of a cluster's lease. Keep it when the cluster is removed: a
+    /// closed lease proves that old copies have stopped.
     pub fn put_lease(&mut self, lease: &Lease) {
         self.leases.insert(lease.cluster.clone(), lease.clone());
     }
@@ -184,8 +193,8 @@ impl Inventory {
         }
     }
 
-    /// Stores when evidence was rejected. It no longer counts from then on, nor does evidence that replaces it under this
-    /// name.
+    /// Stores when evidence was rejected. It no longer counts from then on, nor does evidence that
+    /// replaces it under this name.
     pub fn put_rejection(&mut self, evidence: &EvidenceName, at: Millis) {
         self.rejected.insert(evidence.clone(), at);
     }
@@ -216,7 +225,10 @@ impl Inventory {
     }
 
     pub fn put_veto(&mut self, veto: &LicenceVeto) {
-        self.vetoes.entry(veto.workload.clone()).or_default().insert(veto.site.clone(), veto.clone());
+        self.vetoes
+            .entry(veto.workload.clone())
+            .or_default()
+            .insert(veto.site.clone(), veto.clone());
     }
 
     pub fn remove_veto(&mut self, site: &SiteName, workload: &WorkloadName) {
@@ -225,7 +237,12 @@ impl Inventory {
 
     /// Stores which sites can open a secret.
     pub fn put_secret(&mut self, secret: &SealedSecret) {
-        let recipients = secret.sealed.recipients.iter().map(|(site, to)| (site.clone(), to.key.clone())).collect();
+        let recipients = secret
+            .sealed
+            .recipients
+            .iter()
+            .map(|(site, to)| (site.clone(), to.key.clone()))
+            .collect();
         let all = self.secrets.entry(secret.workload.clone()).or_default();
         all.insert(secret.name.clone(), Arc::new(recipients));
     }
@@ -255,8 +272,8 @@ impl Inventory {
         self.settle(name);
     }
 
-    /// Stores a placement. The workload's amounts are reserved at the clusters of all copies: active, standby and stopping
-    /// ones.
+    /// Stores a placement. The workload's amounts are reserved at the clusters of all copies:
+    /// active, standby and stopping ones.
     pub fn put_placement(&mut self, placement: &Placement) {
         self.put_shared_placement(Arc::new(placement.clone()));
     }
@@ -264,7 +281,9 @@ impl Inventory {
     pub(crate) fn put_shared_placement(&mut self, placement: Arc<Placement>) {
         let name = placement.workload.clone();
         let old = self.placements.insert(name.clone(), Arc::clone(&placement));
-        let stayed = |copies: &[PlacedCopy], cluster: &ClusterName| copies.iter().any(|copy| copy.cluster == *cluster);
+        let stayed = |copies: &[PlacedCopy], cluster: &ClusterName| {
+            copies.iter().any(|copy| copy.cluster == *cluster)
+        };
         let before = old.as_ref().map_or(&[][..], |old| &old.copies);
         for copy in before.iter().filter(|copy| !stayed(&placement.copies, &copy.cluster)) {
             self.occupy(&name, copy, false);
@@ -336,16 +355,23 @@ impl Inventory {
         self.residents.get(cluster).into_iter().flatten()
     }
 
-    /// Returns until when a kind of evidence is valid for a cluster, of its own or of its site. `None` if there never was
-    /// any.
+    /// Returns until when a kind of evidence is valid for a cluster, of its own or of its site.
+    /// `None` if there never was any.
     pub(crate) fn attested_until(&self, cluster: &Cluster, kind: EvidenceKind) -> Option<Millis> {
-        let end = |(until, name): &(Millis, EvidenceName)| self.rejected.get(name).map_or(*until, |at| *until.min(at));
-        let until = |subject| self.attested.get(&(subject, kind)).and_then(|all| all.iter().map(end).max());
-        until(EvidenceSubject::Site(cluster.site.clone())).max(until(EvidenceSubject::Cluster(cluster.name.clone())))
+        let end = |(until, name): &(Millis, EvidenceName)| {
+            self.rejected.get(name).map_or(*until, |at| *until.min(at))
+        };
+        let until =
+            |subject| self.attested.get(&(subject, kind)).and_then(|all| all.iter().map(end).max());
+        until(EvidenceSubject::Site(cluster.site.clone()))
+            .max(until(EvidenceSubject::Cluster(cluster.name.clone())))
     }
 
     /// Returns the exceptions for a workload.
-    pub(crate) fn exceptions_of(&self, workload: &WorkloadName) -> impl Iterator<Item = &Exception> {
+    pub(crate) fn exceptions_of(
+        &self,
+        workload: &WorkloadName,
+    ) -> impl Iterator<Item = &Exception> {
         let names = self.excepted.get(workload).into_iter().flatten();
         names.filter_map(|name| self.exceptions.get(name))
     }
@@ -364,7 +390,8 @@ impl Inventory {
 
     /// Returns the shared shape that equals this one, and counts another user of it.
     fn share(&mut self, shape: Arc<Shape>) -> Arc<Shape> {
-        let known = self.shapes.get_key_value(&shape).map(|(known, count)| (Arc::clone(known), *count));
+        let known =
+            self.shapes.get_key_value(&shape).map(|(known, count)| (Arc::clone(known), *count));
         let (shape, count) = known.unwrap_or((shape, 0));
         self.shapes.insert(Arc::clone(&shape), count + 1);
         shape

@@ -1,8 +1,9 @@
-//! Decides where workloads run (architecture/placement.md): filters with typed reasons, scores, standbys, and an independent
-//! checker of the result.
+//! Decides where workloads run (architecture/placement.md): filters with typed reasons, scores,
+//! standbys, and an independent checker of the result.
 //!
-//! No person and no single node decides a placement: every replica runs [`plan`] when it applies an entry with a cause. It
-//! is a pure function of the [`Inventory`], which the holder of the state updates with each change, and of the [`Request`].
+//! No person and no single node decides a placement: every replica runs [`plan`] when it applies an
+//! entry with a cause. It is a pure function of the [`Inventory`], which the holder of the state
+//! updates with each change, and of the [`Request`].
 //!
 //! ```text
 //! Inventory ── plan, plan_batch ──> Plan { placement, report } ── check ──> apply
@@ -10,13 +11,16 @@
 //!     └─────── why, capacity: the same filters, asked by people
 //! ```
 //!
-//! A placement satisfies every hard rule ([`Rule`]) at the moment when a copy is reserved or activated. A running copy stays
-//! where it is while its place is still valid, even if there is a better one. Ties break by name.
+//! A placement satisfies every hard rule ([`Rule`]) at the moment when a copy is reserved or
+//! activated. A running copy stays where it is while its place is still valid, even if there is a
+//! better one. Ties break by name.
 //!
-//! **Never in this crate**: I/O, clocks, randomness, tokio, and unordered maps. Floating point is used only for distances,
-//! which are rounded to whole kilometres. Apply decides who may request what, and whether a cause is proven.
+//! **Never in this crate**: I/O, clocks, randomness, tokio, and unordered maps. Floating point is
+//! used only for distances, which are rounded to whole kilometres. Apply decides who may request
+//! what, and whether a cause is proven.
 
-// The unit tests here use the support code of the integration tests, which refers to this crate by its name.
+// The unit tests here use the support code of the integration tests, which refers to this crate by
+// its name.
 #[cfg(test)]
 extern crate self as verbund_planner;
 

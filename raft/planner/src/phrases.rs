@@ -11,10 +11,13 @@ impl ToPhrase for Reason {
     fn to_phrase(&self) -> Phrase {
         let (found, wanted) = (self.found(), self.wanted());
         match self {
-            Self::Excluded { site } | Self::SiteLost { site } => phrase::site_is(site, found, wanted),
+            Self::Excluded { site } | Self::SiteLost { site } => {
+                phrase::site_is(site, found, wanted)
+            }
             Self::SiteStanding { .. } => phrase::own_site_is(found, wanted),
             Self::OrganisationStanding { organisation, .. } => {
-                let organisation = organisation.as_ref().map_or_else(phrase::unknown, ToPhrase::to_phrase);
+                let organisation =
+                    organisation.as_ref().map_or_else(phrase::unknown, ToPhrase::to_phrase);
                 phrase::organisation_is(organisation, found, wanted)
             }
             Self::ClusterStanding { .. } => phrase::cluster_stands(found, wanted),
@@ -52,7 +55,9 @@ impl Reason {
     #[must_use]
     pub fn found(&self) -> Phrase {
         match self {
-            Self::SiteStanding { found } | Self::OrganisationStanding { found, .. } => standing(*found),
+            Self::SiteStanding { found } | Self::OrganisationStanding { found, .. } => {
+                standing(*found)
+            }
             Self::SiteLost { .. } => phrase::lost(),
             Self::Excluded { .. } => phrase::excluded_member(),
             Self::ClusterStanding { found: ClusterStanding::Active } => phrase::active(),
@@ -68,9 +73,9 @@ impl Reason {
             Self::PublicControl { found: Some(Operator::Public) } => phrase::publicly_run(),
             Self::PublicControl { found: Some(Operator::Private) } => phrase::privately_run(),
             Self::PublicControl { found: None } => phrase::unknown(),
-            Self::Evidence { expired, .. } => {
-                expired.map_or_else(phrase::never_attested, |end| phrase::expired_at(Phrase::UnixTime(end)))
-            }
+            Self::Evidence { expired, .. } => expired.map_or_else(phrase::never_attested, |end| {
+                phrase::expired_at(Phrase::UnixTime(end))
+            }),
             Self::Networks { found, .. } => list(found),
             Self::Kubernetes { found, .. } => text(found),
             Self::ClusterKinds { found, .. } => list(found),
@@ -91,9 +96,9 @@ impl Reason {
     #[must_use]
     pub fn wanted(&self) -> Phrase {
         match self {
-            Self::SiteStanding { .. } | Self::OrganisationStanding { .. } | Self::ClusterStanding { .. } => {
-                phrase::active()
-            }
+            Self::SiteStanding { .. }
+            | Self::OrganisationStanding { .. }
+            | Self::ClusterStanding { .. } => phrase::active(),
             Self::SiteLost { .. } => phrase::present(),
             Self::Excluded { .. } => phrase::a_member(),
             Self::NotObserved | Self::NotReady { .. } => phrase::ready(),
@@ -107,7 +112,9 @@ impl Reason {
             Self::Networks { missing, .. } => list(missing),
             Self::Kubernetes { min, max, .. } => range(*min, *max).to_phrase(),
             Self::ApiKinds { missing } | Self::ClusterKinds { missing, .. } => list(missing),
-            Self::StorageClasses { missing, .. } | Self::IngressClasses { missing, .. } => list(missing),
+            Self::StorageClasses { missing, .. } | Self::IngressClasses { missing, .. } => {
+                list(missing)
+            }
             Self::Label { wanted, .. } => text(wanted),
             Self::AllowedSites { wanted, .. } => list(wanted),
             Self::LicenceVeto { .. } => phrase::not_refused(),
@@ -117,7 +124,9 @@ impl Reason {
             Self::Lease { .. } => phrase::open_lease(),
             Self::SameSite { .. } => phrase::another_site(),
             Self::Distance { wanted, exception: false, .. } => phrase::kilometres(wanted),
-            Self::Distance { wanted, exception: true, .. } => phrase::kilometres_or_exception(wanted),
+            Self::Distance { wanted, exception: true, .. } => {
+                phrase::kilometres_or_exception(wanted)
+            }
         }
     }
 }

@@ -23,11 +23,12 @@ pub const BATCH: usize = 64;
 
 /// Plans one workload. The caller has proven the cause of the request.
 ///
-/// Returns the placement, which is the old one if nothing changes, and the reasons. This function never fails: if a person's
-/// request cannot be met, [`Report::refused`] contains the reason, and the placement stays as it is.
+/// Returns the placement, which is the old one if nothing changes, and the reasons. This function
+/// never fails: if a person's request cannot be met, [`Report::refused`] contains the reason, and
+/// the placement stays as it is.
 ///
-/// Before a request with the cause `Released`, the caller removes the copy that a receipt or a person's confirmation proved
-/// stopped. Nothing else removes a copy of an exclusive workload.
+/// Before a request with the cause `Released`, the caller removes the copy that a receipt or a
+/// person's confirmation proved stopped. Nothing else removes a copy of an exclusive workload.
 #[must_use]
 pub fn plan(inventory: &Inventory, request: &Request) -> Plan {
     let mut plans = plan_batch(inventory, std::slice::from_ref(request));
@@ -35,10 +36,11 @@ pub fn plan(inventory: &Inventory, request: &Request) -> Plan {
     plans.pop().unwrap_or_else(|| unknown(request))
 }
 
-/// Plans several workloads, one after the other. Each finds the reservations of those before it. Returns one plan for each
-/// request, in the same order.
+/// Plans several workloads, one after the other. Each finds the reservations of those before it.
+/// Returns one plan for each request, in the same order.
 ///
-/// The time of the first request counts for all. Entries plan at most [`BATCH`] workloads; a dry run may plan any number.
+/// The time of the first request counts for all. Entries plan at most [`BATCH`] workloads; a dry
+/// run may plan any number.
 #[must_use]
 pub fn plan_batch(inventory: &Inventory, requests: &[Request]) -> Vec<Plan> {
     let demand = |request: &Request| inventory.demands.get(&request.workload).map(Arc::as_ref);
@@ -56,11 +58,16 @@ pub fn plan_batch(inventory: &Inventory, requests: &[Request]) -> Vec<Plan> {
             continue;
         };
 
-        let planned = changed.get(&std::ptr::from_ref(demand)).map(|number| &plans[*number].placement);
+        let planned =
+            changed.get(&std::ptr::from_ref(demand)).map(|number| &plans[*number].placement);
         let before = planned.or_else(|| inventory.placement(&demand.name));
         let plan = plan_one(&workspace, request, demand, before, Authority::AsDemanded);
         if plan.changed {
-            workspace.settle(demand, before.map_or(&[], |before| &before.copies), &plan.placement.copies);
+            workspace.settle(
+                demand,
+                before.map_or(&[], |before| &before.copies),
+                &plan.placement.copies,
+            );
             changed.insert(demand, plans.len());
         }
         plans.push(plan);
@@ -70,8 +77,8 @@ pub fn plan_batch(inventory: &Inventory, requests: &[Request]) -> Vec<Plan> {
 
 /// Returns for each request whether [`plan`] would change anything.
 ///
-/// Each request is planned as if it were the only one. That costs much less than calling [`plan`] for each, because the
-/// clusters are examined once. The time of the first request counts for all.
+/// Each request is planned as if it were the only one. That costs much less than calling [`plan`]
+/// for each, because the clusters are examined once. The time of the first request counts for all.
 #[must_use]
 pub fn would_change(inventory: &Inventory, requests: &[Request]) -> Vec<bool> {
     let demand = |request: &Request| inventory.demands.get(&request.workload).map(Arc::as_ref);
@@ -79,8 +86,9 @@ pub fn would_change(inventory: &Inventory, requests: &[Request]) -> Vec<bool> {
     let workspace = Workspace::new(inventory, now, requests.iter().filter_map(demand));
     let changes = |request: &Request| {
         let before = inventory.placement(&request.workload);
-        demand(request)
-            .is_some_and(|demand| plan_one(&workspace, request, demand, before, Authority::AsDemanded).changed)
+        demand(request).is_some_and(|demand| {
+            plan_one(&workspace, request, demand, before, Authority::AsDemanded).changed
+        })
     };
     requests.iter().map(changes).collect()
 }
@@ -93,7 +101,8 @@ pub(crate) enum Authority {
     Ignored,
 }
 
-/// Plans one workload whose placement so far is `before`. The caller passes changes on to [`Workspace::settle`].
+/// Plans one workload whose placement so far is `before`. The caller passes changes on to
+/// [`Workspace::settle`].
 pub(crate) fn plan_one<'a>(
     workspace: &Workspace<'a>,
     request: &Request,
@@ -148,16 +157,20 @@ fn empty(workload: &WorkloadName, request: &Request) -> Placement {
 
 /// Returns the workloads that a finding affects, the most urgent first, then by name.
 ///
-/// - An ended lease: exclusive workloads with an active copy of that generation or an older one there.
-/// - An unreachable site: parallel workloads and those with `data` with an active copy there, and all with a standby there.
-///   Other exclusive copies there wait until their cluster's lease ends, which is another finding.
+/// - An ended lease: exclusive workloads with an active copy of that generation or an older one
+///   there.
+/// - An unreachable site: parallel workloads and those with `data` with an active copy there, and
+///   all with a standby there. Other exclusive copies there wait until their cluster's lease ends,
+///   which is another finding.
 /// - A site that returned: workloads that lack something.
 #[must_use]
 pub fn lost(inventory: &Inventory, finding: &VoterFinding) -> Vec<WorkloadName> {
     let found: Vec<Arc<Demand>> = match finding {
-        VoterFinding::LeaseEnded { cluster, generation } => concerned(inventory, cluster, |demand, role, under| {
-            demand.is_exclusive() && role == CopyRole::Active && under <= *generation
-        }),
+        VoterFinding::LeaseEnded { cluster, generation } => {
+            concerned(inventory, cluster, |demand, role, under| {
+                demand.is_exclusive() && role == CopyRole::Active && under <= *generation
+            })
+        }
         VoterFinding::Unreachable { site, .. } => {
             let clusters = inventory.site_clusters.get(site).into_iter().flatten();
             let concerns = |demand: &Demand, role, _| match role {
@@ -175,7 +188,8 @@ pub fn lost(inventory: &Inventory, finding: &VoterFinding) -> Vec<WorkloadName> 
     urgent_first(found)
 }
 
-/// Returns the workloads with an active copy or a standby at excluded sites, the most urgent first, then by name.
+/// Returns the workloads with an active copy or a standby at excluded sites, the most urgent first,
+/// then by name.
 #[must_use]
 pub fn excluded(inventory: &Inventory, sites: &BTreeSet<SiteName>) -> Vec<WorkloadName> {
     let clusters = sites.iter().filter_map(|site| inventory.site_clusters.get(site)).flatten();
@@ -198,16 +212,24 @@ fn concerned(
 ) -> Vec<Arc<Demand>> {
     let is = |name: &&WorkloadName, demand: &Demand| {
         let copies = inventory.placement(name).map_or(&[][..], |placement| &placement.copies);
-        copies.iter().any(|copy| copy.cluster == *cluster && concerns(demand, copy.role, copy.generation))
+        copies
+            .iter()
+            .any(|copy| copy.cluster == *cluster && concerns(demand, copy.role, copy.generation))
     };
     let residents = inventory.residents(cluster);
-    residents.filter_map(|name| inventory.demands.get(name).filter(|demand| is(&name, demand)).cloned()).collect()
+    residents
+        .filter_map(|name| inventory.demands.get(name).filter(|demand| is(&name, demand)).cloned())
+        .collect()
 }
 
-/// Returns the placement of a workload that a verdict affects but that is planned later, marked as waiting for its turn.
-/// `None` if it already waits for something.
+/// Returns the placement of a workload that a verdict affects but that is planned later, marked as
+/// waiting for its turn. `None` if it already waits for something.
 #[must_use]
-pub fn turn(inventory: &Inventory, workload: &WorkloadName, change: &TicketName) -> Option<Placement> {
+pub fn turn(
+    inventory: &Inventory,
+    workload: &WorkloadName,
+    change: &TicketName,
+) -> Option<Placement> {
     let placement = inventory.placement(workload)?;
     (placement.waiting.is_none()).then(|| Placement {
         waiting: Some(Waiting::Turn),

@@ -6,18 +6,20 @@ use verbund_model::phrase::{self, Phrase, ToPhrase};
 use verbund_model::resource::{FenceLevel, Mode};
 
 /// The protection of a workload's data from a copy that an excluded site may still run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "kebab-case")]
 pub enum Protection {
     /// No protection is needed, because several copies may run.
     Parallel,
     /// The data store rejects older epochs, even from a hostile site.
     Data,
-    /// Only the end of the lease protects the data. A new copy starts after it, but anybody who controls the old node
-    /// can bypass the guard.
+    /// Only the end of the lease protects the data. A new copy starts after it, but anybody who
+    /// controls the old node can bypass the guard.
     Time,
-    /// There is no technical protection. A new copy starts only after a coordinator confirms that the old one has
-    /// stopped.
+    /// There is no technical protection. A new copy starts only after a coordinator confirms that
+    /// the old one has stopped.
     Confirmation,
 }
 

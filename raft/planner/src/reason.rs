@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use verbund_model::resource::{
-    ApiKind, ClusterStanding, Confidentiality, EvidenceKind, KubernetesVersion, Millis, Network, Operator,
-    Schutzbedarf, Stage, Standing, Zone,
+    ApiKind, ClusterStanding, Confidentiality, EvidenceKind, KubernetesVersion, Millis, Network,
+    Operator, Schutzbedarf, Stage, Standing, Zone,
 };
 use verbund_model::{ClusterName, OrgName, SecretName, SiteName};
 
@@ -92,7 +92,8 @@ pub enum Reason {
     Evidence {
         /// Standard that the evidence must attest.
         kind: EvidenceKind,
-        /// End of the last evidence's validity, in milliseconds since 1970. `null` if there never was any.
+        /// End of the last evidence's validity, in milliseconds since 1970. `null` if there never
+        /// was any.
         expired: Option<Millis>,
     },
     /// The cluster cannot be reached from all required networks.
@@ -220,7 +221,9 @@ pub enum Reason {
 }
 
 /// A compute resource of a cluster.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "camelCase")]
 pub enum Compute {
     /// CPU in thousandths of a core.

@@ -19,8 +19,8 @@ pub struct Request {
     pub target: Option<ClusterName>,
     /// The change ticket for a move. An unchanged placement keeps its old one.
     pub change: TicketName,
-    /// If true, running copies that should move stay until their maintenance windows open. This does not delay moves that a
-    /// person asks for, lost copies, or copies that must leave.
+    /// If true, running copies that should move stay until their maintenance windows open. This
+    /// does not delay moves that a person asks for, lost copies, or copies that must leave.
     pub held: bool,
 }
 
@@ -42,8 +42,8 @@ pub struct Plan {
 pub struct Report {
     /// Name of the workload.
     pub workload: WorkloadName,
-    /// Reason why a person's request cannot be carried out. The placement then stays as it is. `null` if the request
-    /// can be carried out, or there was none.
+    /// Reason why a person's request cannot be carried out. The placement then stays as it is.
+    /// `null` if the request can be carried out, or there was none.
     pub refused: Option<Refused>,
     /// Chosen places with their scores.
     pub choices: Vec<Choice>,
@@ -51,8 +51,8 @@ pub struct Report {
     pub lacks: Vec<Lack>,
     /// Role of the copy for which the clusters were checked.
     pub sought: CopyRole,
-    /// Result of every rule for each cluster, ordered by cluster name. Empty if the reasons for each cluster were not
-    /// requested.
+    /// Result of every rule for each cluster, ordered by cluster name. Empty if the reasons for
+    /// each cluster were not requested.
     pub clusters: Vec<ClusterReport>,
 }
 
@@ -97,7 +97,9 @@ pub enum Refused {
 }
 
 /// A copy that a workload lacks after planning.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "camelCase")]
 pub enum Lack {
     /// The workload has too few active copies.
@@ -122,12 +124,13 @@ pub struct Choice {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Score {
-    /// Higher if the organisation of the site has no other copy of the workload, and if more of the site's capacity is
-    /// free.
+    /// Higher if the organisation of the site has no other copy of the workload, and if more of the
+    /// site's capacity is free.
     pub spread: u32,
     /// Share of the cluster's capacity that stays free after the loss of any one other site.
     pub headroom: u32,
-    /// Higher if the place is closer to the other copies, to the previous place, or to the organisation's sites.
+    /// Higher if the place is closer to the other copies, to the previous place, or to the
+    /// organisation's sites.
     pub locality: u32,
     /// Higher if the price is lower.
     pub price: u32,

@@ -16,8 +16,8 @@ macro_rules! rules {
             /// Every rule, in the order in which they are tried.
             pub const ALL: &[Self] = &[$(Self::$name),*];
 
-            /// Returns the id of the standard behind it: a DVS or BSI id, a chapter of the Rahmenwerk, or an invariant of
-            /// Verbund.
+            /// Returns the id of the standard behind it: a DVS or BSI id, a chapter of the
+            /// Rahmenwerk, or an invariant of Verbund.
             #[must_use]
             pub const fn standard(self) -> &'static str {
                 match self { $(Self::$name => $standard,)* }
@@ -45,13 +45,15 @@ rules! {
     Schutzbedarf => "Rahmenwerk 5.3.4",
     /// The cluster is approved for data with the workload's confidentiality.
     Confidentiality => "Rahmenwerk 5.3.4",
-    /// The cluster has the same purpose as the workload. Development and production never share a cluster.
+    /// The cluster has the same purpose as the workload. Development and production never share a
+    /// cluster.
     Stage => "Rahmenwerk 5.3.4",
     /// The site is in Germany.
     Country => "DVS-002-R01",
     /// The site is run by the public sector, if the workload is important.
     PublicControl => "DVS-003-R02",
-    /// There is a valid ISO 27001 certificate on the basis of IT-Grundschutz, if the workload requires it.
+    /// There is a valid ISO 27001 certificate on the basis of IT-Grundschutz, if the workload
+    /// requires it.
     Iso27001 => "DVS-005-R01",
     /// There is a valid C5 attestation, if the workload requires it.
     C5 => "DVS-006-R01",
@@ -94,17 +96,24 @@ rules! {
 }
 
 impl Rule {
-    /// Returns true if running copies must leave when this rule is broken, even if there is no other place. The other rules
-    /// only keep new copies away, and move running ones if another place is found.
+    /// Returns true if running copies must leave when this rule is broken, even if there is no
+    /// other place. The other rules only keep new copies away, and move running ones if another
+    /// place is found.
     #[must_use]
     pub const fn binds_what_runs(self) -> bool {
         matches!(
             self,
-            Self::Membership | Self::Zone | Self::Schutzbedarf | Self::Confidentiality | Self::Stage | Self::Consent
+            Self::Membership
+                | Self::Zone
+                | Self::Schutzbedarf
+                | Self::Confidentiality
+                | Self::Stage
+                | Self::Consent
         )
     }
 
-    /// Returns true if the rule is about a temporary condition. Running copies are not moved because of it.
+    /// Returns true if the rule is about a temporary condition. Running copies are not moved
+    /// because of it.
     #[must_use]
     pub const fn is_momentary(self) -> bool {
         matches!(

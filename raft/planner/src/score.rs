@@ -27,7 +27,8 @@ pub(crate) struct Spot<'f, 'a> {
     /// The indexes of the place and of its site within the group.
     pub(crate) index: usize,
     pub(crate) site: usize,
-    /// The part of the site's capacity in this group that stays free with the workload there, in thousandths.
+    /// The part of the site's capacity in this group that stays free with the workload there, in
+    /// thousandths.
     pub(crate) free_of_site: u32,
     /// The load from the loss of the worst other site, in millionths of the remaining capacity.
     pub(crate) worst_other: [u64; 2],
@@ -51,15 +52,17 @@ fn total(parts: [u32; 5]) -> u32 {
     parts.iter().zip(WEIGHTS).map(|(part, weight)| part * weight).sum()
 }
 
-/// Gives half of the score to an organisation that runs no other copy, and half to free capacity at the site.
+/// Gives half of the score to an organisation that runs no other copy, and half to free capacity at
+/// the site.
 fn spread(seek: &Seek<'_>, spot: &Spot<'_, '_>) -> u32 {
     let ours = spot.view.site.map(|site| &site.organisation);
     let alone = seek.others.iter().all(|other| other.organisation != ours);
     spot.free_of_site / 2 + if alone { BEST / 2 } else { 0 }
 }
 
-/// Returns the part of the cluster that stays free, in thousandths, with the workload there and after the loss of the worst
-/// other site in the group. The load of that site moves to the remaining clusters in proportion to their size.
+/// Returns the part of the cluster that stays free, in thousandths, with the workload there and
+/// after the loss of the worst other site in the group. The load of that site moves to the
+/// remaining clusters in proportion to their size.
 fn headroom(seek: &Seek<'_>, near: &Near, spot: &Spot<'_, '_>) -> u32 {
     let (view, amounts) = (spot.view, &seek.subject.amounts);
     let holds = near.holds(spot.index);
@@ -84,7 +87,8 @@ const fn price(cents: u32) -> u32 {
     }
 }
 
-/// The sites near which a place should be. Places and sites are identified by their indexes within the group.
+/// The sites near which a place should be. Places and sites are identified by their indexes within
+/// the group.
 pub(crate) struct Near {
     /// The kilometres to each site, if the position is known.
     away: Option<Away>,
@@ -97,7 +101,8 @@ pub(crate) struct Near {
 }
 
 impl Near {
-    /// `away` has the distances to each site. `holds` and `sites` are the places where the workload is or was.
+    /// `away` has the distances to each site. `holds` and `sites` are the places where the workload
+    /// is or was.
     pub(crate) fn of(
         seek: &Seek<'_>,
         away: Option<Away>,
@@ -105,9 +110,10 @@ impl Near {
         sites: impl Iterator<Item = usize>,
     ) -> Self {
         let standby = seek.subject.demand.standby.filter(|_| seek.role == CopyRole::Standby);
-        // An exception may allow a standby that is nearer than demanded. It scores nothing here, so that one far enough is
-        // preferred.
-        let georedundant = standby.is_some_and(|standby| standby.distance == DistanceClass::Georedundant);
+        // An exception may allow a standby that is nearer than demanded. It scores nothing here, so
+        // that one far enough is preferred.
+        let georedundant =
+            standby.is_some_and(|standby| standby.distance == DistanceClass::Georedundant);
         let least = if georedundant { GEOREDUNDANT } else { 0 };
         Self { away, least, holds: holds.collect(), sites: sites.collect() }
     }

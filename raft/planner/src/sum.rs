@@ -50,8 +50,11 @@ mod tests {
 
     #[test]
     fn take_reverses_add() {
-        let huge =
-            Amounts { cpu_millis: u64::MAX, extended: BTreeMap::from([("gpu".into(), 3)]), ..Amounts::default() };
+        let huge = Amounts {
+            cpu_millis: u64::MAX,
+            extended: BTreeMap::from([("gpu".into(), 3)]),
+            ..Amounts::default()
+        };
         let small = Amounts { cpu_millis: 7, pods: 1, ..Amounts::default() };
         let mut sum = Sum::default();
         sum.add(&small);

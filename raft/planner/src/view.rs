@@ -20,7 +20,8 @@ impl<'a> SiteView<'a> {
         let entry = inventory.sites.get(site);
         Self {
             entry,
-            organisation: entry.and_then(|entry| inventory.organisations.get(&entry.organisation).copied()),
+            organisation: entry
+                .and_then(|entry| inventory.organisations.get(&entry.organisation).copied()),
             facts: inventory.facts.get(site),
             lost: inventory.absent.contains(site),
         }
@@ -39,7 +40,8 @@ pub(crate) struct ClusterView<'a> {
     /// True while the loss of its site is tried. Its lease counts as ended then.
     pub(crate) gone: bool,
     pub(crate) lease: Option<&'a Lease>,
-    /// The resources of its nodes, minus what others use. The federation's workloads cannot get more.
+    /// The resources of its nodes, minus what others use. The federation's workloads cannot get
+    /// more.
     pub(crate) capacity: [u64; 4],
     /// The reservations of the federation's workloads.
     pub(crate) reserved: Sum,
@@ -119,7 +121,8 @@ impl<'a> ClusterView<'a> {
     pub(crate) fn free_extended(&self, name: &str, own: u64) -> u64 {
         let Some(seen) = &self.cluster.observation else { return 0 };
         let has = seen.allocatable.extended_of(name).saturating_sub(seen.foreign.extended_of(name));
-        let reserved = self.reserved.extended.get(name).copied().unwrap_or(0).saturating_sub(u128::from(own));
+        let reserved =
+            self.reserved.extended.get(name).copied().unwrap_or(0).saturating_sub(u128::from(own));
         u64::try_from(u128::from(has).saturating_sub(reserved)).unwrap_or(u64::MAX)
     }
 }

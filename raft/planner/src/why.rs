@@ -9,8 +9,8 @@ use crate::report::{ClusterReport, Lack, Report, Tried};
 use crate::rule::Rule;
 use crate::workspace::Workspace;
 
-/// Tries every cluster as a place for what the workload lacks: an active copy, else a standby, else another active copy.
-/// `None` if there is no such workload.
+/// Tries every cluster as a place for what the workload lacks: an active copy, else a standby, else
+/// another active copy. `None` if there is no such workload.
 #[must_use]
 pub fn why(inventory: &Inventory, workload: &WorkloadName, now: Millis) -> Option<Report> {
     let demand = inventory.demands.get(workload)?;
@@ -39,8 +39,8 @@ pub fn why(inventory: &Inventory, workload: &WorkloadName, now: Millis) -> Optio
     })
 }
 
-/// Creates the search with which `cluster` is tried: for a standby beside the active copies, a parallel copy beside those at
-/// other clusters, or an exclusive copy instead of the existing one.
+/// Creates the search with which `cluster` is tried: for a standby beside the active copies, a
+/// parallel copy beside those at other clusters, or an exclusive copy instead of the existing one.
 fn search_for<'s>(
     workspace: &Workspace<'s>,
     subject: &'s Subject<'s>,
@@ -48,7 +48,8 @@ fn search_for<'s>(
     role: CopyRole,
     cluster: &ClusterName,
 ) -> Seek<'s> {
-    let (demand, holds) = (subject.demand, placement.map_or(&[][..], |placement| &placement.copies));
+    let (demand, holds) =
+        (subject.demand, placement.map_or(&[][..], |placement| &placement.copies));
     let others = holds.iter().filter(|copy| match role {
         CopyRole::Standby => copy.role == CopyRole::Active,
         _ => copy.role == CopyRole::Active && copy.cluster != *cluster && !demand.is_exclusive(),
@@ -64,10 +65,18 @@ fn search_for<'s>(
     }
 }
 
-fn tried(workspace: &Workspace<'_>, seek: &Seek<'_>, cluster: &ClusterName) -> Option<ClusterReport> {
+fn tried(
+    workspace: &Workspace<'_>,
+    seek: &Seek<'_>,
+    cluster: &ClusterName,
+) -> Option<ClusterReport> {
     let reasons = workspace.reasons(seek, cluster)?;
     let of = |rule: Rule| reasons.iter().filter(|reason| reason.rule() == rule).cloned().collect();
-    let tried = |rule: &Rule| Tried { rule: *rule, standard: rule.standard().to_owned(), reasons: of(*rule) };
+    let tried = |rule: &Rule| Tried {
+        rule: *rule,
+        standard: rule.standard().to_owned(),
+        reasons: of(*rule),
+    };
     Some(ClusterReport {
         cluster: cluster.clone(),
         site: workspace.inventory.site_of(cluster)?.clone(),

@@ -31,17 +31,27 @@ pub(crate) struct Workspace<'a> {
 
 impl<'a> Workspace<'a> {
     /// Creates a workspace for the groups of `demands`.
-    pub(crate) fn new<'d>(inventory: &'a Inventory, now: Millis, demands: impl Iterator<Item = &'d Demand>) -> Self {
+    pub(crate) fn new<'d>(
+        inventory: &'a Inventory,
+        now: Millis,
+        demands: impl Iterator<Item = &'d Demand>,
+    ) -> Self {
         let mut groups = BTreeMap::new();
         for demand in demands {
-            groups.entry(demand.shape.group()).or_insert_with_key(|group| GroupClusters::of(inventory, group));
+            groups
+                .entry(demand.shape.group())
+                .or_insert_with_key(|group| GroupClusters::of(inventory, group));
         }
         Self { inventory, now, groups, gone: None }
     }
 
     /// Creates a workspace with every cluster.
     pub(crate) fn of_all(inventory: &'a Inventory, now: Millis) -> Self {
-        let groups = inventory.groups.keys().map(|group| (*group, GroupClusters::of(inventory, group))).collect();
+        let groups = inventory
+            .groups
+            .keys()
+            .map(|group| (*group, GroupClusters::of(inventory, group)))
+            .collect();
         Self { inventory, now, groups, gone: None }
     }
 
@@ -51,7 +61,8 @@ impl<'a> Workspace<'a> {
         self.groups.values_mut().for_each(|clusters| clusters.lose(site));
     }
 
-    /// Undoes the loss of a site, and everything that was reserved since. Results of filters and distances stay cached.
+    /// Undoes the loss of a site, and everything that was reserved since. Results of filters and
+    /// distances stay cached.
     pub(crate) fn undo(&mut self) {
         if let Some(site) = self.gone.take() {
             self.groups.values_mut().for_each(|clusters| clusters.undo(site));
@@ -60,7 +71,9 @@ impl<'a> Workspace<'a> {
 
     /// Updates the reservations of a workload whose copies have changed, for the plans that follow.
     pub(crate) fn settle(&mut self, demand: &Demand, old: &[PlacedCopy], new: &[PlacedCopy]) {
-        let held = |copies: &[PlacedCopy], cluster: &ClusterName| copies.iter().any(|c| c.cluster == *cluster);
+        let held = |copies: &[PlacedCopy], cluster: &ClusterName| {
+            copies.iter().any(|c| c.cluster == *cluster)
+        };
         for copy in old.iter().filter(|copy| !held(new, &copy.cluster)) {
             self.reserve(demand, &copy.cluster, false);
         }
@@ -80,16 +93,25 @@ impl<'a> Workspace<'a> {
     /// Finds a cluster. It is nearly always in the workload's own group.
     fn find(&self, demand: &Demand, cluster: &ClusterName) -> Option<(Group, usize)> {
         let find = |group| Some((group, self.groups.get(&group)?.index(cluster)?));
-        find(demand.shape.group()).or_else(|| find(group(&self.inventory.clusters.get(cluster)?.spec)))
+        find(demand.shape.group())
+            .or_else(|| find(group(&self.inventory.clusters.get(cluster)?.spec)))
     }
 
     /// Returns a cluster, with everything that this batch has reserved there.
-    pub(crate) fn view(&self, demand: &Demand, cluster: &ClusterName) -> Option<Cow<'_, ClusterView<'a>>> {
+    pub(crate) fn view(
+        &self,
+        demand: &Demand,
+        cluster: &ClusterName,
+    ) -> Option<Cow<'_, ClusterView<'a>>> {
         self.view_at(self.find(demand, cluster), cluster)
     }
 
     /// Returns a cluster, given the result of [`Workspace::find`].
-    fn view_at(&self, found: Option<(Group, usize)>, cluster: &ClusterName) -> Option<Cow<'_, ClusterView<'a>>> {
+    fn view_at(
+        &self,
+        found: Option<(Group, usize)>,
+        cluster: &ClusterName,
+    ) -> Option<Cow<'_, ClusterView<'a>>> {
         if let Some((group, index)) = found {
             return self.groups.get(&group).map(|clusters| Cow::Borrowed(clusters.view(index)));
         }
@@ -105,8 +127,11 @@ impl<'a> Workspace<'a> {
         Subject {
             demand,
             amounts: crate::sum::plain(&demand.amounts),
-            fits: clusters.map(|clusters| clusters.fits(inventory, self.now, &demand.shape)).unwrap_or_default(),
-            excepted: demand.standby.is_some() && exception::allows_nearer(inventory, name, self.now),
+            fits: clusters
+                .map(|clusters| clusters.fits(inventory, self.now, &demand.shape))
+                .unwrap_or_default(),
+            excepted: demand.standby.is_some()
+                && exception::allows_nearer(inventory, name, self.now),
             consent: inventory.consents.get(name),
             vetoes: inventory.vetoes.get(name),
             secrets: inventory.secrets.get(name),
@@ -135,11 +160,15 @@ impl<'a> Workspace<'a> {
         let found = self.find(demand, cluster);
         let view = self.view_at(found, cluster)?;
         let fits = |index| seek.subject.fits.binary_search(&index).is_ok();
-        let mut reasons = if found.is_some_and(|(group, index)| group == demand.shape.group() && fits(index)) {
-            filter::absence(&view)
-        } else {
-            filter::reasons(&Ask { shape: &demand.shape, inventory: self.inventory, now: self.now }, &view)
-        };
+        let mut reasons =
+            if found.is_some_and(|(group, index)| group == demand.shape.group() && fits(index)) {
+                filter::absence(&view)
+            } else {
+                filter::reasons(
+                    &Ask { shape: &demand.shape, inventory: self.inventory, now: self.now },
+                    &view,
+                )
+            };
         reasons.extend(filter::objections(seek, &view));
         Some(reasons)
     }
@@ -164,16 +193,18 @@ impl<'a> Workspace<'a> {
         self.view(demand, cluster).is_some_and(|view| view.is_lost())
     }
 
-    /// Returns what a workload lacks. Exclusive copies whose lease has ended do not count, nor do parallel ones at a lost
-    /// site.
+    /// Returns what a workload lacks. Exclusive copies whose lease has ended do not count, nor do
+    /// parallel ones at a lost site.
     pub(crate) fn lacks(&self, demand: &Demand, copies: &[PlacedCopy]) -> Vec<Lack> {
         let serves = |copy: &&PlacedCopy| {
             let leased = || self.lease(demand, &copy.cluster) == Some((copy.generation, true));
             let present = || self.view(demand, &copy.cluster).is_some_and(|view| !view.is_lost());
-            copy.role == CopyRole::Active && if demand.is_exclusive() { leased() } else { present() }
+            copy.role == CopyRole::Active
+                && if demand.is_exclusive() { leased() } else { present() }
         };
         let active = copies.iter().filter(serves).count() < demand.copies();
-        let standby = demand.standby.is_some() && !copies.iter().any(|copy| copy.role == CopyRole::Standby);
+        let standby =
+            demand.standby.is_some() && !copies.iter().any(|copy| copy.role == CopyRole::Standby);
         active.then_some(Lack::Active).into_iter().chain(standby.then_some(Lack::Standby)).collect()
     }
 }

@@ -1,7 +1,7 @@
 //! Measures durable log commits per second for several batch sizes.
 //!
-//! Run `cargo run --release -p verbund-store --example commit_rate [DIRECTORY]`. The directory selects the disk to measure. All
-//! created files are removed afterwards.
+//! Run `cargo run --release -p verbund-store --example commit_rate [DIRECTORY]`. The directory
+//! selects the disk to measure. All created files are removed afterwards.
 
 use std::path::PathBuf;
 use std::sync::mpsc::channel;
@@ -25,7 +25,10 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         let start = Instant::now();
         while start.elapsed() < MEASURED {
             let records = (next..next + batch)
-                .map(|index| LogRecord { id: LogId { term: 1, node: 1, index }, payload: vec![0; PAYLOAD].into() })
+                .map(|index| LogRecord {
+                    id: LogId { term: 1, node: 1, index },
+                    payload: vec![0; PAYLOAD].into(),
+                })
                 .collect();
             let (sender, receiver) = channel();
             let began = Instant::now();
@@ -39,7 +42,8 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         let seconds = start.elapsed().as_secs_f64();
         times.sort_unstable();
         let commits = store.log().stats().commits as f64 / seconds;
-        let (p50, p99) = (times[times.len() / 2].as_micros(), times[times.len() * 99 / 100].as_micros());
+        let (p50, p99) =
+            (times[times.len() / 2].as_micros(), times[times.len() * 99 / 100].as_micros());
         println!("{batch:>5}  {commits:>9.0}  {:>9.0}  {p50:>6}  {p99:>6}", next as f64 / seconds);
         store.close()?;
     }

@@ -23,7 +23,8 @@ pub use error::ArchiveError;
 pub use reader::Records;
 use segment::Segment;
 
-/// Settings of the archive. Never change them in a running federation, so that finished segments are equal at all sites.
+/// Settings of the archive. Never change them in a running federation, so that finished segments
+/// are equal at all sites.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ArchiveOptions {
     /// A segment ends at each multiple of this index. Default: 4096, the distance of checkpoints.
@@ -43,7 +44,8 @@ pub enum Appended {
     New,
     /// The same record was already there, because the log is being replayed.
     Known,
-    /// The archive does not contain this index, because it was removed or the archive started later. The record was not compared.
+    /// The archive does not contain this index, because it was removed or the archive started
+    /// later. The record was not compared.
     NotHeld,
 }
 
@@ -54,14 +56,16 @@ pub struct SegmentInfo {
     pub next: u64,
     /// Index of the record that completes the segment.
     pub end: u64,
-    /// SHA-256 over the file up to this checksum, if the segment is finished. Equal at all sites for whole segments.
+    /// SHA-256 over the file up to this checksum, if the segment is finished. Equal at all sites
+    /// for whole segments.
     pub sha256: Option<[u8; 32]>,
 }
 
 /// The audit records of a node, as opaque bytes by log index.
 ///
-/// A crash can lose records that were not synced. Replaying the log recreates them. So the log may only be purged up to
-/// [`Archive::archived_upto`]. Call [`Archive::sync`] before taking a snapshot that allows a purge.
+/// A crash can lose records that were not synced. Replaying the log recreates them. So the log may
+/// only be purged up to [`Archive::archived_upto`]. Call [`Archive::sync`] before taking a snapshot
+/// that allows a purge.
 #[derive(Debug)]
 pub struct Archive {
     dir: PathBuf,
@@ -73,8 +77,9 @@ pub struct Archive {
 
 #[derive(Debug, Default)]
 struct Inner {
-    /// All segments but the current one, by (end, first), which is the order of their records. Empty files are removed,
-    /// because the segment that later fills their place would have the same key.
+    /// All segments but the current one, by (end, first), which is the order of their records.
+    /// Empty files are removed, because the segment that later fills their place would have the
+    /// same key.
     segments: BTreeMap<(u64, u64), Segment>,
     /// The segment that is being written. `None` right after a segment was finished.
     current: Option<Current>,
@@ -101,9 +106,9 @@ impl Archive {
         Ok(Self { dir: dir.to_path_buf(), options, fatal, fault, inner: Mutex::new(inner) })
     }
 
-    /// Makes `index` the next record, durably. That is 0 or 1 at the founding node. At a node that received a snapshot, it is the
-    /// index after the snapshot. [`Archive::missing`] then returns the skipped records. Does nothing if the archive already
-    /// expects `index` or a later one.
+    /// Makes `index` the next record, durably. That is 0 or 1 at the founding node. At a node that
+    /// received a snapshot, it is the index after the snapshot. [`Archive::missing`] then returns
+    /// the skipped records. Does nothing if the archive already expects `index` or a later one.
     pub fn start_at(&self, index: u64) -> Result<(), ArchiveError> {
         self.fatal.check()?;
         let mut inner = self.inner();
@@ -115,7 +120,9 @@ impl Archive {
         inner.next = Some(index);
 
         let before = before.map(Current::into_segment);
-        inner.segments.extend(before.filter(|segment| !segment.is_empty()).map(|segment| (segment.key(), segment)));
+        inner.segments.extend(
+            before.filter(|segment| !segment.is_empty()).map(|segment| (segment.key(), segment)),
+        );
         self.sync_inner(&mut inner)?;
 
         let Some(empty) = before.filter(Segment::is_empty) else { return Ok(()) };
@@ -123,15 +130,20 @@ impl Archive {
         fs::remove_file(&path).map_err(ArchiveError::io("removing", &path))
     }
 
-    /// Adds the record of a log index. It is durable after [`Archive::sync`], or once its segment is finished.
+    /// Adds the record of a log index. It is durable after [`Archive::sync`], or once its segment
+    /// is finished.
     ///
     /// # Errors
-    /// [`ArchiveError::Differs`] if there is a different record at this index, [`ArchiveError::OutOfOrder`] if records
-    /// before it are missing. Then nothing was added.
+    /// [`ArchiveError::Differs`] if there is a different record at this index,
+    /// [`ArchiveError::OutOfOrder`] if records before it are missing. Then nothing was added.
     pub fn append(&self, index: u64, record: &[u8]) -> Result<Appended, ArchiveError> {
         self.fatal.check()?;
         if record.len() > Self::MAX_RECORD_BYTES {
-            return Err(ArchiveError::TooLarge { index, bytes: record.len(), limit: Self::MAX_RECORD_BYTES });
+            return Err(ArchiveError::TooLarge {
+                index,
+                bytes: record.len(),
+                limit: Self::MAX_RECORD_BYTES,
+            });
         }
 
         let mut inner = self.inner();
@@ -171,8 +183,9 @@ impl Archive {
         self.inner().next
     }
 
-    /// Returns an iterator that reads the records of `range` from disk in order and verifies their checksums. It ends at the last
-    /// appended record. At a gap it returns [`ArchiveError::Missing`].
+    /// Returns an iterator that reads the records of `range` from disk in order and verifies their
+    /// checksums. It ends at the last appended record. At a gap it returns
+    /// [`ArchiveError::Missing`].
     pub fn read(&self, range: Range<u64>) -> Result<Records, ArchiveError> {
         self.fatal.check()?;
         let mut inner = self.inner();
@@ -181,8 +194,13 @@ impl Archive {
             current.flush()?;
         }
         let range = range.start..range.end.min(next);
-        let segments = inner.all_segments().filter(|segment| segment.first < range.end && segment.next > range.start);
-        Ok(Records::new(segments.map(|segment| (self.dir.join(segment.name()), segment)).collect(), range))
+        let segments = inner
+            .all_segments()
+            .filter(|segment| segment.first < range.end && segment.next > range.start);
+        Ok(Records::new(
+            segments.map(|segment| (self.dir.join(segment.name()), segment)).collect(),
+            range,
+        ))
     }
 
     /// Returns all segments, oldest first.
@@ -208,12 +226,13 @@ impl Archive {
         missing
     }
 
-    /// Removes all segments that end before `index`, except the last segment. Also removes older checkpoints that are not needed
-    /// to verify the remaining records.
+    /// Removes all segments that end before `index`, except the last segment. Also removes older
+    /// checkpoints that are not needed to verify the remaining records.
     pub fn retain_from(&self, index: u64) -> Result<(), ArchiveError> {
         self.fatal.check()?;
         let mut inner = self.inner();
-        let mut old: Vec<Segment> = inner.segments.values().filter(|segment| segment.end < index).copied().collect();
+        let mut old: Vec<Segment> =
+            inner.segments.values().filter(|segment| segment.end < index).copied().collect();
         if inner.current.is_none() && old.len() == inner.segments.len() {
             old.pop();
         }
@@ -227,10 +246,12 @@ impl Archive {
         if let Some(first) = first {
             checkpoint::retain_anchor(&self.dir, first)?;
         }
-        sync_dir(&self.dir, self.fault.as_ref()).map_err(|error| self.stop("syncing the audit archive", &error))
+        sync_dir(&self.dir, self.fault.as_ref())
+            .map_err(|error| self.stop("syncing the audit archive", &error))
     }
 
-    /// Saves the checkpoint of an index durably. Replaces an earlier one, which may have fewer signatures.
+    /// Saves the checkpoint of an index durably. Replaces an earlier one, which may have fewer
+    /// signatures.
     pub fn put_checkpoint(&self, index: u64, bytes: &[u8]) -> Result<(), ArchiveError> {
         self.fatal.check()?;
         checkpoint::put(&self.dir, index, bytes, self.fault.as_ref())
@@ -260,11 +281,19 @@ impl Archive {
     }
 
     /// Compares a replayed record with the archived one.
-    fn compare(&self, inner: &mut Inner, index: u64, record: &[u8]) -> Result<Appended, ArchiveError> {
+    fn compare(
+        &self,
+        inner: &mut Inner,
+        index: u64,
+        record: &[u8],
+    ) -> Result<Appended, ArchiveError> {
         let known = match inner.current.as_mut().filter(|current| current.holds(index)) {
             Some(current) => current.record(index)?,
             None => {
-                let found = inner.segments.values().find(|segment| (segment.first..segment.next).contains(&index));
+                let found = inner
+                    .segments
+                    .values()
+                    .find(|segment| (segment.first..segment.next).contains(&index));
                 let Some(segment) = found.copied() else { return Ok(Appended::NotHeld) };
                 let path = self.dir.join(segment.name());
                 if inner.offsets.as_ref().is_none_or(|(key, _)| *key != segment.key()) {
@@ -277,13 +306,19 @@ impl Archive {
         if known == record { Ok(Appended::Known) } else { Err(ArchiveError::Differs { index }) }
     }
 
-    /// Finishes the current segment if it is complete. Adds the checksum, syncs the file and gives it its final name.
+    /// Finishes the current segment if it is complete. Adds the checksum, syncs the file and gives
+    /// it its final name.
     fn finish_if_complete(&self, inner: &mut Inner) -> Result<(), ArchiveError> {
-        let Some(current) = inner.current.as_mut().filter(|current| current.is_complete()) else { return Ok(()) };
+        let Some(current) = inner.current.as_mut().filter(|current| current.is_complete()) else {
+            return Ok(());
+        };
         current.seal()?;
-        current.sync(self.fault.as_ref()).map_err(|error| self.stop("syncing the audit archive", &error))?;
+        current
+            .sync(self.fault.as_ref())
+            .map_err(|error| self.stop("syncing the audit archive", &error))?;
         let segment = current.publish()?;
-        sync_dir(&self.dir, self.fault.as_ref()).map_err(|error| self.stop("syncing the audit archive", &error))?;
+        sync_dir(&self.dir, self.fault.as_ref())
+            .map_err(|error| self.stop("syncing the audit archive", &error))?;
         inner.current = None;
         inner.segments.insert(segment.key(), segment);
         inner.durable = segment.next;
@@ -294,9 +329,12 @@ impl Archive {
         self.finish_if_complete(inner)?;
         let Some(current) = inner.current.as_mut() else { return Ok(()) };
         current.flush()?;
-        current.sync(self.fault.as_ref()).map_err(|error| self.stop("syncing the audit archive", &error))?;
+        current
+            .sync(self.fault.as_ref())
+            .map_err(|error| self.stop("syncing the audit archive", &error))?;
         if current.take_unlisted() {
-            sync_dir(&self.dir, self.fault.as_ref()).map_err(|error| self.stop("syncing the audit archive", &error))?;
+            sync_dir(&self.dir, self.fault.as_ref())
+                .map_err(|error| self.stop("syncing the audit archive", &error))?;
         }
         inner.durable = current.segment().next;
         Ok(())

@@ -6,7 +6,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{PoisonError, RwLock};
 
-use redb::{BackendError, ReadTransaction, ReadableDatabase as _, StorageBackend, WriteTransaction};
+use redb::{
+    BackendError, ReadTransaction, ReadableDatabase as _, StorageBackend, WriteTransaction,
+};
 
 use crate::directory::{remove_if_there, sync_dir};
 use crate::failure::{Fatal, OpenError, StoreFailure};
@@ -51,7 +53,8 @@ impl Database {
         Ok(Self { redb: RwLock::new(Some(redb)), fatal })
     }
 
-    /// Creates a database, replacing an existing one. The new database is complete and durable, or does not exist.
+    /// Creates a database, replacing an existing one. The new database is complete and durable, or
+    /// does not exist.
     pub(crate) fn make(
         path: &Path,
         fatal: Fatal,
@@ -88,7 +91,8 @@ impl Database {
         self.with(what, |redb| work(&redb.begin_read()?))
     }
 
-    /// Commits all changes of `work` durably, or none if it returns false. Fails as [`Self::read`] does.
+    /// Commits all changes of `work` durably, or none if it returns false. Fails as [`Self::read`]
+    /// does.
     pub(crate) fn write(
         &self,
         what: fmt::Arguments<'_>,
@@ -129,7 +133,8 @@ fn commit(
     work: impl FnOnce(&WriteTransaction) -> Result<bool, redb::Error>,
 ) -> Result<bool, redb::Error> {
     let mut transaction = redb.begin_write()?;
-    // A commit in one phase relies on a checksum to detect torn writes. Members choose the written data, so they could forge it.
+    // A commit in one phase relies on a checksum to detect torn writes. Members choose the written
+    // data, so they could forge it.
     transaction.set_two_phase_commit(true);
     let counts = work(&transaction)?;
     if counts {

@@ -21,13 +21,14 @@ pub(crate) fn sync_file(file: &File, fault: Option<&FaultDisk>) -> io::Result<()
     }
 }
 
-/// Replaces the content of a small file durably. After a crash the file has the old or the new content, never a mixture. If this
-/// fails, it may have either. `fault` is for tests.
+/// Replaces the content of a small file durably. After a crash the file has the old or the new
+/// content, never a mixture. If this fails, it may have either. `fault` is for tests.
 pub fn replace_file(path: &Path, content: &[u8], fault: Option<&FaultDisk>) -> io::Result<()> {
     write_file(path, fault, |file| file.write_all(content))
 }
 
-/// Does the same as [`replace_file`] for content that `write` produces in pieces. If `write` fails, the old content stays.
+/// Does the same as [`replace_file`] for content that `write` produces in pieces. If `write` fails,
+/// the old content stays.
 pub fn write_file(
     path: &Path,
     fault: Option<&FaultDisk>,

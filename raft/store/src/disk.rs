@@ -11,9 +11,10 @@ pub type FreeSpace = Arc<dyn Fn(&Path) -> io::Result<u64> + Send + Sync>;
 
 /// Watches the free space of one directory.
 ///
-/// All replicas fill up at the same time. So a node refuses client writes while [`DiskWatch::is_low`], but Raft can still write
-/// until [`DiskWatch::is_full`]. The disk stops being low once there is an eighth more space than the mark, so that the node does
-/// not switch back and forth.
+/// All replicas fill up at the same time. So a node refuses client writes while
+/// [`DiskWatch::is_low`], but Raft can still write until [`DiskWatch::is_full`]. The disk stops
+/// being low once there is an eighth more space than the mark, so that the node does not switch
+/// back and forth.
 pub struct DiskWatch {
     dir: PathBuf,
     low_water: u64,
@@ -44,7 +45,8 @@ impl DiskWatch {
         })
     }
 
-    /// Measures the free space, and returns true if it is low. It also counts as low if it cannot be measured.
+    /// Measures the free space, and returns true if it is low. It also counts as low if it cannot
+    /// be measured.
     pub fn refresh(&self) -> bool {
         let was_low = self.low.load(Ordering::Relaxed);
         let free = (self.free_space)(&self.dir).unwrap_or_else(|error| {
@@ -55,7 +57,11 @@ impl DiskWatch {
             0
         });
 
-        let mark = if was_low { self.low_water.saturating_add(self.low_water / 8) } else { self.low_water };
+        let mark = if was_low {
+            self.low_water.saturating_add(self.low_water / 8)
+        } else {
+            self.low_water
+        };
         let low = free < mark;
         self.free.store(free, Ordering::Relaxed);
         self.low.store(low, Ordering::Relaxed);
@@ -72,8 +78,9 @@ impl DiskWatch {
         low
     }
 
-    /// Measures the free space, and returns true if writing `bytes` would still leave half of the low-water mark free. That half
-    /// is reserved for the log, because a failed write to the log stops the node.
+    /// Measures the free space, and returns true if writing `bytes` would still leave half of the
+    /// low-water mark free. That half is reserved for the log, because a failed write to the log
+    /// stops the node.
     pub fn has_room(&self, bytes: u64) -> bool {
         self.refresh();
         self.free_bytes() >= bytes.saturating_add(self.low_water / 2)
@@ -84,7 +91,8 @@ impl DiskWatch {
         self.low.load(Ordering::Relaxed)
     }
 
-    /// Returns true if there was too little space even for the log when last measured. A failed write to the log stops the node.
+    /// Returns true if there was too little space even for the log when last measured. A failed
+    /// write to the log stops the node.
     pub fn is_full(&self) -> bool {
         self.free_bytes() < self.low_water / 8
     }
@@ -114,9 +122,15 @@ mod tests {
     fn low_water_mark_has_hysteresis() {
         let free = Arc::new(AtomicU64::new(1000));
         let seen = free.clone();
-        let watch = DiskWatch::new(Path::new("/"), 800, Arc::new(move |_| Ok(seen.load(Ordering::Relaxed))));
+        let watch = DiskWatch::new(
+            Path::new("/"),
+            800,
+            Arc::new(move |_| Ok(seen.load(Ordering::Relaxed))),
+        );
         assert!(!watch.is_low());
-        for (bytes, low) in [(800, false), (799, true), (800, true), (899, true), (900, false), (850, false)] {
+        for (bytes, low) in
+            [(800, false), (799, true), (800, true), (899, true), (900, false), (850, false)]
+        {
             free.store(bytes, Ordering::Relaxed);
             assert_eq!(watch.refresh(), low, "{bytes} bytes free");
             assert_eq!((watch.is_low(), watch.free_bytes()), (low, bytes));

@@ -18,7 +18,9 @@ pub enum StoreFailure {
     #[error("the store stopped after an earlier failure ({first}); restart the daemon")]
     Poisoned { first: String },
     /// A stored record is missing or does not match its checksum. The store has stopped.
-    #[error("log record {index} is damaged, so this node must not vote; replace it by a new node, or restore its disk")]
+    #[error(
+        "log record {index} is damaged, so this node must not vote; replace it by a new node, or restore its disk"
+    )]
     Damaged { index: u64 },
     #[error("the store is closed")]
     Closed,
@@ -30,7 +32,8 @@ pub enum StoreFailure {
     TooLarge { index: u64, bytes: usize, limit: usize },
 }
 
-/// Why a store could not be created or opened. After such an error, never create a new store for the same node.
+/// Why a store could not be created or opened. After such an error, never create a new store for
+/// the same node.
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
     /// The directory already contains a store, or part of one.
@@ -133,7 +136,10 @@ pub enum OpenError {
 
 impl OpenError {
     /// Wraps an I/O error. `what` names the operation, such as "reading".
-    pub(crate) fn io(what: &'static str, path: impl Into<PathBuf>) -> impl FnOnce(io::Error) -> Self {
+    pub(crate) fn io(
+        what: &'static str,
+        path: impl Into<PathBuf>,
+    ) -> impl FnOnce(io::Error) -> Self {
         let path = path.into();
         move |source| Self::Io { what, path, source }
     }
@@ -171,7 +177,8 @@ impl Fatal {
         let _ = self.0.sidecar.set(sidecar);
     }
 
-    /// Stops the store. The first call sets the copy flag for the next open and calls `on_fatal`. Later calls do nothing.
+    /// Stops the store. The first call sets the copy flag for the next open and calls `on_fatal`.
+    /// Later calls do nothing.
     pub(crate) fn trip(&self, failure: &StoreFailure) {
         if self.0.first.set(failure.clone()).is_err() {
             return;
@@ -195,7 +202,11 @@ impl Fatal {
     /// Fails with `Poisoned` once the store has stopped, and with `Closed` once it was closed.
     pub(crate) fn check(&self) -> Result<(), StoreFailure> {
         if !self.0.tripped.load(Ordering::Acquire) {
-            return if self.0.closed.load(Ordering::Acquire) { Err(StoreFailure::Closed) } else { Ok(()) };
+            return if self.0.closed.load(Ordering::Acquire) {
+                Err(StoreFailure::Closed)
+            } else {
+                Ok(())
+            };
         }
         let first = self.0.first.get().map_or_else(String::new, ToString::to_string);
         Err(StoreFailure::Poisoned { first })

@@ -1,9 +1,9 @@
 //! A simulated disk that fails on demand, for tests.
 //!
-//! A [`FaultDisk`] sits between the store and its real files. The real file shows what a process sees, including the page
-//! cache. The `FaultDisk` also records what has reached the disk, so a test can ask what is left after a power loss. A
-//! failed sync behaves as on Linux: the unsynced writes never reach the disk, the file still shows them, and the *next* sync
-//! succeeds.
+//! A [`FaultDisk`] sits between the store and its real files. The real file shows what a process
+//! sees, including the page cache. The `FaultDisk` also records what has reached the disk, so a
+//! test can ask what is left after a power loss. A failed sync behaves as on Linux: the unsynced
+//! writes never reach the disk, the file still shows them, and the *next* sync succeeds.
 //!
 //! Only used if [`crate::StoreOptions::fault`] is set.
 
@@ -75,7 +75,8 @@ impl FaultDisk {
         self.state().image.get_or_insert_default().clone()
     }
 
-    /// Makes the `nth` sync of the log from now fail (1 = the next). The writes before it never reach the disk.
+    /// Makes the `nth` sync of the log from now fail (1 = the next). The writes before it never
+    /// reach the disk.
     pub fn fail_sync(&self, nth: u64) {
         let mut state = self.state();
         state.fail_sync = Some(state.syncs + nth);
@@ -87,25 +88,27 @@ impl FaultDisk {
         state.fail_plain_sync = Some(state.plain_syncs + nth);
     }
 
-    /// Cuts the power at the `nth` sync of the log from now (1 = the next). This sync and all later operations fail. Each
-    /// unsynced write may be lost ([`FaultDisk::after_power_loss`]).
+    /// Cuts the power at the `nth` sync of the log from now (1 = the next). This sync and all later
+    /// operations fail. Each unsynced write may be lost ([`FaultDisk::after_power_loss`]).
     pub fn power_off_at_sync(&self, nth: u64) {
         let mut state = self.state();
         state.power_off = Some(state.syncs + nth);
     }
 
-    /// Turns the last power loss ([`FaultDisk::power_off_at_sync`]) into a killed process: the disk works again, and earlier
-    /// writes can still be synced.
+    /// Turns the last power loss ([`FaultDisk::power_off_at_sync`]) into a killed process: the disk
+    /// works again, and earlier writes can still be synced.
     pub fn only_killed(&self) {
         self.state().power_off = None;
     }
 
-    /// Makes failed syncs of the log report success, as if the store ignored them. Only for positive controls.
+    /// Makes failed syncs of the log report success, as if the store ignored them. Only for
+    /// positive controls.
     pub fn hide_sync_errors(&self) {
         self.state().hide_sync_errors = true;
     }
 
-    /// Makes the `nth` write to the log from now (1 = the next) write only its first half and fail, as on a full disk.
+    /// Makes the `nth` write to the log from now (1 = the next) write only its first half and fail,
+    /// as on a full disk.
     pub fn short_write(&self, nth: u64) {
         let mut state = self.state();
         state.short_write = Some(state.writes + nth);
@@ -126,12 +129,15 @@ impl FaultDisk {
         self.state().writes
     }
 
-    /// Returns what a power loss leaves of the log file at `path`: everything synced, and some sectors of the unsynced writes,
-    /// selected by `seed`. Seed 0 keeps none.
+    /// Returns what a power loss leaves of the log file at `path`: everything synced, and some
+    /// sectors of the unsynced writes, selected by `seed`. Seed 0 keeps none.
     pub fn after_power_loss(&self, path: &Path, seed: u64) -> io::Result<Vec<u8>> {
         let inode = fs::metadata(path)?.ino();
         let state = self.state();
-        let platter = state.platters.get(&inode).ok_or_else(|| io::Error::other("this disk never held that file"))?;
+        let platter = state
+            .platters
+            .get(&inode)
+            .ok_or_else(|| io::Error::other("this disk never held that file"))?;
         let mut image = platter.durable.clone();
         let mut random = seed;
         for change in &platter.waiting {
@@ -140,7 +146,8 @@ impl FaultDisk {
         Ok(image)
     }
 
-    /// Puts this disk below a log file. For a known file, the disk keeps the recorded durable content.
+    /// Puts this disk below a log file. For a known file, the disk keeps the recorded durable
+    /// content.
     pub(crate) fn attach(&self, file: &File) -> io::Result<FaultFile> {
         let inode = file.metadata()?.ino();
         if self.state().platters.contains_key(&inode) {
@@ -149,7 +156,8 @@ impl FaultDisk {
         self.attach_new(file)
     }
 
-    /// Puts this disk below a new file, and treats its content as durable. The file may have the inode of a deleted one.
+    /// Puts this disk below a new file, and treats its content as durable. The file may have the
+    /// inode of a deleted one.
     pub(crate) fn attach_new(&self, file: &File) -> io::Result<FaultFile> {
         let metadata = file.metadata()?;
         let mut durable = vec![0; usize::try_from(metadata.len()).map_err(io::Error::other)?];
@@ -244,7 +252,12 @@ impl FaultFile {
         let short = state.short_write == Some(state.writes);
         let data = if short { &data[..data.len() / 2] } else { data };
         file.write_all_at(data, offset)?;
-        state.platters.entry(self.inode).or_default().waiting.push(Change { offset, bytes: data.to_vec() });
+        state
+            .platters
+            .entry(self.inode)
+            .or_default()
+            .waiting
+            .push(Change { offset, bytes: data.to_vec() });
         if short { Err(io::Error::from(io::ErrorKind::StorageFull)) } else { Ok(()) }
     }
 }

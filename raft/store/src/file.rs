@@ -101,7 +101,8 @@ impl<'a> Window<'a> {
             self.from = offset;
             self.file.read(offset, &mut self.bytes)?;
         }
-        // `offset` is now at or after `from`, and the difference is less than the length of `bytes`.
+        // `offset` is now at or after `from`, and the difference is less than the length of
+        // `bytes`.
         let start = usize::try_from(offset - self.from).unwrap_or(usize::MAX);
         Ok(self.bytes.get(start..start + count))
     }

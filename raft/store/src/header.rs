@@ -15,8 +15,8 @@ const LOG_FORMAT: u32 = 2;
 
 /// The owner of a store. Written to the marker file and to the log, and checked at every open.
 ///
-/// The marker reveals a lost log. A node with a marker and without a log may have voted before, so it refuses to start
-/// ([`OpenError::LogMissing`]).
+/// The marker reveals a lost log. A node with a marker and without a log may have voted before, so
+/// it refuses to start ([`OpenError::LogMissing`]).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Header {
     /// Assigned once by the federation and never reused.
@@ -56,11 +56,16 @@ impl Header {
         if self == found {
             return Ok(());
         }
-        Err(OpenError::WrongHeader { dir: dir.to_path_buf(), found: found.to_string(), wanted: self.to_string() })
+        Err(OpenError::WrongHeader {
+            dir: dir.to_path_buf(),
+            found: found.to_string(),
+            wanted: self.to_string(),
+        })
     }
 }
 
-/// Content of the marker file. **Never change its text form**: older releases read the format number to refuse newer directories.
+/// Content of the marker file. **Never change its text form**: older releases read the format
+/// number to refuse newer directories.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Marker {
     /// Format of the directory; [`crate::FORMAT`] for new ones.
@@ -76,10 +81,12 @@ impl Marker {
     /// Writes the marker durably. It is text, so that an operator can see who owns the directory.
     pub(crate) fn write(self, dir: &Path, fault: Option<&FaultDisk>) -> Result<(), OpenError> {
         let path = Self::path(dir);
-        replace_file(&path, self.to_text().as_bytes(), fault).map_err(OpenError::io("writing", path))
+        replace_file(&path, self.to_text().as_bytes(), fault)
+            .map_err(OpenError::io("writing", path))
     }
 
-    /// Reads the marker, if there is one. Fails with [`OpenError::HeaderDamaged`] if its checksum does not match.
+    /// Reads the marker, if there is one. Fails with [`OpenError::HeaderDamaged`] if its checksum
+    /// does not match.
     pub(crate) fn read(dir: &Path) -> Result<Option<Self>, OpenError> {
         let path = Self::path(dir);
         match fs::read(&path) {
@@ -94,7 +101,8 @@ impl Marker {
 
     fn to_text(self) -> String {
         let Self { format, header: Header { node, federation } } = self;
-        let body = format!("verbund-store {format}\nnode {node}\nfederation {}\n", hex(&federation));
+        let body =
+            format!("verbund-store {format}\nnode {node}\nfederation {}\n", hex(&federation));
         let checksum = crc32fast::hash(body.as_bytes());
         format!("{body}checksum {checksum:08x}\n")
     }
@@ -102,7 +110,9 @@ impl Marker {
     fn from_text(text: &str) -> Option<Self> {
         let (body, checksum) = text.split_at_checked(text.find("checksum ")?)?;
         let checksum = checksum.strip_prefix("checksum ")?.strip_suffix('\n')?;
-        if checksum.len() != 8 || u32::from_str_radix(checksum, 16).ok()? != crc32fast::hash(body.as_bytes()) {
+        if checksum.len() != 8
+            || u32::from_str_radix(checksum, 16).ok()? != crc32fast::hash(body.as_bytes())
+        {
             return None;
         }
         let mut lines = body.lines();
@@ -151,7 +161,10 @@ mod tests {
     fn node_header_format_does_not_change() {
         assert_eq!(
             marker().to_text(),
-            format!("verbund-store 1\nnode 30064771081\nfederation {}\nchecksum 78cbc307\n", "a5".repeat(32))
+            format!(
+                "verbund-store 1\nnode 30064771081\nfederation {}\nchecksum 78cbc307\n",
+                "a5".repeat(32)
+            )
         );
     }
 

@@ -1,4 +1,5 @@
-//! The state on disk: its rows at one position of the log, in a database of their own. Keys and rows are opaque bytes here.
+//! The state on disk: its rows at one position of the log, in a database of their own. Keys and
+//! rows are opaque bytes here.
 
 use std::fmt;
 use std::fs;
@@ -16,7 +17,8 @@ use crate::fault::FaultDisk;
 /// File name of the database.
 const NAME: &str = "state.redb";
 /// For each key, the row's version and bytes.
-const ROWS: TableDefinition<'static, &'static [u8], (u32, &'static [u8])> = TableDefinition::new("state");
+const ROWS: TableDefinition<'static, &'static [u8], (u32, &'static [u8])> =
+    TableDefinition::new("state");
 
 /// Bytes of changed rows after which the free space is checked again.
 const CHECK_INTERVAL: usize = 1 << 20;
@@ -29,7 +31,9 @@ const ROW_OVERHEAD: usize = 256;
 #[derive(Debug, thiserror::Error)]
 pub enum ImageError {
     /// The remaining disk space is reserved for the log.
-    #[error("not enough disk space for the changes of the state ({free} bytes free); free some space")]
+    #[error(
+        "not enough disk space for the changes of the state ({free} bytes free); free some space"
+    )]
     NoRoom { free: u64 },
     /// The store was closed or has stopped.
     #[error(transparent)]
@@ -52,7 +56,8 @@ impl Image {
         fault: Option<&FaultDisk>,
         disk: Arc<DiskWatch>,
     ) -> Result<Self, OpenError> {
-        let database = Database::open(&dir.join(NAME), fatal, fault.map(FaultDisk::image).as_ref(), unusable)?;
+        let database =
+            Database::open(&dir.join(NAME), fatal, fault.map(FaultDisk::image).as_ref(), unusable)?;
         Ok(Self(Arc::new(Shared { database, disk })))
     }
 
@@ -65,11 +70,12 @@ impl Image {
     /// Creates an empty image in `dir`, replacing an existing one.
     pub(crate) fn begin(dir: &Path, fault: Option<&FaultDisk>) -> Result<(), OpenError> {
         let (below, fatal) = (fault.map(FaultDisk::image), Fatal::new(None));
-        Database::make(&dir.join(NAME), fatal, (below.as_ref(), fault), unusable, |_| Ok(())).map(drop)
+        Database::make(&dir.join(NAME), fatal, (below.as_ref(), fault), unusable, |_| Ok(()))
+            .map(drop)
     }
 
-    /// Writes rows in the format `version`, or removes those that are `None`. Applies all changes durably, or none. Blocks
-    /// on the disk.
+    /// Writes rows in the format `version`, or removes those that are `None`. Applies all changes
+    /// durably, or none. Blocks on the disk.
     pub fn write(
         &self,
         version: u32,
@@ -102,7 +108,10 @@ impl Image {
     ///
     /// # Errors
     /// That of the store, or the first one of `take`, which ends the reading.
-    pub fn read(&self, mut take: impl FnMut(&[u8], u32, &[u8]) -> io::Result<()>) -> io::Result<()> {
+    pub fn read(
+        &self,
+        mut take: impl FnMut(&[u8], u32, &[u8]) -> io::Result<()>,
+    ) -> io::Result<()> {
         let read = self.0.database.read(format_args!("reading the state"), |transaction| {
             let rows = match transaction.open_table(ROWS) {
                 Err(TableError::TableDoesNotExist(_)) => return Ok(Ok(())),

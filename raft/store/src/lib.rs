@@ -1,4 +1,5 @@
-//! Everything that a node keeps on its disk: the Raft log, the state, the audit archive, and tables for smaller data.
+//! Everything that a node keeps on its disk: the Raft log, the state, the audit archive, and tables
+//! for smaller data.
 //!
 //! A directory belongs to one node ([`Header`]). Only one process can open it at a time.
 //!
@@ -12,14 +13,15 @@
 //! | `node.redb` | tables for smaller data: refused leases, directives, log heads of other nodes … | [`Tables`] |
 //! | `release` | the release that wrote the directory's format ([`FORMAT`]) | – |
 //!
-//! **Durability** (invariants I2, I13, I15): whatever was acknowledged is on the disk. After damage or a failed fsync the node
-//! stops and does not vote. The first failed fsync stops the whole store and calls `on_fatal` once. The next open then copies
-//! the log to a new file before using it, because the page cache may still show data that the disk has lost.
+//! **Durability** (invariants I2, I13, I15): whatever was acknowledged is on the disk. After damage
+//! or a failed fsync the node stops and does not vote. The first failed fsync stops the whole store
+//! and calls `on_fatal` once. The next open then copies the log to a new file before using it,
+//! because the page cache may still show data that the disk has lost.
 //!
 //! Payloads, votes, memberships and records are opaque bytes here.
 //!
-//! **Never in this crate**: openraft, the state machine, an async runtime, the network, or a decision that depends on a
-//! clock.
+//! **Never in this crate**: openraft, the state machine, an async runtime, the network, or a
+//! decision that depends on a clock.
 
 mod archive;
 mod database;

@@ -12,7 +12,8 @@ pub(crate) struct DirectoryLock {
 }
 
 impl DirectoryLock {
-    /// Takes the lock without waiting. Fails with [`OpenError::Locked`] if another process holds it.
+    /// Takes the lock without waiting. Fails with [`OpenError::Locked`] if another process holds
+    /// it.
     pub(crate) fn take(dir: &Path) -> Result<Self, OpenError> {
         let path = dir.join("lock");
         let file = OpenOptions::new()
@@ -24,7 +25,9 @@ impl DirectoryLock {
         match file.try_lock() {
             Ok(()) => Ok(Self { _file: file }),
             Err(TryLockError::WouldBlock) => Err(OpenError::Locked(dir.to_path_buf())),
-            Err(TryLockError::Error(source)) => Err(OpenError::Io { what: "locking", path, source }),
+            Err(TryLockError::Error(source)) => {
+                Err(OpenError::Io { what: "locking", path, source })
+            }
         }
     }
 }

@@ -1,4 +1,5 @@
-//! The Raft log, the vote and the committed id, in append-only files. One writer thread groups queued writes into commits.
+//! The Raft log, the vote and the committed id, in append-only files. One writer thread groups
+//! queued writes into commits.
 
 mod appender;
 mod batch;
@@ -49,8 +50,8 @@ pub(crate) struct LogOptions {
     pub(crate) fault: Option<FaultDisk>,
 }
 
-/// A handle to the log; clones share it. One writer thread makes queued writes durable in order, many in one commit. Reads
-/// also see queued writes.
+/// A handle to the log; clones share it. One writer thread makes queued writes durable in order,
+/// many in one commit. Reads also see queued writes.
 #[derive(Clone)]
 pub struct LogStore(Arc<Shared>);
 
@@ -58,8 +59,8 @@ impl LogStore {
     /// Maximum payload of a record, in bytes.
     pub const MAX_RECORD_BYTES: usize = 64 << 20;
 
-    /// Opens the log in `dir` and checks every record. Copies the log to a new file first if the last run stopped after a
-    /// failure.
+    /// Opens the log in `dir` and checks every record. Copies the log to a new file first if the
+    /// last run stopped after a failure.
     pub(crate) fn open(
         dir: &Path,
         header: &Header,
@@ -98,20 +99,21 @@ impl LogStore {
             records: AtomicU64::new(0),
         });
 
-        let writer =
-            Writer::start(shared.clone(), appender).map_err(OpenError::io("starting the log writer for", dir))?;
+        let writer = Writer::start(shared.clone(), appender)
+            .map_err(OpenError::io("starting the log writer for", dir))?;
         Ok((Self(shared), writer))
     }
 
-    /// Queues records for the end of the log and returns at once. Calls `done` once they are durable, in the order of the
-    /// appends.
+    /// Queues records for the end of the log and returns at once. Calls `done` once they are
+    /// durable, in the order of the appends.
     ///
-    /// The indexes must continue the log without gaps. An empty log that was never purged can start at any index. Payloads are
-    /// copied, so that the cache does not keep a larger receive buffer in memory.
+    /// The indexes must continue the log without gaps. An empty log that was never purged can start
+    /// at any index. Payloads are copied, so that the cache does not keep a larger receive buffer
+    /// in memory.
     ///
     /// # Errors
-    /// [`StoreFailure::OutOfOrder`], [`StoreFailure::TooLarge`], [`StoreFailure::Poisoned`] or [`StoreFailure::Closed`]. Then
-    /// nothing was queued, and `done` is not called.
+    /// [`StoreFailure::OutOfOrder`], [`StoreFailure::TooLarge`], [`StoreFailure::Poisoned`] or
+    /// [`StoreFailure::Closed`]. Then nothing was queued, and `done` is not called.
     pub fn append(&self, records: Vec<LogRecord>, done: AppendDone) -> Result<(), StoreFailure> {
         self.0.fatal.check()?;
         let records: Vec<LogRecord> = records.into_iter().map(LogRecord::detached).collect();
@@ -125,7 +127,11 @@ impl LogStore {
             }
             if record.payload.len() > Self::MAX_RECORD_BYTES {
                 let bytes = record.payload.len();
-                return Err(StoreFailure::TooLarge { index: wanted, bytes, limit: Self::MAX_RECORD_BYTES });
+                return Err(StoreFailure::TooLarge {
+                    index: wanted,
+                    bytes,
+                    limit: Self::MAX_RECORD_BYTES,
+                });
             }
             expected = Some(wanted + 1);
         }
@@ -159,8 +165,9 @@ impl LogStore {
         Ok(())
     }
 
-    /// Saves the committed id. Its record must have been appended before. This does not cause a commit of its own. The id becomes
-    /// durable with the last queued write, the next commit, or an orderly close. It is never durable before its record.
+    /// Saves the committed id. Its record must have been appended before. This does not cause a
+    /// commit of its own. The id becomes durable with the last queued write, the next commit, or an
+    /// orderly close. It is never durable before its record.
     pub fn save_committed(&self, committed: LogId) -> Result<(), StoreFailure> {
         let mut view = self.0.usable()?;
         if view.committed == Some(committed) {
@@ -174,8 +181,8 @@ impl LogStore {
         Ok(())
     }
 
-    /// Removes all records after `index`, or all records if it is `None`. Reads see the change at once. On disk, it precedes
-    /// all later writes.
+    /// Removes all records after `index`, or all records if it is `None`. Reads see the change at
+    /// once. On disk, it precedes all later writes.
     pub fn truncate_after(&self, index: Option<u64>) -> Result<(), StoreFailure> {
         let before = {
             let view = self.0.usable()?;
@@ -187,8 +194,8 @@ impl LogStore {
             }
         };
 
-        // The id of the new last record may have to be read from disk. Only one task writes to the log, so nothing is
-        // truncated in the meantime.
+        // The id of the new last record may have to be read from disk. Only one task writes to the
+        // log, so nothing is truncated in the meantime.
         let last = match before {
             Some(index) => self.read(index..index + 1, 0)?.first().map(|record| record.id),
             None => None,
@@ -202,9 +209,9 @@ impl LogStore {
         Ok(())
     }
 
-    /// Removes all records up to and including `upto`, and saves `upto` as the id before the first record. If the log ends
-    /// earlier, because a snapshot was installed, it is then empty and continues at `upto.index + 1`. Does nothing if the log was
-    /// already purged up to `upto`.
+    /// Removes all records up to and including `upto`, and saves `upto` as the id before the first
+    /// record. If the log ends earlier, because a snapshot was installed, it is then empty and
+    /// continues at `upto.index + 1`. Does nothing if the log was already purged up to `upto`.
     pub fn purge(&self, upto: LogId) -> Result<(), StoreFailure> {
         let mut view = self.0.usable()?;
         if view.purged.is_some_and(|purged| purged.index >= upto.index) {
@@ -230,12 +237,16 @@ impl LogStore {
         wait_for(&wait)
     }
 
-    /// Returns the existing records of `range` in order and without gaps. Stops at `max_bytes` of payload, but returns at least
-    /// one record if there is one.
+    /// Returns the existing records of `range` in order and without gaps. Stops at `max_bytes` of
+    /// payload, but returns at least one record if there is one.
     ///
     /// # Errors
     /// [`StoreFailure::Damaged`] stops the store: a node with a damaged log must not vote.
-    pub fn read(&self, range: Range<u64>, max_bytes: usize) -> Result<Vec<LogRecord>, StoreFailure> {
+    pub fn read(
+        &self,
+        range: Range<u64>,
+        max_bytes: usize,
+    ) -> Result<Vec<LogRecord>, StoreFailure> {
         self.0.fatal.check()?;
         let (from_disk, selection, cached) = {
             let view = self.0.usable()?;
@@ -250,15 +261,17 @@ impl LogStore {
             if split == range.start {
                 return Ok(cached);
             }
-            // Look the records up while the view is locked, so that index and cache match. The selection keeps the files
-            // open, even if a purge deletes them.
+            // Look the records up while the view is locked, so that index and cache match. The
+            // selection keeps the files open, even if a purge deletes them.
             let selection = self.0.index().select(range.start..split, max_bytes);
             (range.start..split, selection, cached)
         };
 
         let mut records = selection.read().map_err(|error| match error {
             RangeError::Damaged(index) => self.0.stop(StoreFailure::Damaged { index }),
-            RangeError::Io(why) => self.0.stop(StoreFailure::Failed { what: "reading the log".to_owned(), why }),
+            RangeError::Io(why) => {
+                self.0.stop(StoreFailure::Failed { what: "reading the log".to_owned(), why })
+            }
         })?;
         if records.is_empty() {
             return Err(self.0.stop(StoreFailure::Damaged { index: from_disk.start }));
@@ -298,7 +311,10 @@ impl LogStore {
     }
 
     pub fn stats(&self) -> LogStats {
-        LogStats { commits: self.0.commits.load(Ordering::Relaxed), records: self.0.records.load(Ordering::Relaxed) }
+        LogStats {
+            commits: self.0.commits.load(Ordering::Relaxed),
+            records: self.0.records.load(Ordering::Relaxed),
+        }
     }
 }
 

@@ -1,5 +1,5 @@
-//! SHA-256 for stored data, by aws-lc: every audit record is hashed, and on processors without SHA instructions aws-lc is
-//! twice as fast as portable code.
+//! SHA-256 for stored data, by aws-lc: every audit record is hashed, and on processors without SHA
+//! instructions aws-lc is twice as fast as portable code.
 
 use aws_lc_rs::digest::{Context, SHA256};
 

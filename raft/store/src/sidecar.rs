@@ -1,4 +1,5 @@
-//! The file `log.state`: the number of the last commit, and a flag that the log must be copied at the next start.
+//! The file `log.state`: the number of the last commit, and a flag that the log must be copied at
+//! the next start.
 
 use std::fs::{File, OpenOptions};
 use std::io;
@@ -18,11 +19,12 @@ const COPY: &[u8; 8] = b"copy!!!!";
 
 /// A small file of fixed size that is written in place, mostly without fsync.
 ///
-/// *Commit number*: written after each successful commit. After a power loss it can be lower than that of the log, but never
-/// higher. If it is higher, the log has lost an acknowledged commit.
+/// *Commit number*: written after each successful commit. After a power loss it can be lower than
+/// that of the log, but never higher. If it is higher, the log has lost an acknowledged commit.
 ///
-/// *Copy flag*: set when the store stops after a failure. It does not need a new disk block, so it also works on a full disk. It
-/// works without fsync, too, because a power loss removes the flag and the misleading page cache together.
+/// *Copy flag*: set when the store stops after a failure. It does not need a new disk block, so it
+/// also works on a full disk. It works without fsync, too, because a power loss removes the flag
+/// and the misleading page cache together.
 pub(crate) struct Sidecar {
     file: Mutex<File>,
     fault: Option<FaultDisk>,
@@ -45,14 +47,18 @@ impl Sidecar {
     /// Opens or creates the file. To be safe, a missing or damaged file demands a copy.
     pub(crate) fn open(dir: &Path, fault: Option<FaultDisk>) -> io::Result<(Self, Remembered)> {
         let path = Self::path(dir);
-        let file = OpenOptions::new().read(true).write(true).create(true).truncate(false).open(&path)?;
+        let file =
+            OpenOptions::new().read(true).write(true).create(true).truncate(false).open(&path)?;
         let mut bytes = [0; LENGTH];
         let remembered = match file.read_exact_at(&mut bytes, 0) {
             Ok(()) => Remembered { commit: commit_of(&bytes), copy: &bytes[32..40] != CLEAN },
-            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => Remembered { commit: None, copy: true },
+            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {
+                Remembered { commit: None, copy: true }
+            }
             Err(error) => return Err(error),
         };
-        let remembered = Remembered { copy: remembered.copy || remembered.commit.is_none(), ..remembered };
+        let remembered =
+            Remembered { copy: remembered.copy || remembered.commit.is_none(), ..remembered };
         Ok((Self { file: Mutex::new(file), fault }, remembered))
     }
 
@@ -71,10 +77,12 @@ impl Sidecar {
         self.file().write_all_at(&commit_bytes(commit), COMMIT_AT)
     }
 
-    /// Sets the copy flag for the next open. Only logs errors, because the store is stopping anyway.
+    /// Sets the copy flag for the next open. Only logs errors, because the store is stopping
+    /// anyway.
     pub(crate) fn demand_copy(&self) {
         let file = self.file();
-        let written = file.write_all_at(COPY, FLAG_AT).and_then(|()| sync_file(&file, self.fault.as_ref()));
+        let written =
+            file.write_all_at(COPY, FLAG_AT).and_then(|()| sync_file(&file, self.fault.as_ref()));
         if let Err(error) = written {
             tracing::error!(%error,
                 "cannot write the flag for copying the log at the next start; check the disk before you restart the \

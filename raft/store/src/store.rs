@@ -18,8 +18,8 @@ use crate::lock::DirectoryLock;
 use crate::log::{self, LogOptions, LogRecord, LogStore, Writer};
 use crate::tables::{self, Tables};
 
-/// Format of a new data directory. Raised when older releases must not open it. Since format 4 the state is in the image;
-/// before, it was in snapshot files.
+/// Format of a new data directory. Raised when older releases must not open it. Since format 4 the
+/// state is in the image; before, it was in snapshot files.
 pub const FORMAT: u32 = 4;
 /// The first format with [`Tables`].
 const TABLES: u32 = 3;
@@ -33,10 +33,11 @@ const SNAPSHOTS: &str = "snapshots";
 const STARTS: &str = "starts";
 
 pub struct StoreOptions {
-    /// Called once when the store stops after a failure, on the thread that failed first. The daemon exits here. Must not
-    /// call the store.
+    /// Called once when the store stops after a failure, on the thread that failed first. The
+    /// daemon exits here. Must not call the store.
     pub on_fatal: Option<OnFatal>,
-    /// Free bytes below which [`Store::is_low`] is true. The state's image leaves half of them free. Default: 512 MiB.
+    /// Free bytes below which [`Store::is_low`] is true. The state's image leaves half of them
+    /// free. Default: 512 MiB.
     pub low_water: u64,
     /// Measures the free space. Default: [`DiskWatch::statvfs`].
     pub free_space: FreeSpace,
@@ -77,11 +78,12 @@ impl fmt::Debug for StoreOptions {
 
 /// The open data directory of a node.
 ///
-/// Dropping it makes all queued and appended data durable and unlocks the directory. Remaining handles then return
-/// [`crate::StoreFailure::Closed`].
+/// Dropping it makes all queued and appended data durable and unlocks the directory. Remaining
+/// handles then return [`crate::StoreFailure::Closed`].
 #[derive(Debug)]
 pub struct Store {
-    // Fields are dropped in this order: log and archive must be closed before the directory is unlocked.
+    // Fields are dropped in this order: log and archive must be closed before the directory is
+    // unlocked.
     writer: Writer,
     closer: Closer,
     log: LogStore,
@@ -121,10 +123,12 @@ impl Drop for Closer {
 }
 
 impl Store {
-    /// Creates and opens the store of a new node in `dir`, which is created if missing. Can be repeated after an interruption.
+    /// Creates and opens the store of a new node in `dir`, which is created if missing. Can be
+    /// repeated after an interruption.
     ///
     /// # Errors
-    /// [`OpenError::Exists`] if `dir` contains the store of a node, even a damaged one. Nothing is ever overwritten.
+    /// [`OpenError::Exists`] if `dir` contains the store of a node, even a damaged one. Nothing is
+    /// ever overwritten.
     pub fn create(dir: &Path, header: Header, options: StoreOptions) -> Result<Self, OpenError> {
         let fault = options.fault.clone();
         make_dir(dir, fault.as_ref()).map_err(OpenError::io("creating", dir))?;
@@ -135,7 +139,8 @@ impl Store {
 
         let log_options = log_options(&options);
         if log::exists(dir)? {
-            // A log without a marker is left over from an interrupted creation of this node, or belongs to another one.
+            // A log without a marker is left over from an interrupted creation of this node, or
+            // belongs to another one.
             if !log::is_unused(dir, &header, &log_options)? {
                 return Err(OpenError::HeaderDamaged(Marker::path(dir)));
             }
@@ -151,12 +156,14 @@ impl Store {
 
     /// Opens the store of the node in `header` and checks every record of its log.
     ///
-    /// If the last run stopped after a failure, this first copies the log to a new file, syncs and checks it. Upgrades a
-    /// directory of an older format, completely or not at all. Older releases can then no longer open it.
+    /// If the last run stopped after a failure, this first copies the log to a new file, syncs and
+    /// checks it. Upgrades a directory of an older format, completely or not at all. Older releases
+    /// can then no longer open it.
     ///
     /// # Errors
-    /// After any [`OpenError`] other than [`OpenError::NotCreated`] and [`OpenError::Locked`], this node must not take part in
-    /// the federation. Never create a new store under the same node id instead.
+    /// After any [`OpenError`] other than [`OpenError::NotCreated`] and [`OpenError::Locked`], this
+    /// node must not take part in the federation. Never create a new store under the same node id
+    /// instead.
     pub fn open(dir: &Path, header: Header, options: StoreOptions) -> Result<Self, OpenError> {
         if !fs::exists(dir).map_err(OpenError::io("reading", dir))? {
             return Err(OpenError::NotCreated(dir.to_path_buf()));
@@ -172,13 +179,14 @@ impl Store {
         Self::open_locked(dir, marker, options, lock)
     }
 
-    /// Transfers the store from node `old` to node `new`, which continues the whole log. Afterwards only `new` can open it.
-    /// Adds one record to the log and replaces the vote; everything else stays unchanged. After an interruption, repeat the
-    /// call with the same arguments. Does nothing if `new` already owns the store.
+    /// Transfers the store from node `old` to node `new`, which continues the whole log. Afterwards
+    /// only `new` can open it. Adds one record to the log and replaces the vote; everything else
+    /// stays unchanged. After an interruption, repeat the call with the same arguments. Does
+    /// nothing if `new` already owns the store.
     ///
     /// # Errors
-    /// Any [`OpenError`]; [`OpenError::DamagedLog`] also if `record` does not follow the end of the log. Either the store still
-    /// belongs to `old`, or the call must be repeated.
+    /// Any [`OpenError`]; [`OpenError::DamagedLog`] also if `record` does not follow the end of the
+    /// log. Either the store still belongs to `old`, or the call must be repeated.
     pub fn hand_over(
         dir: &Path,
         (old, new): (Header, Header),
@@ -203,34 +211,44 @@ impl Store {
         Ok(Marker::read(dir)?.map(|marker| marker.header))
     }
 
-    fn open_locked(dir: &Path, marker: Marker, options: StoreOptions, lock: DirectoryLock) -> Result<Self, OpenError> {
+    fn open_locked(
+        dir: &Path,
+        marker: Marker,
+        options: StoreOptions,
+        lock: DirectoryLock,
+    ) -> Result<Self, OpenError> {
         let header = marker.header;
         let log_options = log_options(&options);
         let StoreOptions { on_fatal, low_water, free_space, archive, fault, .. } = options;
         let fatal = Fatal::new(on_fatal);
         let disk = Arc::new(DiskWatch::new(dir, low_water, free_space));
 
-        let (log, writer) = LogStore::open(dir, &header, &log_options, fatal.clone(), disk.clone())?;
+        let (log, writer) =
+            LogStore::open(dir, &header, &log_options, fatal.clone(), disk.clone())?;
         let archive_dir = dir.join("archive");
         let archive = Arc::new(Archive::open(&archive_dir, archive, fatal.clone(), fault.clone())?);
 
         let starts = archive_dir.join(STARTS);
-        // Sync even if it exists: an earlier process may have been killed before the directory's name was durable. Audit
-        // records are removed once their state is in this directory.
-        let made = make_dir(&starts, fault.as_ref()).and_then(|()| sync_dir(&starts, fault.as_ref()));
+        // Sync even if it exists: an earlier process may have been killed before the directory's
+        // name was durable. Audit records are removed once their state is in this directory.
+        let made =
+            make_dir(&starts, fault.as_ref()).and_then(|()| sync_dir(&starts, fault.as_ref()));
         made.map_err(OpenError::io("creating", starts))?;
 
         let mut format = marker.format;
         let tables = if format >= TABLES {
             Tables::open(dir, fatal.clone(), fault.as_ref())?
         } else {
-            // Upgrade only after everything else has been opened, so that a failed open changes nothing.
-            let made = Tables::make(dir, &tables::read_old_files(dir)?, fatal.clone(), fault.as_ref())?;
+            // Upgrade only after everything else has been opened, so that a failed open changes
+            // nothing.
+            let made =
+                Tables::make(dir, &tables::read_old_files(dir)?, fatal.clone(), fault.as_ref())?;
             format = TABLES;
             mark(dir, Marker { format, header }, fault.as_ref())?;
             made
         };
-        tables::remove_old_files(dir, fault.as_ref()).map_err(OpenError::io("removing old files from", dir))?;
+        tables::remove_old_files(dir, fault.as_ref())
+            .map_err(OpenError::io("removing old files from", dir))?;
 
         // A lost image can be rebuilt as long as the log has its first entry.
         let is_whole = log.purged().is_ok_and(|purged| purged.is_none());
@@ -239,23 +257,43 @@ impl Store {
         }
         let image = Image::open(dir, fatal.clone(), fault.as_ref(), disk.clone())?;
 
-        let closer = Closer { archive: archive.clone(), tables: tables.clone(), image: image.clone(), fatal };
+        let closer = Closer {
+            archive: archive.clone(),
+            tables: tables.clone(),
+            image: image.clone(),
+            fatal,
+        };
         let (dir, format) = (dir.to_path_buf(), format.into());
-        let store = Self { writer, closer, log, archive, tables, image, format, fault, disk, header, dir, lock };
+        let store = Self {
+            writer,
+            closer,
+            log,
+            archive,
+            tables,
+            image,
+            format,
+            fault,
+            disk,
+            header,
+            dir,
+            lock,
+        };
         if store.old_snapshots().is_none() {
             store.remove_snapshots()?;
         }
         Ok(store)
     }
 
-    /// Returns the directory with old snapshots if the format is older than 4. The caller loads the newest one into the image and
-    /// then calls [`Self::has_image`]. Until then, each open starts with an empty image.
+    /// Returns the directory with old snapshots if the format is older than 4. The caller loads the
+    /// newest one into the image and then calls [`Self::has_image`]. Until then, each open starts
+    /// with an empty image.
     pub fn old_snapshots(&self) -> Option<PathBuf> {
         (self.format.load(Ordering::Relaxed) < FORMAT).then(|| self.dir.join(SNAPSHOTS))
     }
 
-    /// Upgrades the directory to the current format, after the state was written to the image. Older releases can then no
-    /// longer open it. Does nothing if the format is current. Can be repeated if the disk fails.
+    /// Upgrades the directory to the current format, after the state was written to the image.
+    /// Older releases can then no longer open it. Does nothing if the format is current. Can be
+    /// repeated if the disk fails.
     pub fn has_image(&self) -> Result<(), OpenError> {
         if self.old_snapshots().is_some() {
             tracing::warn!(dir = %self.dir.display(), to = FORMAT,
@@ -270,7 +308,9 @@ impl Store {
     fn remove_snapshots(&self) -> Result<(), OpenError> {
         let dir = self.dir.join(SNAPSHOTS);
         match fs::remove_dir_all(&dir) {
-            Err(error) if error.kind() != io::ErrorKind::NotFound => Err(OpenError::io("removing", dir)(error)),
+            Err(error) if error.kind() != io::ErrorKind::NotFound => {
+                Err(OpenError::io("removing", dir)(error))
+            }
             _ => Ok(()),
         }
     }
@@ -287,7 +327,8 @@ impl Store {
         &self.archive
     }
 
-    /// Returns the directory for the state from which the archive starts, if its first records were removed.
+    /// Returns the directory for the state from which the archive starts, if its first records were
+    /// removed.
     pub fn archive_starts(&self) -> PathBuf {
         self.dir.join("archive").join(STARTS)
     }
@@ -300,8 +341,8 @@ impl Store {
         &self.disk
     }
 
-    /// Returns true if there is too little disk space for new client writes. The space is measured at each commit and by
-    /// [`DiskWatch::refresh`]. This call only reads an atomic value.
+    /// Returns true if there is too little disk space for new client writes. The space is measured
+    /// at each commit and by [`DiskWatch::refresh`]. This call only reads an atomic value.
     pub fn is_low(&self) -> bool {
         self.disk.is_low()
     }
@@ -342,10 +383,21 @@ fn check_format(dir: &Path, found: u32) -> Result<(), OpenError> {
     if (OLDEST..=FORMAT).contains(&found) {
         return Ok(());
     }
-    let release = fs::read_to_string(dir.join(RELEASE)).map_or_else(|_| "?".to_owned(), |name| name.trim().to_owned());
-    Err(OpenError::OtherFormat { dir: dir.to_path_buf(), found, oldest: OLDEST, newest: FORMAT, release })
+    let release = fs::read_to_string(dir.join(RELEASE))
+        .map_or_else(|_| "?".to_owned(), |name| name.trim().to_owned());
+    Err(OpenError::OtherFormat {
+        dir: dir.to_path_buf(),
+        found,
+        oldest: OLDEST,
+        newest: FORMAT,
+        release,
+    })
 }
 
 fn log_options(options: &StoreOptions) -> LogOptions {
-    LogOptions { cache_bytes: options.cache_bytes, segment_bytes: options.segment_bytes, fault: options.fault.clone() }
+    LogOptions {
+        cache_bytes: options.cache_bytes,
+        segment_bytes: options.segment_bytes,
+        fault: options.fault.clone(),
+    }
 }

@@ -9,9 +9,10 @@
 //! tables.write(&RECEIPTS, [(hash, Some(&receipt))])?;      // durable when it returns
 //! ```
 //!
-//! A row consists of a version and JSON. **To change the format of a row**, add a field with `#[serde(default)]`. For any
-//! other change, raise the version of the table and let [`Table::reading`] convert older rows; they stay unchanged until
-//! they are written again. If older releases must not open the directory, raise [`crate::FORMAT`], too.
+//! A row consists of a version and JSON. **To change the format of a row**, add a field with
+//! `#[serde(default)]`. For any other change, raise the version of the table and let
+//! [`Table::reading`] convert older rows; they stay unchanged until they are written again. If
+//! older releases must not open the directory, raise [`crate::FORMAT`], too.
 
 mod old_files;
 
@@ -41,7 +42,9 @@ type Older<R> = fn(version: u32, json: &[u8]) -> serde_json::Result<R>;
 impl<R: Serialize + DeserializeOwned> Table<R> {
     /// Declares a table whose rows all have this version.
     pub const fn new(name: &'static str, version: u32) -> Self {
-        let older = |version, _: &[u8]| Err(serde_json::Error::custom(format!("unknown version {version}")));
+        let older = |version, _: &[u8]| {
+            Err(serde_json::Error::custom(format!("unknown version {version}")))
+        };
         Self { name, version, older }
     }
 
@@ -52,7 +55,11 @@ impl<R: Serialize + DeserializeOwned> Table<R> {
     }
 
     fn read(&self, version: u32, json: &[u8]) -> serde_json::Result<R> {
-        if version == self.version { serde_json::from_slice(json) } else { (self.older)(version, json) }
+        if version == self.version {
+            serde_json::from_slice(json)
+        } else {
+            (self.older)(version, json)
+        }
     }
 }
 
@@ -70,21 +77,27 @@ pub struct Tables(Arc<Database>);
 type Definition = TableDefinition<'static, &'static str, (u32, &'static [u8])>;
 
 impl Tables {
-    /// Opens the database in `dir`. Creates an empty one if it was lost or moved away. Code that must not lose its rows, such as
-    /// refused leases, notices this because [`Self::rows`] returns `None`.
-    pub(crate) fn open(dir: &Path, fatal: Fatal, fault: Option<&FaultDisk>) -> Result<Self, OpenError> {
+    /// Opens the database in `dir`. Creates an empty one if it was lost or moved away. Code that
+    /// must not lose its rows, such as refused leases, notices this because [`Self::rows`] returns
+    /// `None`.
+    pub(crate) fn open(
+        dir: &Path,
+        fatal: Fatal,
+        fault: Option<&FaultDisk>,
+    ) -> Result<Self, OpenError> {
         let path = path(dir);
         if !fs::exists(&path).map_err(OpenError::io("reading", &path))? {
             tracing::warn!(path = %path.display(),
                 "the database with this node's directives and lease refusals is missing; creating an empty one");
             return Self::make(dir, &[], fatal, fault);
         }
-        let database = Database::open(&path, fatal, fault.map(FaultDisk::tables).as_ref(), unusable)?;
+        let database =
+            Database::open(&path, fatal, fault.map(FaultDisk::tables).as_ref(), unusable)?;
         Ok(Self(Arc::new(database)))
     }
 
-    /// Creates the database with these rows of version 1, replacing an existing one. The new database is complete and durable, or
-    /// does not exist.
+    /// Creates the database with these rows of version 1, replacing an existing one. The new
+    /// database is complete and durable, or does not exist.
     pub(crate) fn make(
         dir: &Path,
         tables: &[Filled],
@@ -92,9 +105,10 @@ impl Tables {
         fault: Option<&FaultDisk>,
     ) -> Result<Self, OpenError> {
         let below = fault.map(FaultDisk::tables);
-        let made = Database::make(&path(dir), fatal, (below.as_ref(), fault), unusable, |transaction| {
-            fill(transaction, tables)
-        });
+        let made =
+            Database::make(&path(dir), fatal, (below.as_ref(), fault), unusable, |transaction| {
+                fill(transaction, tables)
+            });
         Ok(Self(Arc::new(made?)))
     }
 
@@ -102,7 +116,10 @@ impl Tables {
     ///
     /// # Errors
     /// The store was closed or has stopped, or the disk fails, which stops the store.
-    pub fn rows<R: Serialize + DeserializeOwned>(&self, table: &Table<R>) -> Result<Option<Vec<Row<R>>>, StoreFailure> {
+    pub fn rows<R: Serialize + DeserializeOwned>(
+        &self,
+        table: &Table<R>,
+    ) -> Result<Option<Vec<Row<R>>>, StoreFailure> {
         self.0.read(format_args!("reading table {}", table.name), |transaction| {
             let rows = match transaction.open_table(definition(table.name)) {
                 Err(TableError::TableDoesNotExist(_)) => return Ok(None),
@@ -118,8 +135,8 @@ impl Tables {
         })
     }
 
-    /// Writes rows, or removes those that are `None`. Applies all changes durably, or none. Creates the table even if there
-    /// are no rows. Blocks on the disk.
+    /// Writes rows, or removes those that are `None`. Applies all changes durably, or none. Creates
+    /// the table even if there are no rows. Blocks on the disk.
     ///
     /// # Errors
     /// The store was closed or has stopped, or the disk fails, which stops the store.
@@ -128,7 +145,8 @@ impl Tables {
         table: &Table<R>,
         rows: impl IntoIterator<Item = (&'a str, Option<&'a R>)>,
     ) -> Result<(), StoreFailure> {
-        let json = |(key, row): (&'a str, Option<&R>)| Ok((key, row.map(serde_json::to_vec).transpose()?));
+        let json =
+            |(key, row): (&'a str, Option<&R>)| Ok((key, row.map(serde_json::to_vec).transpose()?));
         let rows: serde_json::Result<Vec<_>> = rows.into_iter().map(json).collect();
         let rows = rows.map_err(|error| {
             let what = format!("writing table {}", table.name);

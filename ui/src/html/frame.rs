@@ -56,7 +56,8 @@ pub fn render(frame: &Frame, page: &Page) -> String {
                 a.skip href="#main" { (t!("page-skip")) }
                 (head(frame))
                 main #main tabindex="-1" data-still[page.still] data-polls[page.polls] {
-                    // The script shows this, because nothing can be rendered once the server has stopped.
+                    // The script shows this, because nothing can be rendered once the server has
+                    // stopped.
                     div #frame-ended hidden { (content.blocks(&[Block::alert(Tone::Bad, t!("page-session-ended"))], "")) }
                     div #frame-messages data-live { (content.blocks(&frame.messages, "")) }
                     h1 #frame-title data-live { (page.title) }

@@ -1,6 +1,7 @@
 //! A schematic map of Germany with the sites. Each Land is a tile of the same size.
 //!
-//! A table beside the map shows the same data, so screen readers and keyboard navigation skip the map.
+//! A table beside the map shows the same data, so screen readers and keyboard navigation skip the
+//! map.
 
 use maud::{Markup, html};
 
@@ -91,5 +92,9 @@ fn tile(land: &str, x: u32, y: u32, here: &[&SiteOnMap], is_old: bool) -> Markup
 
 /// Shortens a name so that it fits on a tile.
 fn short(name: &str) -> String {
-    if name.chars().count() <= 8 { name.to_owned() } else { name.chars().take(7).chain(['…']).collect() }
+    if name.chars().count() <= 8 {
+        name.to_owned()
+    } else {
+        name.chars().take(7).chain(['…']).collect()
+    }
 }

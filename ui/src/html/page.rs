@@ -22,9 +22,11 @@ pub struct Page {
     /// Shown above the sections.
     pub lead: Vec<Block>,
     pub sections: Vec<Section>,
-    /// Whether the page is not updated, for example because the answer to a form cannot be requested again.
+    /// Whether the page is not updated, for example because the answer to a form cannot be
+    /// requested again.
     pub still: bool,
-    /// Whether the script asks for the page at an interval, because its content is not in the state.
+    /// Whether the script asks for the page at an interval, because its content is not in the
+    /// state.
     pub polls: bool,
 }
 
@@ -95,8 +97,9 @@ pub struct Bar {
 impl Bar {
     /// Returns the shares of `whole`. Together they never exceed it.
     pub fn of(first: u64, second: u64, whole: u64) -> Self {
-        let percent =
-            |part: u64| u8::try_from(u128::from(part) * 100 / u128::from(whole.max(1))).unwrap_or(100).min(100);
+        let percent = |part: u64| {
+            u8::try_from(u128::from(part) * 100 / u128::from(whole.max(1))).unwrap_or(100).min(100)
+        };
         Self { first: percent(first), second: percent(second).min(100 - percent(first)) }
     }
 }

@@ -6,7 +6,9 @@ use std::collections::BTreeMap;
 use maud::{Markup, html};
 use verbund_texts::t;
 
-use crate::html::{Bar, Block, Cell, Field, Form, FormKind, Frame, Section, Table, Tone, map, times};
+use crate::html::{
+    Bar, Block, Cell, Field, Form, FormKind, Frame, Section, Table, Tone, map, times,
+};
 
 impl Tone {
     const fn class(self) -> &'static str {
@@ -69,16 +71,22 @@ impl<'a> Renderer<'a> {
     fn block(&self, block: &Block, heading: &str) -> Markup {
         match block {
             Block::Text(text) => html! { p { (self.text(text)) } },
-            Block::Alert { tone, title, lines } => self.alert(tone.aged(self.frame.is_old), title, lines),
+            Block::Alert { tone, title, lines } => {
+                self.alert(tone.aged(self.frame.is_old), title, lines)
+            }
             Block::Facts(facts) => html! {
                 dl { @for (name, value) in facts { div { dt { (name) } dd { (self.cell(value)) } } } }
             },
             Block::Table(table) => self.table(table, heading),
             Block::Code(text) => html! { pre tabindex="0" { code { (text) } } },
-            Block::Links(links) => html! { ul.links { @for link in links { li { (self.cell(link)) } } } },
+            Block::Links(links) => {
+                html! { ul.links { @for link in links { li { (self.cell(link)) } } } }
+            }
             Block::Map(sites) => map::draw(sites, self.frame.is_old),
             Block::Form(form) => self::form(form, &self.ids),
-            Block::Details(words, inner) => html! { details { summary { (words) } (self.blocks(inner, words)) } },
+            Block::Details(words, inner) => {
+                html! { details { summary { (words) } (self.blocks(inner, words)) } }
+            }
         }
     }
 
@@ -118,8 +126,8 @@ impl<'a> Renderer<'a> {
         html! {
             // Wide tables scroll on their own. The script makes those a tab stop with this name.
             div.wide data-name=(t!("page-table", caption = table.caption.as_str())) {
-                // On narrow screens, the stylesheet shows each row as a list. Browsers then drop the implicit roles, so they are
-                // set here.
+                // On narrow screens, the stylesheet shows each row as a list. Browsers then drop
+                // the implicit roles, so they are set here.
                 table role="table" {
                     @if table.caption != heading { caption.unseen { (table.caption) } }
                     thead role="rowgroup" {
@@ -180,8 +188,8 @@ impl Ids {
     }
 }
 
-/// Renders a field. Search forms require none of their fields, so that users can search by any of them, or clear the
-/// search.
+/// Renders a field. Search forms require none of their fields, so that users can search by any of
+/// them, or clear the search.
 fn field(field: &Field, kind: FormKind, ids: &Ids) -> Markup {
     match field {
         Field::Hidden(name, value) => html! { input type="hidden" name=(name) value=(value); },

@@ -11,17 +11,26 @@ fn page(blocks: Vec<Block>) -> Page {
 fn all_texts_are_escaped() {
     let evil = "<script>alert(1)</script>\"'><img src=x onerror=alert(1)>";
     let cell = || Cell::link(evil, evil).to(evil);
-    let line = Field::Line { name: "n", label: evil.into(), hint: evil.into(), value: evil.into(), required: true };
-    let lines = Field::Lines { name: "m", label: evil.into(), hint: evil.into(), value: evil.into() };
+    let line = Field::Line {
+        name: "n",
+        label: evil.into(),
+        hint: evil.into(),
+        value: evil.into(),
+        required: true,
+    };
+    let lines =
+        Field::Lines { name: "m", label: evil.into(), hint: evil.into(), value: evil.into() };
     let options = vec![(evil.to_owned(), evil.to_owned())];
     let choice = Field::Choice { name: "c", label: evil.into(), options, value: evil.into() };
     let options = vec![(evil.to_owned(), evil.to_owned())];
-    let several = Field::Several { name: "v", label: evil.into(), options, chosen: [evil.to_owned()].into() };
+    let several =
+        Field::Several { name: "v", label: evil.into(), options, chosen: [evil.to_owned()].into() };
     let secret = Field::Secret { name: "p", label: evil.into(), hint: evil.into() };
     let tick = Field::Tick { name: "t", label: evil.into() };
     let fields = vec![Field::Hidden("h", evil.into()), line, lines, choice, several, secret, tick];
 
-    let site = SiteOnMap { name: evil.into(), land: "DE-SH".into(), tone: Tone::Good, href: evil.into() };
+    let site =
+        SiteOnMap { name: evil.into(), land: "DE-SH".into(), tone: Tone::Good, href: evil.into() };
     let blocks = vec![
         Block::Text(evil.into()),
         Block::Alert { tone: Tone::Bad, title: evil.into(), lines: vec![cell()] },
@@ -39,8 +48,14 @@ fn all_texts_are_escaped() {
         Block::Details(evil.into(), vec![Block::Text(evil.into())]),
     ];
 
-    let frame = Frame { federation: evil.into(), person: evil.into(), path: evil.into(), ..Frame::default() };
-    let frame = Frame { source: evil.into(), messages: vec![Block::alert(Tone::Bad, evil)], ..frame };
+    let frame = Frame {
+        federation: evil.into(),
+        person: evil.into(),
+        path: evil.into(),
+        ..Frame::default()
+    };
+    let frame =
+        Frame { source: evil.into(), messages: vec![Block::alert(Tone::Bad, evil)], ..frame };
     let html = render(&frame, &page(blocks));
 
     let count = |wanted: &str| html.matches(wanted).count();
@@ -65,27 +80,46 @@ fn frame_marks_language_and_current_tab() {
 #[test]
 fn search_form_requires_no_field() {
     let html = |kind| {
-        let line =
-            Field::Line { name: "q", label: "Suche".into(), hint: String::new(), value: String::new(), required: true };
+        let line = Field::Line {
+            name: "q",
+            label: "Suche".into(),
+            hint: String::new(),
+            value: String::new(),
+            required: true,
+        };
         let form = Form { action: "/".into(), kind, fields: vec![line], button: "Finden".into() };
         render(&Frame::default(), &page(vec![Block::Form(form)]))
     };
     assert!(!html(FormKind::Search).contains(" required"), "{}", html(FormKind::Search));
-    assert!(html(FormKind::Change).contains(" required"), "control: other forms require their fields");
+    assert!(
+        html(FormKind::Change).contains(" required"),
+        "control: other forms require their fields"
+    );
 }
 
 /// Labels and screen readers refer to fields by id.
 #[test]
 fn fields_of_the_same_name_get_unique_ids() {
     let form = || {
-        let line =
-            |name| Field::Line { name, label: "L".into(), hint: "H".into(), value: String::new(), required: true };
+        let line = |name| Field::Line {
+            name,
+            label: "L".into(),
+            hint: "H".into(),
+            value: String::new(),
+            required: true,
+        };
         let options = vec![("a".into(), "A".into()), ("b".into(), "B".into())];
-        let several = Field::Several { name: "s", label: "S".into(), options, chosen: ["b".to_owned()].into() };
+        let several = Field::Several {
+            name: "s",
+            label: "S".into(),
+            options,
+            chosen: ["b".to_owned()].into(),
+        };
         Block::Form(Form { fields: vec![line("key"), several], ..Form::default() })
     };
     let html = render(&Frame::default(), &page(vec![form(), form()]));
-    let mut ids: Vec<&str> = html.split(" id=\"").skip(1).filter_map(|rest| rest.split('"').next()).collect();
+    let mut ids: Vec<&str> =
+        html.split(" id=\"").skip(1).filter_map(|rest| rest.split('"').next()).collect();
     assert!(ids.contains(&"key") && ids.contains(&"key-2-hint") && ids.contains(&"s-4"), "{ids:?}");
     let count = ids.len();
     ids.sort_unstable();
@@ -96,10 +130,16 @@ fn fields_of_the_same_name_get_unique_ids() {
 
 #[test]
 fn old_data_is_never_good() {
-    let site = SiteOnMap { name: "nord".into(), land: "DE-SH".into(), tone: Tone::Good, href: "/".into() };
+    let site =
+        SiteOnMap { name: "nord".into(), land: "DE-SH".into(), tone: Tone::Good, href: "/".into() };
     let cells = Block::Links(vec![Cell::marked(Tone::Good, "bereit")]);
-    let page = page(vec![Block::alert(Tone::Good, "Alles"), cells, Block::Map(SitesOnMap { sites: vec![site] })]);
-    let good = |is_old| render(&Frame { is_old, ..Frame::default() }, &page).matches(" good\"").count();
+    let page = page(vec![
+        Block::alert(Tone::Good, "Alles"),
+        cells,
+        Block::Map(SitesOnMap { sites: vec![site] }),
+    ]);
+    let good =
+        |is_old| render(&Frame { is_old, ..Frame::default() }, &page).matches(" good\"").count();
     assert_eq!((good(false), good(true)), (3, 0));
 }
 
@@ -111,18 +151,27 @@ fn shares_never_exceed_the_bar() {
 
 #[test]
 fn empty_table_shows_its_message() {
-    let table = Table { empty: "Nichts wartet.".into(), head: vec!["Name".into()], ..Table::default() };
+    let table =
+        Table { empty: "Nichts wartet.".into(), head: vec!["Name".into()], ..Table::default() };
     let html = render(&Frame::default(), &page(vec![Block::Table(table)]));
     assert!(html.contains("Nichts wartet.") && !html.contains("<table"), "{html}");
 }
 
 #[test]
 fn map_has_a_tile_for_every_land() {
-    let laender = ["BB", "BE", "BW", "BY", "HB", "HE", "HH", "MV", "NI", "NW", "RP", "SH", "SL", "SN", "ST", "TH"];
+    let laender = [
+        "BB", "BE", "BW", "BY", "HB", "HE", "HH", "MV", "NI", "NW", "RP", "SH", "SL", "SN", "ST",
+        "TH",
+    ];
     for land in laender {
-        let site =
-            SiteOnMap { name: "hier".into(), land: format!("DE-{land}"), tone: Tone::Bad, href: "/sites/hier".into() };
-        let html = render(&Frame::default(), &page(vec![Block::Map(SitesOnMap { sites: vec![site] })]));
+        let site = SiteOnMap {
+            name: "hier".into(),
+            land: format!("DE-{land}"),
+            tone: Tone::Bad,
+            href: "/sites/hier".into(),
+        };
+        let html =
+            render(&Frame::default(), &page(vec![Block::Map(SitesOnMap { sites: vec![site] })]));
         assert_eq!(html.matches("land bad").count(), 1, "{land}");
     }
 }

@@ -6,7 +6,8 @@ use verbund_texts::t;
 /// The form of `verbund_texts::local`, with 0 for a digit and + for a sign.
 const SHAPE: &[u8] = b"0000-00-00 00:00:00 +00:00";
 
-/// Renders a text with short times. Each has the full time as its tooltip. `today` is a date such as `2026-12-24`.
+/// Renders a text with short times. Each has the full time as its tooltip. `today` is a date such
+/// as `2026-12-24`.
 pub fn shortened(text: &str, today: &str) -> Markup {
     let fits = |(byte, shape): (&u8, &u8)| match shape {
         b'0' => byte.is_ascii_digit(),
@@ -14,7 +15,9 @@ pub fn shortened(text: &str, today: &str) -> Markup {
         _ => byte == shape,
     };
     let (mut rest, mut parts) = (text, Vec::new());
-    while let Some(at) = rest.as_bytes().windows(SHAPE.len()).position(|bytes| bytes.iter().zip(SHAPE).all(fits)) {
+    while let Some(at) =
+        rest.as_bytes().windows(SHAPE.len()).position(|bytes| bytes.iter().zip(SHAPE).all(fits))
+    {
         parts.push((&rest[..at], &rest[at..at + SHAPE.len()]));
         rest = &rest[at + SHAPE.len()..];
     }
@@ -26,7 +29,13 @@ fn time(full: &str, today: &str) -> Markup {
     let short = if date == today {
         t!("page-time-today", time = clock)
     } else {
-        t!("page-time", year = &date[..4], month = &date[5..7], day = &date[8..], time = &clock[..5])
+        t!(
+            "page-time",
+            year = &date[..4],
+            month = &date[5..7],
+            day = &date[8..],
+            time = &clock[..5]
+        )
     };
     html! { time datetime={ (date) "T" (clock) (offset) } title=(full) { (short) } }
 }
@@ -41,7 +50,12 @@ mod tests {
     fn times_are_short_and_keep_the_full_form_as_tooltip() {
         let text = "ä 2026-12-24 03:22:02 +01:00 <b> 2026-12-25 10:00:07 -05:00";
         let german = within(Lang::De, || shortened(text, "2026-12-25").into_string());
-        for part in [">24.12.2026, 03:22 Uhr<", ">10:00:07 Uhr<", "title=\"2026-12-24 03:22:02 +01:00\"", "&lt;b&gt;"] {
+        for part in [
+            ">24.12.2026, 03:22 Uhr<",
+            ">10:00:07 Uhr<",
+            "title=\"2026-12-24 03:22:02 +01:00\"",
+            "&lt;b&gt;",
+        ] {
             assert!(german.contains(part), "{german}");
         }
     }

@@ -15,8 +15,15 @@ pub fn page() -> Page {
         ("/apply", t!("page-apply"), t!("page-about-apply")),
     ];
     let title = t!("page-administration");
-    let rows = areas.into_iter().map(|(to, name, about)| vec![Cell::link(name, to), about.into()]).collect();
-    let table =
-        Table { caption: title.clone(), head: vec![t!("page-area"), t!("page-what")], rows, ..Table::default() };
+    let rows = areas
+        .into_iter()
+        .map(|(to, name, about)| vec![Cell::link(name, to), about.into()])
+        .collect();
+    let table = Table {
+        caption: title.clone(),
+        head: vec![t!("page-area"), t!("page-what")],
+        rows,
+        ..Table::default()
+    };
     Page { title, lead: vec![Block::Table(table)], ..Page::default() }
 }

@@ -17,7 +17,8 @@ const WORDS: [&str; 5] = ["from", "to", "author", "member", "act"];
 
 async fn find(ui: &WebUi, input: &Input, newest: Option<Range<usize>>) -> Result<Listing, Failure> {
     let said = |name: &str| Some(input.get(name).to_owned()).filter(|text| !text.is_empty());
-    let place = |name: &str| said(name).map(|text| text.parse().map_err(Failure::usage)).transpose();
+    let place =
+        |name: &str| said(name).map(|text| text.parse().map_err(Failure::usage)).transpose();
     let filter = RecordFilter {
         from: place("from")?,
         to: place("to")?,
@@ -42,7 +43,11 @@ pub async fn page(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
 
     let row = |entry: &Recorded| {
         let outcome = entry.came_of_it().unwrap_or_else(|| "-".to_owned());
-        let outcome = if entry.refused().is_some() { Cell::marked(Tone::Bad, outcome) } else { outcome.into() };
+        let outcome = if entry.refused().is_some() {
+            Cell::marked(Tone::Bad, outcome)
+        } else {
+            outcome.into()
+        };
         let author = entry.author.as_ref().map_or_else(|| "-".to_owned(), Author::shown);
         vec![local(entry.at).into(), author.into(), entry.told.clone().into(), outcome]
     };
@@ -69,7 +74,12 @@ pub async fn page(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
         line("act", t!("page-act")),
         Field::Tick { name: "machines", label: t!("page-machines") },
     ];
-    let form = Form { action: "/record".to_owned(), kind: FormKind::Search, fields, button: t!("page-find") };
+    let form = Form {
+        action: "/record".to_owned(),
+        kind: FormKind::Search,
+        fields,
+        button: t!("page-find"),
+    };
 
     let sites = listing.signed_by.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
     let vouched = t!("page-vouched", ends = listing.head.index, sites = sites);

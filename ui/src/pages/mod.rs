@@ -46,9 +46,11 @@ pub fn choose_language(ui: &WebUi, form: &Input) -> String {
     local_path(form.get("back"))
 }
 
-/// Returns `path` if it is on this page, otherwise `/`. So a forged form cannot redirect the user to another server.
+/// Returns `path` if it is on this page, otherwise `/`. So a forged form cannot redirect the user
+/// to another server.
 fn local_path(path: &str) -> String {
-    let is_own = path.starts_with('/') && !path.starts_with("//") && !path.contains(['\\', '\r', '\n']);
+    let is_own =
+        path.starts_with('/') && !path.starts_with("//") && !path.contains(['\\', '\r', '\n']);
     if is_own { path.to_owned() } else { "/".to_owned() }
 }
 
@@ -81,12 +83,24 @@ pub fn asking() -> Page {
 
 /// Returns the page for browsers that have not been admitted.
 pub fn closed() -> Page {
-    Page { title: t!("page-closed"), lead: vec![Block::Text(t!("page-closed-text"))], ..Page::default() }
+    Page {
+        title: t!("page-closed"),
+        lead: vec![Block::Text(t!("page-closed-text"))],
+        ..Page::default()
+    }
 }
 
 pub fn accessibility() -> Page {
-    let texts = [t!("page-accessibility-text"), t!("page-accessibility-known"), t!("page-accessibility-report")];
-    Page { title: t!("page-accessibility"), lead: texts.into_iter().map(Block::Text).collect(), ..Page::default() }
+    let texts = [
+        t!("page-accessibility-text"),
+        t!("page-accessibility-known"),
+        t!("page-accessibility-report"),
+    ];
+    Page {
+        title: t!("page-accessibility"),
+        lead: texts.into_iter().map(Block::Text).collect(),
+        ..Page::default()
+    }
 }
 
 #[cfg(test)]
@@ -96,7 +110,9 @@ mod tests {
     #[test]
     fn redirects_stay_on_this_server() {
         assert_eq!(local_path("/workloads?q=kfz"), "/workloads?q=kfz");
-        for elsewhere in ["//evil.example", "https://evil.example", "/\\evil.example", "", "/a\r\nSet-Cookie: x"] {
+        for elsewhere in
+            ["//evil.example", "https://evil.example", "/\\evil.example", "", "/a\r\nSet-Cookie: x"]
+        {
             assert_eq!(local_path(elsewhere), "/", "{elsewhere}");
         }
     }

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use verbund_model::resource::{
-    Cluster, ClusterStanding, CopyRole, FenceLevel, Mode, Placement, Site, Standing, Waiting, Workload,
+    Cluster, ClusterStanding, CopyRole, FenceLevel, Mode, Placement, Site, Standing, Waiting,
+    Workload,
 };
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, SiteName, WorkloadName};
@@ -15,7 +16,8 @@ use crate::WebUi;
 use crate::parts::decides;
 use crate::parts::me::Me;
 
-/// The old copy of this mode counts as stopped only after a receipt of its agent, or a person's confirmation.
+/// The old copy of this mode counts as stopped only after a receipt of its agent, or a person's
+/// confirmation.
 const NEEDS_RECEIPT: Mode = Mode::Exclusive { fence: FenceLevel::Agent };
 
 /// Who can confirm that a copy has stopped.
@@ -27,12 +29,19 @@ pub struct Confirmer {
 
 /// Returns who can confirm that the copy in a cluster has stopped.
 pub fn confirmer(ui: &WebUi, me: &Me, cluster: &ClusterName) -> Option<Confirmer> {
-    let site = site_of(ui, cluster).and_then(|site| ui.live.one_typed::<Site>(Kind::Site, site.as_str()))?;
+    let site = site_of(ui, cluster)
+        .and_then(|site| ui.live.one_typed::<Site>(Kind::Site, site.as_str()))?;
     let (name, cluster) = (site.name.as_str(), cluster.as_str());
     Some(if site.standing == Standing::Excluded {
-        Confirmer { is_me: decides(ui), text: t!("page-coordinator-confirms", site = name, cluster = cluster) }
+        Confirmer {
+            is_me: decides(ui),
+            text: t!("page-coordinator-confirms", site = name, cluster = cluster),
+        }
     } else {
-        Confirmer { is_me: me.operates(&site), text: t!("page-operator-confirms", site = name, cluster = cluster) }
+        Confirmer {
+            is_me: me.operates(&site),
+            text: t!("page-operator-confirms", site = name, cluster = cluster),
+        }
     })
 }
 
@@ -47,18 +56,26 @@ pub enum Need {
     Move(ClusterName),
 }
 
-/// Returns the workloads that wait for a person, by what they need and by whether that person is the user.
-pub fn needs(ui: &WebUi, me: &Me, silences: &Silences) -> BTreeMap<(Need, bool), Vec<WorkloadName>> {
+/// Returns the workloads that wait for a person, by what they need and by whether that person is
+/// the user.
+pub fn needs(
+    ui: &WebUi,
+    me: &Me,
+    silences: &Silences,
+) -> BTreeMap<(Need, bool), Vec<WorkloadName>> {
     let mut cordoned = ui.live.typed::<Cluster>(Kind::Cluster);
     cordoned.retain(|cluster| cluster.standing == ClusterStanding::Cordoned);
 
     let mut all = BTreeMap::<_, Vec<_>>::new();
     for placement in ui.live.typed::<Placement>(Kind::Placement) {
         let workload = || workload_of(ui, &placement);
-        let is_mine = || workload().is_some_and(|one| me.runs_workloads_of() == Some(&one.organisation));
+        let is_mine =
+            || workload().is_some_and(|one| me.runs_workloads_of() == Some(&one.organisation));
         let need = match &placement.waiting {
             Some(Waiting::Person) => Some((Need::Decision, is_mine())),
-            Some(Waiting::Fence { cluster }) if workload().is_some_and(|one| one.spec.mode == NEEDS_RECEIPT) => {
+            Some(Waiting::Fence { cluster })
+                if workload().is_some_and(|one| one.spec.mode == NEEDS_RECEIPT) =>
+            {
                 let confirmer = confirmer(ui, me, cluster)
                     .filter(|_| silences.of_cluster(cluster).is_some() || is_excluded(ui, cluster));
                 confirmer.map(|confirmer| (Need::Confirmation(cluster.clone()), confirmer.is_me))
@@ -80,7 +97,9 @@ pub fn needs(ui: &WebUi, me: &Me, silences: &Silences) -> BTreeMap<(Need, bool),
 pub fn after_loss(ui: &WebUi) -> BTreeMap<SiteName, Vec<WorkloadName>> {
     let mut all = BTreeMap::<_, Vec<_>>::new();
     for placement in ui.live.typed::<Placement>(Kind::Placement) {
-        let waits = |one: Arc<Workload>| !one.spec.failover.is_automatic() || one.spec.mode == NEEDS_RECEIPT;
+        let waits = |one: Arc<Workload>| {
+            !one.spec.failover.is_automatic() || one.spec.mode == NEEDS_RECEIPT
+        };
         if !workload_of(ui, &placement).is_some_and(waits) {
             continue;
         }
@@ -101,10 +120,13 @@ fn workload_of(ui: &WebUi, placement: &Placement) -> Option<Arc<Workload>> {
 }
 
 fn site_of(ui: &WebUi, cluster: &ClusterName) -> Option<SiteName> {
-    ui.live.one_typed::<Cluster>(Kind::Cluster, cluster.as_str()).map(|cluster| cluster.site.clone())
+    ui.live
+        .one_typed::<Cluster>(Kind::Cluster, cluster.as_str())
+        .map(|cluster| cluster.site.clone())
 }
 
 fn is_excluded(ui: &WebUi, cluster: &ClusterName) -> bool {
-    let site = site_of(ui, cluster).and_then(|site| ui.live.one_typed::<Site>(Kind::Site, site.as_str()));
+    let site =
+        site_of(ui, cluster).and_then(|site| ui.live.one_typed::<Site>(Kind::Site, site.as_str()));
     site.is_some_and(|site| site.standing == Standing::Excluded)
 }

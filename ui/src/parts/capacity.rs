@@ -1,4 +1,5 @@
-//! How full clusters are: what Verbund's workloads have reserved, what others use, and what is free.
+//! How full clusters are: what Verbund's workloads have reserved, what others use, and what is
+//! free.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +15,8 @@ use crate::parts::tenths;
 /// From this percentage on, a cluster counts as nearly full.
 const NEARLY_FULL: u8 = 90;
 
-/// What workloads have reserved, by cluster. The planner reserves the same for a standby as for an active copy.
+/// What workloads have reserved, by cluster. The planner reserves the same for a standby as for an
+/// active copy.
 pub struct Reserved(BTreeMap<ClusterName, Amounts>);
 
 /// The use of one or several clusters.
@@ -36,7 +38,9 @@ impl Reserved {
     pub fn read(ui: &WebUi) -> Self {
         let mut all: BTreeMap<ClusterName, Amounts> = BTreeMap::new();
         for placement in ui.live.typed::<Placement>(Kind::Placement) {
-            let Some(workload) = ui.live.one_typed::<Workload>(Kind::Workload, placement.workload.as_str()) else {
+            let Some(workload) =
+                ui.live.one_typed::<Workload>(Kind::Workload, placement.workload.as_str())
+            else {
                 continue;
             };
             for copy in &placement.copies {
@@ -49,7 +53,9 @@ impl Reserved {
 
     /// Returns the use of clusters, without those that were never measured.
     pub fn usage<'a>(&self, clusters: impl IntoIterator<Item = &'a Cluster>) -> Usage {
-        let measured = clusters.into_iter().filter_map(|cluster| Some((&cluster.name, cluster.observation.as_ref()?)));
+        let measured = clusters
+            .into_iter()
+            .filter_map(|cluster| Some((&cluster.name, cluster.observation.as_ref()?)));
         measured.fold(Usage::default(), |sum, (name, seen)| Usage {
             reserved: sum.reserved.plus(self.0.get(name).unwrap_or(&Amounts::default())),
             foreign: sum.foreign.plus(&seen.foreign),
@@ -67,10 +73,15 @@ impl Usage {
             Measure { name: "CPU".to_owned(), of: |one| one.cpu_millis, text: cores },
             Measure { name: t!("page-memory"), of: |one| one.memory_bytes, text: gib },
             Measure { name: t!("page-storage"), of: |one| one.storage_bytes, text: gib },
-            Measure { name: "Pods".to_owned(), of: |one| one.pods, text: |count| count.to_string() },
+            Measure {
+                name: "Pods".to_owned(),
+                of: |one| one.pods,
+                text: |count| count.to_string(),
+            },
         ];
         all.into_iter().filter(|one| (one.of)(&self.whole) > 0).map(|one| {
-            let bar = Bar::of((one.of)(&self.reserved), (one.of)(&self.foreign), (one.of)(&self.whole));
+            let bar =
+                Bar::of((one.of)(&self.reserved), (one.of)(&self.foreign), (one.of)(&self.whole));
             (one, bar)
         })
     }
@@ -78,7 +89,8 @@ impl Usage {
     /// Returns the bar of the scarcest resource.
     pub fn scarcest(&self) -> Cell {
         // Of equally scarce ones, the first counts.
-        let Some((measure, bar)) = self.bars().min_by_key(|(_, bar)| 100 - bar.first - bar.second) else {
+        let Some((measure, bar)) = self.bars().min_by_key(|(_, bar)| 100 - bar.first - bar.second)
+        else {
             return "-".into();
         };
         cell(bar, t!("page-used", what = measure.name, percent = u16::from(bar.first + bar.second)))
@@ -90,7 +102,10 @@ impl Usage {
         let fact = |(Measure { name, of, text }, bar)| {
             let [free, whole, own, others] =
                 [&free, &self.whole, &self.reserved, &self.foreign].map(|one| text(of(one)));
-            (name, cell(bar, t!("page-free", free = free, whole = whole, own = own, others = others)))
+            (
+                name,
+                cell(bar, t!("page-free", free = free, whole = whole, own = own, others = others)),
+            )
         };
         let facts: Vec<_> = self.bars().map(fact).collect();
         if facts.is_empty() { Block::Text(t!("page-never-measured")) } else { Block::Facts(facts) }
@@ -98,7 +113,11 @@ impl Usage {
 }
 
 fn cell(bar: Bar, text: String) -> Cell {
-    Cell { bar: Some(bar), tone: (bar.first + bar.second >= NEARLY_FULL).then_some(Tone::Warning), ..text.into() }
+    Cell {
+        bar: Some(bar),
+        tone: (bar.first + bar.second >= NEARLY_FULL).then_some(Tone::Warning),
+        ..text.into()
+    }
 }
 
 /// Formats a number of tenths, without a decimal place if it is whole.

@@ -49,10 +49,13 @@ pub fn table(ui: &WebUi, wanted: impl Fn(&SiteName) -> bool) -> Table {
     }
 }
 
-/// Returns the standing of a cluster's site if it is no longer a member. Nothing new is known about such a cluster.
+/// Returns the standing of a cluster's site if it is no longer a member. Nothing new is known about
+/// such a cluster.
 pub fn former_site(ui: &WebUi, cluster: &Cluster) -> Option<String> {
-    let site =
-        ui.live.one_typed::<Site>(Kind::Site, cluster.site.as_str()).filter(|site| !site.standing.is_member())?;
+    let site = ui
+        .live
+        .one_typed::<Site>(Kind::Site, cluster.site.as_str())
+        .filter(|site| !site.standing.is_member())?;
     Some(standing(&serde_json::json!(site.standing)))
 }
 
@@ -64,11 +67,18 @@ pub fn state(ui: &WebUi, cluster: &Cluster, silences: &Silences) -> Cell {
     if let Some(silence) = silences.of_cluster(&cluster.name) {
         return Cell::marked(Tone::Warning, silence::text(silence));
     }
-    let Some(seen) = &cluster.observation else { return Cell::marked(Tone::Warning, t!("silence-agent-never")) };
+    let Some(seen) = &cluster.observation else {
+        return Cell::marked(Tone::Warning, t!("silence-agent-never"));
+    };
     let old = age(now().saturating_sub(seen.measured));
     match cluster.standing {
-        _ if !seen.ready => Cell::marked(Tone::Bad, t!("page-cluster-not", why = seen.impairment.as_str(), age = old)),
-        ClusterStanding::Cordoned => Cell::marked(Tone::Warning, t!("page-cluster-cordoned", age = old)),
+        _ if !seen.ready => Cell::marked(
+            Tone::Bad,
+            t!("page-cluster-not", why = seen.impairment.as_str(), age = old),
+        ),
+        ClusterStanding::Cordoned => {
+            Cell::marked(Tone::Warning, t!("page-cluster-cordoned", age = old))
+        }
         ClusterStanding::Active => Cell::marked(Tone::Good, t!("page-cluster-ready", age = old)),
     }
 }
@@ -77,9 +87,11 @@ pub fn state(ui: &WebUi, cluster: &Cluster, silences: &Silences) -> Cell {
 pub fn maintenance_of(ui: &WebUi, site: &Site) -> Section {
     let mut all = ui.live.typed::<Cluster>(Kind::Cluster);
     all.retain(|cluster| cluster.site == site.name);
-    let cordoned = all.iter().filter(|cluster| cluster.standing == ClusterStanding::Cordoned).count();
+    let cordoned =
+        all.iter().filter(|cluster| cluster.standing == ClusterStanding::Cordoned).count();
     let action = || path("/sites", site.name.as_str()) + "/maintenance";
-    let mut blocks = vec![Block::Text(t!("page-maintenance-site", cordoned = cordoned, all = all.len()))];
+    let mut blocks =
+        vec![Block::Text(t!("page-maintenance-site", cordoned = cordoned, all = all.len()))];
     blocks.extend((cordoned < all.len()).then(|| Block::Form(switch(action(), true))));
     blocks.extend((cordoned > 0).then(|| Block::Form(switch(action(), false))));
     blocks.push(Block::Links(vec![Cell::link(

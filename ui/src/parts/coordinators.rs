@@ -29,16 +29,22 @@ pub fn nameless(ui: &WebUi) -> Option<Block> {
     Some(Block::Links(vec![Cell::link(t!("page-nameless", who = who), "/coordinators#name")]))
 }
 
-/// Names the coordinators who cannot read sealed exclusions. If the user is one of them, offers to register a key.
+/// Names the coordinators who cannot read sealed exclusions. If the user is one of them, offers to
+/// register a key.
 pub async fn sealing(ui: &WebUi) -> Vec<Block> {
     let Ok(federation) = federation(ui) else { return Vec::new() };
     let Ok(readers) = Readers::read(&ui.live, &federation).await else { return Vec::new() };
     let Some(who) = readers.lacking(None).filter(|_| decides(ui)) else { return Vec::new() };
-    let (action, button) = ("/coordinators/sealing-key".to_owned(), t!("page-register-sealing-key"));
-    let register = readers.lacks(&ui.key).then(|| Block::Form(Form { action, button, ..Form::default() }));
+    let (action, button) =
+        ("/coordinators/sealing-key".to_owned(), t!("page-register-sealing-key"));
+    let register =
+        readers.lacks(&ui.key).then(|| Block::Form(Form { action, button, ..Form::default() }));
     std::iter::once(Block::Text(t!("sealed-lacking", who = who))).chain(register).collect()
 }
 
 pub fn federation(ui: &WebUi) -> Result<std::sync::Arc<Federation>, Failure> {
-    ui.live.typed::<Federation>(Kind::Federation).pop().ok_or_else(|| Failure::new(t!("page-asking")))
+    ui.live
+        .typed::<Federation>(Kind::Federation)
+        .pop()
+        .ok_or_else(|| Failure::new(t!("page-asking")))
 }

@@ -61,8 +61,9 @@ pub fn subject(subject: &EvidenceSubject) -> Cell {
         EvidenceSubject::Site(site) => {
             Cell::link(t!("page-site", site = site.to_string()), path("/sites", site.as_str()))
         }
-        EvidenceSubject::Cluster(cluster) => {
-            Cell::link(t!("page-cluster", cluster = cluster.to_string()), path("/clusters", cluster.as_str()))
-        }
+        EvidenceSubject::Cluster(cluster) => Cell::link(
+            t!("page-cluster", cluster = cluster.to_string()),
+            path("/clusters", cluster.as_str()),
+        ),
     }
 }

@@ -26,7 +26,9 @@ pub fn state(ui: &WebUi, exception: &Exception) -> Cell {
 /// Shows the recent rejections of exceptions for the workloads that are `wanted`.
 pub fn rejected(ui: &WebUi, wanted: impl Fn(&WorkloadName) -> bool) -> Option<Block> {
     let mut all = ui.live.typed::<Exception>(Kind::Exception);
-    all.retain(|one| one.until.saturating_add(RECENT_MS) > now() && wanted(&one.workload) && is_rejected(ui, one));
+    all.retain(|one| {
+        one.until.saturating_add(RECENT_MS) > now() && wanted(&one.workload) && is_rejected(ui, one)
+    });
     let lines = all.iter().map(|one| {
         let text = format!("{} ({}): {}", one.name, one.workload, ui.rejections.text(one));
         Cell::link(text, path("/exceptions", one.name.as_str()))

@@ -33,14 +33,19 @@ pub fn frame(ui: &WebUi, path: &str) -> Frame {
         tab(t!("page-administration"), "/administration", 0),
     ];
 
-    let (mut messages, mut source, mut federation) = (Vec::new(), t!("page-no-source"), String::new());
+    let (mut messages, mut source, mut federation) =
+        (Vec::new(), t!("page-no-source"), String::new());
     if let Some(last) = last {
         let (site, at) = (last.status.site.to_string(), local(last.at));
         source = t!("page-source", site = site.as_str(), at = at.as_str());
         federation = last.status.federation.name.to_string();
         messages.extend(if is_old {
             let lines = vec![t!("page-no-contact-next").into()];
-            Some(Block::Alert { tone: Tone::Bad, title: t!("page-no-contact", site = site, since = at), lines })
+            Some(Block::Alert {
+                tone: Tone::Bad,
+                title: t!("page-no-contact", site = site, since = at),
+                lines,
+            })
         } else {
             silent(ui, &last.status)
         });
@@ -48,7 +53,16 @@ pub fn frame(ui: &WebUi, path: &str) -> Frame {
     messages.extend(ui.results.at(path));
 
     let today = local(now()).split(' ').next().unwrap_or_default().to_owned();
-    Frame { federation, person: person(ui), tabs, path: path.to_owned(), messages, source, is_old, today }
+    Frame {
+        federation,
+        person: person(ui),
+        tabs,
+        path: path.to_owned(),
+        messages,
+        source,
+        is_old,
+        today,
+    }
 }
 
 /// Returns the navigation entry to which a page belongs.
@@ -58,8 +72,8 @@ fn area(path: &str) -> &'static str {
         "sites" | "clusters" => "/sites",
         "catalogue" | "orders" | "order-key" | "statements" => "/catalogue",
         "todo" | "changes" | "proposals" | "admissions" | "tasks" => "/todo",
-        "administration" | "people" | "evidence" | "exceptions" | "exclusion" | "directives" | "coordinators"
-        | "record" | "resources" => "/administration",
+        "administration" | "people" | "evidence" | "exceptions" | "exclusion" | "directives"
+        | "coordinators" | "record" | "resources" => "/administration",
         "" => "/",
         _ => "",
     }
@@ -70,14 +84,22 @@ fn person(ui: &WebUi) -> String {
     let me = Me::of(ui);
     let role = |role| word(role).split('-').map(heading).collect::<Vec<_>>().join("-");
     let roles = listed(me.roles.iter().map(|one| role(&one.role)));
-    let user =
-        |organisation| if roles.is_empty() { format!("{organisation}") } else { format!("{organisation}: {roles}") };
-    coordinators::own_name(ui).or_else(|| me.organisation.as_ref().map(user)).unwrap_or_else(|| ui.context.clone())
+    let user = |organisation| {
+        if roles.is_empty() {
+            format!("{organisation}")
+        } else {
+            format!("{organisation}: {roles}")
+        }
+    };
+    coordinators::own_name(ui)
+        .or_else(|| me.organisation.as_ref().map(user))
+        .unwrap_or_else(|| ui.context.clone())
 }
 
 /// Names the sites and agents that have stopped answering. Those that never ran are no news.
 fn silent(ui: &WebUi, status: &Status) -> Option<Block> {
-    let line = |what: String, silence: &Silence| Cell::from(format!("{what}: {}", silence::text(silence)));
+    let line =
+        |what: String, silence: &Silence| Cell::from(format!("{what}: {}", silence::text(silence)));
     let sites = status.sites.iter().filter(|site| site.started).filter_map(|site| {
         let (silence, name) = (status.silence_of_site(&site.site)?, site.site.as_str());
         Some(line(t!("page-site", site = name), &silence).to(path("/sites", name)))
@@ -87,11 +109,14 @@ fn silent(ui: &WebUi, status: &Status) -> Option<Block> {
 
     let silences = sites::silences(ui);
     for cluster in ui.live.typed::<Cluster>(Kind::Cluster) {
-        if let Some(silence @ Silence::AgentSilent { since: Some(_) }) = silences.of_cluster(&cluster.name)
+        if let Some(silence @ Silence::AgentSilent { since: Some(_) }) =
+            silences.of_cluster(&cluster.name)
             && super::clusters::former_site(ui, &cluster).is_none()
         {
             let name = cluster.name.as_str();
-            lines.push(line(t!("page-cluster", cluster = name), silence).to(path("/clusters", name)));
+            lines.push(
+                line(t!("page-cluster", cluster = name), silence).to(path("/clusters", name)),
+            );
         }
     }
 

@@ -69,11 +69,13 @@ pub struct Assessed {
 /// Returns all workloads, the worst first.
 pub async fn all(ui: &WebUi) -> Result<Vec<Assessed>, Failure> {
     let placements = ui.live.typed::<Placement>(Kind::Placement);
-    let gaps = standby_gaps(&ui.live, &placements, ui.live.typed(Kind::Cluster), silences(ui)).await?;
+    let gaps =
+        standby_gaps(&ui.live, &placements, ui.live.typed(Kind::Cluster), silences(ui)).await?;
     let silences = silences(ui);
     let assess = |workload: Arc<Workload>| {
         let placement = ui.live.one_typed::<Placement>(Kind::Placement, workload.name.as_str());
-        let (health, detail) = match (of(placement.as_deref(), &silences), gaps.get(&workload.name)) {
+        let (health, detail) = match (of(placement.as_deref(), &silences), gaps.get(&workload.name))
+        {
             ((Health::Ready, _), Some(gap)) => (Health::NoStandby, Some(gap.text())),
             (state, _) => state,
         };
@@ -84,7 +86,8 @@ pub async fn all(ui: &WebUi) -> Result<Vec<Assessed>, Failure> {
     Ok(all)
 }
 
-/// Returns a link for each state that occurs, with its number of workloads. `address` must end so that a field can follow.
+/// Returns a link for each state that occurs, with its number of workloads. `address` must end so
+/// that a field can follow.
 pub fn counts(all: &[Assessed], address: &str) -> Vec<Cell> {
     let link = |(health, name): (Health, &str)| {
         let count = all.iter().filter(|one| one.health == health).count();
@@ -99,17 +102,26 @@ fn of(placement: Option<&Placement>, silences: &Silences) -> (Health, Option<Str
     let active = || placement.copies.iter().filter(|copy| copy.role == CopyRole::Active);
     let is_silent = |copy: &PlacedCopy| silences.of_cluster(&copy.cluster).is_some();
     let state = |copy: &PlacedCopy| Some(placing::state(copy, silences));
-    let waiting = placement.waiting.as_ref().filter(|waiting| **waiting != Waiting::Window).map(placing::waiting);
-    let Some(first) = active().next() else { return (Health::Down, waiting.or_else(|| Some(t!("copy-none")))) };
+    let waiting = placement
+        .waiting
+        .as_ref()
+        .filter(|waiting| **waiting != Waiting::Window)
+        .map(placing::waiting);
+    let Some(first) = active().next() else {
+        return (Health::Down, waiting.or_else(|| Some(t!("copy-none"))));
+    };
     if active().all(is_silent) {
         let is_lost = matches!(silences.of_cluster(&first.cluster), Some(Silence::Lost { .. }));
         let why = silences.of_cluster(&first.cluster).map(silence::text);
         return (if is_lost { Health::Down } else { Health::Unknown }, why);
     }
-    if active().all(|copy| matches!(copy.phase, CopyPhase::Failed { .. }) || silences.lacks_lease(copy)) {
+    if active()
+        .all(|copy| matches!(copy.phase, CopyPhase::Failed { .. }) || silences.lacks_lease(copy))
+    {
         return (Health::Down, state(first));
     }
-    let detail =
-        waiting.or_else(|| active().find(|copy| is_silent(copy) || copy.phase != CopyPhase::Ready).and_then(state));
+    let detail = waiting.or_else(|| {
+        active().find(|copy| is_silent(copy) || copy.phase != CopyPhase::Ready).and_then(state)
+    });
     (if detail.is_some() { Health::Waits } else { Health::Ready }, detail)
 }

@@ -1,4 +1,5 @@
-//! Who the user is, so that pages offer only what the user may do. The federation checks each change itself.
+//! Who the user is, so that pages offer only what the user may do. The federation checks each
+//! change itself.
 
 use std::sync::Arc;
 

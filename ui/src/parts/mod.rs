@@ -39,7 +39,8 @@ pub fn failed(failure: &Failure) -> Vec<Block> {
     vec![Block::Alert { tone: Tone::Bad, title: failure.problem().to_owned(), lines }]
 }
 
-/// Returns a page with an error. Its heading says what failed, unless that is too long for a heading.
+/// Returns a page with an error. Its heading says what failed, unless that is too long for a
+/// heading.
 pub fn error_page(failure: &Failure) -> Page {
     const LONGEST_HEADING: usize = 80;
     if failure.problem().chars().count() > LONGEST_HEADING {
@@ -59,7 +60,9 @@ pub fn heading(text: &str) -> String {
 /// Returns true if the user is a coordinator.
 pub fn decides(ui: &WebUi) -> bool {
     let federation = coordinators::federation(ui);
-    federation.is_ok_and(|federation| federation.coordinators.keys.iter().any(|key| key_id(key) == ui.key))
+    federation.is_ok_and(|federation| {
+        federation.coordinators.keys.iter().any(|key| key_id(key) == ui.key)
+    })
 }
 
 pub fn section(id: &'static str, title: String, blocks: Vec<Block>) -> Section {
@@ -91,7 +94,9 @@ pub fn listing(caption: String, table: verbund_view::Table) -> Table {
 /// Converts a cell, with a link to the resource that it names.
 pub fn cell(cell: verbund_view::Cell) -> Cell {
     match cell.resource {
-        Some((kind, name)) => Cell::link(cell.text, path(&path("/resources", kind.plural()), &name)),
+        Some((kind, name)) => {
+            Cell::link(cell.text, path(&path("/resources", kind.plural()), &name))
+        }
         None => cell.text.into(),
     }
 }

@@ -15,8 +15,11 @@ use crate::server::input::Input;
 
 /// Returns links to the other lists of this area.
 pub fn areas(here: &str) -> Vec<Cell> {
-    let all =
-        [(t!("kind-catalogue"), "/catalogue"), (t!("kind-orders"), "/orders"), (t!("kind-statements"), "/statements")];
+    let all = [
+        (t!("kind-catalogue"), "/catalogue"),
+        (t!("kind-orders"), "/orders"),
+        (t!("kind-statements"), "/statements"),
+    ];
     all.into_iter().filter(|(_, to)| *to != here).map(|(text, to)| Cell::link(text, to)).collect()
 }
 
@@ -44,7 +47,8 @@ pub async fn keys(ui: &WebUi, me: &Me) -> Result<Option<OrderKeys>, Failure> {
     }
 }
 
-/// Returns the form that gets the key for orders, if the user has a role that needs it, but does not hold it.
+/// Returns the form that gets the key for orders, if the user has a role that needs it, but does
+/// not hold it.
 pub fn missing_key(ui: &WebUi, me: &Me, back: String) -> Vec<Block> {
     let needs = me.has(UserRole::CloudServiceKunde) || me.has(UserRole::CloudServiceAnbieter);
     if !needs || stored_key(ui, me).is_some_and(|stored| stored.holders.contains_key(&ui.key)) {
@@ -54,7 +58,11 @@ pub fn missing_key(ui: &WebUi, me: &Me, back: String) -> Vec<Block> {
 }
 
 pub fn key_form(me: &Me, back: String) -> Block {
-    let button = if me.has(UserRole::Administrator) { t!("page-order-key-share") } else { t!("page-order-key-ask") };
+    let button = if me.has(UserRole::Administrator) {
+        t!("page-order-key-share")
+    } else {
+        t!("page-order-key-ask")
+    };
     Block::Form(Form {
         action: "/order-key".to_owned(),
         fields: vec![Field::Hidden("back", back)],
@@ -63,11 +71,16 @@ pub fn key_form(me: &Me, back: String) -> Block {
     })
 }
 
-/// Returns the organisation whose orders or statements a list shows, and the field that chooses between those and all.
+/// Returns the organisation whose orders or statements a list shows, and the field that chooses
+/// between those and all.
 pub fn scope<'a>(me: &'a Me, input: &Input) -> (Option<&'a verbund_model::OrgName>, Option<Field>) {
-    let options =
-        |own: &verbund_model::OrgName| vec![(String::new(), own.to_string()), ("all".to_owned(), t!("page-all"))];
+    let options = |own: &verbund_model::OrgName| {
+        vec![(String::new(), own.to_string()), ("all".to_owned(), t!("page-all"))]
+    };
     let (label, value) = (t!("column-organisation"), input.get("of").to_owned());
     let own = me.organisation.as_ref();
-    (own.filter(|_| value != "all"), own.map(|own| Field::Choice { name: "of", label, options: options(own), value }))
+    (
+        own.filter(|_| value != "all"),
+        own.map(|own| Field::Choice { name: "of", label, options: options(own), value }),
+    )
 }

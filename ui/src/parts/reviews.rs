@@ -41,7 +41,8 @@ pub fn section(ui: &WebUi, name: &str) -> Section {
 
     let mut blocks = vec![Block::Text(t!("page-evidence-review-text")), Block::Facts(facts)];
     if decides(ui) {
-        let version = ui.live.one(Kind::Evidence, name).map_or(0, |one| one.metadata.resource_version);
+        let version =
+            ui.live.one(Kind::Evidence, name).map_or(0, |one| one.metadata.resource_version);
         let form = |says: &str, fields: Vec<Field>, button: String, kind: FormKind| {
             let hidden = [("says", says.to_owned()), ("version", version.to_string())];
             let hidden = hidden.into_iter().map(|(name, value)| Field::Hidden(name, value));
@@ -63,20 +64,28 @@ pub fn section(ui: &WebUi, name: &str) -> Section {
         if reviewed != Reviewed::Rejected {
             let why = line("reason", t!("column-reason"), t!("page-reject-hint"));
             let sure = Field::Tick { name: "sure", label: t!("page-reject-means") };
-            blocks.push(form("rejected", vec![why, sure], t!("page-reject"), FormKind::Destructive));
+            blocks.push(form(
+                "rejected",
+                vec![why, sure],
+                t!("page-reject"),
+                FormKind::Destructive,
+            ));
         }
     }
 
     crate::parts::section("review", t!("page-evidence-review"), blocks)
 }
 
-/// Returns the number and name of a coordinator, or the start of the key if it no longer belongs to one.
+/// Returns the number and name of a coordinator, or the start of the key if it no longer belongs to
+/// one.
 pub fn coordinator(ui: &WebUi, by: &KeyId) -> String {
     let federation = coordinators::federation(ui);
     let keys = federation.iter().flat_map(|federation| &federation.coordinators.keys);
     match (1..).zip(keys).find(|(_, key)| key_id(key) == *by) {
         Some((number, _)) => match coordinators::names(ui).get(by) {
-            Some(named) => t!("page-coordinator-named", name = named.display_name.as_str(), number = number),
+            Some(named) => {
+                t!("page-coordinator-named", name = named.display_name.as_str(), number = number)
+            }
             None => t!("page-coordinator", number = number),
         },
         None => by.0.short(),
@@ -85,8 +94,8 @@ pub fn coordinator(ui: &WebUi, by: &KeyId) -> String {
 
 /// Returns the cause of a change. If it was a verdict, this names the site or cluster.
 pub fn cause(ui: &WebUi, description: &str) -> String {
-    let verdict =
-        verbund_texts::verdict_of(description).and_then(|index| ui.live.one_typed::<Verdict>(Kind::Verdict, index));
+    let verdict = verbund_texts::verdict_of(description)
+        .and_then(|index| ui.live.one_typed::<Verdict>(Kind::Verdict, index));
     match verdict.as_ref().map(|verdict| &verdict.finding) {
         Some(VoterFinding::Unreachable { site, .. }) => t!("page-cause-site", site = site.as_str()),
         Some(VoterFinding::LeaseEnded { cluster, .. }) => {

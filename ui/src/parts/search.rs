@@ -25,7 +25,8 @@ pub fn skipped(input: &Input) -> Option<usize> {
     input.get("skip").parse().ok()
 }
 
-/// Like [`skipped`], but also reads addresses of earlier releases. Not for the audit log, where `from` is a filter.
+/// Like [`skipped`], but also reads addresses of earlier releases. Not for the audit log, where
+/// `from` is a filter.
 pub fn first_row(input: &Input) -> usize {
     skipped(input).or_else(|| input.get("from").parse().ok()).unwrap_or(0)
 }
@@ -38,8 +39,10 @@ pub fn further(to: &str, input: &Input, from: usize, count: usize) -> Option<Blo
         let query = query.append_pair("skip", &from.to_string()).finish();
         format!("{to}?{query}")
     };
-    let before = (from > 0).then(|| Cell::link(t!("page-before"), address(from.saturating_sub(ROWS))));
-    let behind = (from.saturating_add(ROWS) < count).then(|| Cell::link(t!("page-behind"), address(from + ROWS)));
+    let before =
+        (from > 0).then(|| Cell::link(t!("page-before"), address(from.saturating_sub(ROWS))));
+    let behind = (from.saturating_add(ROWS) < count)
+        .then(|| Cell::link(t!("page-behind"), address(from + ROWS)));
     let links: Vec<Cell> = before.into_iter().chain(behind).collect();
     (!links.is_empty()).then_some(Block::Links(links))
 }

@@ -25,7 +25,8 @@ pub fn everywhere(ui: &WebUi, status: &Status) -> Section {
 
 /// Shows the member sites on the map.
 fn map(ui: &WebUi, status: &Status) -> Block {
-    let (members, silences) = (status.sites.iter().filter(|site| site.standing.is_member()), silences(ui));
+    let (members, silences) =
+        (status.sites.iter().filter(|site| site.standing.is_member()), silences(ui));
     let on_map = |site: &SiteStatus| SiteOnMap {
         name: site.site.to_string(),
         land: site.land.to_string(),
@@ -45,10 +46,12 @@ fn clusters_of(ui: &WebUi, site: &SiteName) -> Vec<Arc<Cluster>> {
 pub fn state(ui: &WebUi, status: &Status, site: &SiteStatus, silences: &Silences) -> Cell {
     let clusters = clusters_of(ui, &site.site);
     let is_down = |cluster: &&Arc<Cluster>| {
-        silences.of_cluster(&cluster.name).is_some() || cluster.observation.as_ref().is_some_and(|seen| !seen.ready)
+        silences.of_cluster(&cluster.name).is_some()
+            || cluster.observation.as_ref().is_some_and(|seen| !seen.ready)
     };
     let down = clusters.iter().filter(is_down).count();
-    let cordoned = clusters.iter().filter(|cluster| cluster.standing == ClusterStanding::Cordoned).count();
+    let cordoned =
+        clusters.iter().filter(|cluster| cluster.standing == ClusterStanding::Cordoned).count();
     let silent = site.nodes.iter().filter(|node| !status.answers(node)).count();
 
     match &site.lost {
@@ -60,24 +63,33 @@ pub fn state(ui: &WebUi, status: &Status, site: &SiteStatus, silences: &Silences
         None if site.standing != verbund_model::resource::Standing::Active => {
             Cell::marked(Tone::Warning, standing(&serde_json::json!(site.standing)))
         }
-        None if down > 0 => Cell::marked(Tone::Warning, t!("page-site-clusters-down", count = down)),
-        None if cordoned > 0 => Cell::marked(Tone::Warning, t!("page-site-maintenance", count = cordoned)),
+        None if down > 0 => {
+            Cell::marked(Tone::Warning, t!("page-site-clusters-down", count = down))
+        }
+        None if cordoned > 0 => {
+            Cell::marked(Tone::Warning, t!("page-site-maintenance", count = cordoned))
+        }
         None => Cell::marked(Tone::Good, t!("page-site-answers")),
     }
 }
 
-/// Returns the sites and agents that do not answer. What they last reported about clusters and copies may be out of
-/// date.
+/// Returns the sites and agents that do not answer. What they last reported about clusters and
+/// copies may be out of date.
 pub fn silences(ui: &WebUi) -> Silences {
     let Some(last) = ui.live.last_status() else { return Silences::default() };
-    Silences::of(&last.status, &ui.live.typed::<Cluster>(Kind::Cluster), &ui.live.every(Kind::Lease))
+    Silences::of(
+        &last.status,
+        &ui.live.typed::<Cluster>(Kind::Cluster),
+        &ui.live.every(Kind::Lease),
+    )
 }
 
 /// Lists all sites with their number of active workloads.
 pub fn table(ui: &WebUi, status: &Status) -> Table {
     let mut active: BTreeMap<SiteName, usize> = BTreeMap::new();
     let clusters = ui.live.typed::<Cluster>(Kind::Cluster);
-    let of_cluster: BTreeMap<_, _> = clusters.iter().map(|cluster| (&cluster.name, &cluster.site)).collect();
+    let of_cluster: BTreeMap<_, _> =
+        clusters.iter().map(|cluster| (&cluster.name, &cluster.site)).collect();
     for placement in ui.live.typed::<Placement>(Kind::Placement) {
         for copy in placement.copies.iter().filter(|copy| copy.role == CopyRole::Active) {
             if let Some(site) = of_cluster.get(&copy.cluster) {

@@ -16,7 +16,9 @@ pub fn line(issue: &StatusIssue) -> Cell {
         Some((Kind::Change, _)) => cell.to("/todo#reviews"),
         Some((Kind::Cluster, name)) => cell.to(path("/clusters", name)),
         _ if issue.is_about_workloads => cell.to("/workloads"),
-        _ if issue.name.as_deref().is_some_and(|name| name.starts_with("coordinator")) => cell.to("/coordinators"),
+        _ if issue.name.as_deref().is_some_and(|name| name.starts_with("coordinator")) => {
+            cell.to("/coordinators")
+        }
         _ => cell,
     }
 }
@@ -29,6 +31,9 @@ pub fn urgent(waiting: &Waiting) -> Option<Block> {
     } else {
         (Tone::Info, t!("page-exclusion-waits"))
     };
-    let lines = all.iter().map(|one| Cell::link(one.text.as_str(), path("/proposals", &one.name))).collect();
+    let lines = all
+        .iter()
+        .map(|one| Cell::link(one.text.as_str(), path("/proposals", &one.name)))
+        .collect();
     (!all.is_empty()).then_some(Block::Alert { tone, title, lines })
 }

@@ -53,7 +53,12 @@ pub fn of_directive(ui: &WebUi, number: u64) -> Vec<Block> {
         let fields = vec![
             Field::Hidden("directive", number.to_string()),
             line("summary", t!("column-summary"), t!("page-task-summary-hint")),
-            Field::Choice { name: "organisation", label: t!("column-whose"), options, value: String::new() },
+            Field::Choice {
+                name: "organisation",
+                label: t!("column-whose"),
+                options,
+                value: String::new(),
+            },
             Field::Line {
                 name: "due",
                 label: t!("column-due"),

@@ -14,14 +14,16 @@ pub fn approved(spec: &ClusterSpec) -> String {
     described(spec.zone, spec.schutzbedarf, spec.confidentiality, spec.stage)
 }
 
-/// Returns the properties of a workload. The command line has the values of the document there; the page has words.
+/// Returns the properties of a workload. The command line has the values of the document there; the
+/// page has words.
 pub fn of_workload(workload: &Workload, placement: Option<&Placement>) -> Block {
     let wanted = &workload.spec.requirements;
     let mut block = facts(verbund_view::workloads::facts(workload, placement));
     if let Block::Facts(all) = &mut block
         && let Some((_, value)) = all.iter_mut().find(|(name, _)| *name == t!("cluster-place"))
     {
-        *value = described(wanted.zone, wanted.schutzbedarf, wanted.confidentiality, wanted.stage).into();
+        *value = described(wanted.zone, wanted.schutzbedarf, wanted.confidentiality, wanted.stage)
+            .into();
     }
     block
 }
@@ -31,10 +33,18 @@ pub fn options<T: Copy + ToString>(kind: &str, all: &[T]) -> Vec<(String, String
     all.iter().map(|word| (word.to_string(), name(kind, word))).collect()
 }
 
-/// Returns a field with the terms of the kind `name`. The term in `input` is selected, or else the usual one.
-pub fn choice<T: Copy + ToString>(name: &'static str, label: String, all: &[T], usual: T, input: &Input) -> Field {
-    let value =
-        Some(input.get(name)).filter(|value| !value.is_empty()).map_or_else(|| usual.to_string(), str::to_owned);
+/// Returns a field with the terms of the kind `name`. The term in `input` is selected, or else the
+/// usual one.
+pub fn choice<T: Copy + ToString>(
+    name: &'static str,
+    label: String,
+    all: &[T],
+    usual: T,
+    input: &Input,
+) -> Field {
+    let value = Some(input.get(name))
+        .filter(|value| !value.is_empty())
+        .map_or_else(|| usual.to_string(), str::to_owned);
     Field::Choice { name, label, options: options(name, all), value }
 }
 

@@ -1,7 +1,9 @@
-//! The timeline of a workload's last move: from the loss of its site, or the request, until it is ready again.
+//! The timeline of a workload's last move: from the loss of its site, or the request, until it is
+//! ready again.
 
 use verbund_model::resource::{
-    ChangeKind, ChangeTicket, Cluster, CopyRole, Millis, PlacedCopy, Placement, Verdict, VoterFinding,
+    ChangeKind, ChangeTicket, Cluster, CopyRole, Millis, PlacedCopy, Placement, Verdict,
+    VoterFinding,
 };
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, SiteName};
@@ -17,21 +19,35 @@ type Step = (Millis, String);
 
 /// Returns the timeline, or `None` if the workload has never moved.
 pub fn show(ui: &WebUi, placement: &Placement) -> Option<Section> {
-    let stopping = placement.copies.iter().filter(|copy| copy.role == CopyRole::Stopping).max_by_key(|copy| copy.since);
+    let stopping = placement
+        .copies
+        .iter()
+        .filter(|copy| copy.role == CopyRole::Stopping)
+        .max_by_key(|copy| copy.since);
     let left = stopping.map(|copy| &copy.cluster).or(placement.home.as_ref())?;
-    let is_new = |copy: &&PlacedCopy| copy.role == CopyRole::Active && copy.epoch == placement.epoch;
+    let is_new =
+        |copy: &&PlacedCopy| copy.role == CopyRole::Active && copy.epoch == placement.epoch;
     let active = placement.copies.iter().find(is_new);
     let moved = active.or(stopping)?.since;
 
-    let site = ui.live.one_typed::<Cluster>(Kind::Cluster, left.as_str()).map(|cluster| cluster.site.clone());
+    let site = ui
+        .live
+        .one_typed::<Cluster>(Kind::Cluster, left.as_str())
+        .map(|cluster| cluster.site.clone());
     let request = request(ui, placement, moved);
-    let began = request.iter().map(|(at, _)| *at).chain(stopping.map(|copy| copy.since)).fold(moved, Millis::min);
+    let began = request
+        .iter()
+        .map(|(at, _)| *at)
+        .chain(stopping.map(|copy| copy.since))
+        .fold(moved, Millis::min);
     let until = active.map_or(Millis::MAX, |copy| copy.since);
 
     let mut steps = outage(&verdicts(ui), (left, site.as_ref()), (began, until));
     steps.extend(request);
     steps.extend(stopping.map(|copy| (copy.since, t!("page-step-stop", cluster = left.as_str()))));
-    steps.extend(active.map(|copy| (copy.since, t!("page-step-active", cluster = copy.cluster.as_str()))));
+    steps.extend(
+        active.map(|copy| (copy.since, t!("page-step-active", cluster = copy.cluster.as_str()))),
+    );
     let arrival = ui.live.arrivals.of(placement).zip(active);
     if let Some((arrival, copy)) = arrival.filter(|(arrival, _)| arrival.is_exact) {
         steps.push((arrival.at, t!("page-step-ready", cluster = copy.cluster.as_str())));
@@ -40,8 +56,12 @@ pub fn show(ui: &WebUi, placement: &Placement) -> Option<Section> {
 
     let (begin, end) = (steps.first()?.0, steps.last()?.0);
     let state = match (arrival, &placement.waiting) {
-        (Some((arrival, _)), _) if arrival.is_exact => Block::Text(t!("page-move-took", time = duration(end - begin))),
-        (Some((arrival, _)), _) => Block::Text(t!("page-ready-at-the-latest", at = local(arrival.at))),
+        (Some((arrival, _)), _) if arrival.is_exact => {
+            Block::Text(t!("page-move-took", time = duration(end - begin)))
+        }
+        (Some((arrival, _)), _) => {
+            Block::Text(t!("page-ready-at-the-latest", at = local(arrival.at)))
+        }
         (None, Some(waiting)) => Block::alert(Tone::Info, heading(&placing::waiting(waiting))),
         (None, None) => Block::alert(Tone::Info, t!("page-move-under-way")),
     };
@@ -71,7 +91,8 @@ fn verdicts(ui: &WebUi) -> Vec<(Millis, VoterFinding)> {
     all.into_iter().map(|(_, at, finding)| (at, finding)).collect()
 }
 
-/// Returns the steps of the outage of a cluster's site during which a move `began`. The move went on `until` then.
+/// Returns the steps of the outage of a cluster's site during which a move `began`. The move went
+/// on `until` then.
 fn outage(
     verdicts: &[(Millis, VoterFinding)],
     (left, at): (&ClusterName, Option<&SiteName>),
@@ -84,12 +105,16 @@ fn outage(
             VoterFinding::Unreachable { site, .. } if Some(site) == at => {
                 steps.push((*time, t!("page-step-lost", site = site.as_str())));
             }
-            VoterFinding::Returned { site, .. } if Some(site) == at && *time < began => steps.clear(),
+            VoterFinding::Returned { site, .. } if Some(site) == at && *time < began => {
+                steps.clear()
+            }
             VoterFinding::Returned { site, .. } if Some(site) == at => {
                 steps.push((*time, t!("page-step-returned", site = site.as_str())));
             }
             // If only the agent failed, the move began with this verdict.
-            VoterFinding::LeaseEnded { cluster, .. } if cluster == left && (!steps.is_empty() || *time >= began) => {
+            VoterFinding::LeaseEnded { cluster, .. }
+                if cluster == left && (!steps.is_empty() || *time >= began) =>
+            {
                 steps.push((*time, t!("page-step-lease", cluster = cluster.as_str())));
             }
             _ => {}
@@ -106,10 +131,13 @@ fn request(ui: &WebUi, placement: &Placement, moved: Millis) -> Option<Step> {
     change(placement.change.as_str()).filter(|change| change.kind != ChangeKind::Standard)?;
     // The placement's own change may be a later one that only replaced the standby.
     let all = ui.live.of_workload(Kind::Change, placement.workload.as_str());
-    let times = all.iter().filter_map(|one| Some((millis_of(&one.metadata.created)?, &one.metadata.name)));
+    let times =
+        all.iter().filter_map(|one| Some((millis_of(&one.metadata.created)?, &one.metadata.name)));
     let (at, name) = times.filter(|(at, _)| *at <= moved).max()?;
     let change = change(name).filter(|change| change.kind != ChangeKind::Standard)?;
-    verdict_of(&change.description).is_none().then(|| (at, heading(&verbund_texts::happened(&change.description))))
+    verdict_of(&change.description)
+        .is_none()
+        .then(|| (at, heading(&verbund_texts::happened(&change.description))))
 }
 
 fn duration(millis: Millis) -> String {
@@ -122,13 +150,18 @@ mod tests {
 
     #[test]
     fn earlier_outages_are_not_part_of_a_move() {
-        let (cluster, site): (ClusterName, SiteName) = ("ost-1".parse().unwrap(), "ost".parse().unwrap());
+        let (cluster, site): (ClusterName, SiteName) =
+            ("ost-1".parse().unwrap(), "ost".parse().unwrap());
         let lost = || VoterFinding::Unreachable { site: site.clone(), presence: 0 };
         let ended = || VoterFinding::LeaseEnded { cluster: cluster.clone(), generation: 1 };
         let back = VoterFinding::Returned { site: site.clone(), presence: 1 };
-        let verdicts = [(10, lost()), (18, ended()), (30, back), (40, ended()), (50, lost()), (58, ended())];
+        let verdicts =
+            [(10, lost()), (18, ended()), (30, back), (40, ended()), (50, lost()), (58, ended())];
         let times = |began, until| {
-            outage(&verdicts, (&cluster, Some(&site)), (began, until)).iter().map(|step| step.0).collect::<Vec<_>>()
+            outage(&verdicts, (&cluster, Some(&site)), (began, until))
+                .iter()
+                .map(|step| step.0)
+                .collect::<Vec<_>>()
         };
         assert_eq!(times(18, 18), [10, 18]);
         assert_eq!(times(20, 31), [10, 18, 30], "the site returned during the move");

@@ -47,7 +47,12 @@ impl ToDo {
         ];
         for (what, page, waits) in kinds {
             for one in waits {
-                all.add(one.mine, Cell::link(what.as_str(), path(page, &one.name)), one.text.clone(), &one.since);
+                all.add(
+                    one.mine,
+                    Cell::link(what.as_str(), path(page, &one.name)),
+                    one.text.clone(),
+                    &one.since,
+                );
             }
         }
 
@@ -66,7 +71,12 @@ impl ToDo {
             all.add(Me::of(ui).has(UserRole::Administrator), link, heading(&one.text), "-");
         }
         if let Some(text) = ui.live.formats().as_ref().and_then(upgrade::waits) {
-            all.add(decides(ui), Cell::link(t!("status-upgrade"), "/coordinators#upgrade"), text, "-");
+            all.add(
+                decides(ui),
+                Cell::link(t!("status-upgrade"), "/coordinators#upgrade"),
+                text,
+                "-",
+            );
         }
 
         all.add_reviews(ui);
@@ -84,21 +94,38 @@ impl ToDo {
             if let Some(proposal) = ui.live.one_typed::<Proposal>(Kind::Proposal, &one.name)
                 && let Action::HandOverWorkload { organisation, .. } = &proposal.action
             {
-                hand_overs.entry((one.mine, organisation.clone())).or_default().push((one, proposal));
+                hand_overs
+                    .entry((one.mine, organisation.clone()))
+                    .or_default()
+                    .push((one, proposal));
                 continue;
             }
-            let what =
-                if one.urgent { Cell::marked(Tone::Bad, t!("page-exclusion")) } else { t!("status-proposal").into() };
-            self.add(one.mine, what.to(path("/proposals", &one.name)), one.text.clone(), &one.since);
+            let what = if one.urgent {
+                Cell::marked(Tone::Bad, t!("page-exclusion"))
+            } else {
+                t!("status-proposal").into()
+            };
+            self.add(
+                one.mine,
+                what.to(path("/proposals", &one.name)),
+                one.text.clone(),
+                &one.since,
+            );
         }
 
         for ((is_mine, organisation), all) in hand_overs {
             let (first, count) = (all[0].0, all.len());
-            let to = if is_mine { "/todo#hand-overs".to_owned() } else { path("/proposals", &first.name) };
-            let text = t!("page-hand-over-count", count = count, organisation = organisation.as_str());
+            let to = if is_mine {
+                "/todo#hand-overs".to_owned()
+            } else {
+                path("/proposals", &first.name)
+            };
+            let text =
+                t!("page-hand-over-count", count = count, organisation = organisation.as_str());
             self.add(is_mine, Cell::link(t!("page-hand-over"), to), text, &first.since);
             if is_mine {
-                self.hand_overs.insert(organisation, all.into_iter().map(|(_, proposal)| proposal).collect());
+                self.hand_overs
+                    .insert(organisation, all.into_iter().map(|(_, proposal)| proposal).collect());
             }
         }
     }
@@ -108,7 +135,8 @@ impl ToDo {
         const NAMED: usize = 5;
         for ((need, is_mine), workloads) in blocked::needs(ui, &Me::of(ui), &silences(ui)) {
             let (first, count) = (workloads[0].as_str(), workloads.len());
-            let names = listed(workloads.iter().take(NAMED)) + if count > NAMED { ", …" } else { "" };
+            let names =
+                listed(workloads.iter().take(NAMED)) + if count > NAMED { ", …" } else { "" };
 
             let (what, page, text) = match need {
                 Need::Decision => (
@@ -130,7 +158,12 @@ impl ToDo {
 
             let placement = ui.live.one(Kind::Placement, first);
             let since = placement.as_ref().map_or("-", |one| &one.metadata.changed);
-            self.add(is_mine, what.to(path("/workloads", first) + page), format!("{text}: {names}"), since);
+            self.add(
+                is_mine,
+                what.to(path("/workloads", first) + page),
+                format!("{text}: {names}"),
+                since,
+            );
         }
     }
 
@@ -139,13 +172,18 @@ impl ToDo {
         let Some(own) = me.runs_workloads_of() else { return };
         let mut by_cause: BTreeMap<String, Vec<Arc<ChangeTicket>>> = BTreeMap::new();
         for change in ui.live.typed::<ChangeTicket>(Kind::Change) {
-            if change.kind == ChangeKind::Emergency && !change.closed && change.organisation == *own {
+            if change.kind == ChangeKind::Emergency && !change.closed && change.organisation == *own
+            {
                 by_cause.entry(change.description.clone()).or_default().push(change);
             }
         }
         for (description, changes) in &by_cause {
             let first = ui.live.one(Kind::Change, changes[0].name.as_str());
-            let text = t!("page-reviews-count", count = changes.len(), cause = reviews::cause(ui, description));
+            let text = t!(
+                "page-reviews-count",
+                count = changes.len(),
+                cause = reviews::cause(ui, description)
+            );
             let since = first.as_ref().map_or("-", |first| &first.metadata.created);
             self.add(true, Cell::link(t!("page-reviews"), "/todo#reviews"), text, since);
         }
@@ -156,10 +194,16 @@ impl ToDo {
     pub fn sections(&self) -> Vec<Section> {
         let list = |id, caption: String, rows: &[Vec<Cell>]| {
             let head = vec![t!("page-what"), t!("page-state"), t!("column-since")];
-            let table = Table { caption: caption.clone(), head, rows: rows.to_vec(), empty: t!("page-nothing-waits") };
+            let table = Table {
+                caption: caption.clone(),
+                head,
+                rows: rows.to_vec(),
+                empty: t!("page-nothing-waits"),
+            };
             section(id, caption, vec![Block::Table(table)])
         };
-        let others = (!self.others.is_empty()).then(|| list("waiting-others", t!("page-waiting-others"), &self.others));
+        let others = (!self.others.is_empty())
+            .then(|| list("waiting-others", t!("page-waiting-others"), &self.others));
         [list("waiting", t!("page-waiting-me"), &self.mine)].into_iter().chain(others).collect()
     }
 }

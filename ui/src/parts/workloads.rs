@@ -19,8 +19,12 @@ pub fn runs(ui: &WebUi, placement: Option<&Placement>) -> Section {
     let silences = silences(ui);
     let row = |copy: &PlacedCopy| {
         let cluster = copy.cluster.to_string();
-        let site = ui.live.one_typed::<Cluster>(Kind::Cluster, &cluster).map(|cluster| cluster.site.clone());
-        let (is_silent, state) = (silences.of_cluster(&copy.cluster).is_some(), placing::state(copy, &silences));
+        let site = ui
+            .live
+            .one_typed::<Cluster>(Kind::Cluster, &cluster)
+            .map(|cluster| cluster.site.clone());
+        let (is_silent, state) =
+            (silences.of_cluster(&copy.cluster).is_some(), placing::state(copy, &silences));
         let tone = match (copy.role, &copy.phase) {
             _ if is_silent => Some(Tone::Warning),
             _ if silences.lacks_lease(copy) => Some(Tone::Bad),
@@ -42,7 +46,13 @@ pub fn runs(ui: &WebUi, placement: Option<&Placement>) -> Section {
 
     let table = Table {
         caption: t!("page-runs"),
-        head: vec![t!("column-cluster"), t!("column-site"), t!("column-copy"), t!("column-state"), t!("column-since")],
+        head: vec![
+            t!("column-cluster"),
+            t!("column-site"),
+            t!("column-copy"),
+            t!("column-state"),
+            t!("column-since"),
+        ],
         rows: placement.iter().flat_map(|placement| &placement.copies).map(row).collect(),
         empty: t!("copy-none"),
     };
@@ -53,9 +63,19 @@ pub fn runs(ui: &WebUi, placement: Option<&Placement>) -> Section {
         _ => None,
     };
     let lines = confirmer.iter().map(|confirmer| confirmer.text.as_str().into()).collect();
-    let alert = waiting.map(|waiting| Block::Alert { tone: Tone::Warning, title: placing::waiting(waiting), lines });
-    let confirm = placement.filter(|_| confirmer.is_some_and(|confirmer| confirmer.is_me)).and_then(confirm_stopped);
-    section("runs", t!("page-runs"), alert.into_iter().chain([Block::Table(table)]).chain(confirm).collect())
+    let alert = waiting.map(|waiting| Block::Alert {
+        tone: Tone::Warning,
+        title: placing::waiting(waiting),
+        lines,
+    });
+    let confirm = placement
+        .filter(|_| confirmer.is_some_and(|confirmer| confirmer.is_me))
+        .and_then(confirm_stopped);
+    section(
+        "runs",
+        t!("page-runs"),
+        alert.into_iter().chain([Block::Table(table)]).chain(confirm).collect(),
+    )
 }
 
 /// Returns the form to confirm that the old copy has stopped, if the next copy waits for that.
@@ -66,9 +86,13 @@ fn confirm_stopped(placement: &Placement) -> Option<Block> {
     let fields = vec![
         Field::Hidden("cluster", at.clone()),
         Field::Hidden("epoch", epoch.to_string()),
-        Field::Tick { name: "stopped", label: t!("fence-means", workload = workload.as_str(), cluster = at.as_str()) },
+        Field::Tick {
+            name: "stopped",
+            label: t!("fence-means", workload = workload.as_str(), cluster = at.as_str()),
+        },
     ];
-    let (action, button) = (path("/workloads", &workload) + "/stopped", t!("page-it-has-stopped", cluster = at));
+    let (action, button) =
+        (path("/workloads", &workload) + "/stopped", t!("page-it-has-stopped", cluster = at));
     Some(Block::Form(Form { action, fields, button, kind: FormKind::Destructive }))
 }
 
@@ -77,7 +101,9 @@ pub fn places(caption: String, before: Option<&Placement>, after: &Placement) ->
     let all = before.into_iter().chain([after]).flat_map(|placement| &placement.copies);
     let row = |cluster: &ClusterName| {
         let role = |placement: Option<&Placement>| {
-            let copy = placement.and_then(|placement| placement.copies.iter().find(|copy| copy.cluster == *cluster));
+            let copy = placement.and_then(|placement| {
+                placement.copies.iter().find(|copy| copy.cluster == *cluster)
+            });
             copy.map_or_else(|| t!("page-no-copy"), |copy| placing::role(copy.role))
         };
         vec![cluster.to_string().into(), role(before).into(), role(Some(after)).into()]

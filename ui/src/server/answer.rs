@@ -27,7 +27,9 @@ impl Answer {
             (HeaderName::from_static("cross-origin-opener-policy"), "same-origin"),
             (HeaderName::from_static("cross-origin-resource-policy"), "same-origin"),
         ];
-        response.headers_mut().extend(fixed.map(|(name, value)| (name, HeaderValue::from_static(value))));
+        response
+            .headers_mut()
+            .extend(fixed.map(|(name, value)| (name, HeaderValue::from_static(value))));
         Self(response)
     }
 
@@ -43,7 +45,8 @@ impl Answer {
     /// Returns a file to download.
     pub fn file(name: &str, content: Vec<u8>) -> Self {
         // Keeps only characters that need no escaping in the header.
-        let safe: String = name.chars().filter(|c| c.is_ascii_alphanumeric() || "-._".contains(*c)).collect();
+        let safe: String =
+            name.chars().filter(|c| c.is_ascii_alphanumeric() || "-._".contains(*c)).collect();
         Self::new(StatusCode::OK, "application/octet-stream", content)
             .with_header(header::CONTENT_DISPOSITION, &format!("attachment; filename=\"{safe}\""))
     }

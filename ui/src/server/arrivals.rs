@@ -18,10 +18,14 @@ pub struct Arrival {
 }
 
 impl Arrivals {
-    /// Notes a placement that changed at `changed`. `is_exact` is true if no earlier change was missed.
+    /// Notes a placement that changed at `changed`. `is_exact` is true if no earlier change was
+    /// missed.
     pub fn see(&self, placement: &Placement, changed: &str, is_exact: bool) {
         let (epoch, name) = (placement.epoch, placement.workload.to_string());
-        let mut copies = placement.copies.iter().filter(|copy| copy.role == CopyRole::Active && copy.epoch == epoch);
+        let mut copies = placement
+            .copies
+            .iter()
+            .filter(|copy| copy.role == CopyRole::Active && copy.epoch == epoch);
         let at = millis_of(changed).filter(|_| copies.any(|copy| copy.phase == CopyPhase::Ready));
         if let Some(at) = at.filter(|_| self.of(placement).is_none()) {
             self.0.lock().insert(name, Arrival { epoch, at, is_exact });

@@ -1,4 +1,5 @@
-//! Drains of clusters, and the moves back. They run in the background, so that the user can leave the page.
+//! Drains of clusters, and the moves back. They run in the background, so that the user can leave
+//! the page.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,4 +1,5 @@
-//! The drills that were started from this page. The watch on placements keeps their reports up to date.
+//! The drills that were started from this page. The watch on placements keeps their reports up to
+//! date.
 
 use std::collections::BTreeMap;
 use std::time::Instant;
@@ -24,7 +25,8 @@ pub struct Drill {
 }
 
 impl Drills {
-    /// Starts the report of a drill that began at log index `version`. `now` is the workload's current placement, if known.
+    /// Starts the report of a drill that began at log index `version`. `now` is the workload's
+    /// current placement, if known.
     pub fn begin(&self, report: Report, version: u64, now: Option<&Resource>) {
         let name = report.workload.to_string();
         self.0.lock().insert(name, Drill { report, runs: true, clock: Instant::now(), version });
@@ -36,7 +38,9 @@ impl Drills {
     /// Adds a state of a placement to the report of the workload's drill, if one is running.
     pub fn see(&self, resource: &Resource) {
         let mut all = self.0.lock();
-        let Some(drill) = all.get_mut(&resource.metadata.name).filter(|drill| drill.runs) else { return };
+        let Some(drill) = all.get_mut(&resource.metadata.name).filter(|drill| drill.runs) else {
+            return;
+        };
         if resource.metadata.resource_version < drill.version {
             return;
         }

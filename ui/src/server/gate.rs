@@ -1,9 +1,10 @@
 //! Access control: admits browsers that have a ticket, and accepts forms only from this page.
 //!
-//! Other users of this machine can reach the port, and any web page can make the browser send requests to it. So the address
-//! contains a host name that is random at each start. Pages that reach this port under another name (DNS rebinding) do not get
-//! the cookie. Nor do other programs on this machine: browsers send a cookie to all ports of a host name, and no other program
-//! uses this one.
+//! Other users of this machine can reach the port, and any web page can make the browser send
+//! requests to it. So the address contains a host name that is random at each start. Pages that
+//! reach this port under another name (DNS rebinding) do not get the cookie. Nor do other programs
+//! on this machine: browsers send a cookie to all ports of a host name, and no other program uses
+//! this one.
 
 use http::{HeaderMap, StatusCode, header};
 use parking_lot::Mutex;
@@ -35,8 +36,9 @@ impl Gate {
         address
     }
 
-    /// Admits a browser that has the ticket. A browser that was admitted before is redirected to the overview, whatever its
-    /// ticket. Its cookie opens that anyway, so a used ticket is worthless to others.
+    /// Admits a browser that has the ticket. A browser that was admitted before is redirected to
+    /// the overview, whatever its ticket. Its cookie opens that anyway, so a used ticket is
+    /// worthless to others.
     pub fn open(&self, ticket: &str, headers: &HeaderMap) -> Option<Answer> {
         let mut held = self.ticket.lock();
         if !held.as_ref().is_some_and(|held| is_same(held, ticket)) {
@@ -49,8 +51,10 @@ impl Gate {
 
     /// Returns true if the request has the cookie of an admitted browser.
     pub fn is_known(&self, headers: &HeaderMap) -> bool {
-        let cookies = headers.get_all(header::COOKIE).iter().filter_map(|value| value.to_str().ok());
-        let mut pairs = cookies.flat_map(|all| all.split(';')).filter_map(|pair| pair.trim().split_once('='));
+        let cookies =
+            headers.get_all(header::COOKIE).iter().filter_map(|value| value.to_str().ok());
+        let mut pairs =
+            cookies.flat_map(|all| all.split(';')).filter_map(|pair| pair.trim().split_once('='));
         pairs.any(|(name, value)| name == COOKIE && is_same(value, &self.secret))
     }
 
@@ -61,7 +65,8 @@ impl Gate {
         path.starts_with('/').then(|| path.to_owned())
     }
 
-    /// Fails if the request does not use this page's host name. The error is the status to respond with.
+    /// Fails if the request does not use this page's host name. The error is the status to respond
+    /// with.
     pub fn check_host(&self, headers: &HeaderMap) -> Result<(), StatusCode> {
         let host = headers.get(header::HOST).and_then(|value| value.to_str().ok());
         if host == Some(&*self.host) { Ok(()) } else { Err(StatusCode::MISDIRECTED_REQUEST) }
@@ -106,7 +111,9 @@ mod tests {
         assert!(gate.open(ticket, &stranger).is_none(), "a ticket admits only one browser");
         let cookie = response.headers()[header::SET_COOKIE].to_str().unwrap().to_owned();
         assert!(
-            cookie.contains("HttpOnly") && cookie.contains("SameSite=Strict") && !cookie.contains("Domain"),
+            cookie.contains("HttpOnly")
+                && cookie.contains("SameSite=Strict")
+                && !cookie.contains("Domain"),
             "{cookie}"
         );
 
@@ -140,11 +147,18 @@ mod tests {
         assert!(gate.check_origin(&headers(&[(header::ORIGIN, &format!("http://{own}"))])).is_ok());
         for other in ["localhost:7", "127.0.0.1:7", "evil.example", "desk-00000000.localhost:7"] {
             assert!(gate.check_host(&headers(&[(header::HOST, other)])).is_err(), "{other}");
-            assert!(gate.check_origin(&headers(&[(header::ORIGIN, &format!("http://{other}"))])).is_err(), "{other}");
+            assert!(
+                gate.check_origin(&headers(&[(header::ORIGIN, &format!("http://{other}"))]))
+                    .is_err(),
+                "{other}"
+            );
         }
         for other in ["null", &format!("https://{own}"), &format!("http://{own}.evil.example")] {
             assert!(gate.check_origin(&headers(&[(header::ORIGIN, other)])).is_err(), "{other}");
         }
-        assert!(gate.check_host(&HeaderMap::new()).is_err() && gate.check_origin(&HeaderMap::new()).is_err());
+        assert!(
+            gate.check_host(&HeaderMap::new()).is_err()
+                && gate.check_origin(&HeaderMap::new()).is_err()
+        );
     }
 }

@@ -1,7 +1,8 @@
-//! Makes axum handlers of the functions in `pages`: reads their arguments from the request, and turns their results into answers.
+//! Makes axum handlers of the functions in `pages`: reads their arguments from the request, and
+//! turns their results into answers.
 //!
-//! The names in a path do not come from axum's `Path`, which decodes them. Forms get them still escaped, so they are safe in
-//! the address of a redirect.
+//! The names in a path do not come from axum's `Path`, which decodes them. Forms get them still
+//! escaped, so they are safe in the address of a redirect.
 
 use std::sync::Arc;
 
@@ -27,7 +28,8 @@ type Ui = Arc<WebUi>;
 pub struct Pages(Router<Ui>);
 
 impl Pages {
-    /// Adds a page. `show` gets the decoded names that stand for the braces of `pattern`, and the query.
+    /// Adds a page. `show` gets the decoded names that stand for the braces of `pattern`, and the
+    /// query.
     pub fn at<const N: usize, F>(
         self,
         pattern: &'static str,
@@ -39,7 +41,9 @@ impl Pages {
         let handler = move |State(ui): State<Ui>, uri: Uri| {
             locally(async move {
                 let names = names(pattern, uri.path()).map(|name| decoded(&name));
-                let shown = show(Arc::clone(&ui), names, Input::of_query(uri.query().unwrap_or_default())).await;
+                let shown =
+                    show(Arc::clone(&ui), names, Input::of_query(uri.query().unwrap_or_default()))
+                        .await;
                 ui.answer_with_page(&uri, shown.page())
             })
         };
@@ -47,7 +51,9 @@ impl Pages {
     }
 
     pub fn into_router(self) -> Router<Ui> {
-        self.0.fallback(|State(ui): State<Ui>, uri: Uri| async move { ui.answer_with_page(&uri, Ok(None)) })
+        self.0.fallback(|State(ui): State<Ui>, uri: Uri| async move {
+            ui.answer_with_page(&uri, Ok(None))
+        })
     }
 }
 
@@ -56,8 +62,8 @@ impl Pages {
 pub struct Forms(Router<Ui>);
 
 impl Forms {
-    /// Adds a form. `submit` gets the names that stand for the braces of `pattern`, and the fields. If it fails, nothing was
-    /// changed, or the error reports an unknown outcome.
+    /// Adds a form. `submit` gets the names that stand for the braces of `pattern`, and the fields.
+    /// If it fails, nothing was changed, or the error reports an unknown outcome.
     pub fn at<const N: usize, F, T>(
         self,
         pattern: &'static str,
@@ -87,7 +93,9 @@ where
         locally(async move {
             ui.results.clear();
             let done = match input::read(&headers, body).await {
-                Ok(form) => submit(Arc::clone(&ui), names(pattern, uri.path()), form).await.map(Into::into),
+                Ok(form) => {
+                    submit(Arc::clone(&ui), names(pattern, uri.path()), form).await.map(Into::into)
+                }
                 Err(failure) => Err(failure),
             };
             ui.answer_form(uri.path(), &headers, done)
@@ -95,8 +103,9 @@ where
     })
 }
 
-/// Runs a handler in the `LocalSet` of [`crate::run`]. axum needs futures that are `Send`, and the compiler cannot prove that
-/// for those of the client. The handler stops if the browser closes the connection.
+/// Runs a handler in the `LocalSet` of [`crate::run`]. axum needs futures that are `Send`, and the
+/// compiler cannot prove that for those of the client. The handler stops if the browser closes the
+/// connection.
 fn locally(handler: impl Future<Output = Answer> + 'static) -> impl Future<Output = Answer> + Send {
     let (mut task, lang) = (JoinSet::new(), verbund_texts::lang());
     task.spawn_local(in_language(move || lang, handler));
@@ -144,13 +153,17 @@ impl WebUi {
         match page {
             Ok(Some(page)) => self.render(&page, &address),
             Ok(None) if !self.live.is_known() => self.render(&pages::asking(), &address),
-            Ok(None) => self.render(&pages::nothing(path), &address).with_status(StatusCode::NOT_FOUND),
+            Ok(None) => {
+                self.render(&pages::nothing(path), &address).with_status(StatusCode::NOT_FOUND)
+            }
             Err(failure) => self.render(&parts::error_page(&failure), &address),
         }
     }
 
     fn answer_form(&self, path: &str, headers: &HeaderMap, done: Result<Done, Failure>) -> Answer {
-        match done.unwrap_or_else(|failure| Done::Page(pages::refused(&failure, self.gate.came_from(headers)))) {
+        match done.unwrap_or_else(|failure| {
+            Done::Page(pages::refused(&failure, self.gate.came_from(headers)))
+        }) {
             Done::Redirect(to) => {
                 self.results.show_at(&to);
                 Answer::redirect(&to)
@@ -163,14 +176,18 @@ impl WebUi {
 
 /// Returns the segments of `path` that stand for the braces of `pattern`, as they were sent.
 fn names<const N: usize>(pattern: &str, path: &str) -> [String; N] {
-    let mut names = pattern.split('/').zip(path.split('/')).filter(|(part, _)| part.starts_with('{'));
+    let mut names =
+        pattern.split('/').zip(path.split('/')).filter(|(part, _)| part.starts_with('{'));
     std::array::from_fn(|_| names.next().map(|(_, name)| name.to_owned()).unwrap_or_default())
 }
 
 fn decoded(segment: &str) -> String {
     // In a path, a plus stands for itself; in a query, it would be a space.
     let query = segment.replace('+', "%2B");
-    form_urlencoded::parse(query.as_bytes()).next().map(|(name, _)| name.into_owned()).unwrap_or_default()
+    form_urlencoded::parse(query.as_bytes())
+        .next()
+        .map(|(name, _)| name.into_owned())
+        .unwrap_or_default()
 }
 
 #[cfg(test)]

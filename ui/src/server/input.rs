@@ -75,15 +75,22 @@ impl Input {
 
     /// Fails if the user has not ticked the checkbox that confirms the action.
     pub fn sure(&self) -> Result<(), Failure> {
-        if self.has("sure") { Ok(()) } else { Err(Failure::usage(t!("page-not-sure")).remedy(t!("page-tick"))) }
+        if self.has("sure") {
+            Ok(())
+        } else {
+            Err(Failure::usage(t!("page-not-sure")).remedy(t!("page-tick")))
+        }
     }
 }
 
 /// Reads a submitted form, with or without files. Fails if it is too large or malformed.
 pub async fn read(headers: &HeaderMap, body: Body) -> Result<Input, Failure> {
-    let kind = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let kind =
+        headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
     let bytes = axum::body::to_bytes(body, MAX_FORM).await;
-    let bytes = bytes.map_err(|_| Failure::new(t!("page-form-large", most = verbund_api::size(MAX_FORM as u64))))?;
+    let bytes = bytes.map_err(|_| {
+        Failure::new(t!("page-form-large", most = verbund_api::size(MAX_FORM as u64)))
+    })?;
 
     let Ok(boundary) = multer::parse_boundary(kind) else {
         return Ok(Input(form_urlencoded::parse(&bytes).into_owned().map(Entry::text).collect()));
@@ -97,7 +104,11 @@ pub async fn read(headers: &HeaderMap, body: Body) -> Result<Input, Failure> {
         // If no file was chosen, browsers send the field with an empty file name.
         let is_file = part.file_name().is_some_and(|name| !name.is_empty());
         let bytes = part.bytes().await?;
-        let text = if bytes.len() <= MAX_TEXT { String::from_utf8_lossy(&bytes).into_owned() } else { String::new() };
+        let text = if bytes.len() <= MAX_TEXT {
+            String::from_utf8_lossy(&bytes).into_owned()
+        } else {
+            String::new()
+        };
         fields.push(Entry { field, text, file: is_file.then_some(bytes) });
     }
     Ok(Input(fields))

@@ -1,4 +1,5 @@
-//! The answers to recent forms. Each has an address of its own, so that going back or reloading does not submit the form again.
+//! The answers to recent forms. Each has an address of its own, so that going back or reloading
+//! does not submit the form again.
 
 use std::collections::BTreeMap;
 

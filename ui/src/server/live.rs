@@ -1,4 +1,5 @@
-//! The latest known state of the federation. A watch keeps it up to date, so that pages need not wait for a site.
+//! The latest known state of the federation. A watch keeps it up to date, so that pages need not
+//! wait for a site.
 
 use std::ops::Deref;
 use std::sync::Arc;
@@ -47,7 +48,8 @@ pub struct Live {
     formats: Mutex<Option<Formats>>,
     update_error: Mutex<Option<String>>,
     version: watch::Sender<u64>,
-    /// Until when pages are updated frequently, because the user waits for something that is not in the log yet.
+    /// Until when pages are updated frequently, because the user waits for something that is not in
+    /// the log yet.
     hurried: AtomicU64,
     /// Another site answers now. The watch has to start again, as it may hang at the old one.
     site_changed: Notify,
@@ -70,7 +72,8 @@ impl Live {
         self.version.subscribe()
     }
 
-    /// Returns the latest status, or `None` if no site has answered yet. If it is outdated, it shows all nodes as disconnected.
+    /// Returns the latest status, or `None` if no site has answered yet. If it is outdated, it
+    /// shows all nodes as disconnected.
     pub fn last_status(&self) -> Option<Arc<LastStatus>> {
         let last = self.last_status.lock().clone()?;
         let old = now().saturating_sub(last.at);
@@ -82,7 +85,10 @@ impl Live {
 
     /// Returns true if no site has answered for a while, so that everything may be out of date.
     pub fn is_old(&self) -> bool {
-        self.last_status.lock().as_ref().is_some_and(|last| now().saturating_sub(last.at) > STALE_MS)
+        self.last_status
+            .lock()
+            .as_ref()
+            .is_some_and(|last| now().saturating_sub(last.at) > STALE_MS)
     }
 
     /// Returns the latest statuses of the other sites.
@@ -114,10 +120,13 @@ impl Live {
         self.update_error.lock().clone()
     }
 
-    /// Waits a moment until a resource has this version, so that the next page does not show it as it was before.
+    /// Waits a moment until a resource has this version, so that the next page does not show it as
+    /// it was before.
     pub async fn reach(&self, kind: Kind, name: &str, version: u64) {
         let mut changes = self.changes();
-        let is_there = |_: &u64| self.one(kind, name).is_some_and(|one| one.metadata.resource_version >= version);
+        let is_there = |_: &u64| {
+            self.one(kind, name).is_some_and(|one| one.metadata.resource_version >= version)
+        };
         let _late = tokio::time::timeout(STATUS_INTERVAL, changes.wait_for(is_there)).await;
     }
 
@@ -129,7 +138,12 @@ impl Live {
 
     /// Keeps the state up to date. Never returns.
     pub async fn follow(&self, client: &Client) {
-        tokio::join!(self.watch(client), self.poll_status(client), self.poll_details(client), self.tick());
+        tokio::join!(
+            self.watch(client),
+            self.poll_status(client),
+            self.poll_details(client),
+            self.tick()
+        );
     }
 
     async fn tick(&self) {
@@ -137,7 +151,8 @@ impl Live {
         loop {
             tokio::time::sleep(STATUS_INTERVAL / 4).await;
             // A site that hangs causes no error, so only the time shows it.
-            if std::mem::replace(&mut was_old, self.is_old()) != was_old || now() < self.hurried.load(Ordering::Relaxed)
+            if std::mem::replace(&mut was_old, self.is_old()) != was_old
+                || now() < self.hurried.load(Ordering::Relaxed)
             {
                 self.changed();
             }
@@ -166,7 +181,9 @@ impl Live {
                 }
                 self.see(item);
                 if is_complete {
-                    self.every(Kind::Placement).iter().for_each(|one| self.see_placement(one, false));
+                    self.every(Kind::Placement)
+                        .iter()
+                        .for_each(|one| self.see_placement(one, false));
                 }
                 if !is_first_state {
                     self.changed();
@@ -175,7 +192,8 @@ impl Live {
             };
 
             tokio::select! {
-                // Old data is good enough here: pages show its age, and data for decisions is requested again.
+                // Old data is good enough here: pages show its age, and data for decisions is
+                // requested again.
                 ended = client.watch_at(Consistency::Stale, &[], None, each) => {
                     if let Err(failure) = ended {
                         self.update_error.lock().replace(failure.problem().to_owned());
@@ -191,16 +209,20 @@ impl Live {
         loop {
             match client.status_with_delays().await {
                 Ok(status) => {
-                    let before = self.last_status.lock().replace(Arc::new(LastStatus { at: now(), status }));
+                    let before =
+                        self.last_status.lock().replace(Arc::new(LastStatus { at: now(), status }));
                     let after = self.last_status();
-                    let of = |last: &Option<Arc<LastStatus>>| last.as_ref().map(|last| last.status.site.clone());
+                    let of = |last: &Option<Arc<LastStatus>>| {
+                        last.as_ref().map(|last| last.status.site.clone())
+                    };
                     if before.is_some() && of(&before) != of(&after) {
                         self.site_changed.notify_one();
                     }
 
                     let update_error = self.update_error.lock().take();
                     if update_error.is_some()
-                        || before.map(|one| summary(&one.status)) != after.map(|one| summary(&one.status))
+                        || before.map(|one| summary(&one.status))
+                            != after.map(|one| summary(&one.status))
                     {
                         self.changed();
                     }
@@ -252,12 +274,14 @@ impl Deref for Live {
     }
 }
 
-/// Returns a status as it looks after `old` milliseconds without an answer. No node counts as connected, as that is unknown.
+/// Returns a status as it looks after `old` milliseconds without an answer. No node counts as
+/// connected, as that is unknown.
 fn outdated(mut status: Status, old: Millis) -> Status {
     let own = status.node.take();
     status.now += old;
     for node in status.sites.iter_mut().flat_map(|site| &mut site.nodes) {
-        let seen = if Some(node.node) == own || node.connected { Some(0) } else { node.last_seen_ms };
+        let seen =
+            if Some(node.node) == own || node.connected { Some(0) } else { node.last_seen_ms };
         (node.connected, node.last_seen_ms) = (false, seen.map(|ms| ms + old));
     }
     status
@@ -269,10 +293,21 @@ fn summary(status: &Status) -> serde_json::Value {
         let node = |node: &verbund_api::status::NodeStatus| (node.role, status.answers(node));
         site.nodes.iter().map(node).collect::<Vec<_>>()
     };
-    let names = |all: &[verbund_api::status::Notice]| all.iter().map(|one| one.name.clone()).collect::<Vec<_>>();
-    let sites: Vec<_> =
-        status.sites.iter().map(|site| (&site.site, site.standing, site.lost.is_some(), nodes(site))).collect();
-    serde_json::json!([status.leader, status.quorum, sites, names(&status.alarms), names(&status.warnings)])
+    let names = |all: &[verbund_api::status::Notice]| {
+        all.iter().map(|one| one.name.clone()).collect::<Vec<_>>()
+    };
+    let sites: Vec<_> = status
+        .sites
+        .iter()
+        .map(|site| (&site.site, site.standing, site.lost.is_some(), nodes(site)))
+        .collect();
+    serde_json::json!([
+        status.leader,
+        status.quorum,
+        sites,
+        names(&status.alarms),
+        names(&status.warnings)
+    ])
 }
 
 impl Lists for Live {
@@ -280,7 +315,10 @@ impl Lists for Live {
         Ok(self.every(kind))
     }
 
-    async fn all_typed<T: DeserializeOwned + Send + Sync + 'static>(&self, kind: Kind) -> Result<Vec<Arc<T>>, Failure> {
+    async fn all_typed<T: DeserializeOwned + Send + Sync + 'static>(
+        &self,
+        kind: Kind,
+    ) -> Result<Vec<Arc<T>>, Failure> {
         self.resources.all_typed(kind).await
     }
 
@@ -322,6 +360,9 @@ mod tests {
         let silence = |status: &Status| status.silence_of_site(&"nord".parse().unwrap());
         assert_eq!(silence(&status), None);
         let since = status.now;
-        assert_eq!(silence(&outdated(status, 50_000)), Some(Silence::SiteSilent { since: Some(since) }));
+        assert_eq!(
+            silence(&outdated(status, 50_000)),
+            Some(Silence::SiteSilent { since: Some(since) })
+        );
     }
 }

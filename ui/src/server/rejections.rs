@@ -1,4 +1,5 @@
-//! Why coordinators rejected exceptions. Only the audit log has these reasons, and reading it may take long.
+//! Why coordinators rejected exceptions. Only the audit log has these reasons, and reading it may
+//! take long.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -24,7 +25,8 @@ const RETRY: Duration = Duration::from_secs(60);
 #[derive(Default)]
 pub struct Rejections(Mutex<BTreeMap<(ExceptionName, Millis), Recorded>>);
 
-/// Returns true if a coordinator ended an exception before it took effect. Ending sets its end to the time of that change.
+/// Returns true if a coordinator ended an exception before it took effect. Ending sets its end to
+/// the time of that change.
 pub fn is_rejected(ui: &WebUi, exception: &Exception) -> bool {
     let resource = ui.live.one(Kind::Exception, exception.name.as_str());
     exception.approvals.len() < EXCEPTION_APPROVALS
@@ -58,7 +60,9 @@ impl Rejections {
                 continue;
             }
 
-            let Ok(listing) = listing::read(&ui.client, &ui.record, &filter, verbund_texts::lang()).await else {
+            let Ok(listing) =
+                listing::read(&ui.client, &ui.record, &filter, verbund_texts::lang()).await
+            else {
                 tokio::time::sleep(RETRY).await;
                 continue;
             };

@@ -45,7 +45,11 @@ impl Results {
 }
 
 impl WebUi {
-    pub async fn write(&self, about: impl Into<String>, command: Command) -> Result<Accepted, Failure> {
+    pub async fn write(
+        &self,
+        about: impl Into<String>,
+        command: Command,
+    ) -> Result<Accepted, Failure> {
         self.write_if(change(about.into(), command)).await
     }
 
@@ -54,19 +58,26 @@ impl WebUi {
         let accepted = self.client.write_if(change).await?;
         match &accepted {
             Accepted::Waiting { have, need, .. } => {
-                self.results.tell(Tone::Info, t!("page-done-waits", about = about, have = *have, need = *need));
+                self.results.tell(
+                    Tone::Info,
+                    t!("page-done-waits", about = about, have = *have, need = *need),
+                );
             }
             _ => self.results.tell(Tone::Good, t!("page-done", about = about)),
         }
         Ok(accepted)
     }
 
-    /// Submits independent changes, and tells `done`. If some fail, the error says how many succeeded.
+    /// Submits independent changes, and tells `done`. If some fail, the error says how many
+    /// succeeded.
     pub async fn write_all(&self, changes: Vec<Change>, done: String) -> Result<(), Failure> {
         let results = self.client.write_all(changes).await?;
-        let (all, accepted) = (results.len(), results.iter().filter(|result| result.is_ok()).count());
+        let (all, accepted) =
+            (results.len(), results.iter().filter(|result| result.is_ok()).count());
         match results.into_iter().find_map(Result::err) {
-            Some(failure) if accepted > 0 => Err(failure.remedy(t!("page-done-partly", done = accepted, all = all))),
+            Some(failure) if accepted > 0 => {
+                Err(failure.remedy(t!("page-done-partly", done = accepted, all = all)))
+            }
             Some(failure) => Err(failure),
             None => {
                 self.results.tell(Tone::Good, done);

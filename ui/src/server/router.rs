@@ -23,12 +23,14 @@ type Ui = State<Arc<WebUi>>;
 
 /// Answers requests until the process ends.
 pub async fn serve(ui: &Arc<WebUi>, listener: TcpListener) -> std::io::Result<()> {
-    let mut server = axum_server::Server::<std::net::SocketAddr>::from_listener(listener).http1_only();
+    let mut server =
+        axum_server::Server::<std::net::SocketAddr>::from_listener(listener).http1_only();
     server.http_builder().http1().header_read_timeout(HEADER_TIMEOUT);
     server.serve(router(ui).into_make_service()).await
 }
 
-/// Returns the router for all addresses. A layer covers everything above it, so the last layer runs first.
+/// Returns the router for all addresses. A layer covers everything above it, so the last layer runs
+/// first.
 fn router(ui: &Arc<WebUi>) -> Router {
     let pages = routes::pages()
         .into_router()
@@ -36,14 +38,16 @@ fn router(ui: &Arc<WebUi>) -> Router {
         .route("/answers/", any(kept_answer))
         .route("/answers/{*number}", any(kept_answer));
     let forms = routes::forms().into_router();
-    let by_method = any_service(pages.with_state(Arc::clone(ui))).post_service(forms.with_state(Arc::clone(ui)));
+    let by_method = any_service(pages.with_state(Arc::clone(ui)))
+        .post_service(forms.with_state(Arc::clone(ui)));
 
     let for_admitted = Router::new()
         .fallback_service(by_method)
         .layer(from_fn_with_state(Arc::clone(ui), check_origin))
         .layer(from_fn_with_state(Arc::clone(ui), check_cookie));
 
-    // These need no cookie: a browser gets it with its ticket, and the page that refuses a browser has a style too.
+    // These need no cookie: a browser gets it with its ticket, and the page that refuses a browser
+    // has a style too.
     Router::new()
         .route("/style.css", any(async || Answer::asset("text/css", html::STYLE)))
         .route("/page.js", any(async || Answer::asset("text/javascript", html::SCRIPT)))
@@ -66,7 +70,8 @@ async fn check_host(State(ui): Ui, request: Request, next: Next) -> Response {
 
 async fn choose_language(State(ui): Ui, request: Request, next: Next) -> Response {
     let headers = request.headers();
-    let browser = headers.contains_key(header::ACCEPT_LANGUAGE).then(|| preferred_language(headers));
+    let browser =
+        headers.contains_key(header::ACCEPT_LANGUAGE).then(|| preferred_language(headers));
     let lang = ui.chosen.lock().or(browser).unwrap_or_else(verbund_texts::lang);
     in_language(|| lang, next.run(request)).await
 }
@@ -102,11 +107,15 @@ async fn changes(State(ui): Ui) -> Answer {
 async fn kept_answer(State(ui): Ui, uri: Uri) -> Answer {
     match ui.answers.at(uri.path()) {
         Some((area, page)) => ui.render(&page, &area),
-        None => ui.render(&pages::nothing(uri.path()), uri.path()).with_status(StatusCode::NOT_FOUND),
+        None => {
+            ui.render(&pages::nothing(uri.path()), uri.path()).with_status(StatusCode::NOT_FOUND)
+        }
     }
 }
 
-/// Returns the page for browsers that have not been admitted. It shows nothing about the federation.
+/// Returns the page for browsers that have not been admitted. It shows nothing about the
+/// federation.
 fn closed() -> Answer {
-    Answer::html(html::render(&html::Frame::default(), &pages::closed())).with_status(StatusCode::FORBIDDEN)
+    Answer::html(html::render(&html::Frame::default(), &pages::closed()))
+        .with_status(StatusCode::FORBIDDEN)
 }

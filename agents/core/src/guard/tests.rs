@@ -23,7 +23,10 @@ fn guard_starts_each_container() {
         names::GUARD,
         "the guard must be copied before other containers start"
     );
-    assert_eq!(spec["initContainers"][1]["command"], json!([names::GUARD_PATH, "run", "--", "/early"]));
+    assert_eq!(
+        spec["initContainers"][1]["command"],
+        json!([names::GUARD_PATH, "run", "--", "/early"])
+    );
     let web = &spec["containers"][0];
     assert_eq!(web["command"], json!([names::GUARD_PATH, "run", "--", "/bin/web", "-x"]));
     assert_eq!(web["args"], json!(["y"]));
@@ -61,7 +64,9 @@ fn sidecar_copies_the_guard_in_long_running_pods() {
     let job = injected(|template| template["spec"]["restartPolicy"] = "Never".into());
     assert_eq!(job["spec"]["initContainers"][0]["name"], names::GUARD);
     assert_eq!(job["spec"]["containers"].as_array().unwrap().len(), 1);
-    let shown = injected(|template| template["metadata"]["annotations"][DEFAULT_CONTAINER] = "other".into());
+    let shown = injected(|template| {
+        template["metadata"]["annotations"][DEFAULT_CONTAINER] = "other".into()
+    });
     assert_eq!(
         shown["metadata"]["annotations"][DEFAULT_CONTAINER], "other",
         "the manifest's default container must stay"
@@ -88,5 +93,8 @@ fn copying_container_meets_pod_security_restricted() {
     assert_eq!(context["seccompProfile"]["type"], "RuntimeDefault");
     assert_eq!(context["runAsUser"], 65532);
     let chosen = copier(&Settings { guard_user: None, ..Settings::default() });
-    assert!(chosen["securityContext"]["runAsUser"].is_null(), "a cluster that chooses the user refuses a fixed one");
+    assert!(
+        chosen["securityContext"]["runAsUser"].is_null(),
+        "a cluster that chooses the user refuses a fixed one"
+    );
 }

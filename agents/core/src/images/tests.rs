@@ -8,7 +8,11 @@ use crate::samples::{ClusterFixture, EXCLUSIVE, GUARDED, copy, deployment};
 
 fn config(entrypoint: &[&str], cmd: &[&str], stop_signal: Option<&str>) -> ImageConfig {
     let words = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect();
-    ImageConfig { entrypoint: words(entrypoint), cmd: words(cmd), stop_signal: stop_signal.map(str::to_owned) }
+    ImageConfig {
+        entrypoint: words(entrypoint),
+        cmd: words(cmd),
+        stop_signal: stop_signal.map(str::to_owned),
+    }
 }
 
 /// Returns a Deployment whose only container has these fields.
@@ -25,7 +29,8 @@ fn with(container: &Value) -> Value {
 /// Returns a namespace that stores these answers.
 fn remembering(images: &str) -> ObservedCopy {
     let live = json!({ "metadata": { "annotations": { names::IMAGES: images } } });
-    let namespace = NamespaceState::Ours(ObservedObject { live: Arc::new(live), ..ObservedObject::default() });
+    let namespace =
+        NamespaceState::Ours(ObservedObject { live: Arc::new(live), ..ObservedObject::default() });
     ObservedCopy { namespace, ..ObservedCopy::default() }
 }
 
@@ -36,7 +41,11 @@ fn needs(body: &Value, observed: &ObservedCopy) -> ImageNeeds {
 }
 
 fn answers(body: &Value, answer: &Result<ImageConfig, String>) -> ImageAnswers {
-    needs(body, &remembering("")).questions().into_iter().map(|question| (question, answer.clone())).collect()
+    needs(body, &remembering(""))
+        .questions()
+        .into_iter()
+        .map(|question| (question, answer.clone()))
+        .collect()
 }
 
 /// Returns the container after completion.
@@ -72,13 +81,19 @@ fn command_and_args_follow_kubernetes() {
     assert_eq!((&done["command"], &done["args"]), (&json!([]), &json!(["/cmd", "x"])));
     assert!(complete_with(&json!({ "args": ["/own"] }), &config(&[], &[], None)).is_ok());
     let why = complete_with(&json!({}), &config(&[], &[], None)).unwrap_err();
-    assert!(why.contains("container db") && why.contains("postgres:16") && why.contains("field command"), "{why}");
+    assert!(
+        why.contains("container db")
+            && why.contains("postgres:16")
+            && why.contains("field command"),
+        "{why}"
+    );
 }
 
 /// Kubernetes expands variables in the fields of a container, but not in its image.
 #[test]
 fn image_commands_are_not_expanded() {
-    let done = complete_with(&json!({}), &config(&["sh", "-c"], &["echo $(HOME) $$ $PATH"], None)).unwrap();
+    let done = complete_with(&json!({}), &config(&["sh", "-c"], &["echo $(HOME) $$ $PATH"], None))
+        .unwrap();
     assert_eq!(done["args"], json!(["echo $$(HOME) $$$$ $$PATH"]));
 }
 
@@ -87,7 +102,8 @@ fn guard_gets_custom_stop_signals() {
     let variable = |container: &Value, signal: Option<&str>| {
         let done = complete_with(container, &config(&["/x"], &[], signal)).unwrap();
         let variables = done["env"].as_array().cloned().unwrap_or_default();
-        let found: Vec<_> = variables.iter().filter(|one| one["name"] == names::ENV_STOP_SIGNAL).cloned().collect();
+        let found: Vec<_> =
+            variables.iter().filter(|one| one["name"] == names::ENV_STOP_SIGNAL).cloned().collect();
         assert!(found.len() < 2, "{found:?}");
         found.first().map(|one| one["value"].as_str().unwrap().to_owned())
     };
@@ -127,18 +143,27 @@ fn unchanged_template_needs_no_registry_request() {
     // For a changed template, the new answer is used, or the stored one if the registry fails.
     let changed = with(&json!({ "args": ["-v"] }));
     assert_eq!(needs(&changed, &observed).questions().len(), 1);
-    let with_answers = |answers: &ImageAnswers| completed(&changed, &needs(&changed, &observed).answered(answers));
+    let with_answers =
+        |answers: &ImageAnswers| completed(&changed, &needs(&changed, &observed).answered(answers));
     assert_eq!(with_answers(&moved).unwrap()["command"], json!(["/second"]));
-    assert_eq!(with_answers(&answers(&body, &Err("away".to_owned()))).unwrap()["command"], json!(["/first"]));
+    assert_eq!(
+        with_answers(&answers(&body, &Err("away".to_owned()))).unwrap()["command"],
+        json!(["/first"])
+    );
     let waits = needs(&changed, &observed).answered(&ImageAnswers::new());
     assert!(completed(&changed, &waits).unwrap_err().contains("waiting for an answer"));
-    assert!(waits.to_keep().contains("/first"), "the stored answer was dropped before a new one arrived");
+    assert!(
+        waits.to_keep().contains("/first"),
+        "the stored answer was dropped before a new one arrived"
+    );
     let kept = needs(&changed, &observed).answered(&moved).to_keep();
     assert!(kept.contains("/second") && !kept.contains("/first"), "{kept}");
 }
 
 fn namespace(observed: &ObservedCopy) -> Value {
-    let NamespaceState::Ours(namespace) = &observed.namespace else { panic!("the namespace is missing") };
+    let NamespaceState::Ours(namespace) = &observed.namespace else {
+        panic!("the namespace is missing")
+    };
     (*namespace.live).clone()
 }
 
@@ -151,19 +176,29 @@ fn asks_only_for_needed_images() {
     };
     let silent = with(&json!({}));
     assert_eq!(questions(GUARDED, DesiredRole::Active, &silent).len(), 1);
-    assert_eq!(questions(GUARDED, DesiredRole::Standby, &silent).len(), 1, "a standby must ask before a failover");
+    assert_eq!(
+        questions(GUARDED, DesiredRole::Standby, &silent).len(),
+        1,
+        "a standby must ask before a failover"
+    );
     assert!(questions(GUARDED, DesiredRole::Gone { deleted: false }, &silent).is_empty());
     assert!(
         questions(EXCLUSIVE, DesiredRole::Active, &silent).is_empty(),
         "only a guarded copy needs the command of its image"
     );
-    assert!(questions(GUARDED, DesiredRole::Active, &with(&json!({ "command": ["/x"] }))).is_empty());
+    assert!(
+        questions(GUARDED, DesiredRole::Active, &with(&json!({ "command": ["/x"] }))).is_empty()
+    );
     let mut elsewhere = silent.clone();
     elsewhere["metadata"]["annotations"][names::CLUSTERS] = "beta".into();
-    assert!(questions(GUARDED, DesiredRole::Active, &elsewhere).is_empty(), "the object is for another cluster");
+    assert!(
+        questions(GUARDED, DesiredRole::Active, &elsewhere).is_empty(),
+        "the object is for another cluster"
+    );
     let local = with(&json!({ "imagePullPolicy": "Never" }));
     assert!(questions(GUARDED, DesiredRole::Active, &local).is_empty());
-    let why = completed(&local, &needs(&local, &remembering("")).answered(&ImageAnswers::new())).unwrap_err();
+    let why = completed(&local, &needs(&local, &remembering("")).answered(&ImageAnswers::new()))
+        .unwrap_err();
     assert!(why.contains("imagePullPolicy is Never"), "{why}");
 
     let mut private = silent;

@@ -1,30 +1,35 @@
-//! Lists of objects, such as `kind: List`, and list fields whose items the API server identifies by a key.
+//! Lists of objects, such as `kind: List`, and list fields whose items the API server identifies by
+//! a key.
 
 use serde_json::{Value, json};
 use verbund_model::Document;
 
 use super::{Faults, Problem};
 
-/// The annotation with the JSON text of a custom resource definition (CRD) that is nested more deeply than a document may be.
+/// The annotation with the JSON text of a custom resource definition (CRD) that is nested more
+/// deeply than a document may be.
 const WHOLE: &str = "verbund.de/whole";
 const DEFINITION: &str = "CustomResourceDefinition";
 
-/// Converts an object to a document. A custom resource definition (CRD) that is nested too deeply is stored as text in an
-/// annotation. Returns `None` if any other object is nested too deeply.
+/// Converts an object to a document. A custom resource definition (CRD) that is nested too deeply
+/// is stored as text in an annotation. Returns `None` if any other object is nested too deeply.
 #[must_use]
 pub fn document(object: &Value) -> Option<Document> {
     Document::from_value(object).or_else(|| {
         let name = Some(&object["metadata"]["name"]).filter(|_| object["kind"] == DEFINITION)?;
         let metadata = json!({ "name": name, "annotations": { WHOLE: object.to_string() } });
-        let short = json!({ "apiVersion": object["apiVersion"], "kind": DEFINITION, "metadata": metadata });
+        let short =
+            json!({ "apiVersion": object["apiVersion"], "kind": DEFINITION, "metadata": metadata });
         Document::from_value(&short)
     })
 }
 
-/// Restores a definition that [`document`] stored as text. If the text describes another object, the document stays as it is and
-/// is rejected later.
+/// Restores a definition that [`document`] stored as text. If the text describes another object,
+/// the document stays as it is and is rejected later.
 fn whole(document: Value) -> Value {
-    let text = document["metadata"]["annotations"][WHOLE].as_str().filter(|_| document["kind"] == DEFINITION);
+    let text = document["metadata"]["annotations"][WHOLE]
+        .as_str()
+        .filter(|_| document["kind"] == DEFINITION);
     let whole: Option<Value> = text.and_then(|text| serde_json::from_str(text).ok());
     let same = |whole: &Value| {
         whole["kind"] == DEFINITION
@@ -34,7 +39,8 @@ fn whole(document: Value) -> Value {
     whole.filter(same).unwrap_or(document)
 }
 
-/// Returns the objects in a document: the document itself, or the items of a `List`, a `ConfigMapList`, …
+/// Returns the objects in a document: the document itself, or the items of a `List`, a
+/// `ConfigMapList`, …
 #[must_use]
 pub fn unfold(document: Value) -> Vec<Value> {
     placed(document, "").into_iter().map(|(_, object)| object).collect()
@@ -42,7 +48,8 @@ pub fn unfold(document: Value) -> Vec<Value> {
 
 /// Does the same as [`unfold`], and also returns the position of each object.
 pub(super) fn placed(mut document: Value, place: &str) -> Vec<(String, Value)> {
-    let of = document["kind"].as_str().and_then(|kind| kind.strip_suffix("List")).map(str::to_owned);
+    let of =
+        document["kind"].as_str().and_then(|kind| kind.strip_suffix("List")).map(str::to_owned);
     let (Some(kind), true) = (of, document["items"].is_array()) else {
         return vec![(place.to_owned(), whole(document))];
     };
@@ -58,32 +65,43 @@ pub(super) fn placed(mut document: Value, place: &str) -> Vec<(String, Value)> {
     items.into_iter().enumerate().flat_map(one).collect()
 }
 
-/// Returns the values by which a server-side apply identifies an item of a list. Missing fields have default values.
+/// Returns the values by which a server-side apply identifies an item of a list. Missing fields
+/// have default values.
 fn keys(list: &str, item: &Value) -> Option<Vec<Value>> {
-    let or = |field: &str, default: &str| if item[field].is_null() { json!(default) } else { item[field].clone() };
+    let or = |field: &str, default: &str| {
+        if item[field].is_null() { json!(default) } else { item[field].clone() }
+    };
     let fields = match list {
-        "containers" | "initContainers" | "ephemeralContainers" | "volumes" | "env" | "imagePullSecrets" => {
-            &["name"][..]
-        }
+        "containers"
+        | "initContainers"
+        | "ephemeralContainers"
+        | "volumes"
+        | "env"
+        | "imagePullSecrets" => &["name"][..],
         "volumeMounts" => &["mountPath"],
         "volumeDevices" => &["devicePath"],
         "hostAliases" => &["ip"],
         "topologySpreadConstraints" => &["topologyKey", "whenUnsatisfiable"],
-        "ports" if item["containerPort"].is_null() => return Some(vec![item["port"].clone(), or("protocol", "TCP")]),
+        "ports" if item["containerPort"].is_null() => {
+            return Some(vec![item["port"].clone(), or("protocol", "TCP")]);
+        }
         "ports" => return Some(vec![item["containerPort"].clone(), or("protocol", "TCP")]),
         _ => return None,
     };
     Some(fields.iter().map(|field| item[*field].clone()).collect())
 }
 
-/// Checks all lists in an object of a built-in kind, because the API server rejects duplicate items.
+/// Checks all lists in an object of a built-in kind, because the API server rejects duplicate
+/// items.
 pub(super) fn judge(value: &Value, path: &str, faults: &mut Faults<'_>) {
     match value {
         Value::Object(fields) => {
             for (field, value) in fields {
                 let path = if path.is_empty() { field.clone() } else { format!("{path}.{field}") };
                 let mut seen: Vec<Vec<Value>> = Vec::new();
-                for keys in value.as_array().into_iter().flatten().filter_map(|item| keys(field, item)) {
+                for keys in
+                    value.as_array().into_iter().flatten().filter_map(|item| keys(field, item))
+                {
                     if seen.contains(&keys) {
                         let found: Vec<String> = keys.iter().map(Value::to_string).collect();
                         faults.add(path.clone(), Problem::ItemTwice { found: found.join(" ") });

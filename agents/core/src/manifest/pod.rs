@@ -27,7 +27,8 @@ pub(super) fn judge(kind: &ApiKind, body: &Value, guarded: bool, faults: &mut Fa
         return;
     };
 
-    let at = |field: &str| path.iter().copied().chain(["spec", field]).collect::<Vec<_>>().join(".");
+    let at =
+        |field: &str| path.iter().copied().chain(["spec", field]).collect::<Vec<_>>().join(".");
     let spec = &template["spec"];
     annotations(template, &path.join("."), faults);
 
@@ -60,9 +61,17 @@ pub(super) fn judge(kind: &ApiKind, body: &Value, guarded: bool, faults: &mut Fa
 
 fn annotations(template: &Value, path: &str, faults: &mut Faults<'_>) {
     for field in ["labels", "annotations"] {
-        for name in template["metadata"][field].as_object().into_iter().flatten().map(|(name, _)| name) {
-            if name.starts_with(names::PREFIX) && name != names::SIMULATE && name != names::TAKE_OVER {
-                faults.add(format!("{path}.metadata.{field}"), Problem::AgentSets { found: name.clone() });
+        for name in
+            template["metadata"][field].as_object().into_iter().flatten().map(|(name, _)| name)
+        {
+            if name.starts_with(names::PREFIX)
+                && name != names::SIMULATE
+                && name != names::TAKE_OVER
+            {
+                faults.add(
+                    format!("{path}.metadata.{field}"),
+                    Problem::AgentSets { found: name.clone() },
+                );
             }
         }
     }
@@ -70,7 +79,13 @@ fn annotations(template: &Value, path: &str, faults: &mut Faults<'_>) {
 
 fn volumes(spec: &Value, at: &str, faults: &mut Faults<'_>) {
     for (number, volume) in spec["volumes"].as_array().into_iter().flatten().enumerate() {
-        for kind in volume.as_object().into_iter().flatten().map(|(field, _)| field).filter(|field| *field != "name") {
+        for kind in volume
+            .as_object()
+            .into_iter()
+            .flatten()
+            .map(|(field, _)| field)
+            .filter(|field| *field != "name")
+        {
             if !VOLUMES.contains(&kind.as_str()) {
                 faults.add(format!("{at}[{number}]"), not_allowed(kind, &VOLUMES.join(", ")));
             }
@@ -80,7 +95,10 @@ fn volumes(spec: &Value, at: &str, faults: &mut Faults<'_>) {
 
 fn security(context: &Value, at: &str, faults: &mut Faults<'_>) {
     if context["seccompProfile"]["type"] == "Unconfined" {
-        faults.add(format!("{at}.seccompProfile.type"), not_allowed("Unconfined", "RuntimeDefault, Localhost"));
+        faults.add(
+            format!("{at}.seccompProfile.type"),
+            not_allowed("Unconfined", "RuntimeDefault, Localhost"),
+        );
     }
     if context["runAsUser"] == 0 {
         faults.add(format!("{at}.runAsUser"), not_allowed("0 (root)", "1, 2, …"));
@@ -95,7 +113,10 @@ fn judge_container(container: &Value, at: &str, faults: &mut Faults<'_>) {
     security(context, &format!("{at}.securityContext"), faults);
     for field in ["privileged", "allowPrivilegeEscalation"] {
         if is_true(&context[field]) {
-            faults.add(format!("{at}.securityContext.{field}"), not_allowed(&context[field].to_string(), "false"));
+            faults.add(
+                format!("{at}.securityContext.{field}"),
+                not_allowed(&context[field].to_string(), "false"),
+            );
         }
     }
 
@@ -107,7 +128,10 @@ fn judge_container(container: &Value, at: &str, faults: &mut Faults<'_>) {
     }
     let mount = &context["procMount"];
     if !mount.is_null() && mount != "Default" {
-        faults.add(format!("{at}.securityContext.procMount"), not_allowed(&mount.to_string(), "Default"));
+        faults.add(
+            format!("{at}.securityContext.procMount"),
+            not_allowed(&mount.to_string(), "Default"),
+        );
     }
 
     for port in container["ports"].as_array().into_iter().flatten() {
@@ -117,8 +141,8 @@ fn judge_container(container: &Value, at: &str, faults: &mut Faults<'_>) {
     }
 }
 
-/// Checks the rules of fence level `guard`. The guard must be process 1 of each container, and nothing may restart or keep alive
-/// a program that the guard stops.
+/// Checks the rules of fence level `guard`. The guard must be process 1 of each container, and
+/// nothing may restart or keep alive a program that the guard stops.
 fn judge_guarded(spec: &Value, at: &dyn Fn(&str) -> String, faults: &mut Faults<'_>) {
     if is_true(&spec["shareProcessNamespace"]) {
         faults.add(at("shareProcessNamespace"), Problem::Unguarded);
@@ -155,8 +179,8 @@ fn not_allowed(found: &str, allowed: &str) -> Problem {
     Problem::NotAllowed { found: found.to_owned(), allowed: allowed.to_owned() }
 }
 
-/// Returns true unless a field is missing, null or `false`. Other values count as true, because a lenient parser might read them
-/// so.
+/// Returns true unless a field is missing, null or `false`. Other values count as true, because a
+/// lenient parser might read them so.
 fn is_true(value: &Value) -> bool {
     !matches!(value, Value::Null | Value::Bool(false))
 }

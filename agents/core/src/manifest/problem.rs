@@ -25,7 +25,9 @@ pub enum Problem {
         found: String,
         own: String,
     },
-    #[error("objects of this kind have no namespace, and the cluster's operator does not allow the kind")]
+    #[error(
+        "objects of this kind have no namespace, and the cluster's operator does not allow the kind"
+    )]
     ClusterKind,
     #[error("a sealed secret of the workload has the same name; rename one of them")]
     SealedName,
@@ -62,19 +64,27 @@ pub enum Problem {
     #[error("a pod may not share namespaces, ports or files with its node; remove it")]
     SharesNode,
     /// The field `nodeName`, or the deprecated field `serviceAccount`.
-    #[error("not allowed; the scheduler chooses the node, and serviceAccountName names the account")]
+    #[error(
+        "not allowed; the scheduler chooses the node, and serviceAccountName names the account"
+    )]
     Scheduler,
     #[error("{found} is not allowed; use {allowed}")]
     NotAllowed { found: String, allowed: String },
     /// A process that would run without the guard.
-    #[error("at fence level guard, the guard must be process 1 of each container; remove this field")]
+    #[error(
+        "at fence level guard, the guard must be process 1 of each container; remove this field"
+    )]
     Unguarded,
     /// A pod at the standby, where no guard would let its program start.
     #[error(
         "at fence level guard, pods run only at the active copy; remove the annotation, or use level data or agent"
     )]
     GuardedStandby,
-    #[error("the name {:?} and the path {} are reserved for the guard", names::GUARD, names::GUARD_FOLDER)]
+    #[error(
+        "the name {:?} and the path {} are reserved for the guard",
+        names::GUARD,
+        names::GUARD_FOLDER
+    )]
     Guards,
     #[error(
         "with rights to change quotas, namespaces or tokens, the workload could undo its own fencing; list only the \

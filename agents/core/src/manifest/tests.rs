@@ -107,9 +107,11 @@ fn rejects_foreign_namespaces_and_reserved_names() {
     assert_eq!(fields(judge(&foreign)), ["metadata.namespace"]);
     foreign["metadata"]["namespace"] = json!(["kube-system"]);
     assert_eq!(fields(judge(&foreign)), ["metadata.namespace"]);
-    let namespace = json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": "default" } });
+    let namespace =
+        json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": "default" } });
     assert_eq!(fields(judge(&namespace)), ["metadata.name"]);
-    let quota = json!({ "apiVersion": "v1", "kind": "ResourceQuota", "metadata": { "name": "verbund" } });
+    let quota =
+        json!({ "apiVersion": "v1", "kind": "ResourceQuota", "metadata": { "name": "verbund" } });
     assert_eq!(fields(judge(&quota)), ["metadata.name"]);
     let mut own = service();
     own["metadata"]["namespace"] = "wohngeld".into();
@@ -128,8 +130,7 @@ fn workload_cannot_use_a_system_namespace() {
 
 #[test]
 fn cluster_scoped_kinds_need_the_operators_permission() {
-    let role =
-        json!({ "apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole", "metadata": { "name": "x" } });
+    let role = json!({ "apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole", "metadata": { "name": "x" } });
     assert_eq!(fields(judge(&role)), ["kind"]);
     let mut fixture = ClusterFixture::new();
     fixture.listed.insert(samples::kind("rbac.authorization.k8s.io/v1/ClusterRole"));
@@ -147,9 +148,16 @@ fn rejects_roles_that_could_undo_fencing() {
     assert_eq!(fields(judge(&role(json!(["resourcequotas"]), json!(["patch"])))), ["rules[0]"]);
     assert_eq!(fields(judge(&role(json!(["*"]), json!(["*"])))), ["rules[0]"]);
 
-    // The API server reads `*/token` as the token of every resource, and `serviceaccounts` does not include its tokens.
-    for held in ["*/token", "*/status", "*/finalize", "resourcequotas/status", "serviceaccounts/token"] {
-        assert_eq!(fields(judge(&role(json!([held]), json!(["create", "update"])))), ["rules[0]"], "{held}");
+    // The API server reads `*/token` as the token of every resource, and `serviceaccounts` does not
+    // include its tokens.
+    for held in
+        ["*/token", "*/status", "*/finalize", "resourcequotas/status", "serviceaccounts/token"]
+    {
+        assert_eq!(
+            fields(judge(&role(json!([held]), json!(["create", "update"])))),
+            ["rules[0]"],
+            "{held}"
+        );
     }
     for free in ["*/scale", "serviceaccounts", "pods/status", "deployments/*"] {
         assert!(judge(&role(json!([free]), json!(["create", "update"]))).is_ok(), "{free}");
@@ -188,7 +196,11 @@ fn level_guard_rejects_ways_around_the_guard() {
     ];
     for (path, value) in cases {
         let body = pod_with(path, value.clone());
-        assert_eq!(fields(judge_as(samples::GUARDED, std::slice::from_ref(&body))).len(), 1, "{path} = {value}");
+        assert_eq!(
+            fields(judge_as(samples::GUARDED, std::slice::from_ref(&body))).len(),
+            1,
+            "{path} = {value}"
+        );
         // Control: without the guard, only settings that escape the namespace are rejected.
         assert_eq!(judge_as(samples::EXCLUSIVE, &[body]).is_ok(), path != "hostPID", "{path}");
     }
@@ -196,7 +208,8 @@ fn level_guard_rejects_ways_around_the_guard() {
 
 #[test]
 fn objects_of_unknown_kinds_wait_for_their_definition() {
-    let thing = json!({ "apiVersion": "example.org/v1", "kind": "Thing", "metadata": { "name": "x" } });
+    let thing =
+        json!({ "apiVersion": "example.org/v1", "kind": "Thing", "metadata": { "name": "x" } });
     assert!(matches!(judge(&thing), Err(Unfit::UnknownKinds(kinds)) if kinds.len() == 1));
     let definition = json!({ "apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
         "metadata": { "name": "things.example.org" },
@@ -210,12 +223,14 @@ fn objects_of_unknown_kinds_wait_for_their_definition() {
 
 #[test]
 fn type_errors_name_the_field() {
-    let config =
-        |data: Value| json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "c" }, "data": data });
+    let config = |data: Value| json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "c" }, "data": data });
     let mut noted = config(json!({ "PORT": 8080, "DEBUG": true, "NAME": "web", "EMPTY": null }));
     noted["metadata"]["annotations"] = json!({ "prometheus.io/port": 8080 });
 
-    assert_eq!(fields(judge(&noted)), ["data.DEBUG", "data.PORT", "metadata.annotations.prometheus.io/port"]);
+    assert_eq!(
+        fields(judge(&noted)),
+        ["data.DEBUG", "data.PORT", "metadata.annotations.prometheus.io/port"]
+    );
     let said = judge(&noted).unwrap_err().to_string();
     assert!(said.contains("v1/ConfigMap c: data.PORT: 8080 is not a string"), "{said}");
 
@@ -227,7 +242,11 @@ fn type_errors_name_the_field() {
     assert_eq!(fields(read(&copy, fixture.cluster())), ["metadata.labels.a"]);
 
     for (path, value, field) in [
-        ("containers.0.env", json!([{ "name": "A", "value": 1 }]), "spec.template.spec.containers[0].env[0].value"),
+        (
+            "containers.0.env",
+            json!([{ "name": "A", "value": 1 }]),
+            "spec.template.spec.containers[0].env[0].value",
+        ),
         ("containers.0.args", json!(["-p", 8080]), "spec.template.spec.containers[0].args[1]"),
         (
             "containers.0.ports",
@@ -240,23 +259,28 @@ fn type_errors_name_the_field() {
     }
 
     // A quantity may be a number, and a port may be a name.
-    let mut fits = pod_with("containers.0.resources", json!({ "limits": { "cpu": 1, "memory": 134_217_728 } }));
+    let mut fits = pod_with(
+        "containers.0.resources",
+        json!({ "limits": { "cpu": 1, "memory": 134_217_728 } }),
+    );
     let container = &mut fits["spec"]["template"]["spec"]["containers"][0];
-    container["env"] =
-        json!([{ "name": "K", "valueFrom": { "resourceFieldRef": { "resource": "limits.cpu", "divisor": 1 } } }]);
+    container["env"] = json!([{ "name": "K", "valueFrom": { "resourceFieldRef": { "resource": "limits.cpu", "divisor": 1 } } }]);
     container["readinessProbe"] = json!({ "httpGet": { "port": "http" } });
     judge(&fits).unwrap();
 }
 
 #[test]
 fn rejects_duplicate_list_items() {
-    let env = json!([{ "name": "STUFE", "value": "test" }, { "name": "STUFE", "value": "produktion" }]);
-    assert_eq!(fields(judge(&pod_with("containers.0.env", env))), ["spec.template.spec.containers[0].env"]);
+    let env =
+        json!([{ "name": "STUFE", "value": "test" }, { "name": "STUFE", "value": "produktion" }]);
+    assert_eq!(
+        fields(judge(&pod_with("containers.0.env", env))),
+        ["spec.template.spec.containers[0].env"]
+    );
     let twice = json!([{ "name": "a", "mountPath": "/a" }, { "name": "b", "mountPath": "/a" }]);
     assert_eq!(fields(judge(&pod_with("containers.0.volumeMounts", twice))).len(), 1);
     // One volume at two paths and one port with two protocols are allowed.
-    let mounts =
-        json!([{ "name": "a", "mountPath": "/a", "subPath": "a" }, { "name": "a", "mountPath": "/b", "subPath": "b" }]);
+    let mounts = json!([{ "name": "a", "mountPath": "/a", "subPath": "a" }, { "name": "a", "mountPath": "/b", "subPath": "b" }]);
     judge(&pod_with("containers.0.volumeMounts", mounts)).unwrap();
     let ports = |second: &str| json!([{ "containerPort": 53 }, { "containerPort": 53, "protocol": second }]);
     judge(&pod_with("containers.0.ports", ports("UDP"))).unwrap();
@@ -271,7 +295,9 @@ fn string_data_becomes_data() {
     assert_eq!(body["data"], json!({ "ca.crt": "QUJDREVG", "password": "Z2VoZWlt" }));
     assert!(body["stringData"].is_null());
     // Errors contain no values.
-    for (field, value) in [("data", json!("kein base64")), ("stringData", json!(4711)), ("type", json!(4711))] {
+    for (field, value) in
+        [("data", json!("kein base64")), ("stringData", json!(4711)), ("type", json!(4711))]
+    {
         let mut wrong = secret.clone();
         if field == "type" {
             wrong[field] = value
@@ -287,13 +313,15 @@ fn string_data_becomes_data() {
 fn typed_lists_are_split_into_their_items() {
     let list = json!({ "apiVersion": "v1", "kind": "ConfigMapList", "items": [
         { "metadata": { "name": "eins" } }, { "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "zwei" } }] });
-    let names: Vec<String> = judge(&list).unwrap().into_iter().map(|manifest| manifest.key.to_string()).collect();
+    let names: Vec<String> =
+        judge(&list).unwrap().into_iter().map(|manifest| manifest.key.to_string()).collect();
     assert_eq!(names, ["v1/ConfigMap wohngeld/eins", "v1/ConfigMap wohngeld/zwei"]);
 }
 
 #[test]
 fn accepts_deeply_nested_definitions() {
-    let schema = (0..20).fold(json!({ "type": "string" }), |inner, _| json!({ "properties": { "a": inner } }));
+    let schema = (0..20)
+        .fold(json!({ "type": "string" }), |inner, _| json!({ "properties": { "a": inner } }));
     let definition = json!({ "apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
         "metadata": { "name": "things.example.org" },
         "spec": { "group": "example.org", "scope": "Namespaced", "names": { "kind": "Thing" },
@@ -330,15 +358,17 @@ fn config_with(depth: usize) -> Value {
 
 #[test]
 fn checks_without_a_cluster_find_general_errors() {
-    let (name, secrets) = ("wohngeld".parse().unwrap(), std::iter::once("db".parse().unwrap()).collect());
-    let rules = Rules { workload: &name, mode: &samples::GUARDED, secrets: &secrets, cluster: None };
+    let (name, secrets) =
+        ("wohngeld".parse().unwrap(), std::iter::once("db".parse().unwrap()).collect());
+    let rules =
+        Rules { workload: &name, mode: &samples::GUARDED, secrets: &secrets, cluster: None };
     let judged = |bodies: &[Value]| {
         let all = bodies.iter().map(|body| ("manifests[0]".to_owned(), body.clone())).collect();
         super::judge(all, &rules)
     };
-    let thing = json!({ "apiVersion": "example.org/v1", "kind": "Thing", "metadata": { "name": "x" } });
-    let role =
-        json!({ "apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole", "metadata": { "name": "x" } });
+    let thing =
+        json!({ "apiVersion": "example.org/v1", "kind": "Thing", "metadata": { "name": "x" } });
+    let role = json!({ "apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole", "metadata": { "name": "x" } });
     assert_eq!(judged(&[thing, role, service()]).unwrap().len(), 3);
     assert_eq!(fields(judged(&[service(), service()])), ["metadata.name"]);
     assert_eq!(
@@ -362,10 +392,13 @@ fn command_placeholders_are_removed_again() {
     silent["spec"]["template"]["spec"]["containers"][0].as_object_mut().unwrap().remove("command");
     silent["metadata"]["name"] = "silent".into();
     let config_map = samples::config_map();
-    let mut list = json!({ "apiVersion": "v1", "kind": "List", "items": [silent, spoken, config_map] });
+    let mut list =
+        json!({ "apiVersion": "v1", "kind": "List", "items": [silent, spoken, config_map] });
     let before = list.clone();
     pods::mark(&mut list);
-    let command = |number: usize| &list["items"][number]["spec"]["template"]["spec"]["containers"][0]["command"];
+    let command = |number: usize| {
+        &list["items"][number]["spec"]["template"]["spec"]["containers"][0]["command"]
+    };
     assert_eq!((command(0), command(1)), (&json!([names::IMAGE_COMMAND]), &json!(["/web"])));
     assert_eq!(list["items"][2], config_map);
     for mode in [samples::GUARDED, samples::EXCLUSIVE] {
@@ -385,7 +418,9 @@ fn role_of_an_object_must_be_known_and_possible() {
     judged(samples::PARALLEL, "both").unwrap();
     judged(samples::GUARDED, "active").unwrap();
     judged(samples::EXCLUSIVE, "standby").unwrap();
-    for (mode, role) in [(samples::PARALLEL, "Both"), (samples::GUARDED, "standby"), (samples::GUARDED, "both")] {
+    for (mode, role) in
+        [(samples::PARALLEL, "Both"), (samples::GUARDED, "standby"), (samples::GUARDED, "both")]
+    {
         assert_eq!(fields(judged(mode, role)), ["metadata.annotations.verbund.de/role"], "{role}");
     }
 }
@@ -397,6 +432,9 @@ fn claims_and_protected_objects_cannot_have_role_standby() {
     let mut protected = deployment();
     protected["metadata"]["annotations"] = json!({ names::ROLE: "standby", names::PRUNE: "false" });
     for body in [claim, protected] {
-        assert_eq!(fields(judge_as(samples::EXCLUSIVE, &[body])), ["metadata.annotations.verbund.de/role"]);
+        assert_eq!(
+            fields(judge_as(samples::EXCLUSIVE, &[body])),
+            ["metadata.annotations.verbund.de/role"]
+        );
     }
 }

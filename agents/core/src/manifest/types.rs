@@ -1,5 +1,5 @@
-//! Checks that each field has the type that Kubernetes expects. The API server rejects other types, and the agent must not read a
-//! field differently than the API server.
+//! Checks that each field has the type that Kubernetes expects. The API server rejects other types,
+//! and the agent must not read a field differently than the API server.
 
 use k8s_openapi::api::{apps, autoscaling, batch, core, networking, policy, rbac};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
@@ -12,8 +12,17 @@ use verbund_model::resource::ApiKind;
 use super::{Faults, Problem};
 
 /// Objects whose members are quantities.
-const OF_QUANTITIES: [&str; 9] =
-    ["limits", "requests", "hard", "capacity", "default", "defaultRequest", "min", "max", "maxLimitRequestRatio"];
+const OF_QUANTITIES: [&str; 9] = [
+    "limits",
+    "requests",
+    "hard",
+    "capacity",
+    "default",
+    "defaultRequest",
+    "min",
+    "max",
+    "maxLimitRequestRatio",
+];
 /// Fields that are quantities themselves.
 const QUANTITIES: [&str; 3] = ["divisor", "sizeLimit", "averageValue"];
 
@@ -27,8 +36,8 @@ struct Any {
 /// Returns the first field of a wrong type, and the expected type.
 type Decode = fn(&Value) -> Option<(Path, String)>;
 
-/// Returns the decoder for a kind. For kinds that create pods, there is one for every version, so that every pod template is
-/// checked.
+/// Returns the decoder for a kind. For kinds that create pods, there is one for every version, so
+/// that every pod template is checked.
 fn decoder(kind: &ApiKind) -> Decode {
     match (kind.group.as_str(), kind.version.as_str(), kind.kind.as_str()) {
         ("", "v1", "ConfigMap") => decode::<core::v1::ConfigMap>,
@@ -44,7 +53,9 @@ fn decoder(kind: &ApiKind) -> Decode {
         ("apps", _, "ReplicaSet") => decode::<apps::v1::ReplicaSet>,
         ("batch", _, "Job") => decode::<batch::v1::Job>,
         ("batch", _, "CronJob") => decode::<batch::v1::CronJob>,
-        ("autoscaling", "v2", "HorizontalPodAutoscaler") => decode::<autoscaling::v2::HorizontalPodAutoscaler>,
+        ("autoscaling", "v2", "HorizontalPodAutoscaler") => {
+            decode::<autoscaling::v2::HorizontalPodAutoscaler>
+        }
         ("networking.k8s.io", "v1", "Ingress") => decode::<networking::v1::Ingress>,
         ("networking.k8s.io", "v1", "NetworkPolicy") => decode::<networking::v1::NetworkPolicy>,
         ("policy", "v1", "PodDisruptionBudget") => decode::<policy::v1::PodDisruptionBudget>,
@@ -57,20 +68,26 @@ fn decoder(kind: &ApiKind) -> Decode {
 fn decode<T: DeserializeOwned>(body: &Value) -> Option<(Path, String)> {
     let error = serde_path_to_error::deserialize::<_, T>(body).err()?;
     let said = error.inner().to_string();
-    let wanted = said.rsplit_once(", expected ").map_or(said.as_str(), |(_, wanted)| wanted).to_owned();
+    let wanted =
+        said.rsplit_once(", expected ").map_or(said.as_str(), |(_, wanted)| wanted).to_owned();
     Some((error.path().clone(), wanted))
 }
 
-/// Checks an object. Returns true if all fields have the right type. If `hidden`, errors contain no values.
+/// Checks an object. Returns true if all fields have the right type. If `hidden`, errors contain no
+/// values.
 pub(super) fn judge(kind: &ApiKind, body: &Value, hidden: bool, faults: &mut Faults<'_>) -> bool {
     let (decode, mut body, mut fits) = (decoder(kind), without_nulls(body.clone()), true);
 
     while let Some((path, wanted)) = decode(&body) {
         let place = at(&mut body, &path);
-        let text = place.filter(|value| wanted == "a string" && (value.is_number() || value.is_boolean()));
+        let text =
+            place.filter(|value| wanted == "a string" && (value.is_number() || value.is_boolean()));
         let Some(text) = text else {
             // A message without an expected type may quote the value.
-            faults.add(path.to_string(), Problem::Type { wanted: if hidden { "base64".to_owned() } else { wanted } });
+            faults.add(
+                path.to_string(),
+                Problem::Type { wanted: if hidden { "base64".to_owned() } else { wanted } },
+            );
             return false;
         };
 
@@ -79,7 +96,10 @@ pub(super) fn judge(kind: &ApiKind, body: &Value, hidden: bool, faults: &mut Fau
         *text = Value::String(found.clone());
         if !is_quantity(&path) {
             fits = false;
-            faults.add(path.to_string(), Problem::NoText { found: if hidden { "…".to_owned() } else { found } });
+            faults.add(
+                path.to_string(),
+                Problem::NoText { found: if hidden { "…".to_owned() } else { found } },
+            );
             if faults.is_full() {
                 break;
             }
@@ -112,11 +132,15 @@ fn at<'a>(body: &'a mut Value, path: &Path) -> Option<&'a mut Value> {
 
 /// Returns true if a field is a quantity, which may also be written as a number.
 fn is_quantity(path: &Path) -> bool {
-    let keys = path.iter().map(|segment| if let Segment::Map { key } = segment { key.as_str() } else { "" });
+    let keys = path
+        .iter()
+        .map(|segment| if let Segment::Map { key } = segment { key.as_str() } else { "" });
     let keys: Vec<&str> = keys.collect();
     match keys[..] {
         [.., of, last] => {
-            OF_QUANTITIES.contains(&of) || QUANTITIES.contains(&last) || (of, last) == ("target", "value")
+            OF_QUANTITIES.contains(&of)
+                || QUANTITIES.contains(&last)
+                || (of, last) == ("target", "value")
         }
         _ => false,
     }

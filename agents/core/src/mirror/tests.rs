@@ -30,7 +30,11 @@ fn needs(copy: &DesiredCopy, observed: &ObservedCopy) -> MirrorNeeds {
     MirrorNeeds::of(copy, observed, fixture.cluster(), true)
 }
 
-fn answered(copy: &DesiredCopy, observed: &ObservedCopy, answer: Option<Result<&str, &str>>) -> Mirror {
+fn answered(
+    copy: &DesiredCopy,
+    observed: &ObservedCopy,
+    answer: Option<Result<&str, &str>>,
+) -> Mirror {
     let needs = needs(copy, observed);
     let answer = answer.map(|answer| answer.map(str::to_owned).map_err(str::to_owned));
     let questions = needs.questions().into_iter();
@@ -72,13 +76,17 @@ fn pods_start_with_the_copied_image_and_keep_it() {
 fn image_that_cannot_be_copied_comes_from_its_own_registry() {
     let active = copy(PARALLEL, DesiredRole::Active, 1, &[deployment()]);
     let failed = answered(&active, &observed("", false), Some(Err("no answer")));
-    assert_eq!((image(&active, &failed).unwrap().as_str(), failed.to_keep().as_str()), ("web:1", ""));
+    assert_eq!(
+        (image(&active, &failed).unwrap().as_str(), failed.to_keep().as_str()),
+        ("web:1", "")
+    );
 }
 
 #[test]
 fn standby_reports_images_that_its_registry_lacks() {
     let standby = copy(GUARDED, DesiredRole::Standby, 0, &[deployment()]);
-    let lacking = |stored: &str, answer| answered(&standby, &observed(stored, true), answer).lacking();
+    let lacking =
+        |stored: &str, answer| answered(&standby, &observed(stored, true), answer).lacking();
     assert!(lacking("", None).unwrap().contains("web:1"));
     assert!(lacking("", Some(Err("no answer"))).unwrap().contains("no answer"));
     assert_eq!(lacking("", Some(Ok(SITE))), None);
@@ -86,7 +94,10 @@ fn standby_reports_images_that_its_registry_lacks() {
     // The registry may lose an image, so a standby asks for exactly the stored one again.
     let stored = answered(&standby, &observed("", true), Some(Ok(SITE))).to_keep();
     let questions = needs(&standby, &observed(&stored, true)).questions();
-    assert_eq!(questions.first().map(|question| question.image.as_str()), Some("web:1@sha256:4b82"));
+    assert_eq!(
+        questions.first().map(|question| question.image.as_str()),
+        Some("web:1@sha256:4b82")
+    );
     assert_eq!(lacking(&stored, None), None);
     assert!(lacking(&stored, Some(Err("deleted"))).unwrap().contains("deleted"));
 }
@@ -95,13 +106,16 @@ fn standby_reports_images_that_its_registry_lacks() {
 fn finds_images_of_pods_volumes_and_custom_resources() {
     let images = |body: &Value| -> Vec<String> {
         let copy = copy(PARALLEL, DesiredRole::Active, 1, std::slice::from_ref(body));
-        needs(&copy, &observed("", false)).questions().into_iter().map(|question| question.image).collect()
+        needs(&copy, &observed("", false))
+            .questions()
+            .into_iter()
+            .map(|question| question.image)
+            .collect()
     };
 
     let mut pods = deployment();
     let spec = &mut pods["spec"]["template"]["spec"];
-    spec["initContainers"] =
-        json!([{ "name": "a", "image": "first:1" }, { "name": "b", "image": "local:1", "imagePullPolicy": "Never" }]);
+    spec["initContainers"] = json!([{ "name": "a", "image": "first:1" }, { "name": "b", "image": "local:1", "imagePullPolicy": "Never" }]);
     spec["volumes"] = json!([{ "name": "v", "image": { "reference": "model:1" } }, { "name": "w", "emptyDir": {} }]);
     assert_eq!(images(&pods), ["first:1", "model:1", "web:1"]);
 
@@ -111,7 +125,6 @@ fn finds_images_of_pods_volumes_and_custom_resources() {
     } });
     assert_eq!(images(&database), ["ghcr.example/postgresql:17.2"]);
 
-    let settings =
-        json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "c" }, "spec": { "image": "a:1" } });
+    let settings = json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "c" }, "spec": { "image": "a:1" } });
     assert!(images(&settings).is_empty());
 }

@@ -22,14 +22,16 @@ fn is_archiver(plugin: &Value) -> bool {
 }
 
 impl Database<'_> {
-    /// Returns the digits of the time at which the `Cluster` was created. No earlier copy in this cluster has the same.
+    /// Returns the digits of the time at which the `Cluster` was created. No earlier copy in this
+    /// cluster has the same.
     fn created(&self) -> Option<String> {
         let time = self.live.as_ref()?["metadata"]["creationTimestamp"].as_str()?;
         Some(time.chars().filter(char::is_ascii_digit).collect())
     }
 
-    /// Adds the cluster and the time of a copy to the name of its archive. Barman demands an empty archive from a new copy, and
-    /// two databases with different histories would overwrite each other's WAL.
+    /// Adds the cluster and the time of a copy to the name of its archive. Barman demands an empty
+    /// archive from a new copy, and two databases with different histories would overwrite each
+    /// other's WAL.
     pub(super) fn add_own_archive(&self, body: &mut Value) {
         if !self.is_copy() {
             return;
@@ -46,31 +48,38 @@ impl Database<'_> {
         if let Some(store) = body.pointer_mut("/spec/backup/barmanObjectStore") {
             rename(store);
         }
-        let plugins = body.pointer_mut("/spec/plugins").and_then(Value::as_array_mut).into_iter().flatten();
+        let plugins =
+            body.pointer_mut("/spec/plugins").and_then(Value::as_array_mut).into_iter().flatten();
         for plugin in plugins.filter(|plugin| is_archiver(plugin)) {
             rename(&mut plugin["parameters"]);
         }
     }
 
-    /// Returns a manifest as this database needs it, or `None` for a `ScheduledBackup` whose first backup would fail now.
+    /// Returns a manifest as this database needs it, or `None` for a `ScheduledBackup` whose first
+    /// backup would fail now.
     pub(crate) fn fit_schedule(&self, manifest: Manifest) -> Option<Manifest> {
         let manifest = self.with_own_schedule(manifest)?;
 
-        // A running database gets a new plugin only with its next pod, and the operator does not repeat a failed backup.
-        let needs_plugin = self.data().is_own_schedule(&manifest.body) && manifest.body["spec"]["method"] == "plugin";
-        let is_early = needs_plugin && !self.seen.has_sidecar && !self.schedules.contains(&manifest.key.name);
+        // A running database gets a new plugin only with its next pod, and the operator does not
+        // repeat a failed backup.
+        let needs_plugin = self.data().is_own_schedule(&manifest.body)
+            && manifest.body["spec"]["method"] == "plugin";
+        let is_early =
+            needs_plugin && !self.seen.has_sidecar && !self.schedules.contains(&manifest.key.name);
         (!is_early).then_some(manifest)
     }
 
-    /// Gives a copy its own `ScheduledBackup`, which starts with a backup, because WAL alone restores nothing. Returns other
-    /// manifests unchanged, and `None` for a schedule whose copy does not exist yet.
+    /// Gives a copy its own `ScheduledBackup`, which starts with a backup, because WAL alone
+    /// restores nothing. Returns other manifests unchanged, and `None` for a schedule whose copy
+    /// does not exist yet.
     fn with_own_schedule(&self, mut manifest: Manifest) -> Option<Manifest> {
         if !self.is_copy() || !self.data().is_own_schedule(&manifest.body) {
             return Some(manifest);
         }
 
         let suffix = format!("-{}", self.created()?);
-        let start: String = manifest.key.name.chars().take(MAX_NAME.saturating_sub(suffix.len())).collect();
+        let start: String =
+            manifest.key.name.chars().take(MAX_NAME.saturating_sub(suffix.len())).collect();
         manifest.key.name = start.trim_end_matches('.').to_owned() + &suffix;
 
         set(&mut manifest.body, &["metadata", "name"], manifest.key.name.as_str());

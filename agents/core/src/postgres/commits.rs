@@ -1,4 +1,5 @@
-//! Decides which instances a commit waits for, and which ones CloudNativePG may promote (data.md 1, 2, 4 and 7).
+//! Decides which instances a commit waits for, and which ones CloudNativePG may promote (data.md 1,
+//! 2, 4 and 7).
 
 use std::collections::BTreeSet;
 
@@ -19,7 +20,8 @@ pub fn is_replicated(object: &Value) -> bool {
     object["spec"]["replica"]["self"].as_str().is_some_and(|name| name.starts_with(SITE_PREFIX))
 }
 
-/// Returns true if a `Cluster` is the primary of a workload's database, and its commits do not wait for another site.
+/// Returns true if a `Cluster` is the primary of a workload's database, and its commits do not wait
+/// for another site.
 pub(super) fn acknowledges_alone(cluster: &Value) -> bool {
     let replica = &cluster["spec"]["replica"];
     is_replicated(cluster) && replica["self"] == replica["primary"] && !waits_for_standby(cluster)
@@ -36,7 +38,8 @@ impl Database<'_> {
         let has_several = body["spec"]["instances"].as_u64().is_some_and(|instances| instances > 1);
 
         if !self.is_primary() {
-            // Only one instance receives the primary's rows directly. The others may lack the last ones.
+            // Only one instance receives the primary's rows directly. The others may lack the last
+            // ones.
             if has_several && log.follower() == Some(self.here) {
                 set(body, &["spec", "failoverDelay"], NEVER);
             }
@@ -61,37 +64,53 @@ impl Database<'_> {
         }
     }
 
-    /// Returns true if commits should wait for a second instance at this site. That changes only while the primary is ready,
-    /// because after its failure the setting says which instances have every row.
+    /// Returns true if commits should wait for a second instance at this site. That changes only
+    /// while the primary is ready, because after its failure the setting says which instances have
+    /// every row.
     fn waits_for_local_replica(&self) -> bool {
         let Some(live) = &self.live else { return false };
         let waits = live["spec"]["postgresql"]["synchronous"]["maxStandbyNamesFromCluster"] == 1;
 
         let (status, primary) = (&live["status"], &live["status"]["currentPrimary"]);
         let ready = status["instancesStatus"]["healthy"].as_array().map_or(&[][..], Vec::as_slice);
-        if !ready.contains(primary) || status["targetPrimary"] != *primary || self.hands_over_to().is_some() {
+        if !ready.contains(primary)
+            || status["targetPrimary"] != *primary
+            || self.hands_over_to().is_some()
+        {
             return waits;
         }
 
-        // CloudNativePG names any ready instance, also one that is far behind. So all of them must stream.
-        let (others, sample) = (ready.len() as u64 - 1, self.seen.sample.filter(|sample| sample.writable));
+        // CloudNativePG names any ready instance, also one that is far behind. So all of them must
+        // stream.
+        let (others, sample) =
+            (ready.len() as u64 - 1, self.seen.sample.filter(|sample| sample.writable));
         others > 0 && sample.map_or(waits, |sample| sample.local_replicas >= others)
     }
 
-    /// Returns the other instances if the primary within this site has no pod, and none of them may replace it. While the
-    /// operator has such a candidate, it only waits for the end of `failoverDelay`.
+    /// Returns the other instances if the primary within this site has no pod, and none of them may
+    /// replace it. While the operator has such a candidate, it only waits for the end of
+    /// `failoverDelay`.
     pub(crate) fn blocking_instances(&self, pods: &[ObservedPod]) -> BTreeSet<String> {
-        let Some(live) = self.live.as_ref().filter(|live| live["spec"]["failoverDelay"] == NEVER) else {
+        let Some(live) = self.live.as_ref().filter(|live| live["spec"]["failoverDelay"] == NEVER)
+        else {
             return BTreeSet::new();
         };
         let (status, primary) = (&live["status"], &live["status"]["currentPrimary"]);
         let running = || pods.iter().filter(|pod| pod.confirmed && !pod.ended);
-        if !primary.is_string() || status["targetPrimary"] != *primary || running().any(|pod| *primary == *pod.name) {
+        if !primary.is_string()
+            || status["targetPrimary"] != *primary
+            || running().any(|pod| *primary == *pod.name)
+        {
             return BTreeSet::new();
         }
 
-        let is_instance = |name: &str| status["instanceNames"].as_array().is_some_and(|all| all.contains(&name.into()));
-        running().filter(|pod| is_instance(&pod.name) && !pod.terminating).map(|pod| pod.name.clone()).collect()
+        let is_instance = |name: &str| {
+            status["instanceNames"].as_array().is_some_and(|all| all.contains(&name.into()))
+        };
+        running()
+            .filter(|pod| is_instance(&pod.name) && !pod.terminating)
+            .map(|pod| pod.name.clone())
+            .collect()
     }
 }
 

@@ -2,7 +2,8 @@
 
 use serde_json::{Value, json};
 
-/// Returns the field at a path, and creates it if necessary. Values on the way that are not objects are replaced.
+/// Returns the field at a path, and creates it if necessary. Values on the way that are not objects
+/// are replaced.
 pub(super) fn field<'a>(body: &'a mut Value, path: &[&str]) -> &'a mut Value {
     path.iter().fold(body, |value, name| {
         if !value.is_object() {

@@ -1,4 +1,5 @@
-//! Decides when a database gets another image. That restarts PostgreSQL, and a major upgrade ends the replication.
+//! Decides when a database gets another image. That restarts PostgreSQL, and a major upgrade ends
+//! the replication.
 
 use serde_json::Value;
 use verbund_model::resource::ReplicaState;
@@ -32,8 +33,8 @@ fn major(cluster: &Value) -> Option<u32> {
 }
 
 impl Database<'_> {
-    /// Puts the image of the existing `Cluster` into `body`, unless it may change now. Then `manifest` gets the name under which
-    /// its owner wrote that image, and the result is true.
+    /// Puts the image of the existing `Cluster` into `body`, unless it may change now. Then
+    /// `manifest` gets the name under which its owner wrote that image, and the result is true.
     pub(super) fn keep_image(&self, body: &mut Value, manifest: &mut Value) -> bool {
         let Some(live) = self.live.as_deref() else { return false };
         let accepted = self.accepted_manifest();
@@ -48,7 +49,8 @@ impl Database<'_> {
     }
 
     fn must_keep_image(&self, live: &Value, written: &Value, body: &Value) -> bool {
-        let has_run = live["status"]["currentPrimary"].as_str().is_some_and(|name| !name.is_empty());
+        let has_run =
+            live["status"]["currentPrimary"].as_str().is_some_and(|name| !name.is_empty());
         if !has_run {
             return false;
         }
@@ -61,9 +63,11 @@ impl Database<'_> {
         wanted.is_string() && *wanted == written["spec"]["imageName"]
     }
 
-    /// Only a primary without a standby is upgraded. `pg_upgrade` refuses a replica, so the standby is copied again afterwards.
+    /// Only a primary without a standby is upgraded. `pg_upgrade` refuses a replica, so the standby
+    /// is copied again afterwards.
     fn may_upgrade(&self, live: &Value) -> bool {
-        let is_alone = self.replication().is_none_or(|log| log.serving && log.state == ReplicaState::Detached);
+        let is_alone =
+            self.replication().is_none_or(|log| log.serving && log.state == ReplicaState::Detached);
         self.is_primary() && is_alone && !waits_for_standby(live)
     }
 }

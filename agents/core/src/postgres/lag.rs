@@ -20,12 +20,14 @@ pub(super) struct LagMeter {
 }
 
 impl LagMeter {
-    /// Takes the stream of a sample, if there is one. Returns `None` during the first seconds in which the standby falls behind.
+    /// Takes the stream of a sample, if there is one. Returns `None` during the first seconds in
+    /// which the standby falls behind.
     pub(super) fn see(&mut self, stream: Option<Stream>, now: u64) -> Option<Lag> {
         let previous = std::mem::replace(&mut self.previous, stream);
 
         if let Some(stream) = stream {
-            // A keepalive names only the end of what was sent. So a time counts once a later message is reached, too.
+            // A keepalive names only the end of what was sent. So a time counts once a later
+            // message is reached, too.
             if let Some(previous) = previous {
                 self.advance(Stream { sent: previous.sent, ..stream });
             }
@@ -41,9 +43,12 @@ impl LagMeter {
 
     fn advance(&mut self, stream: Stream) {
         let messages = [Some(stream), self.awaited].into_iter().flatten();
-        let reached = messages.filter(|message| stream.received >= message.primary_end).map(|message| message.sent);
+        let reached = messages
+            .filter(|message| stream.received >= message.primary_end)
+            .map(|message| message.sent);
 
         self.complete_until = self.complete_until.max(reached.max());
-        self.awaited = self.awaited.filter(|message| stream.received < message.primary_end).or(Some(stream));
+        self.awaited =
+            self.awaited.filter(|message| stream.received < message.primary_end).or(Some(stream));
     }
 }

@@ -13,10 +13,11 @@ use crate::object::{Object, ObjectKey, Origin, owner};
 use crate::settings::Settings;
 use crate::{names, role};
 
-/// The entry of `externalClusters` for the first copy. It has no `application_name`, because PostgreSQL would count a running
-/// `pg_basebackup` as the standby.
+/// The entry of `externalClusters` for the first copy. It has no `application_name`, because
+/// PostgreSQL would count a running `pg_basebackup` as the standby.
 const FIRST_COPY: &str = "verbund-first-copy";
-/// The port at which the operator controls an instance. Before CloudNativePG 1.30, it has no authentication.
+/// The port at which the operator controls an instance. Before CloudNativePG 1.30, it has no
+/// authentication.
 const CONTROL_PORT: u16 = 8000;
 const METRICS_PORT: u16 = 9187;
 /// The usual ports of API servers. Instances read their `Cluster` there.
@@ -26,7 +27,12 @@ pub(super) const SITE_PREFIX: &str = "verbund-site-";
 
 /// Returns the key of a database's `Cluster`.
 pub(crate) fn key(copy: &DesiredCopy, data: &Data) -> ObjectKey {
-    ObjectKey::new(&format!("{}/v1", Data::GROUP), "Cluster", Some(copy.workload.as_str()), &data.postgres)
+    ObjectKey::new(
+        &format!("{}/v1", Data::GROUP),
+        "Cluster",
+        Some(copy.workload.as_str()),
+        &data.postgres,
+    )
 }
 
 /// Returns the name of a cluster in `externalClusters` and as a standby.
@@ -40,13 +46,15 @@ pub(crate) fn companions(copy: &DesiredCopy, settings: &Settings) -> Vec<Object>
     let (workload, name) = (copy.workload.as_str(), service_name(&wanted.data));
     let object = |api: &str, kind: &str, mut body: Value| {
         (body["apiVersion"], body["kind"]) = (api.into(), kind.into());
-        body["metadata"] = json!({ "name": name, "namespace": workload, "labels": owner(workload) });
+        body["metadata"] =
+            json!({ "name": name, "namespace": workload, "labels": owner(workload) });
         Object::seal(ObjectKey::new(api, kind, Some(workload), &name), Origin::Manifest, body)
     };
     let copies = wanted.replication.iter().flat_map(|log| log.copies.values());
     let others = copies.filter_map(|copy| Some(copy.address.as_ref()?.port));
     let tcp = |port: u16| json!({ "protocol": "TCP", "port": port });
-    let egress: Vec<Value> = [PORT, CONTROL_PORT].into_iter().chain(API_PORTS).chain(others).map(tcp).collect();
+    let egress: Vec<Value> =
+        [PORT, CONTROL_PORT].into_iter().chain(API_PORTS).chain(others).map(tcp).collect();
 
     let instances = json!({ "matchLabels": { "cnpg.io/cluster": wanted.data.postgres } });
     // A workload could give its own pods the operator's label.
@@ -56,7 +64,8 @@ pub(crate) fn companions(copy: &DesiredCopy, settings: &Settings) -> Vec<Object>
     });
     let mut clients = json!({ "ports": [tcp(PORT)] });
     if !settings.database_sources.is_empty() {
-        let networks = settings.database_sources.iter().map(|cidr| json!({ "ipBlock": { "cidr": cidr } }));
+        let networks =
+            settings.database_sources.iter().map(|cidr| json!({ "ipBlock": { "cidr": cidr } }));
         clients["from"] = networks.chain([json!({ "podSelector": {} })]).collect();
     }
 
@@ -77,8 +86,8 @@ pub(crate) fn companions(copy: &DesiredCopy, settings: &Settings) -> Vec<Object>
 }
 
 impl Database<'_> {
-    /// Adds the fields for replication between sites to the body of the `Cluster`. Returns true if its image is now that of the
-    /// existing one, which must not be changed.
+    /// Adds the fields for replication between sites to the body of the `Cluster`. Returns true if
+    /// its image is now that of the existing one, which must not be changed.
     pub(crate) fn complete(&self, body: &mut Value) -> bool {
         let keeps_image = self.record_manifest(body);
 
@@ -87,9 +96,14 @@ impl Database<'_> {
         set(body, &["spec", "certificates", "serverCASecret"], authority.clone());
         set(body, &["spec", "certificates", "clientCASecret"], authority);
         set(body, &["spec", "inheritedMetadata", "labels", names::ROLE], role::BOTH);
-        // Each site has its own passwords. The annotation changes the Secrets, so that a new primary sets its passwords again.
+        // Each site has its own passwords. The annotation changes the Secrets, so that a new
+        // primary sets its passwords again.
         let activation = log.map_or(self.copy.epoch, |log| log.epoch);
-        set(body, &["spec", "inheritedMetadata", "annotations", names::ACTIVATION], activation.to_string());
+        set(
+            body,
+            &["spec", "inheritedMetadata", "annotations", names::ACTIVATION],
+            activation.to_string(),
+        );
         if let Some(log) = log {
             set(body, &["metadata", "annotations", names::LINEAGE], log.lineage.to_string());
         }
@@ -103,7 +117,8 @@ impl Database<'_> {
         keeps_image
     }
 
-    /// Stores the manifest in an annotation of its own body. Returns true if the body has got the existing image.
+    /// Stores the manifest in an annotation of its own body. Returns true if the body has got the
+    /// existing image.
     fn record_manifest(&self, body: &mut Value) -> bool {
         let mut manifest = body.clone();
         let keeps_image = self.keep_image(body, &mut manifest);
@@ -119,12 +134,15 @@ impl Database<'_> {
         serde_json::from_str(text).ok().filter(is_this)
     }
 
-    /// Adds the Service through which other sites reach the primary, unless the manifest defines it.
+    /// Adds the Service through which other sites reach the primary, unless the manifest defines
+    /// it.
     fn add_service(&self, body: &mut Value) {
-        let (name, path) = (service_name(self.data()), &["spec", "managed", "services", "additional"]);
+        let (name, path) =
+            (service_name(self.data()), &["spec", "managed", "services", "additional"]);
         let mut services = field(body, path).as_array().into_iter().flatten();
         if !services.any(|service| service["serviceTemplate"]["metadata"]["name"] == *name) {
-            let template = json!({ "metadata": { "name": name }, "spec": { "type": "LoadBalancer" } });
+            let template =
+                json!({ "metadata": { "name": name }, "spec": { "type": "LoadBalancer" } });
             push(body, path, json!({ "selectorType": "rw", "serviceTemplate": template }));
         }
     }
@@ -134,8 +152,7 @@ impl Database<'_> {
         let primary = self.hands_over_to().or(log.map(|log| &log.primary)).unwrap_or(self.here);
         let standby = log.and_then(|log| log.standby.as_ref());
         let source = if primary == self.here { standby.unwrap_or(self.here) } else { primary };
-        let mut replica =
-            json!({ "self": site_name(self.here), "primary": site_name(primary), "source": site_name(source) });
+        let mut replica = json!({ "self": site_name(self.here), "primary": site_name(primary), "source": site_name(source) });
         if let Some(token) = self.promotion_token() {
             replica["promotionToken"] = token.into();
         }
@@ -152,11 +169,13 @@ impl Database<'_> {
     fn external(&self, name: &str, cluster: &ClusterName) -> Value {
         let address = self.replication().and_then(|log| log.address(cluster));
         // Without an address, connections must fail.
-        let (host, port) = address.map_or(("unknown.invalid", PORT), |address| (&address.host, address.port));
+        let (host, port) =
+            address.map_or(("unknown.invalid", PORT), |address| (&address.host, address.port));
         let certificate = format!("{}-replication", self.data().postgres);
         json!({
             "name": name,
-            // The CA belongs to this database alone, so the name in the certificate does not matter.
+            // The CA belongs to this database alone, so the name in the certificate does not
+            // matter.
             "connectionParameters": {
                 "host": host, "port": port.to_string(), "user": "streaming_replica", "dbname": "postgres",
                 "sslmode": "verify-ca", "connect_timeout": "5",
@@ -167,10 +186,12 @@ impl Database<'_> {
         })
     }
 
-    /// Once the log knows the database, a new `Cluster` starts as a copy. So an empty database never replaces rows. An existing
-    /// one keeps its method, because defaults of the old method would remain beside a new one.
+    /// Once the log knows the database, a new `Cluster` starts as a copy. So an empty database
+    /// never replaces rows. An existing one keeps its method, because defaults of the old method
+    /// would remain beside a new one.
     pub(super) fn is_copy(&self) -> bool {
-        let is_copy = |live: &Value| live["spec"]["bootstrap"]["pg_basebackup"]["source"] == FIRST_COPY;
+        let is_copy =
+            |live: &Value| live["spec"]["bootstrap"]["pg_basebackup"]["source"] == FIRST_COPY;
         self.live.as_deref().map_or(self.replication().is_some(), is_copy)
     }
 
@@ -179,8 +200,12 @@ impl Database<'_> {
             return;
         }
         let mut copy = json!({ "source": FIRST_COPY });
-        for method in body["spec"]["bootstrap"].as_object().into_iter().flat_map(|methods| methods.values()) {
-            for name in ["database", "owner", "secret"].into_iter().filter(|name| !method[name].is_null()) {
+        for method in
+            body["spec"]["bootstrap"].as_object().into_iter().flat_map(|methods| methods.values())
+        {
+            for name in
+                ["database", "owner", "secret"].into_iter().filter(|name| !method[name].is_null())
+            {
                 copy[name] = method[name].clone();
             }
         }

@@ -7,9 +7,11 @@ use super::lag::LagMeter;
 use super::{Sample, Seen, Tracker, waits_for_operator};
 use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole, Measuring};
 
-/// How far a standby that is behind must have advanced before that is reported again, in milliseconds.
+/// How far a standby that is behind must have advanced before that is reported again, in
+/// milliseconds.
 const LAG_STEP: u64 = 60_000;
-/// How long a pod may run without PostgreSQL, in milliseconds. PostgreSQL opens its socket before it recovers.
+/// How long a pod may run without PostgreSQL, in milliseconds. PostgreSQL opens its socket before
+/// it recovers.
 const DOWN_LIMIT: u64 = 45_000;
 /// How long a demotion may take after the workload's `stopBudget`, in milliseconds.
 const DEMOTION_LIMIT: u64 = 60_000;
@@ -40,12 +42,20 @@ impl Observer {
         self.demoting_since.is_some_and(|since| now >= since.saturating_add(limit))
     }
 
-    /// Takes a look at the database that began after the agent had read `copy`. `now` is in milliseconds.
-    pub fn see(&mut self, copy: &DesiredCopy, here: &ClusterName, seen: &Seen, now: u64) -> Vec<DatabaseReport> {
+    /// Takes a look at the database that began after the agent had read `copy`. `now` is in
+    /// milliseconds.
+    pub fn see(
+        &mut self,
+        copy: &DesiredCopy,
+        here: &ClusterName,
+        seen: &Seen,
+        now: u64,
+    ) -> Vec<DatabaseReport> {
         let Some(wanted) = &copy.database else { return Vec::new() };
         let (log, mut reports) = (wanted.replication.as_ref(), Vec::new());
 
-        let sample = seen.sample.filter(|sample| copy.role == DesiredRole::Active && sample.writable);
+        let sample =
+            seen.sample.filter(|sample| copy.role == DesiredRole::Active && sample.writable);
         if sample.is_some() && log.is_none_or(|log| !log.serving) {
             reports.push(DatabaseReport::Serving { epoch: copy.epoch });
         }
@@ -59,22 +69,34 @@ impl Observer {
             reports.extend(change_of_standby(wanted, log, seen, state));
         }
         let measurements = match (&wanted.measuring, sample) {
-            (Some(measuring), Some(sample)) if log.serving => of_primary(wanted, measuring, log, seen, sample),
-            (Some(measuring), _) if is_standby => [self.lag(measuring, log, seen, now), stuck(measuring, log, seen)],
+            (Some(measuring), Some(sample)) if log.serving => {
+                of_primary(wanted, measuring, log, seen, sample)
+            }
+            (Some(measuring), _) if is_standby => {
+                [self.lag(measuring, log, seen, now), stuck(measuring, log, seen)]
+            }
             _ => [None, None],
         };
         reports.extend(measurements.into_iter().flatten().map(DatabaseReport::Measured));
         reports
     }
 
-    fn lag(&mut self, measuring: &Measuring, log: &Replication, seen: &Seen, now: u64) -> Option<Measurement> {
+    fn lag(
+        &mut self,
+        measuring: &Measuring,
+        log: &Replication,
+        seen: &Seen,
+        now: u64,
+    ) -> Option<Measurement> {
         let stream = seen.sample.and_then(|sample| sample.stream);
         let (_, meter) = self.meter.get_or_insert_with(|| (log.lineage, LagMeter::default()));
         let lag = meter.see(stream, now)?;
 
         let logged = measuring.check.as_ref().and_then(|check| check.lag);
         let is_news = match (logged, lag) {
-            (Some(Lag::Since(logged)), Lag::Since(time)) if stream.is_some() => time >= logged.saturating_add(LAG_STEP),
+            (Some(Lag::Since(logged)), Lag::Since(time)) if stream.is_some() => {
+                time >= logged.saturating_add(LAG_STEP)
+            }
             (Some(Lag::Since(logged)), Lag::Since(time)) => time >= logged.saturating_add(1_000),
             // The agent has restarted. The time in the log still holds.
             (Some(Lag::Since(_)), Lag::Unknown) => false,
@@ -95,13 +117,18 @@ fn change_of_standby(
     let change_to = |state| DatabaseReport::Standby { round, state };
 
     if seen.needs_upgrade {
-        let is_proof = measuring.is_some() && seen.sample.is_some_and(|sample| sample.flushed.is_some());
+        let is_proof =
+            measuring.is_some() && seen.sample.is_some_and(|sample| sample.flushed.is_some());
         let upgrading = DatabaseReport::Measured(Measurement::Upgrading { round });
-        return log.follower().map(|_| if is_proof { upgrading } else { change_to(ReplicaState::Detached) });
+        return log
+            .follower()
+            .map(|_| if is_proof { upgrading } else { change_to(ReplicaState::Detached) });
     }
 
-    // Waiting commits keep their connections, so no sample may ever come again. Without news of the standby, assume the worst.
-    if seen.is_full && log.state.is_synchronous() && measuring.is_none_or(Measuring::doubts_standby) {
+    // Waiting commits keep their connections, so no sample may ever come again. Without news of the
+    // standby, assume the worst.
+    if seen.is_full && log.state.is_synchronous() && measuring.is_none_or(Measuring::doubts_standby)
+    {
         return Some(change_to(ReplicaState::Detached));
     }
     tracked.map(change_to)
@@ -116,17 +143,24 @@ fn of_primary(
 ) -> [Option<Measurement>; 2] {
     let check = measuring.check.as_ref();
 
-    let (skips_standby, has_own_wal_size) = (wanted.synchronous && sample.skips_standby, sample.has_own_wal_size);
+    let (skips_standby, has_own_wal_size) =
+        (wanted.synchronous && sample.skips_standby, sample.has_own_wal_size);
     let logged = check.map(|check| (check.skips_standby, check.has_own_wal_size));
     let differs = (skips_standby, has_own_wal_size) != logged.unwrap_or_default();
 
     // The standby's database is the only other copy until an upgrade has succeeded.
-    let asked = check.and_then(|check| check.stuck).filter(|stuck| stuck.contained.is_none() && !seen.needs_upgrade);
+    let asked = check
+        .and_then(|check| check.stuck)
+        .filter(|stuck| stuck.contained.is_none() && !seen.needs_upgrade);
     let compared = asked.zip(sample.end);
 
     [
         differs.then_some(Measurement::Settings { skips_standby, has_own_wal_size }),
-        compared.map(|(stuck, primary)| Measurement::Compared { round: log.round, standby: stuck.end, primary }),
+        compared.map(|(stuck, primary)| Measurement::Compared {
+            round: log.round,
+            standby: stuck.end,
+            primary,
+        }),
     ]
 }
 

@@ -1,5 +1,5 @@
-//! What a running database reports about itself. The agent has no SQL connection: it reads the result of one query from the
-//! metrics of the primary's pod.
+//! What a running database reports about itself. The agent has no SQL connection: it reads the
+//! result of one query from the metrics of the primary's pod.
 
 use data_encoding::BASE64;
 use serde_json::Value;
@@ -9,12 +9,13 @@ use verbund_model::resource::{Address, Data, Millis, WalEnd};
 pub(super) const PORT: u16 = 5432;
 /// A setting of PostgreSQL: the `application_name` of the standby.
 pub(super) const STANDBY: &str = "verbund.standby";
-/// A setting of PostgreSQL: the round in which commits began to wait. It shows that this configuration is in force, and not an
-/// earlier one with the same standby.
+/// A setting of PostgreSQL: the round in which commits began to wait. It shows that this
+/// configuration is in force, and not an earlier one with the same standby.
 pub(super) const ROUND: &str = "verbund.round";
 
-/// The query, in the format of CloudNativePG's exporter. The exporter leaves out columns that are NULL. Until a replica has
-/// received a message, PostgreSQL shows the start of the connection as both of its times.
+/// The query, in the format of CloudNativePG's exporter. The exporter leaves out columns that are
+/// NULL. Until a replica has received a message, PostgreSQL shows the start of the connection as
+/// both of its times.
 pub(super) const QUERY: &str = r#"verbund_replica:
   target_databases: [postgres]
   query: >-
@@ -57,8 +58,10 @@ pub(super) const QUERY: &str = r#"verbund_replica:
   - sent: {usage: GAUGE, description: Time of that message in milliseconds since 1970 or -1}
 "#;
 
-/// Log messages of a replica that can never catch up: the primary has deleted the WAL that it needs, or has another history.
-const HOPELESS: [&str; 2] = ["has already been removed", "forked off current database system timeline"];
+/// Log messages of a replica that can never catch up: the primary has deleted the WAL that it
+/// needs, or has another history.
+const HOPELESS: [&str; 2] =
+    ["has already been removed", "forked off current database system timeline"];
 
 /// Returns the name of the Service through which other sites reach a database.
 #[must_use]
@@ -72,18 +75,22 @@ pub fn is_full(metrics: &str) -> bool {
     failed_with(metrics, "SQLSTATE 53300")
 }
 
-/// Returns true if the metrics say that the pod runs without PostgreSQL, although nobody has fenced it.
+/// Returns true if the metrics say that the pod runs without PostgreSQL, although nobody has fenced
+/// it.
 #[must_use]
 pub fn is_down(metrics: &str) -> bool {
-    failed_with(metrics, "dial unix") && metrics.lines().any(|line| line == "cnpg_collector_fencing_on 0")
+    failed_with(metrics, "dial unix")
+        && metrics.lines().any(|line| line == "cnpg_collector_fencing_on 0")
 }
 
 fn failed_with(metrics: &str, cause: &str) -> bool {
-    let is_error = |line: &&str| line.starts_with("cnpg_errors_total{errorUserQueries=\"verbund_replica ");
+    let is_error =
+        |line: &&str| line.starts_with("cnpg_errors_total{errorUserQueries=\"verbund_replica ");
     metrics.lines().filter(is_error).any(|line| line.contains(cause))
 }
 
-/// Returns true if a line in the log of a replica suggests that it must be copied again. That alone never deletes it.
+/// Returns true if a line in the log of a replica suggests that it must be copied again. That alone
+/// never deletes it.
 #[must_use]
 pub fn is_hopeless(line: &str) -> bool {
     // Messages of client sessions name a user, and may quote any text.
@@ -102,7 +109,8 @@ pub struct Sample {
     pub round: Option<u64>,
     /// True if this replica streams from its primary.
     pub receiving: bool,
-    /// True if the checkpointer waits where it reads a new configuration. Only then does it make commits wait.
+    /// True if the checkpointer waits where it reads a new configuration. Only then does it make
+    /// commits wait.
     pub reloads: bool,
     /// The number of other instances at this site that stream from this one.
     pub local_replicas: u64,
@@ -127,13 +135,17 @@ pub struct Stream {
 }
 
 impl Sample {
-    /// Parses metrics in the text format of Prometheus. Returns `None` if values are missing that every release has queried.
+    /// Parses metrics in the text format of Prometheus. Returns `None` if values are missing that
+    /// every release has queried.
     #[must_use]
     pub fn parse(metrics: &str) -> Option<Self> {
         let value = |wanted: &str| {
-            let values = metrics.lines().filter_map(|line| line.strip_prefix("cnpg_verbund_replica_")?.split_once(' '));
-            let mut numbers =
-                values.filter(|(name, _)| *name == wanted).map(|(_, number)| number.trim().parse::<f64>());
+            let values = metrics
+                .lines()
+                .filter_map(|line| line.strip_prefix("cnpg_verbund_replica_")?.split_once(' '));
+            let mut numbers = values
+                .filter(|(name, _)| *name == wanted)
+                .map(|(_, number)| number.trim().parse::<f64>());
             let number = numbers.next()?.ok().filter(|number| number.is_finite())?;
             Some((number >= 0.0).then_some(number as u64))
         };
@@ -143,10 +155,17 @@ impl Sample {
         let (writable, position) = (known("writable")? == 1, known("position")?);
         let received = known("received").filter(|_| !writable);
         let end = || {
-            let (major, timeline) = (known("major")?.try_into().ok()?, known("timeline")?.try_into().ok()?);
+            let (major, timeline) =
+                (known("major")?.try_into().ok()?, known("timeline")?.try_into().ok()?);
             Some(WalEnd { major, timeline, position: position.max(received.unwrap_or(0)) })
         };
-        let stream = || Some(Stream { received: received?, primary_end: known("announced")?, sent: known("sent")? });
+        let stream = || {
+            Some(Stream {
+                received: received?,
+                primary_end: known("announced")?,
+                sent: known("sent")?,
+            })
+        };
 
         Some(Self {
             writable,
@@ -189,20 +208,25 @@ impl DatabaseReading {
     pub fn has_sidecar(&self) -> bool {
         let Some(pod) = &self.pod else { return false };
         let mut early = pod["spec"]["initContainers"].as_array().into_iter().flatten();
-        early.any(|container| container["restartPolicy"] == "Always") || pod["spec"]["containers"][1].is_object()
+        early.any(|container| container["restartPolicy"] == "Always")
+            || pod["spec"]["containers"][1].is_object()
     }
 
-    /// Returns the address of the load balancer. Without one, returns that of the pod's node with the node port.
+    /// Returns the address of the load balancer. Without one, returns that of the pod's node with
+    /// the node port.
     #[must_use]
     pub fn address(&self) -> Option<Address> {
         let service = self.service.as_ref()?;
-        let (ingress, port) = (&service["status"]["loadBalancer"]["ingress"][0], &service["spec"]["ports"][0]);
+        let (ingress, port) =
+            (&service["status"]["loadBalancer"]["ingress"][0], &service["spec"]["ports"][0]);
         let (host, port) = match ingress["ip"].as_str().or(ingress["hostname"].as_str()) {
             Some(host) => (host, &port["port"]),
             None => (self.pod.as_ref()?["status"]["hostIP"].as_str()?, &port["nodePort"]),
         };
         let port = port.as_u64()?;
-        if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }.parse().ok()
+        if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
+            .parse()
+            .ok()
     }
 }
 

@@ -1,4 +1,5 @@
-//! Settings of a `Cluster` that replication between sites needs. Most apply only if the manifest says nothing else.
+//! Settings of a `Cluster` that replication between sites needs. Most apply only if the manifest
+//! says nothing else.
 
 use serde_json::{Value, json};
 
@@ -19,7 +20,8 @@ impl Database<'_> {
         set(body, &["spec", "smartShutdownTimeout"], 0);
         // The agent searches the log for English messages.
         set(body, &["spec", "postgresql", "parameters", "lc_messages"], "C");
-        // The owner's rules come first. CloudNativePG's last rule would accept passwords without TLS.
+        // The owner's rules come first. CloudNativePG's last rule would accept passwords without
+        // TLS.
         push(body, &["spec", "postgresql", "pg_hba"], "hostnossl all all all reject".into());
 
         self.add_query(body);
@@ -50,11 +52,14 @@ impl Database<'_> {
         }
     }
 
-    /// Returns true for an existing database that keeps the default amount of WAL, and for its copies.
+    /// Returns true for an existing database that keeps the default amount of WAL, and for its
+    /// copies.
     fn may_lack_room_for_wal(&self) -> bool {
-        let has_default = self.live.as_deref().map(|live| *wal_keep_size(live) == format!("{DEFAULT_WAL_MIB}MB"));
+        let has_default =
+            self.live.as_deref().map(|live| *wal_keep_size(live) == format!("{DEFAULT_WAL_MIB}MB"));
         let check = self.wanted.measuring.as_ref().and_then(|measuring| measuring.check.as_ref());
-        let primary_has_more = !self.is_primary() && check.is_some_and(|check| check.has_own_wal_size);
+        let primary_has_more =
+            !self.is_primary() && check.is_some_and(|check| check.has_own_wal_size);
 
         has_default.unwrap_or_else(|| self.is_copy()) && !primary_has_more
     }
@@ -65,6 +70,8 @@ fn wal_keep_size(cluster: &Value) -> &Value {
 }
 
 fn mebibytes(storage: &Value) -> Option<u64> {
-    let size = storage["size"].as_str().or(storage["pvcTemplate"]["resources"]["requests"]["storage"].as_str())?;
+    let size = storage["size"]
+        .as_str()
+        .or(storage["pvcTemplate"]["resources"]["requests"]["storage"].as_str())?;
     Some(Quantity::parse(size)?.whole() >> 20)
 }

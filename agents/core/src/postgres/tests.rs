@@ -24,13 +24,20 @@ fn sample(position: u64, flushed: Option<u64>, round: Option<u64>) -> Option<Sam
 /// Returns the reports for samples that are one second apart.
 fn reports(state: ReplicaState, samples: &[Option<Sample>]) -> Vec<Option<ReplicaState>> {
     let (mut tracker, log) = (Tracker::default(), log(state));
-    (0..).zip(samples).map(|(second, sample)| tracker.see(&log, true, *sample, second * 1_000)).collect()
+    (0..)
+        .zip(samples)
+        .map(|(second, sample)| tracker.see(&log, true, *sample, second * 1_000))
+        .collect()
 }
 
 #[test]
 fn standby_joins_once_it_keeps_up() {
-    assert_eq!(reports(Detached, &[sample(9, None, None), sample(9, Some(1), None)]), [None, Some(Streaming)]);
-    let samples = [sample(10, Some(1), None), sample(20, Some(5), None), sample(30, Some(20), None)];
+    assert_eq!(
+        reports(Detached, &[sample(9, None, None), sample(9, Some(1), None)]),
+        [None, Some(Streaming)]
+    );
+    let samples =
+        [sample(10, Some(1), None), sample(20, Some(5), None), sample(30, Some(20), None)];
     assert_eq!(reports(Streaming, &samples), [None, None, Some(Joining)]);
     let mut tracker = Tracker::default();
     assert!(samples.iter().all(|sample| tracker.see(&log(Streaming), false, *sample, 0).is_none()));
@@ -62,15 +69,22 @@ fn standby_is_not_current_while_the_checkpointer_is_busy() {
 fn standby_that_goes_back_joins_again() {
     let at = |flushed| sample(20, flushed, Some(ROUND));
 
-    assert_eq!(reports(Current, &[at(Some(20)), at(None), at(Some(15))]), [None, None, Some(Joining)]);
+    assert_eq!(
+        reports(Current, &[at(Some(20)), at(None), at(Some(15))]),
+        [None, None, Some(Joining)]
+    );
 }
 
-/// Returns the lag after each message, as the received position and the primary's end. They are two seconds apart.
+/// Returns the lag after each message, as the received position and the primary's end. They are two
+/// seconds apart.
 fn lags(messages: &[Option<(u64, u64)>]) -> Vec<Option<Lag>> {
     let mut meter = LagMeter::default();
     let times = (0..).step_by(2_000);
     let stream = |sent, (received, primary_end)| Stream { received, primary_end, sent };
-    times.zip(messages).map(|(now, message)| meter.see(message.map(|one| stream(now, one)), now)).collect()
+    times
+        .zip(messages)
+        .map(|(now, message)| meter.see(message.map(|one| stream(now, one)), now))
+        .collect()
 }
 
 #[test]
@@ -80,7 +94,10 @@ fn lag_is_small_while_the_standby_reaches_the_last_end() {
 
 #[test]
 fn lag_counts_from_the_last_message_that_the_standby_has_reached() {
-    assert_eq!(lags(&[Some((10, 10)), Some((20, 20)), None, None, None, None]).pop(), Some(Some(Lag::Since(0))));
+    assert_eq!(
+        lags(&[Some((10, 10)), Some((20, 20)), None, None, None, None]).pop(),
+        Some(Some(Lag::Since(0)))
+    );
 
     let slow = [(1, 10), (2, 20), (3, 30), (4, 40), (20, 50)].map(Some);
     assert_eq!(lags(&slow), [None, None, None, Some(Lag::Unknown), Some(Lag::Since(0))]);
@@ -89,11 +106,18 @@ fn lag_counts_from_the_last_message_that_the_standby_has_reached() {
 const END: WalEnd = WalEnd { major: 17, timeline: 1, position: 10 };
 
 /// Returns what the agent of `here` reports after one look. The primary is `a`.
-fn observed(here: &str, state: ReplicaState, measuring: Option<Measuring>, seen: &Seen) -> Vec<DatabaseReport> {
+fn observed(
+    here: &str,
+    state: ReplicaState,
+    measuring: Option<Measuring>,
+    seen: &Seen,
+) -> Vec<DatabaseReport> {
     let role = if here == "a" { DesiredRole::Active } else { DesiredRole::Standby };
-    let mut copy = crate::samples::copy(verbund_model::resource::Mode::Parallel { copies: 1 }, role, 1, &[]);
+    let mut copy =
+        crate::samples::copy(verbund_model::resource::Mode::Parallel { copies: 1 }, role, 1, &[]);
     let data = Data { postgres: "db".into(), wait: 0 };
-    copy.database = Some(DesiredDatabase { data, synchronous: true, replication: Some(log(state)), measuring });
+    copy.database =
+        Some(DesiredDatabase { data, synchronous: true, replication: Some(log(state)), measuring });
 
     Observer::default().see(&copy, &here.parse().unwrap(), seen, 0)
 }
@@ -103,7 +127,10 @@ fn measuring(lag: Lag, stuck: Option<Stuck>) -> Measuring {
         "workload": "w", "lineage": 1, "standby": "b", "lag": lag, "stuck": stuck, "upgrading": false, "skipsStandby": false,
         "hasOwnWalSize": false,
     });
-    Measuring { check: Some(serde_json::from_value::<DatabaseCheck>(check).unwrap()), standby_has_lease: true }
+    Measuring {
+        check: Some(serde_json::from_value::<DatabaseCheck>(check).unwrap()),
+        standby_has_lease: true,
+    }
 }
 
 #[test]
@@ -117,7 +144,11 @@ fn full_primary_detaches_its_standby_unless_that_keeps_up() {
             observed("a", Current, news.clone(), &full),
             [DatabaseReport::Standby { round: ROUND, state: Detached }]
         );
-        assert_eq!(observed("a", Current, news, &Seen::default()), [], "a primary that is down detaches nothing");
+        assert_eq!(
+            observed("a", Current, news, &Seen::default()),
+            [],
+            "a primary that is down detaches nothing"
+        );
     }
 }
 
@@ -131,28 +162,47 @@ fn primary_compares_only_after_its_upgrade() {
     assert_eq!(observed("a", Current, Some(measuring(Lag::Small, None)), &before), [upgrading]);
     assert_eq!(observed("a", Detached, asked.clone(), &before), []);
 
-    let compared = DatabaseReport::Measured(Measurement::Compared { round: ROUND, standby: END, primary: END });
-    assert!(observed("a", Detached, asked, &Seen { needs_upgrade: false, ..before }).contains(&compared));
+    let compared = DatabaseReport::Measured(Measurement::Compared {
+        round: ROUND,
+        standby: END,
+        primary: END,
+    });
+    assert!(
+        observed("a", Detached, asked, &Seen { needs_upgrade: false, ..before })
+            .contains(&compared)
+    );
 }
 
 #[test]
 fn standby_reports_once_that_it_is_stuck() {
-    let seen = Seen { sample: Some(Sample { end: Some(END), ..Sample::default() }), hopeless: true, ..Seen::default() };
+    let seen = Seen {
+        sample: Some(Sample { end: Some(END), ..Sample::default() }),
+        hopeless: true,
+        ..Seen::default()
+    };
     let report = |stuck| observed("b", Detached, Some(measuring(Lag::Unknown, stuck)), &seen);
 
-    assert_eq!(report(None), [DatabaseReport::Measured(Measurement::Stuck { round: ROUND, end: END })]);
+    assert_eq!(
+        report(None),
+        [DatabaseReport::Measured(Measurement::Stuck { round: ROUND, end: END })]
+    );
     assert_eq!(report(Some(Stuck { end: END, contained: None, proofs: 0 })), []);
     assert_eq!(observed("b", Detached, None, &seen), [], "log format 6 has no such report");
 }
 
 #[test]
 fn errors_in_the_metrics_show_whether_postgres_is_full_or_down() {
-    let error = |text| format!("cnpg_errors_total{{errorUserQueries=\"verbund_replica on db postgres: {text}\"}} 1\n");
+    let error = |text| {
+        format!(
+            "cnpg_errors_total{{errorUserQueries=\"verbund_replica on db postgres: {text}\"}} 1\n"
+        )
+    };
 
     assert!(is_full(&error("FATAL: remaining connection slots are reserved (SQLSTATE 53300)")));
     assert!(!is_full(&error("FATAL: the database system is starting up (SQLSTATE 57P03)")));
 
-    let without_socket = |fenced| error("dial error: dial unix") + &format!("cnpg_collector_fencing_on {fenced}\n");
+    let without_socket =
+        |fenced| error("dial error: dial unix") + &format!("cnpg_collector_fencing_on {fenced}\n");
     assert!(is_down(&without_socket(0)) && !is_down(&without_socket(1)));
 }
 
@@ -161,8 +211,9 @@ fn pod_is_replaced_once_after_a_long_time_without_postgres() {
     let mut observer = Observer::default();
     let looks = [(0, true), (40, false), (42, true), (86, true), (88, true), (90, true)];
 
-    let restarts =
-        looks.map(|(second, is_down)| observer.needs_restart(&Seen { is_down, ..Seen::default() }, second * 1_000));
+    let restarts = looks.map(|(second, is_down)| {
+        observer.needs_restart(&Seen { is_down, ..Seen::default() }, second * 1_000)
+    });
 
     assert_eq!(restarts, [false, false, false, false, true, false]);
 }
@@ -177,8 +228,11 @@ fn configuration_of_another_round_proves_nothing() {
 
 #[test]
 fn commits_stop_waiting_for_an_absent_or_stalled_standby() {
-    let (there, absent, stalled) =
-        (sample(10, Some(10), Some(ROUND)), sample(10, None, Some(ROUND)), sample(20, Some(10), Some(ROUND)));
+    let (there, absent, stalled) = (
+        sample(10, Some(10), Some(ROUND)),
+        sample(10, None, Some(ROUND)),
+        sample(20, Some(10), Some(ROUND)),
+    );
     assert_eq!(reports(Current, &[there, absent, absent]), [None, None, Some(Detached)]);
     assert_eq!(reports(Current, &[stalled; 8]).pop(), Some(Some(Streaming)));
     assert_eq!(reports(Current, &[there; 20]), [None; 20]);
@@ -204,7 +258,9 @@ fn parses_metrics_of_the_exporter() {
 fn address_is_that_of_the_load_balancer_or_the_node() {
     let address = |ingress: Value| {
         let ports = json!([{ "port": 5432, "nodePort": 31_000 }]);
-        let service = Some(json!({ "spec": { "ports": ports }, "status": { "loadBalancer": { "ingress": ingress } } }));
+        let service = Some(
+            json!({ "spec": { "ports": ports }, "status": { "loadBalancer": { "ingress": ingress } } }),
+        );
         let pod = Some(json!({ "status": { "hostIP": "2001:db8::1" } }));
         DatabaseReading { pod, metrics: None, service }.address().map(|address| address.to_string())
     };
@@ -215,8 +271,12 @@ fn address_is_that_of_the_load_balancer_or_the_node() {
 
 #[test]
 fn client_cannot_make_a_replica_look_hopeless() {
-    assert!(is_hopeless(r#"{"record":{"message":"requested WAL segment 0001 has already been removed"}}"#));
-    assert!(!is_hopeless(r#"{"record":{"user_name":"app","message":"syntax error at has already been removed"}}"#));
+    assert!(is_hopeless(
+        r#"{"record":{"message":"requested WAL segment 0001 has already been removed"}}"#
+    ));
+    assert!(!is_hopeless(
+        r#"{"record":{"user_name":"app","message":"syntax error at has already been removed"}}"#
+    ));
 }
 
 proptest! {

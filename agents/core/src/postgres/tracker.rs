@@ -4,11 +4,13 @@ use verbund_model::resource::{ReplicaState, Replication};
 
 use super::Sample;
 
-/// How long after its last sample the standby may be disconnected, in milliseconds. PostgreSQL ends a silent connection after 5 s.
+/// How long after its last sample the standby may be disconnected, in milliseconds. PostgreSQL ends
+/// a silent connection after 5 s.
 const ABSENCE: u64 = 2_000;
 /// How long a connected standby may flush nothing while commits wait for it, in milliseconds.
 const STALL: u64 = 7_000;
-/// How long a new configuration may take to reach the processes of PostgreSQL that are ready for it, in milliseconds.
+/// How long a new configuration may take to reach the processes of PostgreSQL that are ready for
+/// it, in milliseconds.
 const RELOAD: u64 = 1_000;
 
 /// The observations of one round.
@@ -37,10 +39,11 @@ enum Proof {
 }
 
 impl Tracker {
-    /// Takes a sample, and returns the state to report if the log should change. `now` is in milliseconds. `synchronous` is
-    /// true if the workload wants commits to wait.
+    /// Takes a sample, and returns the state to report if the log should change. `now` is in
+    /// milliseconds. `synchronous` is true if the workload wants commits to wait.
     ///
-    /// A primary that does not answer says nothing about its standby. The standby then stays current.
+    /// A primary that does not answer says nothing about its standby. The standby then stays
+    /// current.
     pub fn see(
         &mut self,
         log: &Replication,
@@ -48,7 +51,8 @@ impl Tracker {
         sample: Option<Sample>,
         now: u64,
     ) -> Option<ReplicaState> {
-        let sample = sample.filter(|sample| sample.writable && log.serving && log.standby.is_some());
+        let sample =
+            sample.filter(|sample| sample.writable && log.serving && log.standby.is_some());
         if sample.is_none() || self.round != log.round {
             *self = Self { round: log.round, ..Self::default() };
         }
@@ -78,7 +82,8 @@ impl Tracker {
                 matches!(self.proof, Proof::Marked(mark) if flushed >= mark && !went_back)
                     .then_some(ReplicaState::Current)
             }
-            // Somebody has changed the configuration, or another instance has taken over at the standby's site.
+            // Somebody has changed the configuration, or another instance has taken over at the
+            // standby's site.
             ReplicaState::Current => (!waits || went_back).then_some(ReplicaState::Joining),
         }
     }
@@ -92,8 +97,11 @@ impl Proof {
     fn next(self, sample: Sample, now: u64) -> Self {
         match self {
             Self::None => Self::Configured(now),
-            Self::Configured(since) if sample.reloads && now.saturating_sub(since) >= RELOAD => Self::Waiting,
-            // This needs a later sample, because the query may read the position before it looks at the checkpointer.
+            Self::Configured(since) if sample.reloads && now.saturating_sub(since) >= RELOAD => {
+                Self::Waiting
+            }
+            // This needs a later sample, because the query may read the position before it looks at
+            // the checkpointer.
             Self::Waiting => Self::Marked(sample.position),
             Self::Configured(_) | Self::Marked(_) => self,
         }

@@ -37,7 +37,10 @@ fn deployment_waits_for_all_replicas() {
     let mut failing = live(4, 0, 0, 0);
     failing["status"]["conditions"] = json!([{ "type": "ReplicaFailure", "status": "True", "reason": "FailedCreate",
                                                "message": "violates PodSecurity" }]);
-    assert_eq!(fails("apps/v1/Deployment", failing), "cannot create pods: FailedCreate: violates PodSecurity");
+    assert_eq!(
+        fails("apps/v1/Deployment", failing),
+        "cannot create pods: FailedCreate: violates PodSecurity"
+    );
 
     let mut late = live(4, 0, 0, 0);
     late["status"]["conditions"] =
@@ -69,7 +72,10 @@ fn stateful_sets_and_daemon_sets_wait_for_all_pods() {
 fn jobs_pods_claims_and_services_follow_their_status() {
     assert_eq!(of_kind("batch/v1/Job", json!({ "status": { "ready": 1 } })), Readiness::Ready);
     assert_eq!(
-        of_kind("batch/v1/Job", json!({ "status": { "conditions": [{ "type": "Complete", "status": "True" }] } })),
+        of_kind(
+            "batch/v1/Job",
+            json!({ "status": { "conditions": [{ "type": "Complete", "status": "True" }] } })
+        ),
         Readiness::Ready
     );
     assert_eq!(waits("batch/v1/Job", json!({})), "its pod is not running yet");
@@ -82,22 +88,33 @@ fn jobs_pods_claims_and_services_follow_their_status() {
     assert_eq!(of_kind("batch/v1/CronJob", json!({})), Readiness::Ready);
 
     assert_eq!(
-        of_kind("v1/Pod", json!({ "status": { "conditions": [{ "type": "Ready", "status": "True" }] } })),
+        of_kind(
+            "v1/Pod",
+            json!({ "status": { "conditions": [{ "type": "Ready", "status": "True" }] } })
+        ),
         Readiness::Ready
     );
     assert!(waits("v1/Pod", json!({})).contains("not scheduled"));
 
-    assert_eq!(of_kind("v1/PersistentVolumeClaim", json!({ "status": { "phase": "Bound" } })), Readiness::Ready);
+    assert_eq!(
+        of_kind("v1/PersistentVolumeClaim", json!({ "status": { "phase": "Bound" } })),
+        Readiness::Ready
+    );
     let waits_for_a_pod = json!({ "status": { "phase": "Pending" } });
     assert_eq!(
         of_kind("v1/PersistentVolumeClaim", waits_for_a_pod),
         Readiness::Ready,
         "the claims of a standby always wait for a pod"
     );
-    assert_eq!(fails("v1/PersistentVolumeClaim", json!({ "status": { "phase": "Lost" } })), "its volume is lost");
+    assert_eq!(
+        fails("v1/PersistentVolumeClaim", json!({ "status": { "phase": "Lost" } })),
+        "its volume is lost"
+    );
 
     assert_eq!(of_kind("v1/Service", json!({ "spec": {} })), Readiness::Ready);
-    assert!(waits("v1/Service", json!({ "spec": { "type": "LoadBalancer" } })).contains("the address"));
+    assert!(
+        waits("v1/Service", json!({ "spec": { "type": "LoadBalancer" } })).contains("the address")
+    );
 }
 
 #[test]
@@ -107,7 +124,10 @@ fn other_kinds_use_their_conditions() {
     assert_eq!(of_kind("example.org/v1/Thing", with("Ready", "True")), Readiness::Ready);
     assert_eq!(waits("example.org/v1/Thing", with("Ready", "False")), "R: m");
     assert_eq!(fails("example.org/v1/Thing", with("Stalled", "True")), "R: m");
-    assert!(waits("apiextensions.k8s.io/v1/CustomResourceDefinition", json!({})).contains("not established"));
+    assert!(
+        waits("apiextensions.k8s.io/v1/CustomResourceDefinition", json!({}))
+            .contains("not established")
+    );
     assert_eq!(
         of_kind("apiextensions.k8s.io/v1/CustomResourceDefinition", with("Established", "True")),
         Readiness::Ready
@@ -120,6 +140,9 @@ fn database_without_a_ready_condition_waits() {
     let ready = json!({ "status": { "conditions": [{ "type": "Ready", "status": "True" }] } });
 
     assert_eq!(waits(database, json!({})), "waiting for CloudNativePG");
-    assert_eq!(waits(database, json!({ "status": { "image": "postgresql:17" } })), "waiting for CloudNativePG");
+    assert_eq!(
+        waits(database, json!({ "status": { "image": "postgresql:17" } })),
+        "waiting for CloudNativePG"
+    );
     assert_eq!(of_kind(database, ready), Readiness::Ready);
 }

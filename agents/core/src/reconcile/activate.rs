@@ -22,8 +22,7 @@ use crate::render::{Context, DesiredObject, render};
 use crate::role::Role;
 use crate::{base, pods};
 
-const COMPARING: &str =
-    "the database here cannot catch up; waiting until the primary's agent confirms that it has every row";
+const COMPARING: &str = "the database here cannot catch up; waiting until the primary's agent confirms that it has every row";
 
 /// The pods that may start in a namespace.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -69,11 +68,16 @@ impl Progress {
 
 /// Limits a reason to 500 characters, because the replicated state stores it.
 fn shorten(reason: String) -> String {
-    if reason.chars().count() <= 500 { reason } else { reason.chars().take(499).chain(['…']).collect() }
+    if reason.chars().count() <= 500 {
+        reason
+    } else {
+        reason.chars().take(499).chain(['…']).collect()
+    }
 }
 
 impl Work<'_> {
-    /// Applies objects that are missing, changed or drifted, removes those that left the manifests, and reports the phase.
+    /// Applies objects that are missing, changed or drifted, removes those that left the manifests,
+    /// and reports the phase.
     pub(super) fn activate(
         &mut self,
         copy: &DesiredCopy,
@@ -93,14 +97,17 @@ impl Work<'_> {
             self.keep_replicating(copy, observed, context);
         }
         match rendered {
-            Err(passing @ (Unfit::UnknownKinds(_) | Unfit::Closed { .. })) => progress.wait(passing.to_string()),
+            Err(passing @ (Unfit::UnknownKinds(_) | Unfit::Closed { .. })) => {
+                progress.wait(passing.to_string())
+            }
             Err(unfit) => progress.fail(unfit.to_string()),
             Ok(desired) => {
                 let own = OwnObjects::of(self.workload.as_str(), observed);
-                let desired: Vec<DesiredObject> = desired.into_iter().map(|one| own.keep(one)).collect();
+                let desired: Vec<DesiredObject> =
+                    desired.into_iter().map(|one| own.keep(one)).collect();
 
-                // The workload is created by one command, and a later one adds its manifests. In between, the workload must not
-                // count as ready.
+                // The workload is created by one command, and a later one adds its manifests. In
+                // between, the workload must not count as ready.
                 if copy.manifests.is_empty() && copy.sealed_manifests.is_empty() {
                     progress.wait("the workload has no manifests yet".to_owned());
                 }
@@ -123,7 +130,10 @@ impl Work<'_> {
                     Some(Verdict::Replace) | None => {}
                 }
                 let is_closed = facts.is_none_or(|facts| facts.fenced);
-                let awaited = context.database.filter(|_| copy.role == DesiredRole::Active).and_then(Database::awaited);
+                let awaited = context
+                    .database
+                    .filter(|_| copy.role == DesiredRole::Active)
+                    .and_then(Database::awaited);
                 if let Some(reason) = awaited.clone().filter(|_| is_closed) {
                     progress.wait(reason);
                 }
@@ -144,11 +154,15 @@ impl Work<'_> {
                     Admitted::None
                 };
 
-                let open = self.ensure_namespace(copy, facts, observed, context, admitted, &mut progress);
+                let open =
+                    self.ensure_namespace(copy, facts, observed, context, admitted, &mut progress);
                 let open = if awaited.is_some() { open.min(Admitted::Replicas) } else { open };
                 if facts.is_some() || !copy.is_exclusive() {
                     self.apply(copy, &desired, open, observed, &mut progress);
-                    if desired.iter().any(|one| one.lacks.is_some() && postgres::is_replicated(&one.object.body)) {
+                    if desired
+                        .iter()
+                        .any(|one| one.lacks.is_some() && postgres::is_replicated(&one.object.body))
+                    {
                         self.keep_replicating(copy, observed, context);
                     }
                     self.add_fallback(copy, observed, context);
@@ -157,8 +171,10 @@ impl Work<'_> {
 
                 if copy.role == DesiredRole::Active {
                     self.restart_waiting_pods(copy, observed);
-                } else if let Some(why) =
-                    context.images.and_then(Images::lacking).or_else(|| context.mirror.and_then(Mirror::lacking))
+                } else if let Some(why) = context
+                    .images
+                    .and_then(Images::lacking)
+                    .or_else(|| context.mirror.and_then(Mirror::lacking))
                 {
                     progress.wait(why);
                 }
@@ -168,8 +184,8 @@ impl Work<'_> {
         self.report(copy.epoch, progress.phase(observed));
     }
 
-    /// Removes the objects and pods that exist only at a standby. Returns one that is left. They must have ended before the copy
-    /// starts, because they may write to its volumes.
+    /// Removes the objects and pods that exist only at a standby. Returns one that is left. They
+    /// must have ended before the copy starts, because they may write to its volumes.
     fn remove_standby(&mut self, copy: &DesiredCopy, observed: &ObservedCopy) -> Option<String> {
         let workload = self.workload.clone();
         let own = OwnObjects::of(workload.as_str(), observed);
@@ -181,26 +197,36 @@ impl Work<'_> {
             }
             return Some(left);
         }
-        let running = || observed.pods.iter().filter(|pod| pod.is_standby_only && !pod.ended && pod.confirmed);
-        let pods: BTreeSet<String> = running().filter(|pod| !pod.terminating).map(|pod| pod.name.clone()).collect();
+        let running = || {
+            observed.pods.iter().filter(|pod| pod.is_standby_only && !pod.ended && pod.confirmed)
+        };
+        let pods: BTreeSet<String> =
+            running().filter(|pod| !pod.terminating).map(|pod| pod.name.clone()).collect();
         if !pods.is_empty() {
             self.push(Act::StopPods { pods, grace: copy.stop_budget }, Why::Changed);
         }
         running().next().map(|pod| format!("pod {}", pod.name))
     }
 
-    /// Replaces pods that could not start without the lease, now that it is held. The kubelet would restart their containers only
-    /// after a back-off of up to five minutes.
+    /// Replaces pods that could not start without the lease, now that it is held. The kubelet would
+    /// restart their containers only after a back-off of up to five minutes.
     fn restart_waiting_pods(&mut self, copy: &DesiredCopy, observed: &ObservedCopy) {
         let sleeps = |pod: &&ObservedPod| pod.had_no_lease && !pod.terminating && !pod.ended;
-        let pods: BTreeSet<String> = observed.pods.iter().filter(sleeps).map(|pod| pod.name.clone()).collect();
+        let pods: BTreeSet<String> =
+            observed.pods.iter().filter(sleeps).map(|pod| pod.name.clone()).collect();
         if !pods.is_empty() && copy.fence() == Some(FenceLevel::Guard) {
             self.push(Act::RestartPods { pods, grace: copy.stop_budget }, Why::HadNoLease);
         }
     }
 
-    /// Only reports the phase. Used just after the agent's start, and while the cluster's operator has paused the workload.
-    pub(super) fn look(&mut self, copy: &DesiredCopy, observed: &ObservedCopy, context: &Context<'_>) {
+    /// Only reports the phase. Used just after the agent's start, and while the cluster's operator
+    /// has paused the workload.
+    pub(super) fn look(
+        &mut self,
+        copy: &DesiredCopy,
+        observed: &ObservedCopy,
+        context: &Context<'_>,
+    ) {
         let own = OwnObjects::of(self.workload.as_str(), observed);
         let mut progress = Progress::default();
         let desired = render(copy, context).unwrap_or_else(|unfit| {
@@ -211,14 +237,16 @@ impl Work<'_> {
             let key = &desired.object.key;
             match own.get(key) {
                 None => progress.wait(format!("{key}: not created yet")),
-                Some(there) => progress.note(&key.to_string(), readiness::of(&key.kind, &there.live)),
+                Some(there) => {
+                    progress.note(&key.to_string(), readiness::of(&key.kind, &there.live))
+                }
             }
         }
         self.report(copy.epoch, progress.phase(observed));
     }
 
-    /// Returns the pods that may start at a standby. An object that has lost its role, but may own data, is not deleted. It could
-    /// start pods as long as replicas are admitted.
+    /// Returns the pods that may start at a standby. An object that has lost its role, but may own
+    /// data, is not deleted. It could start pods as long as replicas are admitted.
     fn admitted_at_standby(
         &self,
         desired: &[DesiredObject],
@@ -246,23 +274,26 @@ impl Work<'_> {
         }
     }
 
-    /// Returns true if all existing objects that create pods are up to date. A closed namespace must not be opened for pods of an
-    /// earlier epoch.
+    /// Returns true if all existing objects that create pods are up to date. A closed namespace
+    /// must not be opened for pods of an earlier epoch.
     fn is_current(&self, desired: &[DesiredObject], observed: &ObservedCopy) -> bool {
         let own = OwnObjects::of(self.workload.as_str(), observed);
-        let wants = |key: &ObjectKey| desired.iter().find(|one| one.object.key.identity() == key.identity());
+        let wants = |key: &ObjectKey| {
+            desired.iter().find(|one| one.object.key.identity() == key.identity())
+        };
         let stale = own.in_order_of_removal(|key| {
             pods::template_path(&key.kind).is_some()
                 && !own.get(key).is_some_and(is_protected)
-                && wants(key).is_none_or(|one| differs(&one.object, own.get(key)) == Some(Why::Changed))
+                && wants(key)
+                    .is_none_or(|one| differs(&one.object, own.get(key)) == Some(Why::Changed))
         });
         stale.is_empty()
     }
 
     /// Applies the namespace and its base objects. Returns the pods that may start already.
     ///
-    /// The namespace of an exclusive copy is created closed. A second step opens it if the objects have not changed. So a delayed
-    /// write fails instead of undoing a fence.
+    /// The namespace of an exclusive copy is created closed. A second step opens it if the objects
+    /// have not changed. So a delayed write fails instead of undoing a fence.
     fn ensure_namespace(
         &mut self,
         copy: &DesiredCopy,
@@ -305,7 +336,10 @@ impl Work<'_> {
         };
 
         check(base::namespace_of(&wanted, copy), live);
-        check(base::quota(self.workload.as_str(), (opens || standby).then_some(&copy.amounts)), quota);
+        check(
+            base::quota(self.workload.as_str(), (opens || standby).then_some(&copy.amounts)),
+            quota,
+        );
         for object in base::rest(copy, context.settings) {
             let live = own.get(&object.key);
             check(object, live);
@@ -320,7 +354,8 @@ impl Work<'_> {
             Admitted::Replicas => standby && facts.standby,
             Admitted::None => false,
         };
-        let open = facts.is_some_and(is_open) && fence::quota_is(self.workload.as_str(), observed, false);
+        let open =
+            facts.is_some_and(is_open) && fence::quota_is(self.workload.as_str(), observed, false);
         if !open && (copy.role == DesiredRole::Active || admitted == Admitted::Replicas) {
             progress.wait("opening its namespace for pods".to_owned());
         }
@@ -350,17 +385,21 @@ impl Work<'_> {
                 continue;
             }
             if let Some(definition) = &one.defined_by
-                && own
-                    .get(definition)
-                    .is_none_or(|there| readiness::of(&definition.kind, &there.live) != Readiness::Ready)
+                && own.get(definition).is_none_or(|there| {
+                    readiness::of(&definition.kind, &there.live) != Readiness::Ready
+                })
             {
                 progress.wait(format!("{key}: waiting for the definition (CRD) of its kind"));
                 continue;
             }
 
-            // Controllers back off when their pods are rejected. So objects that create pods are created only once pods may
-            // start. Existing ones are updated before.
-            let needed = if Role::label(&one.object.body).is_some() { Admitted::Replicas } else { Admitted::All };
+            // Controllers back off when their pods are rejected. So objects that create pods are
+            // created only once pods may start. Existing ones are updated before.
+            let needed = if Role::label(&one.object.body).is_some() {
+                Admitted::Replicas
+            } else {
+                Admitted::All
+            };
             if open < needed && !pods::is_inert(&key.kind) && own.get(key).is_none() {
                 progress.wait(format!("{key}: not created yet"));
                 continue;
@@ -379,23 +418,33 @@ impl Work<'_> {
 
         // The Secrets stay as they are if their new values cannot be opened now.
         let sealed = |key: &ObjectKey| {
-            copy.secrets.iter().any(|secret| secret.key(workload.as_str()).identity() == key.identity())
+            copy.secrets
+                .iter()
+                .any(|secret| secret.key(workload.as_str()).identity() == key.identity())
         };
-        let keeps =
-            |key: &ObjectKey| sealed(key) || desired.iter().any(|one| one.object.key.identity() == key.identity());
+        let keeps = |key: &ObjectKey| {
+            sealed(key) || desired.iter().any(|one| one.object.key.identity() == key.identity())
+        };
         // A standby must not lose data that an earlier copy left.
         let runs = copy.role == DesiredRole::Active;
         let leaves = |key: &ObjectKey| {
-            !keeps(key) && (runs || !own.may_hold_data(key) || own.get(key).is_some_and(is_standby_only))
+            !keeps(key)
+                && (runs || !own.may_hold_data(key) || own.get(key).is_some_and(is_standby_only))
         };
 
-        let objects = own.in_order_of_removal(|key| leaves(key) && !own.get(key).is_some_and(is_protected));
+        let objects =
+            own.in_order_of_removal(|key| leaves(key) && !own.get(key).is_some_and(is_protected));
         if !objects.is_empty() {
             self.push(Act::Prune { objects }, Why::LeftManifest);
         }
     }
 
-    fn apply_one(&mut self, object: &Arc<Object>, there: Option<&ObservedObject>, progress: &mut Progress) {
+    fn apply_one(
+        &mut self,
+        object: &Arc<Object>,
+        there: Option<&ObservedObject>,
+        progress: &mut Progress,
+    ) {
         let key = &object.key;
         let why = differs(object, there);
 
@@ -412,7 +461,9 @@ impl Work<'_> {
                 progress.wait(format!("{key}: being removed"));
             }
             // An object keeps running while changes by others are reverted.
-            (_, Some(there)) => progress.note(&key.to_string(), readiness::of(&key.kind, &there.live)),
+            (_, Some(there)) => {
+                progress.note(&key.to_string(), readiness::of(&key.kind, &there.live))
+            }
             (_, None) => {}
         }
 
@@ -422,13 +473,16 @@ impl Work<'_> {
     }
 }
 
-/// Returns true if a secret is missing, because it could not be opened and no Secret with its values exists. Then objects that
-/// create pods have to wait. Running pods continue.
+/// Returns true if a secret is missing, because it could not be opened and no Secret with its
+/// values exists. Then objects that create pods have to wait. Running pods continue.
 fn lacking(copy: &DesiredCopy, own: &OwnObjects<'_>, progress: &mut Progress) -> bool {
     let mut lacking = false;
     for secret in copy.secrets.iter() {
         let SecretContent::Closed { reason } = &secret.content else { continue };
-        if own.get(&secret.key(copy.workload.as_str())).is_none_or(|there| !secret.is_there(&there.live)) {
+        if own
+            .get(&secret.key(copy.workload.as_str()))
+            .is_none_or(|there| !secret.is_there(&there.live))
+        {
             progress.fail(format!("secret {}: {reason}", secret.name));
             lacking = true;
         }
@@ -445,7 +499,8 @@ fn is_of_another_type(object: &Object, live: &serde_json::Value) -> bool {
         && object.body["type"] != live["type"]
 }
 
-/// Returns the reason if an object must be applied. Returns `None` if it is up to date or being deleted.
+/// Returns the reason if an object must be applied. Returns `None` if it is up to date or being
+/// deleted.
 pub(super) fn differs(object: &Object, there: Option<&ObservedObject>) -> Option<Why> {
     let Some(there) = there else { return Some(Why::Missing) };
     let metadata = &there.live["metadata"];
@@ -470,15 +525,22 @@ fn is_standby_only(there: &ObservedObject) -> bool {
     Role::of(&there.live) == Some(Role::Standby)
 }
 
-/// Returns the owner of an object that the agent may not change, or `None` if the agent may change it.
+/// Returns the owner of an object that the agent may not change, or `None` if the agent may change
+/// it.
 pub(crate) fn conflict(
     workload: &verbund_model::WorkloadName,
     one: &DesiredObject,
     observed: &ObservedCopy,
 ) -> Option<String> {
     let key = &one.object.key;
-    let same = |(other, _): &(&ObjectKey, &Arc<serde_json::Value>)| other.identity() == key.identity();
-    let ours = observed.objects.iter().map(|(key, object)| (key, &object.live)).find(same).map(|(_, live)| live);
+    let same =
+        |(other, _): &(&ObjectKey, &Arc<serde_json::Value>)| other.identity() == key.identity();
+    let ours = observed
+        .objects
+        .iter()
+        .map(|(key, object)| (key, &object.live))
+        .find(same)
+        .map(|(_, live)| live);
     let foreign = observed.foreign.iter().find(same).map(|(_, live)| live);
     let live = ours.or(foreign)?;
 

@@ -16,15 +16,27 @@ use crate::postgres::{self, Database, Task};
 use crate::render::{Context, accepted_database, render};
 
 impl Work<'_> {
-    /// Writes the log's decisions into the existing `Cluster`, while its present manifest cannot be applied.
-    pub(super) fn keep_replicating(&mut self, copy: &DesiredCopy, observed: &ObservedCopy, context: &Context<'_>) {
+    /// Writes the log's decisions into the existing `Cluster`, while its present manifest cannot be
+    /// applied.
+    pub(super) fn keep_replicating(
+        &mut self,
+        copy: &DesiredCopy,
+        observed: &ObservedCopy,
+        context: &Context<'_>,
+    ) {
         if let Some(object) = pending_decisions(copy, observed, context) {
             self.push(Act::Apply { object }, Why::Changed);
         }
     }
 
-    /// Does the same if the cluster rejects a planned write of the `Cluster`. So its owner's mistake blocks no failover.
-    pub(super) fn add_fallback(&mut self, copy: &DesiredCopy, observed: &ObservedCopy, context: &Context<'_>) {
+    /// Does the same if the cluster rejects a planned write of the `Cluster`. So its owner's
+    /// mistake blocks no failover.
+    pub(super) fn add_fallback(
+        &mut self,
+        copy: &DesiredCopy,
+        observed: &ObservedCopy,
+        context: &Context<'_>,
+    ) {
         let Some(fallback) = pending_decisions(copy, observed, context) else { return };
 
         for action in &mut self.actions {
@@ -38,7 +50,12 @@ impl Work<'_> {
     }
 
     /// Stops the instances that keep the operator from starting the primary again.
-    pub(super) fn make_way_for_primary(&mut self, copy: &DesiredCopy, observed: &ObservedCopy, context: &Context<'_>) {
+    pub(super) fn make_way_for_primary(
+        &mut self,
+        copy: &DesiredCopy,
+        observed: &ObservedCopy,
+        context: &Context<'_>,
+    ) {
         let Some(database) = context.database else { return };
         let mut pods = database.blocking_instances(&observed.pods);
         pods.extend(database.stalled_instance(&observed.pods).map(str::to_owned));
@@ -48,7 +65,8 @@ impl Work<'_> {
         }
     }
 
-    /// Stops or deletes the database of a standby if it cannot follow the primary. Returns false if it can.
+    /// Stops or deletes the database of a standby if it cannot follow the primary. Returns false if
+    /// it can.
     pub(super) fn retire_database(
         &mut self,
         copy: &DesiredCopy,
@@ -57,13 +75,17 @@ impl Work<'_> {
         context: &Context<'_>,
     ) -> bool {
         let Some(database) = context.database else { return false };
-        let replacing = || CopyPhase::Starting { reason: "deleting the database to copy it again".to_owned() };
+        let replacing =
+            || CopyPhase::Starting { reason: "deleting the database to copy it again".to_owned() };
         let (act, phase) = match database.task() {
             Task::Follow => return false,
             Task::Wait(reason) => (None, CopyPhase::Starting { reason }),
             Task::Keep(reason) => (None, CopyPhase::Failed { reason }),
             Task::Ask(report) => (Some(Act::ReportDatabase { report }), replacing()),
-            Task::Delete => (Some(Act::Prune { objects: vec![postgres::key(copy, database.data())] }), replacing()),
+            Task::Delete => (
+                Some(Act::Prune { objects: vec![postgres::key(copy, database.data())] }),
+                replacing(),
+            ),
         };
 
         match act {
@@ -92,10 +114,14 @@ impl Work<'_> {
             return false;
         }
 
-        let (own, key) = (OwnObjects::of(self.workload.as_str(), observed), postgres::key(copy, database.data()));
+        let (own, key) = (
+            OwnObjects::of(self.workload.as_str(), observed),
+            postgres::key(copy, database.data()),
+        );
         let reason = match render(copy, context) {
             Ok(objects) => {
-                let cluster = objects.into_iter().filter(|one| one.object.key.identity() == key.identity());
+                let cluster =
+                    objects.into_iter().filter(|one| one.object.key.identity() == key.identity());
                 for one in cluster.map(|one| own.keep(one)) {
                     if let Some(why) = differs(&one.object, own.get(&key)) {
                         self.push(Act::Apply { object: one.object }, why);
@@ -115,8 +141,13 @@ impl Work<'_> {
     }
 }
 
-/// Returns the `Cluster` from its last accepted manifest, if the log has decided something that the existing one lacks.
-fn pending_decisions(copy: &DesiredCopy, observed: &ObservedCopy, context: &Context<'_>) -> Option<Arc<Object>> {
+/// Returns the `Cluster` from its last accepted manifest, if the log has decided something that the
+/// existing one lacks.
+fn pending_decisions(
+    copy: &DesiredCopy,
+    observed: &ObservedCopy,
+    context: &Context<'_>,
+) -> Option<Arc<Object>> {
     let object = accepted_database(copy, context)?;
     let there = OwnObjects::of(copy.workload.as_str(), observed).get(&object.key);
     (differs(&object, there) == Some(Why::Changed)).then_some(object)

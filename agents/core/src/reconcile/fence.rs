@@ -1,5 +1,5 @@
-//! Fencing: prevents pods from starting, cuts traffic and stops running pods. A pod counts as stopped only once the kubelet
-//! confirms it.
+//! Fencing: prevents pods from starting, cuts traffic and stops running pods. A pod counts as
+//! stopped only once the kubelet confirms it.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -14,31 +14,43 @@ use crate::postgres::{self, Database};
 use crate::render::{Context, cut, render};
 use crate::{base, names};
 
-/// How long a namespace must be quiet before a receipt is signed, in milliseconds. A pod that was admitted just before the quota
-/// took effect may be stored shortly after.
+/// How long a namespace must be quiet before a receipt is signed, in milliseconds. A pod that was
+/// admitted just before the quota took effect may be stored shortly after.
 pub const SETTLE: u64 = 1_000;
 
-/// Returns true if nothing runs in a workload's namespace and nothing can start. All pods have ended, and the quota allows none.
-/// The quota's status must show that, too, because the API server admits pods by the status.
+/// Returns true if nothing runs in a workload's namespace and nothing can start. All pods have
+/// ended, and the quota allows none. The quota's status must show that, too, because the API server
+/// admits pods by the status.
 #[must_use]
 pub fn is_quiet(observed: &ObservedCopy) -> bool {
     match &observed.namespace {
-        NamespaceState::Ours(namespace) => is_fenced(&Facts::read(&namespace.live), observed) && is_gone(observed),
+        NamespaceState::Ours(namespace) => {
+            is_fenced(&Facts::read(&namespace.live), observed) && is_gone(observed)
+        }
         NamespaceState::Absent => is_gone(observed),
         NamespaceState::Foreign | NamespaceState::Terminating { .. } => false,
     }
 }
 
-/// Returns true if nothing runs or can start in a workload's namespace, except a database that outlasts the fence.
+/// Returns true if nothing runs or can start in a workload's namespace, except a database that
+/// outlasts the fence.
 #[must_use]
 pub fn has_stopped(observed: &ObservedCopy, database: Option<&Database<'_>>) -> bool {
     let NamespaceState::Ours(namespace) = &observed.namespace else { return is_quiet(observed) };
     let facts = Facts::read(&namespace.live);
-    if spared(&facts, database).is_some() { stands_by(&facts, observed) } else { is_quiet(observed) }
+    if spared(&facts, database).is_some() {
+        stands_by(&facts, observed)
+    } else {
+        is_quiet(observed)
+    }
 }
 
-/// Returns the database if a fence lets it run. A fence never opens a namespace that is closed for replicas, too.
-pub(super) fn spared<'a>(facts: &Facts, database: Option<&'a Database<'a>>) -> Option<&'a Database<'a>> {
+/// Returns the database if a fence lets it run. A fence never opens a namespace that is closed for
+/// replicas, too.
+pub(super) fn spared<'a>(
+    facts: &Facts,
+    database: Option<&'a Database<'a>>,
+) -> Option<&'a Database<'a>> {
     database.filter(|database| database.outlasts_fence() && facts.admits(true))
 }
 
@@ -54,7 +66,9 @@ pub(super) fn is_fenced(facts: &Facts, observed: &ObservedCopy) -> bool {
 
 /// Returns true if only replicas run in a workload's namespace, and only replicas can start.
 pub(super) fn stands_by(facts: &Facts, observed: &ObservedCopy) -> bool {
-    facts.fenced && facts.standby && observed.pods.iter().all(|pod| pod.is_replica || pod.ended && pod.confirmed)
+    facts.fenced
+        && facts.standby
+        && observed.pods.iter().all(|pod| pod.is_replica || pod.ended && pod.confirmed)
 }
 
 /// Returns true if spec and status of the quota allow no pods (`zero`), or if both allow some.
@@ -69,7 +83,8 @@ pub(super) fn quota_is(workload: &str, observed: &ObservedCopy, zero: bool) -> b
 }
 
 impl Work<'_> {
-    /// Fences a namespace: first the quota, then traffic and pods. Steps that are already done are skipped.
+    /// Fences a namespace: first the quota, then traffic and pods. Steps that are already done are
+    /// skipped.
     pub(super) fn fence(
         &mut self,
         facts: &Facts,
@@ -77,14 +92,16 @@ impl Work<'_> {
         observed: &ObservedCopy,
         why: &Why,
     ) {
-        if let Some((copy, context)) = copy.filter(|(_, context)| spared(facts, context.database).is_some()) {
+        if let Some((copy, context)) =
+            copy.filter(|(_, context)| spared(facts, context.database).is_some())
+        {
             return self.fence_all_but_replicas(facts, copy, observed, context, why);
         }
         self.fence_all(facts, copy, observed, why);
     }
 
-    /// Fences an exclusive copy whose cluster does not hold the lease. Replicas continue, unless one of them is a database that
-    /// acknowledges rows by itself.
+    /// Fences an exclusive copy whose cluster does not hold the lease. Replicas continue, unless
+    /// one of them is a database that acknowledges rows by itself.
     pub(super) fn fence_without_lease(
         &mut self,
         facts: &Facts,
@@ -107,7 +124,10 @@ impl Work<'_> {
     ) {
         if !is_fenced(facts, observed) {
             let fenced = Facts { fenced: true, standby: false, ..facts.clone() };
-            let objects = vec![Arc::new(base::namespace(&fenced)), Arc::new(base::quota(&facts.workload, None))];
+            let objects = vec![
+                Arc::new(base::namespace(&fenced)),
+                Arc::new(base::quota(&facts.workload, None)),
+            ];
             self.push(Act::ForbidPods { objects }, why.clone());
         }
         if let Some((copy, context)) = copy {
@@ -118,7 +138,8 @@ impl Work<'_> {
         }
     }
 
-    /// Turns a namespace into that of a standby. The admission policy then rejects all pods but replicas.
+    /// Turns a namespace into that of a standby. The admission policy then rejects all pods but
+    /// replicas.
     fn fence_all_but_replicas(
         &mut self,
         facts: &Facts,
@@ -132,17 +153,27 @@ impl Work<'_> {
             self.push(Act::ForbidPods { objects: vec![Arc::new(closed)] }, why.clone());
         }
         self.cut(copy, observed, context, why);
-        let running = observed.pods.iter().filter(|pod| !pod.is_replica && !pod.ended && !pod.terminating);
+        let running =
+            observed.pods.iter().filter(|pod| !pod.is_replica && !pod.ended && !pod.terminating);
         let pods: BTreeSet<String> = running.map(|pod| pod.name.clone()).collect();
         if !pods.is_empty() {
             self.push(Act::StopPods { pods, grace: facts.stop_budget }, why.clone());
         }
     }
 
-    fn cut(&mut self, copy: &DesiredCopy, observed: &ObservedCopy, context: &Context<'_>, why: &Why) {
+    fn cut(
+        &mut self,
+        copy: &DesiredCopy,
+        observed: &ObservedCopy,
+        context: &Context<'_>,
+        why: &Why,
+    ) {
         let own = OwnObjects::of(self.workload.as_str(), observed);
         // Manifests that cannot be rendered were never applied, so they have no traffic to cut.
-        let services = render(copy, context).unwrap_or_default().into_iter().filter_map(|desired| cut(&desired));
+        let services = render(copy, context)
+            .unwrap_or_default()
+            .into_iter()
+            .filter_map(|desired| cut(&desired));
         let open = services.filter(|service| {
             let live = own.get(&service.key);
             live.is_some_and(|there| there.live["spec"]["selector"][names::CUT] != "true")

@@ -14,8 +14,8 @@ use crate::{base, pods};
 /// Group, kind, namespace and name.
 type Identity<'a> = (&'a str, &'a str, Option<&'a str>, &'a str);
 
-/// The existing objects that the agent applied. They are found by identity, because the API server may return an object in
-/// another API version than the agent used.
+/// The existing objects that the agent applied. They are found by identity, because the API server
+/// may return an object in another API version than the agent used.
 pub(crate) struct OwnObjects<'a> {
     workload: &'a str,
     objects: BTreeMap<Identity<'a>, (&'a ObjectKey, &'a ObservedObject)>,
@@ -34,11 +34,12 @@ impl<'a> OwnObjects<'a> {
 
     /// Returns true if deleting an object may delete data.
     pub(super) fn may_hold_data(&self, key: &ObjectKey) -> bool {
-        pods::may_hold_data(&key.kind) && !self.get(key).is_some_and(|there| Data::is_schedule(&there.live))
+        pods::may_hold_data(&key.kind)
+            && !self.get(key).is_some_and(|there| Data::is_schedule(&there.live))
     }
 
-    /// Returns the object without references to copied images if exactly that exists, because the references would restart its
-    /// pods.
+    /// Returns the object without references to copied images if exactly that exists, because the
+    /// references would restart its pods.
     pub(crate) fn keep(&self, mut desired: DesiredObject) -> DesiredObject {
         let exists = |one: &DesiredObject| {
             let there = self.get(&one.object.key);
@@ -52,12 +53,18 @@ impl<'a> OwnObjects<'a> {
         }
     }
 
-    /// Returns the objects for which `leaves` is true, in reverse order of application. The namespace and the base objects are
-    /// not included, because they are removed together.
-    pub(super) fn in_order_of_removal(&self, leaves: impl Fn(&ObjectKey) -> bool) -> Vec<ObjectKey> {
+    /// Returns the objects for which `leaves` is true, in reverse order of application. The
+    /// namespace and the base objects are not included, because they are removed together.
+    pub(super) fn in_order_of_removal(
+        &self,
+        leaves: impl Fn(&ObjectKey) -> bool,
+    ) -> Vec<ObjectKey> {
         let keys = self.objects.values().map(|(key, _)| *key);
-        let mut keys: Vec<&ObjectKey> = keys.filter(|key| !self.is_base(key) && leaves(key)).collect();
-        keys.sort_by_key(|key| (std::cmp::Reverse(pods::rank(&key.kind, key.namespace.is_none())), *key));
+        let mut keys: Vec<&ObjectKey> =
+            keys.filter(|key| !self.is_base(key) && leaves(key)).collect();
+        keys.sort_by_key(|key| {
+            (std::cmp::Reverse(pods::rank(&key.kind, key.namespace.is_none())), *key)
+        });
         keys.into_iter().cloned().collect()
     }
 
@@ -66,16 +73,31 @@ impl<'a> OwnObjects<'a> {
             base::quota_key(self.workload),
             ObjectKey::new("v1", "LimitRange", Some(self.workload), names::LIMITS),
             ObjectKey::new("v1", "ServiceAccount", Some(self.workload), names::SERVICE_ACCOUNT),
-            ObjectKey::new("networking.k8s.io/v1", "NetworkPolicy", Some(self.workload), names::DEFAULT_DENY),
-            ObjectKey::new("networking.k8s.io/v1", "NetworkPolicy", Some(self.workload), names::BASE_EGRESS),
-            ObjectKey::new("rbac.authorization.k8s.io/v1", "RoleBinding", Some(self.workload), names::ROLE_BINDING),
+            ObjectKey::new(
+                "networking.k8s.io/v1",
+                "NetworkPolicy",
+                Some(self.workload),
+                names::DEFAULT_DENY,
+            ),
+            ObjectKey::new(
+                "networking.k8s.io/v1",
+                "NetworkPolicy",
+                Some(self.workload),
+                names::BASE_EGRESS,
+            ),
+            ObjectKey::new(
+                "rbac.authorization.k8s.io/v1",
+                "RoleBinding",
+                Some(self.workload),
+                names::ROLE_BINDING,
+            ),
         ];
         base.iter().any(|base| base.identity() == key.identity())
     }
 }
 
-/// Returns true if the agent applied the object itself. A label does not prove it, because controllers copy labels to the objects
-/// that they create.
+/// Returns true if the agent applied the object itself. A label does not prove it, because
+/// controllers copy labels to the objects that they create.
 pub(super) fn is_ours(workload: &str, live: &Value) -> bool {
     let metadata = &live["metadata"];
     let owners = metadata["ownerReferences"].as_array();
@@ -84,11 +106,14 @@ pub(super) fn is_ours(workload: &str, live: &Value) -> bool {
         && !owners.is_some_and(|owners| owners.iter().any(|owner| owner["controller"] == true))
 }
 
-/// Returns the tool that manages an object, Argo CD or Flux, recognised by its labels and annotations.
+/// Returns the tool that manages an object, Argo CD or Flux, recognised by its labels and
+/// annotations.
 pub(super) fn manager(live: &Value) -> Option<&'static str> {
     let metadata = &live["metadata"];
     let label = |name: &str| metadata["labels"][name].is_string();
-    if metadata["annotations"]["argocd.argoproj.io/tracking-id"].is_string() || label("argocd.argoproj.io/instance") {
+    if metadata["annotations"]["argocd.argoproj.io/tracking-id"].is_string()
+        || label("argocd.argoproj.io/instance")
+    {
         return Some("Argo CD");
     }
     let flux = ["kustomize.toolkit.fluxcd.io/name", "helm.toolkit.fluxcd.io/name"];

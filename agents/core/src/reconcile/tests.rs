@@ -17,7 +17,9 @@ use crate::images::{ImageConfig, ImageNeeds};
 use crate::names;
 use crate::object::{Object, Scope};
 use crate::observed::{ObservedObject, Since};
-use crate::samples::{self, ClusterFixture, EXCLUSIVE, GUARDED, PARALLEL, config_map, copy, deployment, service};
+use crate::samples::{
+    self, ClusterFixture, EXCLUSIVE, GUARDED, PARALLEL, config_map, copy, deployment, service,
+};
 
 const HELD: Given = Given { right: Right::Held { generation: 7 }, quiet: SETTLE, floor: 0 };
 const LOST: Given = Given { right: Right::None, quiet: SETTLE, floor: 0 };
@@ -48,7 +50,10 @@ fn phase(actions: &[Action]) -> Option<CopyPhase> {
 fn settle(toy: &mut Toy, copy: &DesiredCopy, given: Given) -> Vec<Action> {
     for _ in 0..12 {
         let actions = round(toy, copy, given);
-        if actions.iter().all(|action| matches!(action.act, Act::Report { .. } | Act::SignReceipt { .. })) {
+        if actions
+            .iter()
+            .all(|action| matches!(action.act, Act::Report { .. } | Act::SignReceipt { .. }))
+        {
             return actions;
         }
     }
@@ -84,7 +89,10 @@ fn a_copy_with_nothing_to_run_is_not_ready() {
     let mut toy = Toy::default();
     let empty = copy(PARALLEL, DesiredRole::Active, 1, &[]);
     let said = phase(&settle(&mut toy, &empty, LOST));
-    assert!(matches!(&said, Some(CopyPhase::Starting { reason }) if reason.contains("no manifests")), "{said:?}");
+    assert!(
+        matches!(&said, Some(CopyPhase::Starting { reason }) if reason.contains("no manifests")),
+        "{said:?}"
+    );
     let filled = copy(PARALLEL, DesiredRole::Active, 1, &bodies());
     assert_eq!(phase(&settle(&mut toy, &filled, LOST)), Some(CopyPhase::Ready));
 }
@@ -92,7 +100,9 @@ fn a_copy_with_nothing_to_run_is_not_ready() {
 #[test]
 fn exclusive_copy_starts_only_with_its_lease() {
     let copy = copy(EXCLUSIVE, DesiredRole::Active, 1, &bodies());
-    for right in [Right::None, Right::Starting, Right::Held { generation: 6 }, Right::Held { generation: 8 }] {
+    for right in
+        [Right::None, Right::Starting, Right::Held { generation: 6 }, Right::Held { generation: 8 }]
+    {
         let mut toy = Toy::default();
         settle(&mut toy, &copy, Given { right, ..HELD });
         assert!(toy.objects.is_empty(), "{right:?}");
@@ -108,7 +118,9 @@ fn delayed_write_cannot_reopen_a_fenced_namespace() {
     let copy = copy(EXCLUSIVE, DesiredRole::Active, 1, &bodies());
     let quota = |actions: &[Action]| -> Option<Arc<Object>> {
         actions.iter().find_map(|action| match &action.act {
-            Act::EnsureNamespace { objects } => objects.iter().find(|o| o.key.kind.kind == "ResourceQuota").cloned(),
+            Act::EnsureNamespace { objects } => {
+                objects.iter().find(|o| o.key.kind.kind == "ResourceQuota").cloned()
+            }
             _ => None,
         })
     };
@@ -139,7 +151,10 @@ fn a_lost_lease_fences_quota_first() {
     assert!(toy.pods.is_empty());
     assert_eq!(phase(&settle(&mut toy, &copy, HELD)), Some(CopyPhase::Ready));
     let service = toy.objects.iter().find(|(key, _)| key.kind.kind == "Service").unwrap().1;
-    assert!(service["spec"]["selector"][names::CUT].is_null(), "the Service must select pods again");
+    assert!(
+        service["spec"]["selector"][names::CUT].is_null(),
+        "the Service must select pods again"
+    );
 }
 
 #[test]
@@ -205,7 +220,8 @@ fn receipt_is_recorded_before_it_is_signed() {
 #[test]
 fn no_receipt_while_a_pod_may_run() {
     let stopping = copy(EXCLUSIVE, DesiredRole::Stopping, 1, &bodies());
-    let spoil: [fn(&mut ObservedPod); 2] = [|pod| pod.terminating = true, |pod| pod.confirmed = false];
+    let spoil: [fn(&mut ObservedPod); 2] =
+        [|pod| pod.terminating = true, |pod| pod.confirmed = false];
     for spoil in spoil {
         let mut toy = Toy::default();
         settle(&mut toy, &copy(EXCLUSIVE, DesiredRole::Active, 1, &bodies()), HELD);
@@ -229,12 +245,16 @@ fn no_receipt_while_a_pod_may_run() {
         observed.pods.push(pod.clone());
 
         assert!(!is_quiet(&observed));
-        assert_eq!(reconcile(&stopping.workload, Some(&stopping), &observed, HELD, &fixture.context()), []);
+        assert_eq!(
+            reconcile(&stopping.workload, Some(&stopping), &observed, HELD, &fixture.context()),
+            []
+        );
 
         // Control: once the kubelet confirms its end, the pod no longer counts.
         let last = observed.pods.len() - 1;
         observed.pods[last] = ObservedPod { ended: true, confirmed: true, ..pod };
-        let actions = reconcile(&stopping.workload, Some(&stopping), &observed, HELD, &fixture.context());
+        let actions =
+            reconcile(&stopping.workload, Some(&stopping), &observed, HELD, &fixture.context());
         assert_eq!(acts(&actions), ["mark"]);
     }
 }
@@ -261,8 +281,17 @@ fn vanished_pod_blocks_only_until_its_epoch_is_over() {
     });
     let fixture = ClusterFixture::new();
 
-    let with = |floor| reconcile(&later.workload, Some(&later), &observed, Given { floor, ..HELD }, &fixture.context());
-    let reason = "waiting until the copy of an earlier epoch has stopped; pod left: it vanished".to_owned();
+    let with = |floor| {
+        reconcile(
+            &later.workload,
+            Some(&later),
+            &observed,
+            Given { floor, ..HELD },
+            &fixture.context(),
+        )
+    };
+    let reason =
+        "waiting until the copy of an earlier epoch has stopped; pod left: it vanished".to_owned();
     assert_eq!(phase(&with(0)), Some(CopyPhase::Starting { reason }));
     assert!(acts(&with(2)).contains(&"namespace"), "the namespace must be opened");
 }
@@ -284,7 +313,10 @@ fn namespace_is_quiet_only_after_its_quota_status_is_updated() {
 fn older_epochs_are_only_reported() {
     let mut toy = Toy::default();
     settle(&mut toy, &copy(EXCLUSIVE, DesiredRole::Active, 5, &bodies()), HELD);
-    assert_eq!(acts(&round(&mut toy, &copy(EXCLUSIVE, DesiredRole::Active, 4, &bodies()), HELD)), ["report"]);
+    assert_eq!(
+        acts(&round(&mut toy, &copy(EXCLUSIVE, DesiredRole::Active, 4, &bodies()), HELD)),
+        ["report"]
+    );
     let five = copy(EXCLUSIVE, DesiredRole::Active, 5, &bodies());
     assert_eq!(acts(&round(&mut toy, &five, Given { floor: 6, ..HELD })), ["report"]);
 }
@@ -315,14 +347,19 @@ fn drift_is_repaired_and_removed_objects_are_pruned() {
     toy.objects.get_mut(&key).unwrap()["spec"]["replicas"] = 7.into();
     let foreign = ObjectKey::new("v1", "ConfigMap", Some("wohngeld"), "somebody-elses");
     toy.objects.insert(foreign.clone(), config_map());
-    // A controller copied the label. Every apply sets an annotation, and this object lacks it, so it does not belong to
-    // the agent.
+    // A controller copied the label. Every apply sets an annotation, and this object lacks it, so
+    // it does not belong to the agent.
     let copied = ObjectKey::new("discovery.k8s.io/v1", "EndpointSlice", Some("wohngeld"), "web-x");
-    toy.objects.insert(copied.clone(), json!({ "metadata": { "labels": { names::WORKLOAD: "wohngeld" } } }));
+    toy.objects.insert(
+        copied.clone(),
+        json!({ "metadata": { "labels": { names::WORKLOAD: "wohngeld" } } }),
+    );
     let actions = round(&mut toy, &copy(PARALLEL, DesiredRole::Active, 1, &bodies()[..2]), LOST);
     assert_eq!(acts(&actions), ["apply", "prune", "report"]);
     assert_eq!(actions[0].why, Why::Drifted { field: "spec".to_owned() });
-    assert!(matches!(&actions[1].act, Act::Prune { objects } if objects.len() == 1 && objects[0].name == "settings"));
+    assert!(
+        matches!(&actions[1].act, Act::Prune { objects } if objects.len() == 1 && objects[0].name == "settings")
+    );
     assert!(toy.objects.contains_key(&foreign) && toy.objects.contains_key(&copied));
 }
 
@@ -362,8 +399,13 @@ fn objects_of_other_managers_need_the_take_over_annotation() {
             let mut observed = toy.observe();
             observed.foreign.insert(key.clone(), Arc::new(live.clone()));
 
-            let actions = reconcile(&copy.workload, Some(&copy), &observed, LOST, &fixture.context());
-            assert_eq!(matches!(phase(&actions), Some(CopyPhase::Failed { .. })), refused, "{live}");
+            let actions =
+                reconcile(&copy.workload, Some(&copy), &observed, LOST, &fixture.context());
+            assert_eq!(
+                matches!(phase(&actions), Some(CopyPhase::Failed { .. })),
+                refused,
+                "{live}"
+            );
             assert_eq!(acts(&actions).contains(&"apply"), !refused, "{live}");
         }
     }
@@ -373,8 +415,12 @@ fn objects_of_other_managers_need_the_take_over_annotation() {
 fn a_foreign_namespace_is_left_alone() {
     let fixture = ClusterFixture::new();
     let observed = ObservedCopy { namespace: NamespaceState::Foreign, ..ObservedCopy::default() };
-    for role in [DesiredRole::Active, DesiredRole::Standby, DesiredRole::Stopping, DesiredRole::Gone { deleted: true }]
-    {
+    for role in [
+        DesiredRole::Active,
+        DesiredRole::Standby,
+        DesiredRole::Stopping,
+        DesiredRole::Gone { deleted: true },
+    ] {
         let copy = copy(EXCLUSIVE, role, 1, &bodies());
         let actions = reconcile(&copy.workload, Some(&copy), &observed, HELD, &fixture.context());
         assert!(actions.iter().all(|action| matches!(action.act, Act::Report { .. })), "{role:?}");
@@ -402,7 +448,12 @@ fn copy_stays_ready_while_a_new_agent_checks_it() {
     settle(&mut toy, &copy, LOST);
     toy.forget();
     let actions = round(&mut toy, &copy, LOST);
-    assert!(actions.iter().filter(|action| matches!(action.act, Act::Apply { .. })).all(|one| one.why == Why::Unsure));
+    assert!(
+        actions
+            .iter()
+            .filter(|action| matches!(action.act, Act::Apply { .. }))
+            .all(|one| one.why == Why::Unsure)
+    );
     assert_eq!(phase(&actions), Some(CopyPhase::Ready));
     assert_eq!(acts(&round(&mut toy, &copy, LOST)), ["report"], "the check must not be repeated");
 }
@@ -421,9 +472,15 @@ fn unreadable_kind_does_not_block_others() {
     changed[2]["data"]["a"] = "c".into();
     let changed = copy(PARALLEL, DesiredRole::Active, 1, &changed);
     let actions = reconcile(&changed.workload, Some(&changed), &observed, LOST, &fixture.context());
-    assert_eq!(acts(&actions), ["apply", "report"], "the ConfigMap must be applied, but not the unread Service");
+    assert_eq!(
+        acts(&actions),
+        ["apply", "report"],
+        "the ConfigMap must be applied, but not the unread Service"
+    );
     let actions = reconcile(&whole.workload, Some(&whole), &observed, LOST, &fixture.context());
-    assert!(matches!(phase(&actions), Some(CopyPhase::Starting { reason }) if reason.contains("503")));
+    assert!(
+        matches!(phase(&actions), Some(CopyPhase::Starting { reason }) if reason.contains("503"))
+    );
 }
 
 #[test]
@@ -460,15 +517,25 @@ fn rejected_manifests_are_reported_and_not_applied() {
     let mut toy = Toy::default();
     let copy = copy(PARALLEL, DesiredRole::Active, 1, &[bad, config_map()]);
     let actions = settle(&mut toy, &copy, LOST);
-    assert!(matches!(phase(&actions), Some(CopyPhase::Failed { reason }) if reason.contains("hostPID")));
+    assert!(
+        matches!(phase(&actions), Some(CopyPhase::Failed { reason }) if reason.contains("hostPID"))
+    );
     assert!(toy.objects.is_empty());
 }
 
 /// Runs one round of an agent that has this answer about images.
-fn round_with(toy: &mut Toy, copy: &DesiredCopy, answer: Option<Result<ImageConfig, String>>) -> Vec<Action> {
+fn round_with(
+    toy: &mut Toy,
+    copy: &DesiredCopy,
+    answer: Option<Result<ImageConfig, String>>,
+) -> Vec<Action> {
     let (fixture, observed) = (ClusterFixture::new(), toy.observe());
     let needs = ImageNeeds::of(copy, &observed, fixture.cluster());
-    let answers = needs.questions().into_iter().filter_map(|question| Some((question, answer.clone()?))).collect();
+    let answers = needs
+        .questions()
+        .into_iter()
+        .filter_map(|question| Some((question, answer.clone()?)))
+        .collect();
     let images = needs.answered(&answers);
     let context = Context { images: Some(&images), ..fixture.context() };
     let actions = reconcile(&copy.workload, Some(copy), &observed, HELD, &context);
@@ -483,18 +550,31 @@ fn missing_command_is_taken_from_the_image() {
     silent["spec"]["template"]["spec"]["containers"][0].as_object_mut().unwrap().remove("command");
     let bodies = [config_map(), silent];
     let copy = |role, epoch| copy(GUARDED, role, epoch, &bodies);
-    let says = || Some(Ok(ImageConfig { entrypoint: vec!["/web".to_owned()], ..ImageConfig::default() }));
+    let says =
+        || Some(Ok(ImageConfig { entrypoint: vec!["/web".to_owned()], ..ImageConfig::default() }));
     let until_it_rests =
-        |toy: &mut Toy, copy: &DesiredCopy, answer: &dyn Fn() -> Option<Result<ImageConfig, String>>| {
-            (0..10).map(|_| round_with(toy, copy, answer())).last().and_then(|actions| phase(&actions))
+        |toy: &mut Toy,
+         copy: &DesiredCopy,
+         answer: &dyn Fn() -> Option<Result<ImageConfig, String>>| {
+            (0..10)
+                .map(|_| round_with(toy, copy, answer()))
+                .last()
+                .and_then(|actions| phase(&actions))
         };
 
-    // While the command is unknown, everything else is applied, and the reason shows the user a solution.
+    // While the command is unknown, everything else is applied, and the reason shows the user a
+    // solution.
     let mut toy = Toy::default();
     let active = copy(DesiredRole::Active, 1);
-    let away = until_it_rests(&mut toy, &active, &|| Some(Err("registry.example does not answer".to_owned())));
+    let away = until_it_rests(&mut toy, &active, &|| {
+        Some(Err("registry.example does not answer".to_owned()))
+    });
     let Some(CopyPhase::Starting { reason }) = away else { panic!("{away:?}") };
-    assert!(["web:1", "registry.example does not answer", "field command"].iter().all(|part| reason.contains(part)));
+    assert!(
+        ["web:1", "registry.example does not answer", "field command"]
+            .iter()
+            .all(|part| reason.contains(part))
+    );
     assert!(toy.pods.is_empty() && toy.objects.keys().any(|key| key.name == "settings"));
     assert_eq!(until_it_rests(&mut toy, &active, &says), Some(CopyPhase::Ready));
     let command = |toy: &Toy| {
@@ -508,9 +588,18 @@ fn missing_command_is_taken_from_the_image() {
     // A standby asks in advance, so it can start later without a registry.
     let mut toy = Toy::default();
     let waits = until_it_rests(&mut toy, &copy(DesiredRole::Standby, 0), &|| None);
-    assert!(matches!(waits, Some(CopyPhase::Starting { .. })), "a standby without the command is not ready: {waits:?}");
-    assert_eq!(until_it_rests(&mut toy, &copy(DesiredRole::Standby, 0), &says), Some(CopyPhase::Ready));
-    assert_eq!(until_it_rests(&mut toy, &copy(DesiredRole::Active, 1), &|| None), Some(CopyPhase::Ready));
+    assert!(
+        matches!(waits, Some(CopyPhase::Starting { .. })),
+        "a standby without the command is not ready: {waits:?}"
+    );
+    assert_eq!(
+        until_it_rests(&mut toy, &copy(DesiredRole::Standby, 0), &says),
+        Some(CopyPhase::Ready)
+    );
+    assert_eq!(
+        until_it_rests(&mut toy, &copy(DesiredRole::Active, 1), &|| None),
+        Some(CopyPhase::Ready)
+    );
     assert_eq!(command(&toy), json!([names::GUARD_PATH, "run", "--", "/web"]));
 }
 

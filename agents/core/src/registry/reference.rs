@@ -16,7 +16,8 @@ const HUB_HOST: &str = "registry-1.docker.io";
 impl Reference {
     /// Parses a name in the same way as container runtimes. Returns `None` if it is invalid.
     pub fn read(name: &str) -> Option<Self> {
-        let (name, digest) = name.split_once('@').map_or((name, None), |(name, digest)| (name, Some(digest)));
+        let (name, digest) =
+            name.split_once('@').map_or((name, None), |(name, digest)| (name, Some(digest)));
         // A colon before the last slash belongs to a port.
         let (name, tag) = match name.rsplit_once(':') {
             Some((name, tag)) if !tag.contains('/') => (name, Some(tag)),
@@ -25,17 +26,24 @@ impl Reference {
 
         // Repositories have no capital letters, so a part with capital letters is a host name.
         let is_host = |part: &str| {
-            part.contains(['.', ':']) || part == "localhost" || part.contains(|c: char| c.is_ascii_uppercase())
+            part.contains(['.', ':'])
+                || part == "localhost"
+                || part.contains(|c: char| c.is_ascii_uppercase())
         };
-        let (registry, repository) = name.split_once('/').filter(|(host, _)| is_host(host)).unwrap_or((HUB, name));
+        let (registry, repository) =
+            name.split_once('/').filter(|(host, _)| is_host(host)).unwrap_or((HUB, name));
         let registry = if registry == "index.docker.io" { HUB } else { registry };
-        // The official images of Docker Hub are in `library/`, which their names omit, even after `docker.io/`.
+        // The official images of Docker Hub are in `library/`, which their names omit, even after
+        // `docker.io/`.
         let is_official = registry == HUB && !repository.contains('/');
-        let repository = if is_official { format!("library/{repository}") } else { repository.to_owned() };
+        let repository =
+            if is_official { format!("library/{repository}") } else { repository.to_owned() };
 
         let is_part = |part: &str| {
             part.starts_with(|first: char| first.is_ascii_lowercase() || first.is_ascii_digit())
-                && part.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || "._-".contains(c))
+                && part
+                    .chars()
+                    .all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || "._-".contains(c))
         };
         let is_version = |version: &str, others: &str| {
             version.starts_with(|first: char| first.is_ascii_alphanumeric() || first == '_')
@@ -61,7 +69,12 @@ impl Reference {
 
     /// Returns the name with its registry, and with its digest or tag.
     pub fn complete(&self) -> String {
-        format!("{}{}{}", self.name(), if self.digest.is_some() { '@' } else { ':' }, self.version())
+        format!(
+            "{}{}{}",
+            self.name(),
+            if self.digest.is_some() { '@' } else { ':' },
+            self.version()
+        )
     }
 
     /// Returns the key of the registry's login in a Docker configuration.

@@ -8,11 +8,19 @@ use crate::facts::Facts;
 use crate::images::{ImageConfig, ImageNeeds};
 use crate::observed::ObservedCopy;
 use crate::readiness;
-use crate::samples::{ClusterFixture, EXCLUSIVE, GUARDED, PARALLEL, config_map, copy, deployment, service};
+use crate::samples::{
+    ClusterFixture, EXCLUSIVE, GUARDED, PARALLEL, config_map, copy, deployment, service,
+};
 
 impl ClusterFixture {
     pub(crate) fn context(&self) -> Context<'_> {
-        Context { cluster: self.cluster(), settings: &self.settings, images: None, mirror: None, database: None }
+        Context {
+            cluster: self.cluster(),
+            settings: &self.settings,
+            images: None,
+            mirror: None,
+            database: None,
+        }
     }
 }
 
@@ -28,8 +36,14 @@ fn find<'a>(desired: &'a [DesiredObject], kind: &str) -> &'a Object {
 fn dependencies_are_applied_first() {
     let job = json!({ "apiVersion": "batch/v1", "kind": "Job", "metadata": { "name": "j" },
                       "spec": { "ttlSecondsAfterFinished": 5, "template": { "spec": { "containers": [] } } } });
-    let account = json!({ "apiVersion": "v1", "kind": "ServiceAccount", "metadata": { "name": "s" } });
-    let copy = copy(PARALLEL, DesiredRole::Active, 4, &[job, deployment(), service(), config_map(), account]);
+    let account =
+        json!({ "apiVersion": "v1", "kind": "ServiceAccount", "metadata": { "name": "s" } });
+    let copy = copy(
+        PARALLEL,
+        DesiredRole::Active,
+        4,
+        &[job, deployment(), service(), config_map(), account],
+    );
     let desired = rendered(&copy);
     let kinds: Vec<&str> = desired.iter().map(|one| one.object.key.kind.kind.as_str()).collect();
     assert_eq!(kinds, ["ConfigMap", "ServiceAccount", "ConfigMap", "Service", "Deployment", "Job"]);
@@ -47,7 +61,11 @@ fn pods_get_their_epoch() {
     let env = &template["spec"]["containers"][0]["env"];
     assert_eq!(env[0], json!({ "name": names::ENV_WORKLOAD, "value": "wohngeld" }));
     assert_eq!(env[1], json!({ "name": names::ENV_EPOCH, "value": "5" }));
-    assert_eq!(template["spec"]["containers"][0]["command"], json!(["/web"]), "level agent must not add the guard");
+    assert_eq!(
+        template["spec"]["containers"][0]["command"],
+        json!(["/web"]),
+        "level agent must not add the guard"
+    );
 }
 
 #[test]
@@ -78,7 +96,12 @@ fn bare_pod_gets_the_command_of_its_image() {
 
 #[test]
 fn standby_contains_no_pods() {
-    let desired = rendered(&copy(EXCLUSIVE, DesiredRole::Standby, 0, &[deployment(), service(), config_map()]));
+    let desired = rendered(&copy(
+        EXCLUSIVE,
+        DesiredRole::Standby,
+        0,
+        &[deployment(), service(), config_map()],
+    ));
     let kinds: Vec<&str> = desired.iter().map(|one| one.object.key.kind.kind.as_str()).collect();
     assert_eq!(kinds, ["ConfigMap", "Service"]);
 }
@@ -89,8 +112,8 @@ fn new_autoscaler_starts_with_current_replicas() {
         "spec": { "scaleTargetRef": { "apiVersion": "apps/v1", "kind": "Deployment", "name": "web" }, "maxReplicas": 9 } });
     let live = json!({ "spec": { "replicas": 7 } });
     let with = rendered(&copy(PARALLEL, DesiredRole::Active, 1, &[deployment(), scaler]));
-    // A new autoscaler starts with the current number of replicas. The agent is the only owner of this field. If the agent left
-    // it out, the number would become 1.
+    // A new autoscaler starts with the current number of replicas. The agent is the only owner of
+    // this field. If the agent left it out, the number would become 1.
     assert_eq!(find(&with, "Deployment").over(&live, |_| true)["spec"]["replicas"], 7);
     assert!(
         find(&with, "Deployment").over(&live, |_| false)["spec"]["replicas"].is_null(),
@@ -104,12 +127,16 @@ fn new_autoscaler_starts_with_current_replicas() {
 fn ignored_fields_are_left_to_others() {
     let mut body = deployment();
     let listed = "spec.paused, /metadata/annotations/example.de~1stamp";
-    body["metadata"]["annotations"] = json!({ names::IGNORE: listed, "example.de/stamp": "first", "other": "x" });
+    body["metadata"]["annotations"] =
+        json!({ names::IGNORE: listed, "example.de/stamp": "first", "other": "x" });
     let desired = rendered(&copy(PARALLEL, DesiredRole::Active, 1, &[body]));
     let object = find(&desired, "Deployment");
     let live = json!({ "spec": { "paused": true }, "metadata": { "annotations": { "example.de/stamp": "theirs" } } });
     let written = object.over(&live, |field| field == "/spec/paused");
-    assert_eq!((&written["spec"]["paused"], &written["spec"]["replicas"]), (&json!(true), &json!(2)));
+    assert_eq!(
+        (&written["spec"]["paused"], &written["spec"]["replicas"]),
+        (&json!(true), &json!(2))
+    );
     assert!(written["metadata"]["annotations"]["example.de/stamp"].is_null());
     assert_eq!(
         (
@@ -128,9 +155,17 @@ fn objects_can_differ_between_clusters() {
     };
     // The name of the cluster is alpha.
     let of = |bodies: &[Value]| {
-        let desired = render(&copy(PARALLEL, DesiredRole::Active, 1, bodies), &ClusterFixture::new().context())?;
-        let claims = desired.into_iter().filter(|one| one.object.key.kind.kind == "PersistentVolumeClaim");
-        Ok::<_, Unfit>(claims.map(|one| one.object.body["spec"]["storageClassName"].clone()).collect::<Vec<_>>())
+        let desired = render(
+            &copy(PARALLEL, DesiredRole::Active, 1, bodies),
+            &ClusterFixture::new().context(),
+        )?;
+        let claims =
+            desired.into_iter().filter(|one| one.object.key.kind.kind == "PersistentVolumeClaim");
+        Ok::<_, Unfit>(
+            claims
+                .map(|one| one.object.body["spec"]["storageClassName"].clone())
+                .collect::<Vec<_>>(),
+        )
     };
     assert_eq!(of(&[claim("beta", "slow"), claim("alpha, gamma", "fast")]).unwrap(), ["fast"]);
     assert!(of(&[claim("beta", "slow")]).unwrap().is_empty());
@@ -149,7 +184,9 @@ fn manifests_can_label_the_namespace() {
     let facts = Facts::of(&with);
     let object = base::namespace_of(&facts, &with);
     assert_eq!(object.body["metadata"]["labels"]["kostenstelle"], "4711");
-    let security = |mode: &str| &object.body["metadata"]["labels"][format!("pod-security.kubernetes.io/{mode}")];
+    let security = |mode: &str| {
+        &object.body["metadata"]["labels"][format!("pod-security.kubernetes.io/{mode}")]
+    };
     assert_eq!((security("enforce"), security("audit")), (&json!("restricted"), &Value::Null));
     let without = copy(PARALLEL, DesiredRole::Active, 1, &[]);
     assert_eq!(base::namespace_of(&facts, &without).digest, base::namespace(&facts).digest);
@@ -161,7 +198,10 @@ fn secret_texts_are_written_as_data() {
                          "data": { "a": "YQ==", "b": "YQ==" }, "stringData": { "b": "ü" } });
     let desired = rendered(&copy(PARALLEL, DesiredRole::Active, 1, &[secret]));
     let body = &find(&desired, "Secret").body;
-    assert_eq!((&body["data"], &body["stringData"]), (&json!({ "a": "YQ==", "b": "w7w=" }), &Value::Null));
+    assert_eq!(
+        (&body["data"], &body["stringData"]),
+        (&json!({ "a": "YQ==", "b": "w7w=" }), &Value::Null)
+    );
 }
 
 #[test]
@@ -189,19 +229,30 @@ fn namespace_is_restricted_by_default() {
     let labels = &namespace.body["metadata"]["labels"];
     assert_eq!(labels["pod-security.kubernetes.io/enforce"], "restricted");
     assert_eq!(labels[names::FENCE], "guard");
-    assert_eq!(Facts::read(&namespace.body), Facts::of(&copy), "the facts must be the same after reading");
+    assert_eq!(
+        Facts::read(&namespace.body),
+        Facts::of(&copy),
+        "the facts must be the same after reading"
+    );
 
-    let settings = Settings { guard_desk: "10.0.0.1:7440, [fd00::1]:7441".to_owned(), ..Default::default() };
+    let settings =
+        Settings { guard_desk: "10.0.0.1:7440, [fd00::1]:7441".to_owned(), ..Default::default() };
     let rest = base::rest(&copy, &settings);
     let deny = rest.iter().find(|object| object.key.name == names::DEFAULT_DENY).unwrap();
-    assert_eq!(deny.body["spec"], json!({ "podSelector": {}, "policyTypes": ["Ingress", "Egress"] }));
+    assert_eq!(
+        deny.body["spec"],
+        json!({ "podSelector": {}, "policyTypes": ["Ingress", "Egress"] })
+    );
 
     let egress = rest.iter().find(|object| object.key.name == names::BASE_EGRESS).unwrap();
     let port = |port: u16| json!({ "protocol": "UDP", "port": port });
     let name_servers = egress.body["spec"]["egress"][0]["ports"].as_array().unwrap();
     for port in [53, 5353, 8053] {
         for protocol in ["UDP", "TCP"] {
-            assert!(name_servers.contains(&json!({ "protocol": protocol, "port": port })), "{protocol} {port}");
+            assert!(
+                name_servers.contains(&json!({ "protocol": protocol, "port": port })),
+                "{protocol} {port}"
+            );
         }
     }
     let ports = &egress.body["spec"]["egress"][1]["ports"];
@@ -272,11 +323,13 @@ proptest! {
     }
 }
 
-/// If an update of the agent changed the template, all guarded pods of the federation would restart.
+/// If an update of the agent changed the template, all guarded pods of the federation would
+/// restart.
 #[test]
 fn guarded_template_stays_the_same_across_releases() {
     let mut body = deployment();
-    body["spec"]["template"]["spec"]["initContainers"] = json!([{ "name": "a", "image": "a:1", "command": ["/a"] }]);
+    body["spec"]["template"]["spec"]["initContainers"] =
+        json!([{ "name": "a", "image": "a:1", "command": ["/a"] }]);
     let digests = [deployment(), body].map(|body| {
         let desired = rendered(&copy(GUARDED, DesiredRole::Active, 3, &[body]));
         let template = find(&desired, "Deployment").body["spec"]["template"].to_string();

@@ -4,7 +4,12 @@ use p256::ecdsa::signature::Signer as _;
 use super::*;
 
 fn question(name: &str, nonce: u64) -> Question {
-    Question { workload: WorkloadName::new(name).unwrap(), epoch: Epoch(7), guard: u64::MAX - 1, nonce: Nonce(nonce) }
+    Question {
+        workload: WorkloadName::new(name).unwrap(),
+        epoch: Epoch(7),
+        guard: u64::MAX - 1,
+        nonce: Nonce(nonce),
+    }
 }
 
 fn key(seed: u8) -> SigningKey {
@@ -79,10 +84,16 @@ fn any_changed_bit_invalidates_a_signed_answer() {
         for bit in 0..8 {
             let mut other = good;
             other[at] ^= 1 << bit;
-            assert!(decode_answer(&other, &asked, Some(key.verifying_key())).is_err(), "byte {at}, bit {bit}");
+            assert!(
+                decode_answer(&other, &asked, Some(key.verifying_key())).is_err(),
+                "byte {at}, bit {bit}"
+            );
         }
     }
-    assert!(decode_answer(&good, &asked, Some(key.verifying_key())).is_ok(), "the unchanged one is good");
+    assert!(
+        decode_answer(&good, &asked, Some(key.verifying_key())).is_ok(),
+        "the unchanged one is good"
+    );
 }
 
 #[test]
@@ -95,7 +106,11 @@ fn answer_to_another_guard_is_refused() {
     assert_eq!(decode_answer(&good, &other_guard, Some(&verifying)), Err(WireError::Foreign));
     let other_epoch = Question { epoch: Epoch(8), ..asked.clone() };
     assert_eq!(decode_answer(&good, &other_epoch, Some(&verifying)), Err(WireError::Signature));
-    let other_workload = Question { workload: WorkloadName::new("other").unwrap(), ..asked.clone() };
+    let other_workload =
+        Question { workload: WorkloadName::new("other").unwrap(), ..asked.clone() };
     assert_eq!(decode_answer(&good, &other_workload, Some(&verifying)), Err(WireError::Signature));
-    assert_eq!(decode_answer(&good, &asked, Some(super::tests::key(2).verifying_key())), Err(WireError::Signature));
+    assert_eq!(
+        decode_answer(&good, &asked, Some(super::tests::key(2).verifying_key())),
+        Err(WireError::Signature)
+    );
 }

@@ -50,7 +50,8 @@ impl FakeAgent {
         Self { address, shared, thread }
     }
 
-    /// Sets the answer to all further questions. When this returns, earlier questions are already answered.
+    /// Sets the answer to all further questions. When this returns, earlier questions are already
+    /// answered.
     pub fn say(&self, says: Says) {
         self.shared.says.lock().unwrap_or_else(PoisonError::into_inner).0 = says;
     }

@@ -43,13 +43,20 @@ pub struct Guarded {
 }
 
 impl Guarded {
-    /// Starts a guard as an ordinary process, not as process 1. The guard only accepts that if `any` is "true".
+    /// Starts a guard as an ordinary process, not as process 1. The guard only accepts that if
+    /// `any` is "true".
     pub fn start(desk: &FakeAgent, any: &str, stop_budget: u64, script: &str) -> Self {
         Self::asking_each(100, desk, any, stop_budget, script)
     }
 
     /// Like [`Self::start`], with another interval between questions, in milliseconds.
-    pub fn asking_each(interval: u64, desk: &FakeAgent, any: &str, stop_budget: u64, script: &str) -> Self {
+    pub fn asking_each(
+        interval: u64,
+        desk: &FakeAgent,
+        any: &str,
+        stop_budget: u64,
+        script: &str,
+    ) -> Self {
         let mut command = guard();
         command.arg("run");
         if any == "true" {
@@ -69,8 +76,18 @@ impl Guarded {
     /// Starts a guard as process 1 of its own namespace.
     pub fn first(desk: &FakeAgent, stop_budget: u64, script: &str) -> Self {
         let mut command = Command::new("unshare");
-        command.args(["--user", "--map-root-user", "--pid", "--fork", "--kill-child", "--mount-proc"]);
-        command.arg(env!("CARGO_BIN_EXE_verbund-guard")).arg("run").env("VERBUND_GUARD_INTERVAL_MS", "100");
+        command.args([
+            "--user",
+            "--map-root-user",
+            "--pid",
+            "--fork",
+            "--kill-child",
+            "--mount-proc",
+        ]);
+        command
+            .arg(env!("CARGO_BIN_EXE_verbund-guard"))
+            .arg("run")
+            .env("VERBUND_GUARD_INTERVAL_MS", "100");
         Self::spawn(command, Some(desk), stop_budget, script)
     }
 
@@ -79,13 +96,21 @@ impl Guarded {
         Self::spawn(Command::new("env"), None, 0, script)
     }
 
-    fn spawn(mut command: Command, desk: Option<&FakeAgent>, stop_budget: u64, script: &str) -> Self {
+    fn spawn(
+        mut command: Command,
+        desk: Option<&FakeAgent>,
+        stop_budget: u64,
+        script: &str,
+    ) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("beats");
         if let Some(desk) = desk {
             let key = SigningKey::from_slice(&[AGENT; 32]).unwrap();
             let key = HEXLOWER.encode(key.verifying_key().to_sec1_point(true).as_bytes());
-            command.env("VERBUND_WORKLOAD", "register").env("VERBUND_EPOCH", "4").env("VERBUND_GUARD_KEY", key);
+            command
+                .env("VERBUND_WORKLOAD", "register")
+                .env("VERBUND_EPOCH", "4")
+                .env("VERBUND_GUARD_KEY", key);
             command.env("VERBUND_GUARD_DESK", desk.address.to_string());
             command.env("VERBUND_STOP_BUDGET_MS", stop_budget.to_string());
             command.arg("--");
@@ -127,8 +152,8 @@ impl Guarded {
 impl Drop for Guarded {
     fn drop(&mut self) {
         if self.runs() {
-            // The guard forwards the signal to its program and exits with its code. A program without a guard just
-            // ends.
+            // The guard forwards the signal to its program and exits with its code. A program
+            // without a guard just ends.
             let _gone = kill(self.pid(), Signal::SIGTERM);
             let begun = Instant::now();
             while self.runs() && begun.elapsed() < Duration::from_secs(5) {

@@ -30,7 +30,11 @@ impl Server {
                 server.answer(&parts.method, serde_json::from_slice(&body).unwrap_or_default())
             }
         });
-        Election::new(Client::new(service, "verbund-system"), identity.to_owned(), PathBuf::from("/nonexistent/file"))
+        Election::new(
+            Client::new(service, "verbund-system"),
+            identity.to_owned(),
+            PathBuf::from("/nonexistent/file"),
+        )
     }
 
     fn away(&self, away: bool) {
@@ -46,7 +50,10 @@ impl Server {
         let version = |lease: &Value| lease["metadata"]["resourceVersion"].clone();
         let refused = |code: u16| {
             let reason = if code == 404 { "NotFound" } else { "Conflict" };
-            (code, json!({ "kind": "Status", "apiVersion": "v1", "status": "Failure", "code": code, "reason": reason }))
+            (
+                code,
+                json!({ "kind": "Status", "apiVersion": "v1", "status": "Failure", "code": code, "reason": reason }),
+            )
         };
         let (code, answer) = match (method, &kept.lease) {
             (&Method::GET, Some(lease)) => (200, lease.clone()),
@@ -85,7 +92,10 @@ async fn standby_takes_over_when_the_holder_is_gone() {
     );
     works.abort();
     let waited = wait(&mut two).await;
-    assert!(waited >= Duration::from_millis(1_500) && waited <= LEASE_DURATION + RENEW_INTERVAL, "{waited:?}");
+    assert!(
+        waited >= Duration::from_millis(1_500) && waited <= LEASE_DURATION + RENEW_INTERVAL,
+        "{waited:?}"
+    );
 }
 
 #[tokio::test(start_paused = true)]

@@ -26,7 +26,8 @@ fn only_the_kubelet_confirms_that_a_pod_ended() {
     // The phase alone does not show that the container has ended.
     assert!(!has_ended(&pod("Failed", json!({ "running": {} }))));
     let mut collected = pod("Failed", ended(1));
-    collected["status"]["conditions"] = json!([{ "type": "DisruptionTarget", "reason": "DeletionByPodGC" }]);
+    collected["status"]["conditions"] =
+        json!([{ "type": "DisruptionTarget", "reason": "DeletionByPodGC" }]);
     assert!(!has_ended(&collected), "the garbage collector does not check the node");
     let mut other = pod("Failed", ended(1));
     other["status"]["initContainerStatuses"] =
@@ -36,7 +37,8 @@ fn only_the_kubelet_confirms_that_a_pod_ended() {
 
 #[test]
 fn pod_that_can_never_start_counts_as_ended() {
-    let mut unbound = json!({ "metadata": { "name": "p" }, "spec": {}, "status": { "phase": "Pending" } });
+    let mut unbound =
+        json!({ "metadata": { "name": "p" }, "spec": {}, "status": { "phase": "Pending" } });
     assert!(!has_ended(&unbound), "the scheduler may still assign the pod to a node");
     unbound["metadata"]["deletionTimestamp"] = "2026-11-22T20:00:00Z".into();
     assert!(has_ended(&unbound));
@@ -77,7 +79,10 @@ fn trouble_is_summarised_in_one_sentence() {
 #[test]
 fn invalid_epoch_annotation_counts_as_zero() {
     assert_eq!(observed(&pod("Running", ended(0))).epoch, 4);
-    assert_eq!(observed(&json!({ "metadata": { "annotations": { "verbund.de/epoch": "x" } } })).epoch, 0);
+    assert_eq!(
+        observed(&json!({ "metadata": { "annotations": { "verbund.de/epoch": "x" } } })).epoch,
+        0
+    );
 }
 
 /// Any program may exit with the guard's exit code, but only the guard writes this message.
@@ -91,5 +96,8 @@ fn missing_lease_is_recognised_by_the_guards_message() {
     };
     assert!(waits("CrashLoopBackOff", &format!("{}\n", verbund_guard::NO_LEASE_MESSAGE)));
     assert!(!waits("CrashLoopBackOff", "no mailbox here"));
-    assert!(!waits("ContainerCreating", verbund_guard::NO_LEASE_MESSAGE), "the container is already being started");
+    assert!(
+        !waits("ContainerCreating", verbund_guard::NO_LEASE_MESSAGE),
+        "the container is already being started"
+    );
 }

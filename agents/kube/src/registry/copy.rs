@@ -1,4 +1,5 @@
-//! Copies images to the registry of the cluster's site: all platforms, and everything that refers to the image, such as signatures.
+//! Copies images to the registry of the cluster's site: all platforms, and everything that refers
+//! to the image, such as signatures.
 
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
@@ -23,8 +24,8 @@ const MAX_MANIFESTS: usize = 16 << 20;
 const MAX_COPIES: usize = 4;
 /// A blob may take this long, and one more second for each MiB.
 const BLOB_TIMEOUT: Duration = Duration::from_secs(60);
-/// Documents about an image may have a tag that consists of the image's digest and a suffix: none for a list of referrers in
-/// registries without an API for it, and these of the tool cosign.
+/// Documents about an image may have a tag that consists of the image's digest and a suffix: none
+/// for a list of referrers in registries without an API for it, and these of the tool cosign.
 const SUFFIXES: [&str; 4] = ["", ".sig", ".att", ".sbom"];
 /// Maximum length of a tag.
 const MAX_TAG: usize = 128;
@@ -42,7 +43,9 @@ pub struct SiteRegistry {
 
 #[derive(Debug, thiserror::Error)]
 pub enum SiteRegistryError {
-    #[error("{0} is not the address of a registry; write registry.example or registry.example/folder")]
+    #[error(
+        "{0} is not the address of a registry; write registry.example or registry.example/folder"
+    )]
     Place(String),
     #[error("cannot read the registry's login from {}: {why}", path.display())]
     Login { path: PathBuf, why: String },
@@ -51,12 +54,16 @@ pub enum SiteRegistryError {
 }
 
 impl SiteRegistry {
-    /// Parses a host with an optional port and folder. `login` is a Docker configuration file, which is read again for each image.
+    /// Parses a host with an optional port and folder. `login` is a Docker configuration file,
+    /// which is read again for each image.
     pub fn new(place: &str, login: Option<&Path>) -> Result<Self, SiteRegistryError> {
         let wrong = || SiteRegistryError::Place(place.to_owned());
         let (host, path) = place.split_once('/').unwrap_or((place, ""));
-        Reference::read(&format!("{place}/x")).filter(|example| example.registry == host).ok_or_else(wrong)?;
-        let (host, path, turns) = (host.to_owned(), path.to_owned(), Arc::new(Semaphore::new(MAX_COPIES)));
+        Reference::read(&format!("{place}/x"))
+            .filter(|example| example.registry == host)
+            .ok_or_else(wrong)?;
+        let (host, path, turns) =
+            (host.to_owned(), path.to_owned(), Arc::new(Semaphore::new(MAX_COPIES)));
         Ok(Self { host, path, login: login.map(Path::to_owned), turns })
     }
 
@@ -73,10 +80,16 @@ impl SiteRegistry {
 
     async fn login(&self) -> Result<Option<Login>, SiteRegistryError> {
         let Some(path) = &self.login else { return Ok(None) };
-        let wrong = |why: &dyn Display| SiteRegistryError::Login { path: path.clone(), why: why.to_string() };
+        let wrong = |why: &dyn Display| SiteRegistryError::Login {
+            path: path.clone(),
+            why: why.to_string(),
+        };
         let file = tokio::fs::read(path).await.map_err(|why| wrong(&why))?;
         let file: Value = serde_json::from_slice(&file).map_err(|why| wrong(&why))?;
-        let found = login::matching(&login::of_places(&file["auths"]), &format!("{}/{}", self.host, self.path));
+        let found = login::matching(
+            &login::of_places(&file["auths"]),
+            &format!("{}/{}", self.host, self.path),
+        );
         let (path, host) = (path.clone(), self.host.clone());
         found.into_iter().next().map(Some).ok_or(SiteRegistryError::NoLogin { path, host })
     }
@@ -90,7 +103,8 @@ impl SiteRegistry {
     }
 }
 
-/// Returns the tag of a copy. It contains the digest, because a registry may delete an image whose tag was moved to another one.
+/// Returns the tag of a copy. It contains the digest, because a registry may delete an image whose
+/// tag was moved to another one.
 fn tag(of: &Reference, digest: &str) -> String {
     let (_, hex) = digest.split_once(':').unwrap_or(("", digest));
     let short = &hex[..hex.len().min(12)];
@@ -102,9 +116,19 @@ fn tag(of: &Reference, digest: &str) -> String {
 
 impl Registries {
     /// Copies an image unless the site's registry has it, and returns its reference there.
-    pub(crate) async fn copy(&self, image: &str, logins: &[Login], to: &SiteRegistry) -> Result<String, RegistryError> {
+    pub(crate) async fn copy(
+        &self,
+        image: &str,
+        logins: &[Login],
+        to: &SiteRegistry,
+    ) -> Result<String, RegistryError> {
         let of = Reference::read(image).ok_or(RegistryError::Name)?;
-        let there = Reference { registry: to.host.clone(), repository: to.repository(&of), tag: None, digest: None };
+        let there = Reference {
+            registry: to.host.clone(),
+            repository: to.repository(&of),
+            tag: None,
+            digest: None,
+        };
         let reference = |digest: &str| format!("{}:{}@{digest}", there.name(), tag(&of, digest));
         let mut target = Repository::writable(self, there.clone(), to.login().await?);
 
@@ -133,8 +157,8 @@ struct Copying<'a> {
 }
 
 impl Copying<'_> {
-    /// Copies an image and everything that refers to it. The image's own manifest comes last, so that a copy is complete if the
-    /// registry has it.
+    /// Copies an image and everything that refers to it. The image's own manifest comes last, so
+    /// that a copy is complete if the registry has it.
     async fn image(&mut self, image: &Document, tag: &str) -> Result<(), RegistryError> {
         for digest in self.content(image).await? {
             self.referrers(&digest).await?;
@@ -142,7 +166,8 @@ impl Copying<'_> {
         self.put(image, tag).await
     }
 
-    /// Copies everything to which a manifest refers. Returns the digests of the manifest and of those below it.
+    /// Copies everything to which a manifest refers. Returns the digests of the manifest and of
+    /// those below it.
     async fn content(&mut self, top: &Document) -> Result<Vec<String>, RegistryError> {
         let mut found = vec![top.clone()];
         let (mut next, mut size) = (0, 0);
@@ -154,16 +179,21 @@ impl Copying<'_> {
                 let child = self.from.manifest(digest).await?;
                 size += child.content.len();
                 if size > MAX_MANIFESTS {
-                    return Err(self.from.unusable(&format!("the manifests have more than {MAX_MANIFESTS} bytes")));
+                    return Err(self
+                        .from
+                        .unusable(&format!("the manifests have more than {MAX_MANIFESTS} bytes")));
                 }
                 found.push(child);
             }
 
             let layers = manifest["layers"].as_array().into_iter().flatten();
-            for blob in layers.chain(Some(&manifest["config"]).filter(|config| config.is_object())) {
+            for blob in layers.chain(Some(&manifest["config"]).filter(|config| config.is_object()))
+            {
                 // A blob with addresses may not be copied to other registries.
                 if blob["urls"].as_array().is_none_or(Vec::is_empty) {
-                    let size = blob["size"].as_u64().ok_or_else(|| self.from.unusable("a layer has no size"))?;
+                    let size = blob["size"]
+                        .as_u64()
+                        .ok_or_else(|| self.from.unusable("a layer has no size"))?;
                     let digest = self.digest(blob)?;
                     self.blob(digest, size).await?;
                 }
@@ -202,7 +232,8 @@ impl Copying<'_> {
     }
 
     async fn put(&mut self, manifest: &Document, version: &str) -> Result<(), RegistryError> {
-        let answer = self.to.ask(Method::PUT, &format!("manifests/{version}"), Some(manifest)).await?;
+        let answer =
+            self.to.ask(Method::PUT, &format!("manifests/{version}"), Some(manifest)).await?;
         if answer.status.is_success() { Ok(()) } else { Err(self.to.refused(&answer)) }
     }
 
@@ -229,7 +260,8 @@ impl Copying<'_> {
             self.to.send(place, blob, size).await
         });
         let copied = copied.await;
-        let late = || self.to.unusable(&format!("copying {digest} took more than {} s", limit.as_secs()));
+        let late =
+            || self.to.unusable(&format!("copying {digest} took more than {} s", limit.as_secs()));
         copied.unwrap_or_else(|_| Err(late()))
     }
 }
@@ -246,6 +278,10 @@ impl Repository<'_> {
         headers.insert(CONTENT_LENGTH, size.into());
         (*request.method_mut(), *request.uri_mut()) = (Method::PUT, place);
         let answer = self.registries.exchange(request).await?;
-        if answer.status == StatusCode::CREATED { Ok(()) } else { Err(self.refused(&answer.whole().await?)) }
+        if answer.status == StatusCode::CREATED {
+            Ok(())
+        } else {
+            Err(self.refused(&answer.whole().await?))
+        }
     }
 }

@@ -10,7 +10,8 @@ pub fn of(content: &[u8]) -> String {
 
 /// Returns true for a digest that can be part of an address.
 pub fn is_valid(digest: &str) -> bool {
-    let is_hex = |hex: &str, length: usize| hex.len() == length && HEXLOWER.decode(hex.as_bytes()).is_ok();
+    let is_hex =
+        |hex: &str, length: usize| hex.len() == length && HEXLOWER.decode(hex.as_bytes()).is_ok();
     match digest.split_once(':') {
         Some(("sha256", hex)) => is_hex(hex, 64),
         Some(("sha512", hex)) => is_hex(hex, 128),
@@ -40,10 +41,16 @@ mod tests {
         let digest = format!("sha512:{of_abc}");
         check(&digest, b"abc").unwrap();
         assert!(check(&digest, b"abd").unwrap_err().contains("does not match"));
-        check("sha256:ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad", b"abc").unwrap();
-        assert!(check("md5:900150983cd24fb0d6963f7d28e17f72", b"abc").unwrap_err().contains("is not a sha256"));
+        check("sha256:ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad", b"abc")
+            .unwrap();
+        assert!(
+            check("md5:900150983cd24fb0d6963f7d28e17f72", b"abc")
+                .unwrap_err()
+                .contains("is not a sha256")
+        );
         assert!(is_valid(&digest) && is_valid(&of(b"abc")));
-        for bad in ["", "sha256:", "sha256:../../x", &of(b"abc")[..70], &of(b"abc").to_uppercase()] {
+        for bad in ["", "sha256:", "sha256:../../x", &of(b"abc")[..70], &of(b"abc").to_uppercase()]
+        {
             assert!(!is_valid(bad), "{bad}");
         }
     }

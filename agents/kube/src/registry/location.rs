@@ -21,16 +21,21 @@ impl Authorizations {
 /// Returns the address of the next page of a list (RFC 8288).
 pub fn next_page(asked: &Uri, headers: &HeaderMap) -> Option<String> {
     let values = headers.get_all(LINK).iter().filter_map(|value| value.to_str().ok());
-    let mut links = values.flat_map(|value| value.split('<')).filter_map(|link| link.split_once('>'));
+    let mut links =
+        values.flat_map(|value| value.split('<')).filter_map(|link| link.split_once('>'));
 
-    let is_next = |parameter: &str| parameter.replace(['"', ' '], "").eq_ignore_ascii_case("rel=next");
-    links.find(|(_, parameters)| parameters.split([';', ',']).any(is_next)).map(|(link, _)| resolve(asked, link))
+    let is_next =
+        |parameter: &str| parameter.replace(['"', ' '], "").eq_ignore_ascii_case("rel=next");
+    links
+        .find(|(_, parameters)| parameters.split([';', ',']).any(is_next))
+        .map(|(link, _)| resolve(asked, link))
 }
 
 /// Resolves a `Location` against the address of the request (RFC 3986, 5.2).
 pub fn resolve(asked: &Uri, location: &str) -> String {
     let location = location.split('#').next().unwrap_or_default();
-    let is_scheme = |text: &str| text.chars().all(|c| c.is_ascii_alphanumeric() || "+-.".contains(c));
+    let is_scheme =
+        |text: &str| text.chars().all(|c| c.is_ascii_alphanumeric() || "+-.".contains(c));
     if location.split_once(':').is_some_and(|(scheme, _)| !scheme.is_empty() && is_scheme(scheme)) {
         return location.to_owned();
     }
@@ -52,7 +57,8 @@ pub fn resolve(asked: &Uri, location: &str) -> String {
     format!("https://{authority}{path}{query}")
 }
 
-/// Returns true if two `https` addresses belong to the same server, which may then get the same password.
+/// Returns true if two `https` addresses belong to the same server, which may then get the same
+/// password.
 pub fn is_same_server(one: &Uri, other: &Uri) -> bool {
     let port = |uri: &Uri| uri.port_u16().unwrap_or(443);
     one.host() == other.host() && port(one) == port(other)

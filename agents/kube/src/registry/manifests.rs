@@ -1,5 +1,5 @@
-//! Keeps manifests between attempts. Docker Hub counts each download of a manifest against a limit, which the cluster's nodes
-//! may share with the agent.
+//! Keeps manifests between attempts. Docker Hub counts each download of a manifest against a limit,
+//! which the cluster's nodes may share with the agent.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -27,7 +27,8 @@ impl Manifests {
         manifest.content = Bytes::copy_from_slice(&manifest.content);
 
         let mut kept = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let size: usize = kept.values().chain([&manifest]).map(|manifest| manifest.content.len()).sum();
+        let size: usize =
+            kept.values().chain([&manifest]).map(|manifest| manifest.content.len()).sum();
         if kept.len() >= MAX_COUNT || size > MAX_SIZE {
             kept.clear();
         }

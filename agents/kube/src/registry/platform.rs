@@ -7,14 +7,17 @@ use serde_json::Value;
 /// Architectures that machines support besides their own.
 const ALSO: [(&str, &str); 2] = [("amd64", "386"), ("arm64", "arm")];
 
-/// Returns the digests in an index that nodes of these architectures may run, the best first. Images for their own architecture
-/// come first, then those for other supported ones, then those without a platform.
+/// Returns the digests in an index that nodes of these architectures may run, the best first.
+/// Images for their own architecture come first, then those for other supported ones, then those
+/// without a platform.
 pub fn fitting<'a>(index: &'a [Value], architectures: &BTreeSet<String>) -> Vec<&'a str> {
     let rank = |one: &Value| {
         let text = |field: &str| one["platform"][field].as_str().unwrap_or_default();
         match (text("os"), text("architecture")) {
             ("linux", architecture) if architectures.contains(architecture) => Some(0),
-            (os, architecture) if fits(os, architecture, architectures) => Some(if os.is_empty() { 2 } else { 1 }),
+            (os, architecture) if fits(os, architecture, architectures) => {
+                Some(if os.is_empty() { 2 } else { 1 })
+            }
             _ => None,
         }
     };
@@ -24,10 +27,14 @@ pub fn fitting<'a>(index: &'a [Value], architectures: &BTreeSet<String>) -> Vec<
     ranked.into_iter().map(|(_, digest)| digest).collect()
 }
 
-/// Returns true if nodes of these architectures run images for this platform, or if the platform is not known.
+/// Returns true if nodes of these architectures run images for this platform, or if the platform is
+/// not known.
 pub fn fits(os: &str, architecture: &str, architectures: &BTreeSet<String>) -> bool {
-    let runs_also = |(own, other): &(&str, &str)| *other == architecture && architectures.contains(*own);
-    let is_run = architecture.is_empty() || architectures.contains(architecture) || ALSO.iter().any(runs_also);
+    let runs_also =
+        |(own, other): &(&str, &str)| *other == architecture && architectures.contains(*own);
+    let is_run = architecture.is_empty()
+        || architectures.contains(architecture)
+        || ALSO.iter().any(runs_also);
     matches!(os, "" | "linux") && is_run
 }
 

@@ -11,7 +11,9 @@ use verbund_agent_core::registry::Reference;
 use verbund_agent_core::registry::login::Login;
 
 use super::location::{self, Authorizations};
-use super::{Answer, Arriving, Asked, MAX_ANSWER, MAX_REDIRECTS, Registries, RegistryError, digest};
+use super::{
+    Answer, Arriving, Asked, MAX_ANSWER, MAX_REDIRECTS, Registries, RegistryError, digest,
+};
 use crate::error::retry_after;
 
 /// Accepted formats of manifests and indexes.
@@ -54,7 +56,10 @@ impl Document {
     /// Returns this index with the entries of another one added.
     fn joined(self, other: &Self) -> Result<Self, RegistryError> {
         let (mut index, other) = (self.json()?, other.json()?);
-        let entries = [&index, &other].into_iter().filter_map(|index| index["manifests"].as_array()).flatten();
+        let entries = [&index, &other]
+            .into_iter()
+            .filter_map(|index| index["manifests"].as_array())
+            .flatten();
         let entries: Value = entries.cloned().collect();
         if let Some(fields) = index.as_object_mut() {
             fields.insert("manifests".to_owned(), entries);
@@ -66,17 +71,35 @@ impl Document {
 }
 
 impl<'a> Repository<'a> {
-    pub(super) fn new(registries: &'a Registries, reference: Reference, login: Option<Login>) -> Self {
-        Self { registries, reference, login, authorizations: Authorizations::default(), writes: false }
+    pub(super) fn new(
+        registries: &'a Registries,
+        reference: Reference,
+        login: Option<Login>,
+    ) -> Self {
+        Self {
+            registries,
+            reference,
+            login,
+            authorizations: Authorizations::default(),
+            writes: false,
+        }
     }
 
     /// Like [`Repository::new`], for the site's registry.
-    pub(super) fn writable(registries: &'a Registries, reference: Reference, login: Option<Login>) -> Self {
+    pub(super) fn writable(
+        registries: &'a Registries,
+        reference: Reference,
+        login: Option<Login>,
+    ) -> Self {
         Self { writes: true, ..Self::new(registries, reference, login) }
     }
 
     /// Reads a document of the image. If `version` is a digest, the document must match it.
-    pub(super) async fn read(&mut self, kind: &str, version: &str) -> Result<Document, RegistryError> {
+    pub(super) async fn read(
+        &mut self,
+        kind: &str,
+        version: &str,
+    ) -> Result<Document, RegistryError> {
         let answer = self.ask(Method::GET, &format!("{kind}/{version}"), None).await?;
         if answer.status != StatusCode::OK {
             return Err(self.refused(&answer));
@@ -84,15 +107,18 @@ impl<'a> Repository<'a> {
         self.document(version, answer)
     }
 
-    /// Reads a manifest. Downloads it only if the registry does not confirm the one that was kept. That request also checks
-    /// the login, which may be another workload's.
+    /// Reads a manifest. Downloads it only if the registry does not confirm the one that was kept.
+    /// That request also checks the login, which may be another workload's.
     pub(super) async fn manifest(&mut self, version: &str) -> Result<Document, RegistryError> {
         let path = format!("manifests/{version}");
         let address = self.address(&path)?.to_string();
 
         if let Some(kept) = self.registries.manifests.get(&address) {
             let head = self.ask(Method::HEAD, &path, None).await?;
-            let is_same = head.headers.get("docker-content-digest").is_some_and(|digest| *digest == kept.digest);
+            let is_same = head
+                .headers
+                .get("docker-content-digest")
+                .is_some_and(|digest| *digest == kept.digest);
             if head.status == StatusCode::OK && (is_same || version == kept.digest) {
                 return Ok(kept);
             }
@@ -109,8 +135,12 @@ impl<'a> Repository<'a> {
         answer.map(|answer| self.document(tag, answer)).transpose()
     }
 
-    /// Returns the list of all documents that refer to a manifest, or `None` if the registry has no such lists.
-    pub(super) async fn referrers(&mut self, digest: &str) -> Result<Option<Document>, RegistryError> {
+    /// Returns the list of all documents that refer to a manifest, or `None` if the registry has no
+    /// such lists.
+    pub(super) async fn referrers(
+        &mut self,
+        digest: &str,
+    ) -> Result<Option<Document>, RegistryError> {
         let Some(first) = self.find(&format!("referrers/{digest}")).await? else { return Ok(None) };
         let mut next = location::next_page(&first.uri, &first.headers);
         // The list is named after the digest of the image, not after its own.
@@ -136,7 +166,9 @@ impl<'a> Repository<'a> {
     /// Returns the answer with a document, or `None` if the registry does not have it.
     async fn find(&mut self, path: &str) -> Result<Option<Answer>, RegistryError> {
         let answer = match self.ask(Method::GET, path, None).await {
-            Err(RegistryError::Refused { status: StatusCode::UNAUTHORIZED, .. }) => return Ok(None),
+            Err(RegistryError::Refused { status: StatusCode::UNAUTHORIZED, .. }) => {
+                return Ok(None);
+            }
             answer => answer?,
         };
         match answer.status {
@@ -151,13 +183,16 @@ impl<'a> Repository<'a> {
         let Answer { headers, body: content, host, .. } = answer;
         // Digests contain a colon; tags do not.
         let digest = if version.contains(':') {
-            digest::check(version, &content).map_err(|why| RegistryError::Answer { host: host.clone(), why })?;
+            digest::check(version, &content)
+                .map_err(|why| RegistryError::Answer { host: host.clone(), why })?;
             version.to_owned()
         } else {
             digest::of(&content)
         };
         // Some registries send manifests as `application/json`.
-        let named = serde_json::from_slice::<MediaType>(&content).ok().and_then(|it| it.media_type.parse().ok());
+        let named = serde_json::from_slice::<MediaType>(&content)
+            .ok()
+            .and_then(|it| it.media_type.parse().ok());
         let media_type = named.or_else(|| headers.get(CONTENT_TYPE).cloned());
         Ok(Document { digest, media_type, content, host })
     }
@@ -196,7 +231,9 @@ impl<'a> Repository<'a> {
         let mut tried = Vec::new();
         loop {
             let answer = self.registries.ask(&request).await?;
-            if answer.status != StatusCode::UNAUTHORIZED || !self.log_in(&answer, &mut tried).await? {
+            if answer.status != StatusCode::UNAUTHORIZED
+                || !self.log_in(&answer, &mut tried).await?
+            {
                 return Ok(answer);
             }
             request.authorizations = self.authorizations.clone();
@@ -214,15 +251,24 @@ impl<'a> Repository<'a> {
 
             // The token may have expired while other blobs were copied.
             let answer = arriving.whole().await?;
-            if answer.status != StatusCode::UNAUTHORIZED || !self.log_in(&answer, &mut tried).await? {
+            if answer.status != StatusCode::UNAUTHORIZED
+                || !self.log_in(&answer, &mut tried).await?
+            {
                 return Err(self.refused(&answer));
             }
         }
     }
 
-    /// Logs in at the server that sent a challenge, and adds it to `tried`. Returns false if it was tried already.
-    async fn log_in(&mut self, challenge: &Answer, tried: &mut Vec<Uri>) -> Result<bool, RegistryError> {
-        if tried.len() >= MAX_REDIRECTS || tried.iter().any(|server| location::is_same_server(server, &challenge.uri)) {
+    /// Logs in at the server that sent a challenge, and adds it to `tried`. Returns false if it was
+    /// tried already.
+    async fn log_in(
+        &mut self,
+        challenge: &Answer,
+        tried: &mut Vec<Uri>,
+    ) -> Result<bool, RegistryError> {
+        if tried.len() >= MAX_REDIRECTS
+            || tried.iter().any(|server| location::is_same_server(server, &challenge.uri))
+        {
             return Ok(false);
         }
         tried.push(challenge.uri.clone());
@@ -243,14 +289,21 @@ impl<'a> Repository<'a> {
             (ACCEPT, HeaderValue::from_static(MANIFESTS)),
             (USER_AGENT, HeaderValue::from_static("verbund-agent")),
         ]);
-        Asked { method, uri, headers, authorizations: self.authorizations.clone(), content: Bytes::new() }
+        Asked {
+            method,
+            uri,
+            headers,
+            authorizations: self.authorizations.clone(),
+            content: Bytes::new(),
+        }
     }
 
     pub(super) fn unusable(&self, why: &str) -> RegistryError {
         RegistryError::Answer { host: self.reference.host().to_owned(), why: why.to_owned() }
     }
 
-    /// Returns true if the answer comes from the registry itself, and not from the target of a redirect.
+    /// Returns true if the answer comes from the registry itself, and not from the target of a
+    /// redirect.
     fn is_own(&self, answer: &Answer) -> bool {
         self.address("").is_ok_and(|own| location::is_same_server(&own, &answer.uri))
     }
@@ -270,26 +323,37 @@ impl<'a> Repository<'a> {
             }
             Some(_) => " for the login of an imagePullSecret",
         };
-        let (host, status, wait) = (answer.host.clone(), answer.status, retry_after(&answer.headers));
+        let (host, status, wait) =
+            (answer.host.clone(), answer.status, retry_after(&answer.headers));
         RegistryError::Refused { host, status, to, wait }
     }
 
-    /// Returns the authorization that a server requires, which is a token from the server that it names, or the password.
-    /// `None` if that is not a valid header value. The target of a redirect only gets an anonymous token.
+    /// Returns the authorization that a server requires, which is a token from the server that it
+    /// names, or the password. `None` if that is not a valid header value. The target of a redirect
+    /// only gets an anonymous token.
     async fn authorize(&self, answer: &Answer) -> Result<Option<HeaderValue>, RegistryError> {
         let is_own = self.is_own(answer);
-        let basic = self.login.as_ref().filter(|_| is_own).map(|login| format!("Basic {}", login.basic));
-        let texts = answer.headers.get_all(WWW_AUTHENTICATE).iter().filter_map(|value| value.to_str().ok());
-        let challenges: Vec<ChallengeRef<'_>> = texts.flat_map(ChallengeParser::new).filter_map(Result::ok).collect();
-        let Some(bearer) = challenges.iter().find(|one| one.scheme.eq_ignore_ascii_case("bearer")) else {
+        let basic =
+            self.login.as_ref().filter(|_| is_own).map(|login| format!("Basic {}", login.basic));
+        let texts =
+            answer.headers.get_all(WWW_AUTHENTICATE).iter().filter_map(|value| value.to_str().ok());
+        let challenges: Vec<ChallengeRef<'_>> =
+            texts.flat_map(ChallengeParser::new).filter_map(Result::ok).collect();
+        let Some(bearer) = challenges.iter().find(|one| one.scheme.eq_ignore_ascii_case("bearer"))
+        else {
             return basic.map(|basic| basic.parse().ok()).ok_or_else(|| self.refused(answer));
         };
 
         let uri = token_uri(bearer, &self.reference.repository, self.writes && is_own)?;
         let mut authorizations = Authorizations::default();
         authorizations.set(&uri, basic.and_then(|basic| basic.parse().ok()));
-        let request =
-            Asked { method: Method::GET, uri, headers: HeaderMap::new(), authorizations, content: Bytes::new() };
+        let request = Asked {
+            method: Method::GET,
+            uri,
+            headers: HeaderMap::new(),
+            authorizations,
+            content: Bytes::new(),
+        };
 
         let answer = self.registries.ask(&request).await?;
         if answer.status != StatusCode::OK {
@@ -308,7 +372,11 @@ pub(super) fn set(headers: &mut HeaderMap, name: HeaderName, value: Option<&Head
 }
 
 /// Returns the address that issues tokens for a repository.
-fn token_uri(bearer: &ChallengeRef<'_>, repository: &str, writes: bool) -> Result<Uri, RegistryError> {
+fn token_uri(
+    bearer: &ChallengeRef<'_>,
+    repository: &str,
+    writes: bool,
+) -> Result<Uri, RegistryError> {
     let parameter = |name: &str| {
         let found = bearer.params.iter().find(|(key, _)| key.eq_ignore_ascii_case(name));
         found.map(|(_, value)| value.to_unescaped())
@@ -320,7 +388,12 @@ fn token_uri(bearer: &ChallengeRef<'_>, repository: &str, writes: bool) -> Resul
     }
     let scope = parameter("scope").filter(|_| !writes);
     let rights = if writes { "pull,push" } else { "pull" };
-    query.append_pair("scope", &scope.unwrap_or_else(|| format!("repository:{repository}:{rights}")));
+    query.append_pair(
+        "scope",
+        &scope.unwrap_or_else(|| format!("repository:{repository}:{rights}")),
+    );
     let separator = if realm.contains('?') { '&' } else { '?' };
-    format!("{realm}{separator}{}", query.finish()).parse().map_err(|_| RegistryError::Address(realm))
+    format!("{realm}{separator}{}", query.finish())
+        .parse()
+        .map_err(|_| RegistryError::Address(realm))
 }

@@ -30,7 +30,11 @@ fn listed(watched: &Watched, pods: &[Value]) {
 #[test]
 fn pods_outside_workloads_are_foreign() {
     let watched = Watched::default();
-    assert_eq!(watched.foreign(|_| true), None, "foreign pods are unknown until the first list is complete");
+    assert_eq!(
+        watched.foreign(|_| true),
+        None,
+        "foreign pods are unknown until the first list is complete"
+    );
     watched.namespace(&namespace("register", "guard"));
     let mut ended = pod("other", "c", "Succeeded");
     ended["metadata"]["name"] = "c".into();
@@ -39,7 +43,11 @@ fn pods_outside_workloads_are_foreign() {
     assert_eq!((foreign.cpu_millis, foreign.pods), (100, 1));
     watched.pod(Event::Apply(pod("kube-system", "d", "Pending")));
     assert_eq!(watched.foreign(|_| true).unwrap().pods, 2);
-    assert_eq!(watched.foreign(|node| node != "n1").unwrap().pods, 0, "pods on a cordoned node must not count");
+    assert_eq!(
+        watched.foreign(|node| node != "n1").unwrap().pods,
+        0,
+        "pods on a cordoned node must not count"
+    );
     watched.pod(Event::Delete(pod("kube-system", "d", "Running")));
     assert_eq!(watched.foreign(|_| true).unwrap().pods, 1);
 }
@@ -51,7 +59,10 @@ async fn deleted_running_pod_is_kept_as_unconfirmed() {
     listed(&watched, &[pod("register", "a", "Running"), pod("register", "b", "Running")]);
     watched.changes.next().await;
     watched.pod(Event::Delete(pod("register", "a", "Succeeded")));
-    assert!(watched.ghosts(&name("register")).is_empty(), "the kubelet has confirmed that the pod ended");
+    assert!(
+        watched.ghosts(&name("register")).is_empty(),
+        "the kubelet has confirmed that the pod ended"
+    );
     watched.pod(Event::Delete(pod("register", "b", "Running")));
     let ghosts = watched.ghosts(&name("register"));
     assert_eq!(ghosts.len(), 1);
@@ -65,10 +76,15 @@ fn running_pod_missing_after_a_watch_gap_is_kept_as_unconfirmed() {
     watched.namespace(&namespace("register", "agent"));
     listed(
         &watched,
-        &[pod("register", "a", "Running"), pod("register", "b", "Running"), pod("register", "c", "Failed")],
+        &[
+            pod("register", "a", "Running"),
+            pod("register", "b", "Running"),
+            pod("register", "c", "Failed"),
+        ],
     );
     listed(&watched, &[pod("register", "a", "Running")]);
-    let names: Vec<String> = watched.ghosts(&name("register")).into_iter().map(|pod| pod.name).collect();
+    let names: Vec<String> =
+        watched.ghosts(&name("register")).into_iter().map(|pod| pod.name).collect();
     assert_eq!(names, ["b"], "pod c had ended before");
 }
 
@@ -84,8 +100,8 @@ fn pod_that_ended_during_a_watch_gap_is_forgotten() {
     watched.namespace(&namespace("register", "guard"));
     listed(&watched, &[of("a", "Running"), of("b", "Running"), of("c", "Running")]);
 
-    // The agent has stopped these pods, and has read how they ended. The last one is another pod with the same name, so it must
-    // not count.
+    // The agent has stopped these pods, and has read how they ended. The last one is another pod
+    // with the same name, so it must not count.
     let mut other = of("c", "Succeeded");
     other["metadata"]["uid"] = "earlier".into();
     watched.read(&[of("a", "Succeeded"), of("b", "Running"), other]);
@@ -93,7 +109,8 @@ fn pod_that_ended_during_a_watch_gap_is_forgotten() {
     watched.pod(Event::Apply(of("a", "Running")));
     listed(&watched, &[]);
 
-    let names: Vec<String> = watched.ghosts(&name("register")).into_iter().map(|pod| pod.name).collect();
+    let names: Vec<String> =
+        watched.ghosts(&name("register")).into_iter().map(|pod| pod.name).collect();
     assert_eq!(names, ["b", "c"]);
 }
 
@@ -109,7 +126,9 @@ fn deleted_pod_of_a_parallel_workload_is_forgotten() {
 #[test]
 fn namespace_labelled_for_another_workload_is_not_ours() {
     let watched = Watched::default();
-    watched.namespace(&Event::Apply(json!({ "metadata": { "name": "a", "labels": { "verbund.de/workload": "b" } } })));
+    watched.namespace(&Event::Apply(
+        json!({ "metadata": { "name": "a", "labels": { "verbund.de/workload": "b" } } }),
+    ));
     assert!(watched.ours().is_empty());
     watched.namespace(&namespace("a", "data"));
     assert_eq!(watched.ours(), [name("a")]);

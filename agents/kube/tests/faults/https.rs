@@ -65,11 +65,14 @@ impl Https {
         use rustls::pki_types::{CertificateDer, pem::PemObject as _};
         let folder = tempfile::tempdir().unwrap();
         let (certificate, key) = crate::registry::certificate(folder.path(), name);
-        let chain = CertificateDer::pem_file_iter(certificate).unwrap().collect::<Result<_, _>>().unwrap();
+        let chain =
+            CertificateDer::pem_file_iter(certificate).unwrap().collect::<Result<_, _>>().unwrap();
         let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         let config = rustls::ServerConfig::builder_with_provider(provider);
-        let config = config.with_protocol_versions(rustls::DEFAULT_VERSIONS).unwrap().with_no_client_auth();
-        let config = config.with_single_cert(chain, PrivateKeyDer::from_pem_file(key).unwrap()).unwrap();
+        let config =
+            config.with_protocol_versions(rustls::DEFAULT_VERSIONS).unwrap().with_no_client_auth();
+        let config =
+            config.with_single_cert(chain, PrivateKeyDer::from_pem_file(key).unwrap()).unwrap();
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let port = listener.local_addr().unwrap().port();
         let script = Arc::<Script>::default();
@@ -86,7 +89,11 @@ impl Https {
     }
 
     pub fn says(&self, path: &str, says: Says) {
-        self.script.says.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned(), says);
+        self.script
+            .says
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .insert(path.to_owned(), says);
     }
 
     /// Sets the answer to requests for a path whose `Authorization` header is not `shown`.
@@ -99,7 +106,8 @@ impl Https {
         self.count("")
     }
 
-    /// Counts the requests whose method, path and `Authorization` header, joined by spaces, contain `part`.
+    /// Counts the requests whose method, path and `Authorization` header, joined by spaces, contain
+    /// `part`.
     pub fn count(&self, part: &str) -> usize {
         let asked = self.script.asked.lock().unwrap_or_else(PoisonError::into_inner);
         asked.iter().filter(|request| request.contains(part)).count()
@@ -111,9 +119,12 @@ async fn serve(listener: TcpListener, tls: TlsAcceptor, script: Arc<Script>) {
         let (tls, script) = (tls.clone(), Arc::clone(&script));
         tokio::spawn(async move {
             let Ok(stream) = tls.accept(stream).await else { return };
-            let service = service_fn(|request| std::future::ready(Ok::<_, Infallible>(script.answer(&request))));
-            let _ended =
-                hyper::server::conn::http1::Builder::new().serve_connection(TokioIo::new(stream), service).await;
+            let service = service_fn(|request| {
+                std::future::ready(Ok::<_, Infallible>(script.answer(&request)))
+            });
+            let _ended = hyper::server::conn::http1::Builder::new()
+                .serve_connection(TokioIo::new(stream), service)
+                .await;
         });
     }
 }
@@ -130,18 +141,32 @@ impl Script {
             Some((wanted, says)) if shown != Some(&wanted) => Some(says),
             _ => self.says.lock().unwrap_or_else(PoisonError::into_inner).get(path).cloned(),
         };
-        let (response, text) = (Response::builder(), |text: String| Full::new(Bytes::from(text)).boxed());
-        let response = match says.unwrap_or(Says::Status(if request.method() == Method::PUT { 201 } else { 404 })) {
-            Says::Json(value) => response.header("docker-content-digest", digest(&value)).body(text(value.to_string())),
-            Says::Page(value, next) => {
-                response.header(LINK, format!("<{next}>; rel=\"next\"")).body(text(value.to_string()))
-            }
+        let (response, text) =
+            (Response::builder(), |text: String| Full::new(Bytes::from(text)).boxed());
+        let response = match says.unwrap_or(Says::Status(if request.method() == Method::PUT {
+            201
+        } else {
+            404
+        })) {
+            Says::Json(value) => response
+                .header("docker-content-digest", digest(&value))
+                .body(text(value.to_string())),
+            Says::Page(value, next) => response
+                .header(LINK, format!("<{next}>; rel=\"next\""))
+                .body(text(value.to_string())),
             Says::Status(status) => response.status(status).body(text(String::new())),
-            Says::Busy(seconds) => response.status(429).header(RETRY_AFTER, seconds).body(text(String::new())),
-            Says::Login(wanted) => response.status(401).header(WWW_AUTHENTICATE, wanted).body(text(String::new())),
-            Says::Elsewhere(place) => response.status(307).header(LOCATION, place).body(text(String::new())),
+            Says::Busy(seconds) => {
+                response.status(429).header(RETRY_AFTER, seconds).body(text(String::new()))
+            }
+            Says::Login(wanted) => {
+                response.status(401).header(WWW_AUTHENTICATE, wanted).body(text(String::new()))
+            }
+            Says::Elsewhere(place) => {
+                response.status(307).header(LOCATION, place).body(text(String::new()))
+            }
             Says::Endless => {
-                let frames = stream::repeat_with(|| Ok(Frame::data(Bytes::from_static(&[b' '; 65_536]))));
+                let frames =
+                    stream::repeat_with(|| Ok(Frame::data(Bytes::from_static(&[b' '; 65_536]))));
                 response.body(StreamBody::new(frames).boxed())
             }
         };

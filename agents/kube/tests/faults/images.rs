@@ -16,13 +16,18 @@ use crate::registry::{DebiansRegistry, PASSWORD};
 use crate::scripted::{Answer, Scripted, driver_to, driver_with, list, name};
 
 pub fn question(image: &str) -> ImageQuestion {
-    ImageQuestion { image: image.to_owned(), pull_secrets: Vec::new(), service_account: "default".to_owned() }
+    ImageQuestion {
+        image: image.to_owned(),
+        pull_secrets: Vec::new(),
+        service_account: "default".to_owned(),
+    }
 }
 
 /// A cluster with nodes of two architectures.
 pub fn cluster() -> Scripted {
     let server = Scripted::default();
-    let node = |architecture: &str| json!({ "status": { "nodeInfo": { "architecture": architecture } } });
+    let node =
+        |architecture: &str| json!({ "status": { "nodeInfo": { "architecture": architecture } } });
     server.says_always("GET", "/api/v1/nodes", list(&[node("amd64"), node("arm64")]));
     server
 }
@@ -32,7 +37,11 @@ fn with_secret(server: &Scripted, secret: &str, registry: &str) {
     let login = BASE64.encode(format!("verbund:{PASSWORD}").as_bytes());
     let file = json!({ "auths": { registry: { "auth": login } } }).to_string();
     let body = json!({ "data": { ".dockerconfigjson": BASE64.encode(file.as_bytes()) } });
-    server.says_always("GET", &format!("/api/v1/namespaces/register/secrets/{secret}"), Answer::Json(body));
+    server.says_always(
+        "GET",
+        &format!("/api/v1/namespaces/register/secrets/{secret}"),
+        Answer::Json(body),
+    );
 }
 
 fn driver(server: &Scripted, ca: &Path) -> KubeDriver {
@@ -73,7 +82,8 @@ fn postgres() -> Image {
 }
 
 fn is_postgres(config: &ImageConfig) -> bool {
-    config.entrypoint == ["docker-entrypoint.sh", "postgres"] && config.stop_signal.as_deref() == Some("SIGINT")
+    config.entrypoint == ["docker-entrypoint.sh", "postgres"]
+        && config.stop_signal.as_deref() == Some("SIGINT")
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -87,7 +97,9 @@ async fn image_configuration_is_read_from_debians_registry() {
         let config = answer(&driver, &question(&image)).await.unwrap();
         assert!(is_postgres(&config), "{version}: {config:?}");
     }
-    let missing = answer(&driver, &question(&format!("{}/db/postgres:17", registry.host()))).await.unwrap_err();
+    let missing = answer(&driver, &question(&format!("{}/db/postgres:17", registry.host())))
+        .await
+        .unwrap_err();
     assert!(missing.contains("404"), "{missing}");
 }
 
@@ -101,7 +113,11 @@ async fn password_comes_from_the_pull_secret_of_pod_or_account() {
     with_secret(&server, "elsewhere", "registry.example");
     let account = |name: &str, secret: &str| {
         let body = json!({ "imagePullSecrets": [{ "name": secret }] });
-        server.says_always("GET", &format!("/api/v1/namespaces/register/serviceaccounts/{name}"), Answer::Json(body));
+        server.says_always(
+            "GET",
+            &format!("/api/v1/namespaces/register/serviceaccounts/{name}"),
+            Answer::Json(body),
+        );
     };
     account("db", "pull");
     account("web", "elsewhere");
@@ -158,9 +174,15 @@ async fn registry_tokens_indexes_and_redirects_are_followed() {
 
     let realm = format!("Bearer realm=\"https://{}/token\",service=\"a registry\"", https.host());
     https.says_unless(IMAGE, "Bearer t-1", Says::Login(realm));
-    https.says("/token?service=a+registry&scope=repository%3Aa%3Apull", Says::Json(json!({ "token": "t-1" })));
+    https.says(
+        "/token?service=a+registry&scope=repository%3Aa%3Apull",
+        Says::Json(json!({ "token": "t-1" })),
+    );
     https.says(IMAGE, Says::Json(index));
-    https.says(&format!("/v2/a/manifests/{}", crate::https::digest(&manifest(&config))), Says::Json(manifest(&config)));
+    https.says(
+        &format!("/v2/a/manifests/{}", crate::https::digest(&manifest(&config))),
+        Says::Json(manifest(&config)),
+    );
     // This registry redirects to a store, as large registries do. The store must not get a token.
     https.says(&blob(&config), Says::Elsewhere("/store/1".to_owned()));
     https.says("/store/1", Says::Json(config));
@@ -175,13 +197,19 @@ async fn registry_tokens_indexes_and_redirects_are_followed() {
 /// Returns a client that trusts both servers.
 fn client_of(servers: [&Https; 2]) -> Arc<Registries> {
     let both = servers[0].ca().with_file_name("both.pem");
-    std::fs::write(&both, servers.map(|server| std::fs::read_to_string(server.ca()).unwrap()).concat()).unwrap();
+    std::fs::write(
+        &both,
+        servers.map(|server| std::fs::read_to_string(server.ca()).unwrap()).concat(),
+    )
+    .unwrap();
     Arc::new(Registries::new(Some(&both), None).unwrap())
 }
 
-/// Reads an image with a pull secret from a registry that redirects to one that demands a token. Returns the result and the
-/// second registry.
-async fn read_through_redirect(first_demands_password: bool) -> (Result<ImageConfig, String>, Https) {
+/// Reads an image with a pull secret from a registry that redirects to one that demands a token.
+/// Returns the result and the second registry.
+async fn read_through_redirect(
+    first_demands_password: bool,
+) -> (Result<ImageConfig, String>, Https) {
     let (first, second) = (Https::start().await, Https::start().await);
     let password = format!("Basic {}", BASE64.encode(format!("verbund:{PASSWORD}").as_bytes()));
     let realm = format!("Bearer realm=\"https://{}/token\"", second.host());
@@ -197,7 +225,10 @@ async fn read_through_redirect(first_demands_password: bool) -> (Result<ImageCon
 
     let server = cluster();
     with_secret(&server, "pull", &first.host());
-    let image = ImageQuestion { pull_secrets: vec!["pull".to_owned()], ..question(&format!("{}/a:1", first.host())) };
+    let image = ImageQuestion {
+        pull_secrets: vec!["pull".to_owned()],
+        ..question(&format!("{}/a:1", first.host()))
+    };
     (answer(&driver_with(&server, Some(client_of([&first, &second]))), &image).await, second)
 }
 
@@ -224,7 +255,10 @@ async fn moved_tag_is_read_again() {
     for program in ["/old", "/new"] {
         serve_image(&https, program);
         let driver = driver_with(&cluster(), Some(Arc::clone(&registries)));
-        assert_eq!(answer(&driver, &question(&format!("{}/a:1", https.host()))).await.unwrap().cmd, [program]);
+        assert_eq!(
+            answer(&driver, &question(&format!("{}/a:1", https.host()))).await.unwrap().cmd,
+            [program]
+        );
     }
 }
 
@@ -233,7 +267,8 @@ async fn kept_manifest_still_needs_a_login() {
     let https = Https::start().await;
     let registries = Arc::new(Registries::new(Some(&https.ca()), None).unwrap());
     let image = question(&format!("{}/a:1", https.host()));
-    let read = async || answer(&driver_with(&cluster(), Some(Arc::clone(&registries))), &image).await;
+    let read =
+        async || answer(&driver_with(&cluster(), Some(Arc::clone(&registries))), &image).await;
     serve_image(&https, "/here");
     read().await.unwrap();
 
@@ -256,7 +291,10 @@ async fn index_without_platforms_gives_the_nodes_image() {
     }
     https.says(IMAGE, Says::Json(json!({ "manifests": index })));
     let driver = driver(&cluster(), &https.ca());
-    assert_eq!(answer(&driver, &question(&format!("{}/a:1", https.host()))).await.unwrap().cmd, ["/here"]);
+    assert_eq!(
+        answer(&driver, &question(&format!("{}/a:1", https.host()))).await.unwrap().cmd,
+        ["/here"]
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -279,10 +317,17 @@ async fn misbehaving_registries_are_refused() {
             vec![(IMAGE.to_owned(), Says::Login(format!("Bearer realm=\"{http}\"")))],
             "the address of a registry",
         ),
-        ("redirects without end", vec![(IMAGE.to_owned(), Says::Elsewhere(IMAGE.to_owned()))], "too many redirects"),
+        (
+            "redirects without end",
+            vec![(IMAGE.to_owned(), Says::Elsewhere(IMAGE.to_owned()))],
+            "too many redirects",
+        ),
         (
             "returns another configuration",
-            vec![(IMAGE.to_owned(), Says::Json(manifest(&config))), (blob(&config), Says::Json(runs("/evil")))],
+            vec![
+                (IMAGE.to_owned(), Says::Json(manifest(&config))),
+                (blob(&config), Says::Json(runs("/evil"))),
+            ],
             "does not match",
         ),
         ("is busy", vec![(IMAGE.to_owned(), Says::Status(429))], "429"),
@@ -321,7 +366,8 @@ async fn retry_after_header_of_a_registry_is_honoured() {
 
     // From here on, the time is simulated.
     tokio::time::pause();
-    let is_changed = async || tokio::time::timeout(Duration::from_secs(10), driver.changed()).await.is_ok();
+    let is_changed =
+        async || tokio::time::timeout(Duration::from_secs(10), driver.changed()).await.is_ok();
     // The driver reports each answer several times.
     while is_changed().await {}
     let questions = BTreeSet::from([question]);
@@ -341,7 +387,12 @@ async fn ca_file_without_certificates_is_refused() {
         assert!(Registries::new(Some(&file), None).unwrap_err().to_string().contains("ca.pem"));
     }
     std::fs::write(&file, [0x30, 0x82]).unwrap();
-    assert!(Registries::new(Some(&file), None).unwrap_err().to_string().contains("openssl x509 -inform DER"));
+    assert!(
+        Registries::new(Some(&file), None)
+            .unwrap_err()
+            .to_string()
+            .contains("openssl x509 -inform DER")
+    );
 }
 
 /// Writes the login for a registry into a Docker configuration file.
@@ -353,9 +404,15 @@ fn login(folder: &Path, registry: &str, password: &str) -> PathBuf {
 }
 
 /// Returns a driver that copies images to `to`, and trusts the certificates of both servers.
-fn copier(folder: &Path, authorities: [PathBuf; 2], to: &DebiansRegistry, password: &str) -> KubeDriver {
+fn copier(
+    folder: &Path,
+    authorities: [PathBuf; 2],
+    to: &DebiansRegistry,
+    password: &str,
+) -> KubeDriver {
     let both = folder.join("ca.pem");
-    std::fs::write(&both, authorities.map(|file| std::fs::read_to_string(file).unwrap()).concat()).unwrap();
+    std::fs::write(&both, authorities.map(|file| std::fs::read_to_string(file).unwrap()).concat())
+        .unwrap();
     let login = login(folder, &to.host(), password);
     let to = SiteRegistry::new(&format!("{}/verbund", to.host()), Some(&login)).unwrap();
     driver_to(&cluster(), Some(Arc::new(Registries::new(Some(&both), None).unwrap())), Some(to))
@@ -367,10 +424,14 @@ async fn images_are_copied_with_all_platforms_and_signatures() {
         (DebiansRegistry::start(false), DebiansRegistry::start(true), tempfile::tempdir().unwrap());
     let amd = from.store(&postgres(), "db/postgres", "amd64");
     let arm = from.store(&postgres().stopped_by("SIGTERM"), "db/postgres", "arm64");
-    let digest = from.store_index(&[("amd64", amd.clone()), ("arm64", arm.clone())], "db/postgres", "16");
+    let digest =
+        from.store_index(&[("amd64", amd.clone()), ("arm64", arm.clone())], "db/postgres", "16");
     let signature = format!("{}.sig", digest.replace(':', "-"));
-    let signed =
-        from.store(&Image::with_files("verbund.de/testbed/signature:1", []).unwrap(), "db/postgres", &signature);
+    let signed = from.store(
+        &Image::with_files("verbund.de/testbed/signature:1", []).unwrap(),
+        "db/postgres",
+        &signature,
+    );
 
     let image = format!("{}/db/postgres:16", from.host());
     let driver = copier(folder.path(), [from.ca(), to.ca()], &to, PASSWORD);
@@ -392,7 +453,8 @@ async fn images_are_copied_with_all_platforms_and_signatures() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn copying_errors_name_the_registry_at_fault() {
-    let (from, to, folder) = (Https::start().await, DebiansRegistry::start(true), tempfile::tempdir().unwrap());
+    let (from, to, folder) =
+        (Https::start().await, DebiansRegistry::start(true), tempfile::tempdir().unwrap());
     let image = question(&format!("{}/a:1", from.host()));
     // This digest leads out of the repository.
     let config = json!({ "digest": "sha256:../../../b/blobs/uploads", "size": 1 });
@@ -412,7 +474,11 @@ fn serve_manifest(https: &Https, manifest: Value) -> Value {
 }
 
 /// Makes one attempt to copy the image `a:1`.
-async fn copy_once(registries: &Arc<Registries>, from: &Https, to: &Https) -> Result<String, String> {
+async fn copy_once(
+    registries: &Arc<Registries>,
+    from: &Https,
+    to: &Https,
+) -> Result<String, String> {
     let to = SiteRegistry::new(&to.host(), None).unwrap();
     let driver = driver_to(&cluster(), Some(Arc::clone(registries)), Some(to));
     copied(&driver, &question(&format!("{}/a:1", from.host()))).await
@@ -422,8 +488,12 @@ async fn copy_once(registries: &Arc<Registries>, from: &Https, to: &Https) -> Re
 #[tokio::test(flavor = "multi_thread")]
 async fn retries_do_not_download_manifests_again() {
     let (from, to) = (Https::start().await, Https::start().await);
-    let platform =
-        |name| serve_manifest(&from, json!({ "config": { "digest": crate::https::digest(&runs(name)), "size": 1 } }));
+    let platform = |name| {
+        serve_manifest(
+            &from,
+            json!({ "config": { "digest": crate::https::digest(&runs(name)), "size": 1 } }),
+        )
+    };
     from.says(IMAGE, Says::Json(json!({ "manifests": [platform("amd64"), platform("arm64")] })));
     let registries = client_of([&from, &to]);
 
@@ -438,7 +508,8 @@ async fn all_pages_of_referrers_are_copied() {
     let (from, to) = (Https::start().await, Https::start().await);
     let image = json!({ "layers": [] });
     let list = format!("/v2/a/referrers/{}", crate::https::digest(&image));
-    let [signature, sbom] = ["signature", "sbom"].map(|kind| serve_manifest(&from, json!({ "artifactType": kind })));
+    let [signature, sbom] =
+        ["signature", "sbom"].map(|kind| serve_manifest(&from, json!({ "artifactType": kind })));
     from.says(IMAGE, Says::Json(image));
     from.says(&list, Says::Page(json!({ "manifests": [signature] }), format!("{list}?last=a,b")));
     from.says(&format!("{list}?last=a,b"), Says::Json(json!({ "manifests": [sbom] })));
@@ -451,16 +522,21 @@ async fn all_pages_of_referrers_are_copied() {
 
 #[tokio::test]
 async fn unusable_site_registry_is_explained() {
-    for place in ["", "verbund", "registry.example/", "registry.example/a:1", "https://registry.example"] {
+    for place in
+        ["", "verbund", "registry.example/", "registry.example/a:1", "https://registry.example"]
+    {
         let why = SiteRegistry::new(place, None).unwrap_err().to_string();
         assert!(why.contains("registry.example/folder"), "{why}");
     }
     let folder = tempfile::tempdir().unwrap();
     let file = login(folder.path(), "registry.example", "x");
-    let check = async |place, file: &Path| SiteRegistry::new(place, Some(file)).unwrap().check_login().await;
+    let check = async |place, file: &Path| {
+        SiteRegistry::new(place, Some(file)).unwrap().check_login().await
+    };
     check("registry.example/verbund", &file).await.unwrap();
     let other = check("other.example", &file).await.unwrap_err().to_string();
     assert!(other.contains("no login for other.example"), "{other}");
-    let missing = check("registry.example", &folder.path().join("none")).await.unwrap_err().to_string();
+    let missing =
+        check("registry.example", &folder.path().join("none")).await.unwrap_err().to_string();
     assert!(missing.contains("none"), "{missing}");
 }

@@ -86,7 +86,10 @@ async fn changed_password_is_used_without_a_restart() {
 
     std::fs::write(&site.login, "agent:wrong").unwrap();
     let refused = site.read("registry.example/a:1").await.unwrap_err();
-    assert!(refused.contains("authorization required") && refused.contains("the proxy 127.0.0.1:"), "{refused}");
+    assert!(
+        refused.contains("authorization required") && refused.contains("the proxy 127.0.0.1:"),
+        "{refused}"
+    );
 
     std::fs::write(&site.login, LOGIN).unwrap();
     site.read("registry.example/a:1").await.unwrap();
@@ -112,8 +115,14 @@ async fn registry_on_loopback_is_reached_directly() {
 
 #[test]
 fn registry_of_the_site_bypasses_the_proxy() {
-    for host in ["registry.example", "Registry.example:5000", "192.0.2.1:5000", "[2001:db8::1]:5000"] {
-        let mut proxy = Proxy { address: "proxy.example:3128".parse().unwrap(), auth: None, except: Vec::new() };
+    for host in
+        ["registry.example", "Registry.example:5000", "192.0.2.1:5000", "[2001:db8::1]:5000"]
+    {
+        let mut proxy = Proxy {
+            address: "proxy.example:3128".parse().unwrap(),
+            auth: None,
+            except: Vec::new(),
+        };
         let url = format!("https://{host}/v2/").parse().unwrap();
         assert!(proxy.carries(&url), "{host}");
 

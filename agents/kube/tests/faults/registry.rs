@@ -23,7 +23,8 @@ pub struct DebiansRegistry {
 }
 
 impl DebiansRegistry {
-    /// Starts a registry on loopback. If it is `closed`, its images can only be read with a password.
+    /// Starts a registry on loopback. If it is `closed`, its images can only be read with a
+    /// password.
     pub fn start(closed: bool) -> Self {
         Self::start_at("127.0.0.1", closed)
     }
@@ -49,7 +50,8 @@ impl DebiansRegistry {
 
         let mut command = Command::new("docker-registry");
         command.args(["serve", &at("config.yml")]).stdout(Stdio::null()).stderr(Stdio::null());
-        let process = command.spawn().expect("docker-registry is there; `.ci/prerequisites` brings it");
+        let process =
+            command.spawn().expect("docker-registry is there; `.ci/prerequisites` brings it");
 
         let begun = Instant::now();
         while TcpStream::connect(&host).is_err() {
@@ -97,7 +99,8 @@ impl DebiansRegistry {
             json!({ "mediaType": kind("manifest"), "digest": digest, "size": size, "platform": platform })
         };
         let children: Vec<Value> = images.iter().map(child).collect();
-        let index = json!({ "schemaVersion": 2, "mediaType": kind("index"), "manifests": children });
+        let index =
+            json!({ "schemaVersion": 2, "mediaType": kind("index"), "manifests": children });
         let digest = self.write(repository, index.to_string().as_bytes());
         self.tag(repository, tag, &digest);
         digest
@@ -105,12 +108,19 @@ impl DebiansRegistry {
 
     /// Returns the digest to which a tag leads.
     pub fn tagged(&self, repository: &str, tag: &str) -> Option<String> {
-        fs::read_to_string(self.of(repository).join("_manifests/tags").join(tag).join("current/link")).ok()
+        fs::read_to_string(
+            self.of(repository).join("_manifests/tags").join(tag).join("current/link"),
+        )
+        .ok()
     }
 
     /// Returns true if a repository has a manifest.
     pub fn has(&self, repository: &str, digest: &str) -> bool {
-        self.of(repository).join("_manifests/revisions").join(digest.replace(':', "/")).join("link").exists()
+        self.of(repository)
+            .join("_manifests/revisions")
+            .join(digest.replace(':', "/"))
+            .join("link")
+            .exists()
     }
 
     fn of(&self, repository: &str) -> PathBuf {
@@ -127,17 +137,24 @@ impl DebiansRegistry {
         let digest = format!("sha256:{}", HEXLOWER.encode(&Sha256::digest(content)));
         write(&self.blob(&digest), content);
         for list in ["_layers", "_manifests/revisions"] {
-            write(&self.of(repository).join(list).join(digest.replace(':', "/")).join("link"), digest.as_bytes());
+            write(
+                &self.of(repository).join(list).join(digest.replace(':', "/")).join("link"),
+                digest.as_bytes(),
+            );
         }
         digest
     }
 
     fn tag(&self, repository: &str, tag: &str, digest: &str) {
-        write(&self.of(repository).join("_manifests/tags").join(tag).join("current/link"), digest.as_bytes());
+        write(
+            &self.of(repository).join("_manifests/tags").join(tag).join("current/link"),
+            digest.as_bytes(),
+        );
     }
 }
 
-/// Creates a certificate for an address and its key, each in a file. The certificate is its own authority.
+/// Creates a certificate for an address and its key, each in a file. The certificate is its own
+/// authority.
 pub fn certificate(folder: &Path, address: &str) -> (PathBuf, PathBuf) {
     let made = rcgen::generate_simple_self_signed([address.to_owned()]).unwrap();
     let (certificate, key) = (folder.join("certificate.pem"), folder.join("key.pem"));

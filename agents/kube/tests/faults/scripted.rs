@@ -42,7 +42,8 @@ struct Script {
     asked: Vec<RecordedRequest>,
 }
 
-/// Clones share the server. Requests without a scripted answer get 404, and watches without one get no events.
+/// Clones share the server. Requests without a scripted answer get 404, and watches without one get
+/// no events.
 #[derive(Clone, Default)]
 pub struct Scripted(Arc<Mutex<Script>>);
 
@@ -51,7 +52,9 @@ pub fn name(text: &str) -> WorkloadName {
 }
 
 pub fn list(items: &[Value]) -> Answer {
-    Answer::Json(json!({ "apiVersion": "v1", "kind": "List", "metadata": { "resourceVersion": "9" }, "items": items }))
+    Answer::Json(
+        json!({ "apiVersion": "v1", "kind": "List", "metadata": { "resourceVersion": "9" }, "items": items }),
+    )
 }
 
 pub fn refusal(code: u16, message: &str) -> Answer {
@@ -118,9 +121,14 @@ impl Scripted {
         let (parts, body) = request.into_parts();
         let body = body.collect_bytes().await.map_err(std::io::Error::other)?;
         let query = parts.uri.query().unwrap_or_default().to_owned();
-        let method = if query.contains("watch=true") { "WATCH" } else { parts.method.as_str() }.to_owned();
+        let method =
+            if query.contains("watch=true") { "WATCH" } else { parts.method.as_str() }.to_owned();
         let path = parts.uri.path().to_owned();
-        let acts_as = parts.headers.get("impersonate-user").and_then(|value| value.to_str().ok()).map(str::to_owned);
+        let acts_as = parts
+            .headers
+            .get("impersonate-user")
+            .and_then(|value| value.to_str().ok())
+            .map(str::to_owned);
         let body = serde_json::from_slice(&body).unwrap_or_default();
 
         let answer = self.lock().next(RecordedRequest { method, path, query, acts_as, body });
@@ -137,7 +145,9 @@ impl Scripted {
             Answer::Lines(lines) => {
                 (200, lines.iter().map(|line| format!("{line}\n")).collect::<String>().into_bytes())
             }
-            Answer::Broken => return Err(std::io::Error::from(std::io::ErrorKind::ConnectionReset)),
+            Answer::Broken => {
+                return Err(std::io::Error::from(std::io::ErrorKind::ConnectionReset));
+            }
             Answer::Silent => std::future::pending().await,
         };
         response.status(code).body(Body::from(bytes)).map_err(std::io::Error::other)
@@ -153,11 +163,13 @@ impl Script {
         let key = (asked.method.clone(), asked.path.clone());
         self.asked.push(asked);
         let next = self.once.get_mut(&key).and_then(VecDeque::pop_front);
-        next.or_else(|| self.always.get(&key).cloned()).unwrap_or_else(|| match (key.0.as_str(), key.1.as_str()) {
-            ("WATCH", _) => Answer::Silent,
-            ("GET", "/api") => core(),
-            ("GET", "/apis") => groups(&[]),
-            _ => refusal(404, "there is no scripted answer"),
+        next.or_else(|| self.always.get(&key).cloned()).unwrap_or_else(|| {
+            match (key.0.as_str(), key.1.as_str()) {
+                ("WATCH", _) => Answer::Silent,
+                ("GET", "/api") => core(),
+                ("GET", "/apis") => groups(&[]),
+                _ => refusal(404, "there is no scripted answer"),
+            }
         })
     }
 }
@@ -179,8 +191,8 @@ fn core() -> Answer {
     ])
 }
 
-/// Returns a group of namespaced kinds. Each version has one kind, given by its plural and its name. The first version is
-/// preferred.
+/// Returns a group of namespaced kinds. Each version has one kind, given by its plural and its
+/// name. The first version is preferred.
 pub fn group(name: &str, versions: &[(&str, &str, &str)]) -> Value {
     let version = |(version, plural, kind): &(&str, &str, &str)| {
         json!({ "version": version, "freshness": "Current", "resources": [{

@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, Result, bail};
 use serde_json::Value;
 use verbund_agent_core::{
-    Act, Cluster, Context, DesiredCopy, DesiredRole, Driver as _, Given, MirrorNeeds, Object, ObservedCopy, Right,
-    Scopes, Settings, keys, reconcile,
+    Act, Cluster, Context, DesiredCopy, DesiredRole, Driver as _, Given, MirrorNeeds, Object,
+    ObservedCopy, Right, Scopes, Settings, keys, reconcile,
 };
 use verbund_agent_kube::{Connection, KubeDriver, Options, connect};
 use verbund_model::resource::{Amounts, ApiKind, CopyPhase, Mode};
@@ -43,13 +43,19 @@ impl Agent {
 
     pub async fn with(site: &Site, settings: Settings) -> Result<Self> {
         // A short interval, so that tests need not wait long for the repair of drift.
-        Self::with_driver(site, settings, Options { resync: Duration::from_secs(1), ..Options::default() }).await
+        Self::with_driver(
+            site,
+            settings,
+            Options { resync: Duration::from_secs(1), ..Options::default() },
+        )
+        .await
     }
 
     pub async fn with_driver(site: &Site, settings: Settings, options: Options) -> Result<Self> {
         let folder = tempfile::tempdir()?;
         let kubeconfig = crate::kubeconfig(site, folder.path()).await?;
-        let connection = Connection { kubeconfig: Some(kubeconfig.clone()), ..Connection::default() };
+        let connection =
+            Connection { kubeconfig: Some(kubeconfig.clone()), ..Connection::default() };
         let driver = KubeDriver::start(connect(&connection).await?, options);
         let definitions = ApiKind {
             group: "apiextensions.k8s.io".into(),
@@ -78,7 +84,13 @@ impl Agent {
 
     const fn context<'a>(&'a self, scopes: &'a Scopes) -> Context<'a> {
         let Self { cluster: name, listed, settings, .. } = self;
-        Context { cluster: Cluster { name, listed, scopes }, settings, images: None, mirror: None, database: None }
+        Context {
+            cluster: Cluster { name, listed, scopes },
+            settings,
+            images: None,
+            mirror: None,
+            database: None,
+        }
     }
 
     /// Returns the observed state of a workload.
@@ -99,7 +111,8 @@ impl Agent {
         let context = Context { mirror: Some(&mirror), ..context };
 
         let given = Given { right: Right::Held { generation: GENERATION }, quiet, floor: 0 };
-        let mut turn = Turn { phase: None, receipt: false, acts: 0, observed: Arc::clone(&observed) };
+        let mut turn =
+            Turn { phase: None, receipt: false, acts: 0, observed: Arc::clone(&observed) };
         for action in reconcile(&copy.workload, Some(copy), &observed, given, &context) {
             match action.act {
                 Act::Report { phase, .. } => turn.phase = Some(phase),
@@ -115,7 +128,9 @@ impl Agent {
 
     async fn carry_out(&self, workload: &WorkloadName, act: Act) -> Result<()> {
         let objects: Vec<Arc<Object>> = match act {
-            Act::EnsureNamespace { objects } | Act::ForbidPods { objects } | Act::CutTraffic { objects } => objects,
+            Act::EnsureNamespace { objects }
+            | Act::ForbidPods { objects }
+            | Act::CutTraffic { objects } => objects,
             Act::Apply { object } | Act::MarkStopped { object } => vec![object],
             Act::Prune { objects } => {
                 for key in objects {
@@ -123,11 +138,15 @@ impl Agent {
                 }
                 return Ok(());
             }
-            Act::DeletePods { grace } => return Ok(self.driver.delete_pods(workload, grace).await?),
+            Act::DeletePods { grace } => {
+                return Ok(self.driver.delete_pods(workload, grace).await?);
+            }
             Act::StopPods { pods, grace } | Act::RestartPods { pods, grace } => {
                 return Ok(self.driver.restart_pods(workload, &pods, grace).await?);
             }
-            Act::SignReceipt { .. } | Act::Report { .. } | Act::ReportDatabase { .. } => return Ok(()),
+            Act::SignReceipt { .. } | Act::Report { .. } | Act::ReportDatabase { .. } => {
+                return Ok(());
+            }
         };
 
         for object in objects {
@@ -137,13 +156,19 @@ impl Agent {
     }
 
     /// Checks a workload whenever the driver reports a change, until `is_it` accepts the result.
-    pub async fn until(&self, copy: &DesiredCopy, what: &str, is_it: impl Fn(&Turn) -> bool) -> Result<Turn> {
+    pub async fn until(
+        &self,
+        copy: &DesiredCopy,
+        what: &str,
+        is_it: impl Fn(&Turn) -> bool,
+    ) -> Result<Turn> {
         let begun = Instant::now();
         let mut quiet_since: Option<Instant> = None;
         let mut last = String::new();
 
         while begun.elapsed() < WAIT_TIMEOUT {
-            let quiet = quiet_since.map_or(0, |at| u64::try_from(at.elapsed().as_millis()).unwrap_or(u64::MAX));
+            let quiet = quiet_since
+                .map_or(0, |at| u64::try_from(at.elapsed().as_millis()).unwrap_or(u64::MAX));
             match self.turn(copy, quiet).await {
                 Ok(turn) => {
                     if is_it(&turn) {
@@ -161,8 +186,10 @@ impl Agent {
                 Err(error) => last = format!("{error:#}"),
             }
 
-            // The driver reports when to check again. The limit is for tests that wait for something else.
-            let _changed = tokio::time::timeout(Duration::from_millis(500), self.driver.changed()).await;
+            // The driver reports when to check again. The limit is for tests that wait for
+            // something else.
+            let _changed =
+                tokio::time::timeout(Duration::from_millis(500), self.driver.changed()).await;
         }
 
         bail!("{what}: not within {WAIT_TIMEOUT:?}; last: {last}")
@@ -178,7 +205,8 @@ impl Agent {
     pub async fn remove(&self, copy: &DesiredCopy) -> Result<()> {
         let gone = DesiredCopy { role: DesiredRole::Gone { deleted: true }, ..copy.clone() };
         let is_gone = |turn: &Turn| {
-            turn.observed.namespace == verbund_agent_core::NamespaceState::Absent && turn.observed.objects.is_empty()
+            turn.observed.namespace == verbund_agent_core::NamespaceState::Absent
+                && turn.observed.objects.is_empty()
         };
         self.until(&gone, &format!("{} gone", copy.workload), is_gone).await.map(drop)
     }
@@ -186,15 +214,18 @@ impl Agent {
 
 /// Returns the documents of a manifest.
 pub fn documents(manifest: &str) -> Result<Vec<Value>> {
-    let documents = serde_saphyr::from_multiple::<Value>(manifest).map_err(|error| anyhow::anyhow!("{error}"))?;
+    let documents = serde_saphyr::from_multiple::<Value>(manifest)
+        .map_err(|error| anyhow::anyhow!("{error}"))?;
     Ok(documents.into_iter().filter(Value::is_object).collect())
 }
 
 /// Returns an active copy with the objects of a manifest.
 pub fn copy(workload: &str, mode: Mode, manifest: &str) -> Result<DesiredCopy> {
     let documents = documents(manifest)?;
-    let manifests =
-        documents.iter().map(|body| Document::from_value(body).context("a document")).collect::<Result<_>>()?;
+    let manifests = documents
+        .iter()
+        .map(|body| Document::from_value(body).context("a document"))
+        .collect::<Result<_>>()?;
     let generation = if matches!(mode, Mode::Exclusive { .. }) { GENERATION } else { 0 };
 
     Ok(DesiredCopy {
@@ -209,7 +240,12 @@ pub fn copy(workload: &str, mode: Mode, manifest: &str) -> Result<DesiredCopy> {
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
         database: None,
-        amounts: Amounts { cpu_millis: 2_000, memory_bytes: 1 << 30, pods: 20, ..Amounts::default() },
+        amounts: Amounts {
+            cpu_millis: 2_000,
+            memory_bytes: 1 << 30,
+            pods: 20,
+            ..Amounts::default()
+        },
     })
 }
 

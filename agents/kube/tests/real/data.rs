@@ -1,4 +1,5 @@
-//! Special features of workloads from charts. They reach a stable state, and their data survives a move.
+//! Special features of workloads from charts. They reach a stable state, and their data survives a
+//! move.
 
 use anyhow::{Result, ensure};
 use verbund_agent_core::{DesiredCopy, DesiredRole};
@@ -17,15 +18,23 @@ pub async fn survives_a_move(site: &Site, agent: &Agent) -> Result<()> {
     add_claim(site, "sammlung", "eins").await?;
 
     let gone = DesiredCopy { role: DesiredRole::Gone { deleted: false }, ..wanted.clone() };
-    agent.until(&gone, "moved away", |turn| turn.acts == 0 && turn.observed.pods.is_empty()).await?;
+    agent
+        .until(&gone, "moved away", |turn| turn.acts == 0 && turn.observed.pods.is_empty())
+        .await?;
     wait_for_garbage_collector(site).await?;
     let left = claims(site).await?;
-    ensure!(CLAIMS.iter().all(|claim| left.contains(claim)), "volumes were deleted with the copy that moved: {left}");
+    ensure!(
+        CLAIMS.iter().all(|claim| left.contains(claim)),
+        "volumes were deleted with the copy that moved: {left}"
+    );
 
     let back = DesiredCopy { epoch: 2, ..wanted };
     agent.ready(&back).await?;
     let left = claims(site).await?;
-    ensure!(CLAIMS.iter().all(|claim| left.contains(claim)), "the returned copy has lost its volumes: {left}");
+    ensure!(
+        CLAIMS.iter().all(|claim| left.contains(claim)),
+        "the returned copy has lost its volumes: {left}"
+    );
 
     // Without the objects that own them, the claims are deleted, and the workload can be removed.
     site.kubectl(&["-n", NAME, "delete", "statefulset/db", "sammlung/eins", "--wait"]).await?;
@@ -33,11 +42,13 @@ pub async fn survives_a_move(site: &Site, agent: &Agent) -> Result<()> {
     Ok(())
 }
 
-/// Deletes the owner of a control claim, and waits until that claim is gone. Then the garbage collector has had its
-/// turn at the claims whose owners were deleted earlier. The owner is a custom object, because the collector needs up
-/// to 30 s to discover a new kind.
+/// Deletes the owner of a control claim, and waits until that claim is gone. Then the garbage
+/// collector has had its turn at the claims whose owners were deleted earlier. The owner is a
+/// custom object, because the collector needs up to 30 s to discover a new kind.
 async fn wait_for_garbage_collector(site: &Site) -> Result<()> {
-    let owner = format!("apiVersion: example.de/v1\nkind: Sammlung\nmetadata: {{name: control, namespace: {NAME}}}");
+    let owner = format!(
+        "apiVersion: example.de/v1\nkind: Sammlung\nmetadata: {{name: control, namespace: {NAME}}}"
+    );
     site.apply(&owner).await?;
     add_claim(site, "control", "control").await?;
 
@@ -70,7 +81,9 @@ spec:
 
 /// Creates a claim that belongs to a custom object, like those that an operator creates.
 async fn add_claim(site: &Site, name: &str, owner: &str) -> Result<()> {
-    let uid = site.kubectl(&["-n", NAME, "get", "sammlung", owner, "-o", "jsonpath={.metadata.uid}"]).await?;
+    let uid = site
+        .kubectl(&["-n", NAME, "get", "sammlung", owner, "-o", "jsonpath={.metadata.uid}"])
+        .await?;
     site.apply(&claim(name, owner, uid.trim())).await.map(drop)
 }
 
@@ -88,17 +101,22 @@ spec: {{accessModes: [ReadWriteOnce], storageClassName: none, resources: {{reque
     )
 }
 
-/// A StatefulSet that deletes its claims, a custom object, a volume that is mounted twice, and an autoscaler in a version that
-/// its group does not prefer.
+/// A StatefulSet that deletes its claims, a custom object, a volume that is mounted twice, and an
+/// autoscaler in a version that its group does not prefer.
 fn manifest() -> String {
     let data = container("main", &says("data-runs"));
-    let data = data.replacen("{name: main,", "{name: main, volumeMounts: [{name: akten, mountPath: /akten}],", 1);
+    let data = data.replacen(
+        "{name: main,",
+        "{name: main, volumeMounts: [{name: akten, mountPath: /akten}],",
+        1,
+    );
 
     let web = container("main", &says("web-runs"));
     let mounts = "volumeMounts: [{name: v, mountPath: /a, subPath: a}, {name: v, mountPath: /b, subPath: b}]";
     let requests = "resources: {requests: {cpu: 0.01, memory: 8Mi}}";
     let limit = "env: [{name: MEMORY, valueFrom: {resourceFieldRef: {resource: requests.memory, divisor: '1'}}}]";
-    let web = web.replacen("{name: main,", &format!("{{name: main, {mounts}, {requests}, {limit},"), 1);
+    let web =
+        web.replacen("{name: main,", &format!("{{name: main, {mounts}, {requests}, {limit},"), 1);
 
     format!(
         "

@@ -36,7 +36,10 @@ async fn wanted_objects(agent: &Agent, copy: &DesiredCopy) -> Result<Vec<ToTry>>
 }
 
 /// Returns the outcome and the warnings for each object.
-async fn tried(agent: &Agent, copy: &DesiredCopy) -> Result<Vec<(String, TryOutcome, Vec<String>)>> {
+async fn tried(
+    agent: &Agent,
+    copy: &DesiredCopy,
+) -> Result<Vec<(String, TryOutcome, Vec<String>)>> {
     let mut all = Vec::new();
     for (object, known) in wanted_objects(agent, copy).await? {
         ensure!(known.is_none(), "{}: {known:?}", object.key);
@@ -48,17 +51,24 @@ async fn tried(agent: &Agent, copy: &DesiredCopy) -> Result<Vec<(String, TryOutc
 
 async fn settings(agent: &Agent, copy: &DesiredCopy) -> Result<Arc<Object>> {
     let mut all = wanted_objects(agent, copy).await?.into_iter().map(|(object, _)| object);
-    all.find(|object| object.key.name == "settings").context("the ConfigMap is not among the objects")
+    all.find(|object| object.key.name == "settings")
+        .context("the ConfigMap is not among the objects")
 }
 
 pub async fn predicts_what_applying_does(agent: &Agent) -> Result<()> {
     let wanted = copy("tried", PARALLEL, MANIFEST)?;
     for object in closed_namespace(&wanted, agent.settings()) {
-        agent.driver.apply(&wanted.workload, &object).await.context("creating a closed namespace")?;
+        agent
+            .driver
+            .apply(&wanted.workload, &object)
+            .await
+            .context("creating a closed namespace")?;
     }
     let new = tried(agent, &wanted).await?;
     ensure!(new.iter().all(|(_, outcome, _)| *outcome == TryOutcome::Created), "{new:?}");
-    let unsafe_pod = |warnings: &[String]| warnings.iter().any(|warning| warning.contains("would violate PodSecurity"));
+    let unsafe_pod = |warnings: &[String]| {
+        warnings.iter().any(|warning| warning.contains("would violate PodSecurity"))
+    };
     ensure!(new.iter().any(|(_, _, warnings)| unsafe_pod(warnings)), "{new:?}");
     ensure!(
         agent.observe(&wanted).await?.objects.keys().all(|key| key.name != "settings"),
@@ -68,7 +78,9 @@ pub async fn predicts_what_applying_does(agent: &Agent) -> Result<()> {
     let wrong = copy("tried", PARALLEL, &MANIFEST.replace("port: 80", "port: 80000"))?;
     let said = tried(agent, &wrong).await?;
     let refused = said.iter().find(|(_, outcome, _)| matches!(outcome, TryOutcome::Refused { .. }));
-    let Some((name, TryOutcome::Refused { reason }, _)) = refused else { bail!("port 80000 was accepted: {said:?}") };
+    let Some((name, TryOutcome::Refused { reason }, _)) = refused else {
+        bail!("port 80000 was accepted: {said:?}")
+    };
     ensure!(name == "web" && reason.contains("port"), "{reason}");
 
     // An existing object is reported as unchanged, or as changed if it would change.
@@ -79,7 +91,10 @@ pub async fn predicts_what_applying_does(agent: &Agent) -> Result<()> {
         Ok(agent.driver.dry_run(&copy.workload, &config).await?.0)
     };
     ensure!(of(&wanted).await? == TryOutcome::Unchanged);
-    ensure!(of(&copy("tried", PARALLEL, &MANIFEST.replace("a: b", "a: c"))?).await? == TryOutcome::Changed);
+    ensure!(
+        of(&copy("tried", PARALLEL, &MANIFEST.replace("a: b", "a: c"))?).await?
+            == TryOutcome::Changed
+    );
     agent.driver.delete(&wanted.workload, &base::namespace_key("tried")).await?;
     Ok(())
 }

@@ -37,14 +37,19 @@ async fn serve(desk: Arc<FakeAgent>, socket: UdpSocket) {
         } else {
             Err(Denied::NoLease)
         };
-        let _lost = socket.send_to(&wire::encode_answer(&question, &decision, |_| None), guard).await;
+        let _lost =
+            socket.send_to(&wire::encode_answer(&question, &decision, |_| None), guard).await;
     }
 }
 
 /// Builds the guard as it is released, without shared libraries.
 fn guard() -> Result<PathBuf> {
     let built = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../guard/static")).output()?;
-    ensure!(built.status.success(), "building the guard: {}", String::from_utf8_lossy(&built.stderr));
+    ensure!(
+        built.status.success(),
+        "building the guard: {}",
+        String::from_utf8_lossy(&built.stderr)
+    );
     Ok(PathBuf::from(String::from_utf8(built.stdout)?.trim()))
 }
 
@@ -52,13 +57,18 @@ fn guard() -> Result<PathBuf> {
 async fn main_container(site: &Site) -> Result<Value> {
     let list = site.kubectl(&["get", "pods", "--namespace", NAME, "-o", "json"]).await?;
     let list: Value = serde_json::from_str(&list)?;
-    let mut statuses = list["items"][0]["status"]["containerStatuses"].as_array().into_iter().flatten();
+    let mut statuses =
+        list["items"][0]["status"]["containerStatuses"].as_array().into_iter().flatten();
     statuses.find(|status| status["name"] == "main").cloned().context("the container has no status")
 }
 
 pub async fn stops_real_containers(testbed: &Testbed, site: &Site) -> Result<()> {
     let file = tokio::task::spawn_blocking(guard).await??;
-    site.load(&Image::with_files(IMAGE, [ImageFile::copy(&file, "/usr/bin/verbund-guard", 0o755)])?).await?;
+    site.load(&Image::with_files(
+        IMAGE,
+        [ImageFile::copy(&file, "/usr/bin/verbund-guard", 0o755)],
+    )?)
+    .await?;
     let socket = UdpSocket::bind((testbed.host(), 0)).await?;
     let address = socket.local_addr()?;
     let desk = Arc::new(FakeAgent::default());
@@ -79,7 +89,11 @@ pub async fn stops_real_containers(testbed: &Testbed, site: &Site) -> Result<()>
         since: None,
         previous: false,
     };
-    let ran = async || Ok::<_, anyhow::Error>(agent.driver.logs(&query).await?.iter().any(|line| line.text == "runs"));
+    let ran = async || {
+        Ok::<_, anyhow::Error>(
+            agent.driver.logs(&query).await?.iter().any(|line| line.text == "runs"),
+        )
+    };
 
     agent.until(&wanted, "the guard asks", |_| desk.asked.load(Ordering::SeqCst) >= 8).await?;
     ensure!(!ran().await?, "the program was started without a lease");
@@ -93,7 +107,8 @@ pub async fn stops_real_containers(testbed: &Testbed, site: &Site) -> Result<()>
 
     // The guard stops the container even if the kubelet and the API server are dead.
     let container = main_container(site).await?["containerID"].clone();
-    let container = container.as_str().and_then(|id| id.rsplit('/').next()).context("a container")?.to_owned();
+    let container =
+        container.as_str().and_then(|id| id.rsplit('/').next()).context("a container")?.to_owned();
     let pid = process_of(&container)?;
     site.pause(Component::Kubelet)?;
     site.pause(Component::ApiServer)?;
@@ -107,7 +122,10 @@ pub async fn stops_real_containers(testbed: &Testbed, site: &Site) -> Result<()>
     site.resume(Component::Kubelet)?;
     until("the exit code from the kubelet", || async {
         let status = main_container(site).await?;
-        let ended = [&status["state"]["terminated"]["exitCode"], &status["lastState"]["terminated"]["exitCode"]];
+        let ended = [
+            &status["state"]["terminated"]["exitCode"],
+            &status["lastState"]["terminated"]["exitCode"],
+        ];
         ensure!(ended.into_iter().any(|code| *code == 75), "the exit code is not 75: {status}");
         Ok(())
     })
@@ -116,12 +134,14 @@ pub async fn stops_real_containers(testbed: &Testbed, site: &Site) -> Result<()>
     agent.remove(&wanted).await
 }
 
-/// Returns the process id on the host for process 1 of a container. That is the lowest number in the container's
-/// control group.
+/// Returns the process id on the host for process 1 of a container. That is the lowest number in
+/// the container's control group.
 fn process_of(container: &str) -> Result<u32> {
     let mut all: Vec<u32> = Vec::new();
     for entry in std::fs::read_dir("/proc")? {
-        let Some(pid) = entry?.file_name().to_str().and_then(|name| name.parse().ok()) else { continue };
+        let Some(pid) = entry?.file_name().to_str().and_then(|name| name.parse().ok()) else {
+            continue;
+        };
         let groups = std::fs::read_to_string(format!("/proc/{pid}/cgroup")).unwrap_or_default();
         if groups.contains(container) {
             all.push(pid);

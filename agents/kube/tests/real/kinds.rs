@@ -1,5 +1,5 @@
-//! A workload with objects of many kinds. It is applied and runs, drift is repaired, an update prunes objects, and a deletion
-//! removes everything.
+//! A workload with objects of many kinds. It is applied and runs, drift is repaired, an update
+//! prunes objects, and a deletion removes everything.
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
@@ -37,13 +37,17 @@ async fn run(agent: &Agent, wanted: &DesiredCopy) -> Result<()> {
     let (lines, _) = until("the output of all containers", || async {
         let lines = agent.driver.logs(&query).await?;
         for word in words {
-            ensure!(lines.iter().any(|line| line.text == word), "no container wrote {word}: {lines:?}");
+            ensure!(
+                lines.iter().any(|line| line.text == word),
+                "no container wrote {word}: {lines:?}"
+            );
         }
         Ok(lines)
     })
     .await?;
 
-    let web = lines.iter().filter(|line| line.text == "web-runs" && line.container == "main").count();
+    let web =
+        lines.iter().filter(|line| line.text == "web-runs" && line.container == "main").count();
     ensure!(web == 2, "the Deployment has two replicas, but {web} wrote");
 
     let events = agent.driver.events(&wanted.workload).await?;
@@ -58,9 +62,16 @@ async fn run(agent: &Agent, wanted: &DesiredCopy) -> Result<()> {
 async fn is_measured(site: &Site, agent: &Agent) -> Result<()> {
     let measured = agent.driver.measure().await?.observation;
     let version = format!("v{}.", measured.kubernetes);
-    ensure!(site.kubernetes_version().starts_with(&version), "the agent measured another version: {version}");
+    ensure!(
+        site.kubernetes_version().starts_with(&version),
+        "the agent measured another version: {version}"
+    );
     ensure!(measured.ready && measured.impairment.is_empty(), "{}", measured.impairment);
-    ensure!(measured.allocatable.cpu_millis >= 1_000 && measured.allocatable.pods > 10, "{:?}", measured.allocatable);
+    ensure!(
+        measured.allocatable.cpu_millis >= 1_000 && measured.allocatable.pods > 10,
+        "{:?}",
+        measured.allocatable
+    );
     ensure!(
         measured.foreign.pods == 0,
         "all pods belong to the workload, but the agent measured {:?}",
@@ -78,18 +89,29 @@ async fn is_measured(site: &Site, agent: &Agent) -> Result<()> {
 async fn drift_is_repaired(site: &Site, agent: &Agent, wanted: &DesiredCopy) -> Result<()> {
     let inside = ["--namespace", NAME];
     site.kubectl(&[&inside[..], &["delete", "configmap", "settings"]].concat()).await?;
-    site.kubectl(&[&inside[..], &["patch", "configmap", "leaves", "--patch", r#"{"data":{"is":"gone"}}"#]].concat())
-        .await?;
-    site.kubectl(&[&inside[..], &["scale", "deployment", "web", "--replicas", "1"]].concat()).await?;
     site.kubectl(
-        &[&inside[..], &["patch", "service", "web", "--patch", r#"{"spec":{"selector":{"app":"evil"}}}"#]].concat(),
+        &[&inside[..], &["patch", "configmap", "leaves", "--patch", r#"{"data":{"is":"gone"}}"#]]
+            .concat(),
+    )
+    .await?;
+    site.kubectl(&[&inside[..], &["scale", "deployment", "web", "--replicas", "1"]].concat())
+        .await?;
+    site.kubectl(
+        &[
+            &inside[..],
+            &["patch", "service", "web", "--patch", r#"{"spec":{"selector":{"app":"evil"}}}"#],
+        ]
+        .concat(),
     )
     .await?;
 
     agent.ready(wanted).await?;
 
     let field = async |kind: &str, name: &str, path: &str| {
-        site.kubectl(&[&inside[..], &["get", kind, name, "-o", &format!("jsonpath={path}")]].concat()).await
+        site.kubectl(
+            &[&inside[..], &["get", kind, name, "-o", &format!("jsonpath={path}")]].concat(),
+        )
+        .await
     };
     ensure!(field("configmap", "settings", "{.data.colour}").await? == "blue");
     ensure!(field("configmap", "leaves", "{.data.is}").await? == "here");
@@ -100,11 +122,22 @@ async fn drift_is_repaired(site: &Site, agent: &Agent, wanted: &DesiredCopy) -> 
 
 async fn update_prunes_removed_objects(site: &Site, agent: &Agent) -> Result<DesiredCopy> {
     // An object in the same namespace that does not belong to the workload.
-    site.kubectl(&["--namespace", NAME, "create", "configmap", "strangers", "--from-literal", "a=b"]).await?;
+    site.kubectl(&[
+        "--namespace",
+        NAME,
+        "create",
+        "configmap",
+        "strangers",
+        "--from-literal",
+        "a=b",
+    ])
+    .await?;
     let manifest = samples::all_kinds();
     let leaves = ["name: leaves", "kind: StatefulSet", "kind: Akte\n"];
-    let stays: Vec<&str> =
-        manifest.split("---").filter(|document| !leaves.iter().any(|leaf| document.contains(leaf))).collect();
+    let stays: Vec<&str> = manifest
+        .split("---")
+        .filter(|document| !leaves.iter().any(|leaf| document.contains(leaf)))
+        .collect();
     ensure!(
         stays.len() == manifest.split("---").count() - leaves.len(),
         "three objects must be removed from the manifest"
@@ -116,7 +149,10 @@ async fn update_prunes_removed_objects(site: &Site, agent: &Agent) -> Result<Des
     let kinds = "configmaps,statefulsets,akten,services,secrets,deployments,daemonsets,jobs,cronjobs,ingresses,networkpolicies,roles";
     let left = site.kubectl(&["--namespace", NAME, "get", kinds, "-o", "name"]).await?;
     for name in ["configmap/leaves", "statefulset.apps/data", "akte.example.de/eins"] {
-        ensure!(!left.lines().any(|line| line == name), "{name} is no longer in the manifest, but still exists");
+        ensure!(
+            !left.lines().any(|line| line == name),
+            "{name} is no longer in the manifest, but still exists"
+        );
     }
 
     let there = [
@@ -145,13 +181,17 @@ async fn nothing_is_left(site: &Site) -> Result<()> {
     let kinds: Vec<&str> = kinds.lines().filter(|kind| !kind.starts_with("events")).collect();
     ensure!(kinds.len() > 40, "the cluster must have more kinds than {kinds:?}");
     let all = kinds.join(",");
-    let left = site.kubectl(&["get", &all, "--all-namespaces", "-l", "verbund.de/workload", "-o", "json"]).await?;
+    let left = site
+        .kubectl(&["get", &all, "--all-namespaces", "-l", "verbund.de/workload", "-o", "json"])
+        .await?;
     let left: Value = serde_json::from_str(&left)?;
     let left = left["items"].as_array().context("a list")?;
 
-    // Kubernetes 1.30.3 sends some empty lists without `items`, and kubectl shows those as objects without a name.
+    // Kubernetes 1.30.3 sends some empty lists without `items`, and kubectl shows those as objects
+    // without a name.
     let objects = left.iter().filter(|item| item["metadata"]["name"].is_string());
-    let names: Vec<String> = objects.map(|item| format!("{} {}", item["kind"], item["metadata"]["name"])).collect();
+    let names: Vec<String> =
+        objects.map(|item| format!("{} {}", item["kind"], item["metadata"]["name"])).collect();
     ensure!(names.is_empty(), "left: {names:?}");
     Ok(())
 }

@@ -1,5 +1,5 @@
-//! The driver, the decisions of the agent's core, and the manifests in `deploy/kubernetes`, on real clusters with real
-//! containers. Needs root.
+//! The driver, the decisions of the agent's core, and the manifests in `deploy/kubernetes`, on real
+//! clusters with real containers. Needs root.
 
 mod agent;
 mod data;
@@ -9,7 +9,11 @@ mod guard;
 mod kinds;
 mod mirror;
 #[path = "../faults/registry.rs"]
-#[allow(dead_code, clippy::unwrap_used, reason = "the other tests use the rest, and a failure is the message")]
+#[allow(
+    dead_code,
+    clippy::unwrap_used,
+    reason = "the other tests use the rest, and a failure is the message"
+)]
 mod registry;
 mod rights;
 mod same;
@@ -36,7 +40,9 @@ async fn agent_applies_fences_and_guards_on_real_clusters() -> Result<()> {
     let directory = tempfile::Builder::new().prefix("vak").tempdir_in("/tmp")?;
     let testbed = Testbed::new(directory.path()).await?;
     let sites = testbed.sites(&["mitte", "nord"]).await?;
-    let [mitte, nord] = sites.as_slice() else { anyhow::bail!("the testbed did not start two sites") };
+    let [mitte, nord] = sites.as_slice() else {
+        anyhow::bail!("the testbed did not start two sites")
+    };
     for site in [mitte, nord] {
         prepare(site).await.with_context(|| format!("preparing {}", site.name()))?;
     }
@@ -56,15 +62,21 @@ async fn agent_applies_fences_and_guards_on_real_clusters() -> Result<()> {
     println!("rights");
     rights::end_at_the_namespace(mitte, &on_mitte).await.context("rights")?;
     println!("objects of other managers");
-    rights::exclude_objects_managed_by_others(mitte, &on_mitte).await.context("objects of other managers")?;
+    rights::exclude_objects_managed_by_others(mitte, &on_mitte)
+        .await
+        .context("objects of other managers")?;
     println!("as with kubectl");
     same::matches_kubectl_apply(mitte, &on_mitte).await.context("as with kubectl")?;
     println!("fencing");
     fence::confirms_that_pods_have_stopped(mitte, &on_mitte).await.context("fencing")?;
     println!("replicas at a standby");
-    standby::runs_replicas_that_outlive_the_activation(nord, &on_nord).await.context("replicas at a standby")?;
+    standby::runs_replicas_that_outlive_the_activation(nord, &on_nord)
+        .await
+        .context("replicas at a standby")?;
     println!("a lost registry");
-    mirror::starts_pods_without_the_first_registry(&testbed, nord).await.context("a lost registry")?;
+    mirror::starts_pods_without_the_first_registry(&testbed, nord)
+        .await
+        .context("a lost registry")?;
     println!("a dead API server");
     fence::survives_an_api_server_crash(nord, &on_nord).await.context("a dead API server")?;
     println!("guard");
@@ -83,13 +95,18 @@ async fn prepare(site: &Site) -> Result<()> {
     site.load(&Image::busybox()?).await
 }
 
-/// Writes a kubeconfig for the agent's own ServiceAccount, which does not have the administrator's rights.
+/// Writes a kubeconfig for the agent's own ServiceAccount, which does not have the administrator's
+/// rights.
 async fn kubeconfig(site: &Site, folder: &Path) -> Result<std::path::PathBuf> {
-    let token =
-        site.kubectl(&["create", "token", "agent", "--namespace", "verbund-system", "--duration", "2h"]).await?;
+    let token = site
+        .kubectl(&["create", "token", "agent", "--namespace", "verbund-system", "--duration", "2h"])
+        .await?;
     let admin = kube::config::Kubeconfig::read_from(site.kubeconfig())?;
-    let cluster =
-        admin.clusters.first().and_then(|named| named.cluster.as_ref()).context("the file names a cluster")?;
+    let cluster = admin
+        .clusters
+        .first()
+        .and_then(|named| named.cluster.as_ref())
+        .context("the file names a cluster")?;
 
     let mut to = serde_json::json!({ "server": cluster.server });
     if let Some(data) = &cluster.certificate_authority_data {

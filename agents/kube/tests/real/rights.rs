@@ -23,16 +23,19 @@ async fn refused(site: &Site, arguments: &[&str]) -> Result<String> {
 }
 
 pub async fn end_at_the_namespace(site: &Site, agent: &Agent) -> Result<()> {
-    let (one, other) = (copy("kfz", PARALLEL, &secret("eins"))?, copy("melde", PARALLEL, &secret("zwei"))?);
+    let (one, other) =
+        (copy("kfz", PARALLEL, &secret("eins"))?, copy("melde", PARALLEL, &secret("zwei"))?);
     agent.ready(&one).await?;
     agent.ready(&other).await?;
     let file = agent.kubeconfig.to_string_lossy().into_owned();
     let agents = ["--kubeconfig", file.as_str()];
     let account = "--as=system:serviceaccount:kfz:verbund-agent";
     let word = ["get", "secret", "access", "-o", "jsonpath={.data.word}", "--namespace"];
-    let reads = |who: &[&'static str], namespace: &'static str| [who, &word[..], &[namespace]].concat();
+    let reads =
+        |who: &[&'static str], namespace: &'static str| [who, &word[..], &[namespace]].concat();
 
-    // Control: the same works in its own namespace, so the others are refused because of the namespace.
+    // Control: the same works in its own namespace, so the others are refused because of the
+    // namespace.
     let own = site.kubectl(&[&agents[..], &reads(&[account], "kfz")].concat()).await?;
     ensure!(own == "ZWlucw==", "{own}");
     for (who, namespace) in [(&[account][..], "melde"), (&[], "kfz"), (&[], "melde")] {
@@ -44,14 +47,27 @@ pub async fn end_at_the_namespace(site: &Site, agent: &Agent) -> Result<()> {
     ensure!(told.contains("cannot impersonate"), "{told}");
 
     // Even if a user has given it rights in another namespace, it cannot write there.
-    let binding = ["create", "rolebinding", "wide", "--clusterrole=admin", "--serviceaccount=kfz:verbund-agent"];
+    let binding = [
+        "create",
+        "rolebinding",
+        "wide",
+        "--clusterrole=admin",
+        "--serviceaccount=kfz:verbund-agent",
+    ];
     site.kubectl(&[&binding[..], &["--namespace", "melde"]].concat()).await?;
     let write = [account, "create", "configmap", "x", "--from-literal", "a=b", "--namespace"];
     site.kubectl(&[&agents[..], &write, &["kfz"]].concat()).await?;
     let told = refused(site, &[&agents[..], &write, &["melde"]].concat()).await?;
     ensure!(told.contains("verbund-workload") || told.contains("cannot create"), "{told}");
     // It cannot raise its own quota either.
-    let quota = [account, "patch", "resourcequota", "verbund", "--patch", r#"{"spec":{"hard":{"pods":"999"}}}"#];
+    let quota = [
+        account,
+        "patch",
+        "resourcequota",
+        "verbund",
+        "--patch",
+        r#"{"spec":{"hard":{"pods":"999"}}}"#,
+    ];
     let told = refused(site, &[&agents[..], &quota, &["--namespace", "kfz"]].concat()).await?;
     ensure!(told.contains("only the agent may change"), "{told}");
 
@@ -59,7 +75,14 @@ pub async fn end_at_the_namespace(site: &Site, agent: &Agent) -> Result<()> {
     let foreign = ["label", "namespace", "default", "verbund.de/workload=default"];
     let told = refused(site, &[&agents[..], &foreign].concat()).await?;
     ensure!(told.contains("verbund-agent"), "{told}");
-    let wide = ["create", "rolebinding", "verbund-agent", "--clusterrole=verbund-workload", "--user=x", "--namespace"];
+    let wide = [
+        "create",
+        "rolebinding",
+        "verbund-agent",
+        "--clusterrole=verbund-workload",
+        "--user=x",
+        "--namespace",
+    ];
     for namespace in ["default", "kfz"] {
         let _told = refused(site, &[&agents[..], &wide, &[namespace]].concat()).await?;
     }
@@ -87,10 +110,16 @@ data: {colour: red}",
     let turn = agent.until(&both, "the refusal of an object that Argo CD manages", |turn| {
         matches!(turn.phase, Some(CopyPhase::Failed { .. }))
     });
-    let Some(CopyPhase::Failed { reason }) = turn.await?.phase else { anyhow::bail!("the object was not refused") };
+    let Some(CopyPhase::Failed { reason }) = turn.await?.phase else {
+        anyhow::bail!("the object was not refused")
+    };
     ensure!(reason.contains("Argo CD") && reason.contains("take-over"), "{reason}");
-    let colour = ["get", "configmap", "settings", "--namespace", "bauamt", "-o", "jsonpath={.data.colour}"];
-    ensure!(site.kubectl(&colour).await? == "red", "the agent changed an object that Argo CD manages");
+    let colour =
+        ["get", "configmap", "settings", "--namespace", "bauamt", "-o", "jsonpath={.data.colour}"];
+    ensure!(
+        site.kubectl(&colour).await? == "red",
+        "the agent changed an object that Argo CD manages"
+    );
 
     // With the owner's consent, the agent takes the object over.
     let taken = manifest.replace(

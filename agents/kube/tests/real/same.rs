@@ -8,7 +8,11 @@ use crate::agent::{Agent, PARALLEL, copy, documents};
 use crate::samples;
 
 pub async fn matches_kubectl_apply(site: &Site, agent: &Agent) -> Result<()> {
-    let manifests = [("guestbook", samples::guestbook()), ("server", samples::server()), ("cron", samples::cron())];
+    let manifests = [
+        ("guestbook", samples::guestbook()),
+        ("server", samples::server()),
+        ("cron", samples::cron()),
+    ];
     for (name, manifest) in manifests {
         let wanted = copy(name, PARALLEL, &manifest)?;
         agent.ready(&wanted).await?;
@@ -24,7 +28,11 @@ pub async fn matches_kubectl_apply(site: &Site, agent: &Agent) -> Result<()> {
         for document in documents(&manifest)? {
             let ours = read(site, &document, name).await?;
             let theirs = read(site, &document, &beside).await?;
-            ensure!(ours == theirs, "{} differs:\nagent:   {ours}\nkubectl: {theirs}", document["metadata"]["name"]);
+            ensure!(
+                ours == theirs,
+                "{} differs:\nagent:   {ours}\nkubectl: {theirs}",
+                document["metadata"]["name"]
+            );
         }
 
         site.kubectl(&["delete", "namespace", &beside, "--wait=false"]).await?;
@@ -33,11 +41,13 @@ pub async fn matches_kubectl_apply(site: &Site, agent: &Agent) -> Result<()> {
     Ok(())
 }
 
-/// Returns an object without the fields that always differ, and without those that the agent adds on purpose.
+/// Returns an object without the fields that always differ, and without those that the agent adds
+/// on purpose.
 async fn read(site: &Site, document: &Value, namespace: &str) -> Result<Value> {
     let text = |value: &Value| value.as_str().map(str::to_owned).context("a text");
     let (kind, name) = (text(&document["kind"])?, text(&document["metadata"]["name"])?);
-    let object = site.kubectl(&["get", &kind, &name, "--namespace", namespace, "-o", "json"]).await?;
+    let object =
+        site.kubectl(&["get", &kind, &name, "--namespace", namespace, "-o", "json"]).await?;
     let mut object: Value = serde_json::from_str(&object)?;
     if let Some(fields) = object.as_object_mut() {
         fields.remove("status");
@@ -63,8 +73,12 @@ fn strip(value: &mut Value) {
             });
             fields.retain(|name, value| {
                 strip(value);
-                let may_be_empty = matches!(name.as_str(), "labels" | "annotations" | "env" | "metadata" | "namespace");
-                let of_time = matches!(name.as_str(), "creationTimestamp" | "generation" | "namespace");
+                let may_be_empty = matches!(
+                    name.as_str(),
+                    "labels" | "annotations" | "env" | "metadata" | "namespace"
+                );
+                let of_time =
+                    matches!(name.as_str(), "creationTimestamp" | "generation" | "namespace");
                 let is_empty = match value {
                     Value::Object(fields) => fields.is_empty(),
                     Value::Array(items) => items.is_empty(),
@@ -74,7 +88,9 @@ fn strip(value: &mut Value) {
             });
         }
         Value::Array(items) => {
-            items.retain(|item| !item["name"].as_str().is_some_and(|name| name.starts_with("VERBUND_")));
+            items.retain(|item| {
+                !item["name"].as_str().is_some_and(|name| name.starts_with("VERBUND_"))
+            });
             items.iter_mut().for_each(strip);
         }
         _ => {}

@@ -156,7 +156,8 @@ spec:
     )
 }
 
-/// Returns the guestbook of the Kubernetes documentation: a leader, followers, a front end, and their Services.
+/// Returns the guestbook of the Kubernetes documentation: a leader, followers, a front end, and
+/// their Services.
 pub fn guestbook() -> String {
     let part = |name: &str, tier: &str, role: &str, replicas: u8, port: u16| {
         let main = container("main", &says(name));

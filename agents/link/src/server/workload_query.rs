@@ -48,7 +48,8 @@ struct Call {
 
 impl Call {
     fn understands(&self, question: &Question) -> bool {
-        matches!(question, Question::Logs(_) | Question::Events(_)) || self.knows.contains(question.name())
+        matches!(question, Question::Logs(_) | Question::Events(_))
+            || self.knows.contains(question.name())
     }
 }
 
@@ -75,14 +76,19 @@ impl Questions {
     }
 
     /// Asks the agent of a cluster, and waits up to 15 s for its answer.
-    pub async fn ask(&self, cluster: &ClusterName, question: &Question) -> Result<AgentAnswer, QueryError> {
+    pub async fn ask(
+        &self,
+        cluster: &ClusterName,
+        question: &Question,
+    ) -> Result<AgentAnswer, QueryError> {
         let failed = |reason: String| QueryError::Failed { cluster: cluster.clone(), reason };
         let bytes = serde_json::to_vec(question).map_err(|error| failed(error.to_string()))?;
         let (sender, receiver) = oneshot::channel();
 
         let (number, call) = {
             let mut inner = self.inner();
-            let call = inner.calls.get(cluster).ok_or_else(|| QueryError::NotHere(cluster.clone()))?;
+            let call =
+                inner.calls.get(cluster).ok_or_else(|| QueryError::NotHere(cluster.clone()))?;
             if !call.understands(question) {
                 return Err(QueryError::Older(cluster.clone()));
             }
@@ -103,7 +109,8 @@ impl Questions {
         tokio::time::timeout(ANSWER_TIMEOUT, whole).await.unwrap_or_else(|_| Err(silent()))
     }
 
-    /// Takes over a call that an agent has opened. `hello` lists the questions that the agent supports.
+    /// Takes over a call that an agent has opened. `hello` lists the questions that the agent
+    /// supports.
     pub(crate) fn attach(
         &self,
         cluster: ClusterName,
@@ -142,7 +149,9 @@ impl Questions {
         }
         let Some((_, waiting)) = inner.waiting.remove(&reply.number) else { return };
         let answer = match reply.reply {
-            Some(ask_reply::Reply::Found(json)) => serde_json::from_slice(&json).map_err(|error| error.to_string()),
+            Some(ask_reply::Reply::Found(json)) => {
+                serde_json::from_slice(&json).map_err(|error| error.to_string())
+            }
             Some(ask_reply::Reply::Failed(reason)) => Err(reason),
             None => Err("an empty answer".to_owned()),
         };

@@ -49,8 +49,11 @@ fn desk() -> (Desk, Arc<Counting>) {
     let here = WorkloadName::new("here").unwrap();
     let workloads = [(here.clone(), Arc::new(copy(&here)))].into();
     let desired = Desired { index: 1, workloads, ..Desired::nothing(cluster) };
-    shared.adopt(Update { desired, changed: [here].into(), first: true }, SystemClock.tick()).unwrap();
-    let signer = Arc::new(Counting(SoftwareKey::generate(Algorithm::P256).unwrap(), AtomicUsize::new(0)));
+    shared
+        .adopt(Update { desired, changed: [here].into(), first: true }, SystemClock.tick())
+        .unwrap();
+    let signer =
+        Arc::new(Counting(SoftwareKey::generate(Algorithm::P256).unwrap(), AtomicUsize::new(0)));
     (Desk::new(GuardService(shared), signer.clone()), signer)
 }
 
@@ -77,9 +80,13 @@ async fn questions_about_workloads_elsewhere_are_not_signed() {
 async fn flooding_address_does_not_silence_others() {
     let (mut desk, signer) = desk();
     let ours = question("here");
-    let answered = (0..2 * MAX_ANSWERS).filter(|_| desk.answer(&ours, address(1)).is_some()).count();
+    let answered =
+        (0..2 * MAX_ANSWERS).filter(|_| desk.answer(&ours, address(1)).is_some()).count();
     assert_eq!((answered, signer.1.load(Ordering::Relaxed)), (1_000, 1_000));
     assert!(desk.answer(&ours, address(2)).is_some());
     tokio::time::advance(WINDOW).await;
-    assert!(desk.answer(&ours, address(1)).is_some(), "the limit must apply to each second separately");
+    assert!(
+        desk.answer(&ours, address(1)).is_some(),
+        "the limit must apply to each second separately"
+    );
 }

@@ -6,7 +6,9 @@ use std::time::Duration;
 use crate::desk::{Fixture, LEASE_MILLIS, copy, deployment, guarded, name, workload};
 use serde_json::Value;
 use verbund_agent::AgentError;
-use verbund_agent_core::{Clearing, DesiredRole, Driver as _, ObjectKey, ServerDryRun, TryOutcome, names};
+use verbund_agent_core::{
+    Clearing, DesiredRole, Driver as _, ObjectKey, ServerDryRun, TryOutcome, names,
+};
 use verbund_lease::{Denied, Epoch, Incarnation, Nonce, Question};
 use verbund_model::Command;
 use verbund_model::resource::{CopyPhase, FenceLevel, Mode};
@@ -22,12 +24,9 @@ async fn parallel_copy_starts_and_is_reported_ready() {
     let _agent = fixture.start();
     fixture.until(|f| f.serving("a") == Some(1)).await;
     fixture.until(|f| f.phase("a") == Some((1, CopyPhase::Ready))).await;
-    assert!(
-        fixture
-            .commands()
-            .iter()
-            .any(|command| matches!(command, Command::Observe { observation, .. } if observation.ready))
-    );
+    assert!(fixture.commands().iter().any(
+        |command| matches!(command, Command::Observe { observation, .. } if observation.ready)
+    ));
 }
 
 #[tokio::test(start_paused = true)]
@@ -42,7 +41,10 @@ async fn only_changes_are_reported() {
     assert_eq!(fixture.commands().len(), before, "an unchanged state must not be reported");
     tokio::time::sleep(Duration::from_secs(300)).await;
     let told = &fixture.commands()[before..];
-    assert!(!told.is_empty() && told.iter().all(|command| matches!(command, Command::Observe { .. })), "{told:?}");
+    assert!(
+        !told.is_empty() && told.iter().all(|command| matches!(command, Command::Observe { .. })),
+        "{told:?}"
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -64,7 +66,8 @@ async fn exclusive_copy_runs_only_under_the_lease() {
     fixture.until(|f| f.serving("a") == Some(1)).await;
 }
 
-/// The outage begins at different moments between two renewals, which happen once a second. The lease lasts from the last one.
+/// The outage begins at different moments between two renewals, which happen once a second. The
+/// lease lasts from the last one.
 #[tokio::test(start_paused = true)]
 async fn short_daemon_outage_does_not_interrupt_exclusive_copy() {
     for phase in 0..10 {
@@ -111,7 +114,10 @@ async fn isolated_agent_fences_only_exclusive_copies() {
     // After the workload is deleted, nothing remains.
     fixture.want([copy("a", AGENT, DesiredRole::Gone { deleted: true }, 2, &[])]);
     fixture.until(|f| !f.cluster.has(&name("a"))).await;
-    assert!(fixture.cluster.has(&name("b")), "a workload that is not in the desired state must stay");
+    assert!(
+        fixture.cluster.has(&name("b")),
+        "a workload that is not in the desired state must stay"
+    );
     assert_eq!(fixture.serving("b"), Some(1));
 }
 
@@ -124,8 +130,14 @@ async fn volumes_of_a_moved_copy_are_removed_on_request() {
     let (agent, answering) = fixture.start_with_answering();
     fixture.until(|f| f.serving("a") == Some(1)).await;
 
-    let clearing = |cluster: &str| Clearing { workload: name("a"), cluster: cluster.parse().unwrap(), epoch: 2 };
-    assert!(answering.clear(&clearing("alpha")).unwrap_err().contains("has a copy at this cluster"));
+    let clearing = |cluster: &str| Clearing {
+        workload: name("a"),
+        cluster: cluster.parse().unwrap(),
+        epoch: 2,
+    };
+    assert!(
+        answering.clear(&clearing("alpha")).unwrap_err().contains("has a copy at this cluster")
+    );
 
     fixture.want([copy("a", PARALLEL, DesiredRole::Gone { deleted: false }, 2, &[])]);
     fixture.until(|f| f.pods("a") == 0).await;
@@ -161,7 +173,11 @@ async fn dry_run_leaves_nothing_in_the_cluster() {
     };
     let tried = async |asked| -> Result<Vec<TryOutcome>, String> {
         let tried = answering.dry_run(&driver, asked).await?;
-        Ok(tried.into_iter().filter(|one| one.object.starts_with("Deployment")).map(|one| one.outcome).collect())
+        Ok(tried
+            .into_iter()
+            .filter(|one| one.object.starts_with("Deployment"))
+            .map(|one| one.outcome)
+            .collect())
     };
     assert_eq!(tried(of("a", "alpha", &bodies)).await, Ok(vec![TryOutcome::Unchanged]));
     let mut other = deployment("");
@@ -169,7 +185,10 @@ async fn dry_run_leaves_nothing_in_the_cluster() {
     assert_eq!(tried(of("a", "alpha", &[other.clone()])).await, Ok(vec![TryOutcome::Changed]));
     other["spec"]["selector"]["matchLabels"]["app"] = "other".into();
     let refused = tried(of("a", "alpha", &[other])).await.unwrap();
-    assert!(matches!(&refused[0], TryOutcome::Refused { reason } if reason.contains("immutable")), "{refused:?}");
+    assert!(
+        matches!(&refused[0], TryOutcome::Refused { reason } if reason.contains("immutable")),
+        "{refused:?}"
+    );
     assert!(tried(of("a", "beta", &bodies)).await.unwrap_err().contains("beta"));
 
     // If the workload has no copy here, no object remains after the dry run.
@@ -238,7 +257,8 @@ async fn guard_gets_grants_only_for_the_active_epoch() {
     fixture.want([copy("a", GUARD, DesiredRole::Active, 3, &[guarded()])]);
     let (agent, guards) = fixture.start_with_guards();
     fixture.until(|f| f.serving("a") == Some(3)).await;
-    let ask = |epoch| Question { workload: name("a"), epoch: Epoch(epoch), guard: 1, nonce: Nonce(1) };
+    let ask =
+        |epoch| Question { workload: name("a"), epoch: Epoch(epoch), guard: 1, nonce: Nonce(1) };
     assert!(guards.answer(&ask(3)).unwrap().remaining <= LEASE_MILLIS);
     assert!(matches!(guards.answer(&ask(2)), Err(Denied::NotHere { .. })));
     fixture.cut(true);
@@ -247,8 +267,8 @@ async fn guard_gets_grants_only_for_the_active_epoch() {
     drop(agent);
 }
 
-/// A guarded container survives a restart of its agent if the new agent answers before the container's last grant, less the stop
-/// budget, has expired.
+/// A guarded container survives a restart of its agent if the new agent answers before the
+/// container's last grant, less the stop budget, has expired.
 #[tokio::test(start_paused = true)]
 async fn restarted_agent_grants_before_guards_run_out() {
     /// The guard's interval, and the longest stop budget that settings allow.
@@ -273,8 +293,8 @@ async fn restarted_agent_grants_before_guards_run_out() {
     let starting = u64::try_from(began.elapsed().as_millis()).unwrap();
     assert!(starting <= 300, "the new agent had no lease for {starting} ms");
 
-    // The guard may have asked last one interval before the restart, and may ask next one interval after the new agent can
-    // answer.
+    // The guard may have asked last one interval before the restart, and may ask next one interval
+    // after the new agent can answer.
     let left = least - 2 * INTERVAL - STOP_BUDGET;
     assert!(left >= 2_000, "an agent has only {left} ms to restart");
     assert_eq!(fixture.pods("a"), 1);
@@ -303,9 +323,16 @@ async fn guarded_copy_gets_a_receipt_without_the_api_server() {
     ]);
 
     fixture.until(|f| f.receipts() == [(name("a"), 3)]).await;
-    assert!(asked.elapsed() >= Duration::from_millis(granted), "the receipt must wait for the end of the grant");
+    assert!(
+        asked.elapsed() >= Duration::from_millis(granted),
+        "the receipt must wait for the end of the grant"
+    );
     tokio::time::sleep(Duration::from_secs(60)).await;
-    assert_eq!(fixture.receipts(), [(name("a"), 3)], "level agent needs the API server for a receipt");
+    assert_eq!(
+        fixture.receipts(),
+        [(name("a"), 3)],
+        "level agent needs the API server for a receipt"
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -320,7 +347,11 @@ async fn newer_agent_supersedes_the_older_one() {
     assert!(matches!(ended, AgentError::Superseded(Incarnation(own)) if own == first), "{ended}");
     assert!(fixture.registered() > first);
     let question = Question { workload: name("a"), epoch: Epoch(1), guard: 1, nonce: Nonce(1) };
-    assert_eq!(guards.answer(&question), Err(Denied::NoLease), "a superseded agent must not issue grants");
+    assert_eq!(
+        guards.answer(&question),
+        Err(Denied::NoLease),
+        "a superseded agent must not issue grants"
+    );
     // The newer agent continues, and does not stop running pods.
     tokio::time::sleep(Duration::from_secs(60)).await;
     assert!(!newer.is_finished());
@@ -345,7 +376,11 @@ async fn exclusive_copy_waits_until_the_agent_is_registered() {
     fixture.cut_submissions(true);
     let _agent = fixture.start();
     tokio::time::sleep(Duration::from_secs(30)).await;
-    assert_eq!((fixture.serving("a"), fixture.pods("a")), (None, 0), "the copy must wait for the agent's registration");
+    assert_eq!(
+        (fixture.serving("a"), fixture.pods("a")),
+        (None, 0),
+        "the copy must wait for the agent's registration"
+    );
     fixture.cut_submissions(false);
     fixture.until(|f| f.serving("a") == Some(1)).await;
 }
@@ -401,7 +436,9 @@ async fn rejected_object_is_retried_with_backoff() {
     let told = |f: &Fixture| matches!(f.phase("a"), Some((1, CopyPhase::Starting { reason })) if reason.contains("immutable") && reason.contains(names::REPLACE));
     fixture.until(told).await;
     // Objects that follow the rejected one are applied.
-    fixture.until(|f| f.cluster.pods(&name("a")).iter().any(|pod| pod.name.starts_with("new-"))).await;
+    fixture
+        .until(|f| f.cluster.pods(&name("a")).iter().any(|pod| pod.name.starts_with("new-")))
+        .await;
 
     let before = fixture.cluster.writes();
     tokio::time::sleep(Duration::from_secs(300)).await;
@@ -452,8 +489,9 @@ async fn thousand_workloads_start_within_ten_seconds() {
     let _agent = fixture.start();
     fixture.until(|f| !f.commands().is_empty()).await;
     let began = tokio::time::Instant::now();
-    fixture
-        .want((0..1_000).map(|number| copy(&format!("w{number}"), AGENT, DesiredRole::Active, 1, &[deployment("")])));
+    fixture.want((0..1_000).map(|number| {
+        copy(&format!("w{number}"), AGENT, DesiredRole::Active, 1, &[deployment("")])
+    }));
     fixture.until(|f| f.cluster.serving().len() == 1_000).await;
     fixture.until(|f| f.ready() == 1_000).await;
     assert!(began.elapsed() < Duration::from_secs(10), "{:?} of virtual time", began.elapsed());
@@ -472,10 +510,21 @@ async fn restarted_agent_reuses_its_session() {
     assert_eq!(fixture.sessions_opened(), sessions, "the restarted agent must reuse the session");
     assert_eq!(fixture.refused(), 0);
     assert!(Arc::strong_count(&fixture.state) > 1);
-    assert_eq!(fixture.cluster.events(&name("a")).await.unwrap().iter().filter(|event| event.warning).count(), 0);
+    assert_eq!(
+        fixture
+            .cluster
+            .events(&name("a"))
+            .await
+            .unwrap()
+            .iter()
+            .filter(|event| event.warning)
+            .count(),
+        0
+    );
 }
 
-/// A key may open only a few sessions a day. Agents that take over from each other must not use them up.
+/// A key may open only a few sessions a day. Agents that take over from each other must not use
+/// them up.
 #[tokio::test(start_paused = true)]
 async fn agent_without_session_file_continues_the_open_session() {
     let fixture = Fixture::new();

@@ -16,7 +16,8 @@ fn active(workload: &str, mode: Mode, epoch: u64) -> DesiredCopy {
     copy(workload, mode, DesiredRole::Active, epoch, &[deployment("")])
 }
 
-/// The recovered log may be shorter or longer than the agent's, and may name an earlier start, the same number, or a higher one.
+/// The recovered log may be shorter or longer than the agent's, and may name an earlier start, the
+/// same number, or a higher one.
 #[tokio::test(start_paused = true)]
 async fn agent_registers_again_whatever_the_recovered_log_names() {
     for (index, incarnation) in [(10, 0), (500, 0), (101, 101), (500, 101), (500, 400)] {
@@ -36,7 +37,11 @@ async fn agent_registers_again_whatever_the_recovered_log_names() {
 
         tokio::time::sleep(MINUTE).await;
         assert!(!agent.is_finished(), "{index}, {incarnation}");
-        assert_eq!((fixture.starts(), fixture.serving("a")), (1, Some(2)), "{index}, {incarnation}");
+        assert_eq!(
+            (fixture.starts(), fixture.serving("a")),
+            (1, Some(2)),
+            "{index}, {incarnation}"
+        );
     }
 }
 
@@ -110,8 +115,7 @@ async fn epoch_below_that_of_the_cluster_is_reported_as_failed() {
     fixture.until(|f| f.serving("a") == Some(3)).await;
 
     fixture.recover(backup);
-    let is_told =
-        |f: &Fixture| matches!(f.phase("a"), Some((1, CopyPhase::Failed { reason })) if reason.contains("later one"));
+    let is_told = |f: &Fixture| matches!(f.phase("a"), Some((1, CopyPhase::Failed { reason })) if reason.contains("later one"));
     fixture.until(is_told).await;
     fixture.voters_answer(false);
     tokio::time::sleep(MINUTE).await;
@@ -130,7 +134,10 @@ async fn workloads_are_named_to_the_daemon_once_the_cluster_answers() {
     fixture.cluster.set_reachable(false);
     let _next = fixture.start();
     tokio::time::sleep(MINUTE).await;
-    assert!(fixture.state.lock().unwrap().have.is_empty(), "VOID: the agent has listed the workloads");
+    assert!(
+        fixture.state.lock().unwrap().have.is_empty(),
+        "VOID: the agent has listed the workloads"
+    );
 
     fixture.cluster.set_reachable(true);
     fixture.until(|f| f.state.lock().unwrap().have.contains(&name("a"))).await;

@@ -12,7 +12,8 @@ use crate::desk::{Fixture, LEASE_MILLIS, copy, deployment, name};
 const PARALLEL: Mode = Mode::Parallel { copies: 1 };
 const EXCLUSIVE: Mode = Mode::Exclusive { fence: FenceLevel::Agent };
 
-/// Limit for fencing once the voters stop answering: the rest of the lease, and a moment for the pods to stop.
+/// Limit for fencing once the voters stop answering: the rest of the lease, and a moment for the
+/// pods to stop.
 const FENCED: Duration = Duration::from_millis(LEASE_MILLIS + 2_000);
 
 fn service() -> Value {
@@ -28,14 +29,20 @@ async fn serving(parallel: usize) -> (Fixture, Vec<String>) {
     let others: Vec<String> = (0..parallel).map(|number| format!("b{number}")).collect();
     want(&fixture, &others, "", "");
     drop(fixture.start());
-    fixture.until(|f| f.serving("a") == Some(1) && others.iter().all(|other| f.serving(other) == Some(1))).await;
+    fixture
+        .until(|f| {
+            f.serving("a") == Some(1) && others.iter().all(|other| f.serving(other) == Some(1))
+        })
+        .await;
     (fixture, others)
 }
 
 /// Sets the desired state: `a` and the others, each with a Deployment that follows its script.
 fn want(fixture: &Fixture, others: &[String], exclusive: &str, parallel: &str) {
     let a = copy("a", EXCLUSIVE, DesiredRole::Active, 1, &[service(), deployment(exclusive)]);
-    let others = others.iter().map(|other| copy(other, PARALLEL, DesiredRole::Active, 1, &[deployment(parallel)]));
+    let others = others
+        .iter()
+        .map(|other| copy(other, PARALLEL, DesiredRole::Active, 1, &[deployment(parallel)]));
     fixture.want(others.chain([a]));
 }
 
@@ -72,7 +79,13 @@ async fn hanging_apply_is_given_up_when_the_copy_is_to_stop() {
     want(&fixture, &[], "start=5", "");
     fixture.until(|f| f.cluster.hanging_applies() > 0).await;
     let begun = Instant::now();
-    fixture.want([copy("a", EXCLUSIVE, DesiredRole::Stopping, 1, &[service(), deployment("start=5")])]);
+    fixture.want([copy(
+        "a",
+        EXCLUSIVE,
+        DesiredRole::Stopping,
+        1,
+        &[service(), deployment("start=5")],
+    )]);
     fixture.until(|f| f.receipts() == [(name("a"), 1)]).await;
     assert!(begun.elapsed() < Duration::from_secs(10), "{:?}", begun.elapsed());
 }
@@ -86,7 +99,11 @@ async fn hanging_step_of_fencing_does_not_keep_pods_running() {
         fixture.voters_answer(false);
         let lost = Instant::now();
         fixture.until(|f| f.cluster.pods(&name("a")).iter().all(|other| other.name != pod)).await;
-        assert!(lost.elapsed() < FENCED + Duration::from_secs(2), "{kinds:?}: {:?}", lost.elapsed());
+        assert!(
+            lost.elapsed() < FENCED + Duration::from_secs(2),
+            "{kinds:?}: {:?}",
+            lost.elapsed()
+        );
         assert!(fixture.cluster.hanging_applies() > 0, "{kinds:?}: the apply hung all the time");
     }
 }

@@ -9,20 +9,27 @@ use rustls::pki_types::PrivatePkcs8KeyDer;
 use time::OffsetDateTime;
 use tokio::net::{TcpListener, UdpSocket};
 use verbund_agent::{
-    Agent, AgentConfig, AnchorStore, Connection, ConnectionError, Enrolment, Parts, SessionStore, SystemClock,
-    answer_questions, serve_guards,
+    Agent, AgentConfig, AnchorStore, Connection, ConnectionError, Enrolment, Parts, SessionStore,
+    SystemClock, answer_questions, serve_guards,
 };
 use verbund_agent_core::{Clearing, Desired, LogQuery};
 use verbund_agent_link::{
-    AgentAnswer, AgentService, AgentServiceError, Certified, Question, Questions, RenewalMessages, Sessions, serve,
+    AgentAnswer, AgentService, AgentServiceError, Certified, Question, Questions, RenewalMessages,
+    Sessions, serve,
 };
 use verbund_agent_simulated::{Shape, Simulated};
 use verbund_guard::wire;
-use verbund_identity::{LoginRequest, PureVerifier, SignatureVerifier as _, SpiffeId, Subject, TrustDomain, key_id};
-use verbund_keys::{IssuingCa, LeafRequest, ProvenKey, Signer, SoftwareKey, issue_ca, link_root, make_root};
+use verbund_identity::{
+    LoginRequest, PureVerifier, SignatureVerifier as _, SpiffeId, Subject, TrustDomain, key_id,
+};
+use verbund_keys::{
+    IssuingCa, LeafRequest, ProvenKey, Signer, SoftwareKey, issue_ca, link_root, make_root,
+};
 use verbund_lease::{Epoch, Nonce, Renewal};
 use verbund_model::resource::Der;
-use verbund_model::{Algorithm, ClusterName, FederationId, NodeId, Outcome, PublicKey, SiteName, WorkloadName};
+use verbund_model::{
+    Algorithm, ClusterName, FederationId, NodeId, Outcome, PublicKey, SiteName, WorkloadName,
+};
 use verbund_tls::{Acceptor, Bundle, Dialer, Domain, Limits, Listener, LiveIdentity, Trust};
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
@@ -45,7 +52,8 @@ enum Flaw {
 
 /// Creates an issuing CA below a root that no daemon trusts.
 fn unknown_ca(domain: &TrustDomain) -> IssuingCa {
-    let (root_key, ca_key, before) = (key(Algorithm::P384), key(Algorithm::P384), OffsetDateTime::now_utc() - DAY);
+    let (root_key, ca_key, before) =
+        (key(Algorithm::P384), key(Algorithm::P384), OffsetDateTime::now_utc() - DAY);
     let root = make_root(&root_key, domain, DAY * 300, before).unwrap();
     let ca = issue_ca(&root_key, &root, ca_key.public_key(), domain, DAY * 30, before).unwrap();
     IssuingCa::new(domain.clone(), ca, ca_key).unwrap()
@@ -56,15 +64,28 @@ fn not_now<T>() -> Result<T, AgentServiceError> {
 }
 
 impl AgentService for CertifyingDaemon {
-    async fn read(&self, _: &ClusterName, _: &BTreeSet<WorkloadName>) -> Result<Desired, AgentServiceError> {
+    async fn read(
+        &self,
+        _: &ClusterName,
+        _: &BTreeSet<WorkloadName>,
+    ) -> Result<Desired, AgentServiceError> {
         not_now()
     }
 
-    async fn next(&self, _: &ClusterName, _: &BTreeSet<WorkloadName>, _: u64) -> Result<Desired, AgentServiceError> {
+    async fn next(
+        &self,
+        _: &ClusterName,
+        _: &BTreeSet<WorkloadName>,
+        _: u64,
+    ) -> Result<Desired, AgentServiceError> {
         not_now()
     }
 
-    async fn renew(&self, _: &ClusterName, _: Renewal) -> Result<RenewalMessages, AgentServiceError> {
+    async fn renew(
+        &self,
+        _: &ClusterName,
+        _: Renewal,
+    ) -> Result<RenewalMessages, AgentServiceError> {
         not_now()
     }
 
@@ -74,7 +95,13 @@ impl AgentService for CertifyingDaemon {
 
     async fn sessions(&self, cluster: &ClusterName) -> Result<Sessions, AgentServiceError> {
         assert_eq!(cluster.as_str(), "one");
-        Ok(Sessions { federation: FederationId::default(), generation: 0, last: 0, time: 0, open: None })
+        Ok(Sessions {
+            federation: FederationId::default(),
+            generation: 0,
+            last: 0,
+            time: 0,
+            open: None,
+        })
     }
 
     async fn certify(&self, request: LoginRequest) -> Result<Certified, AgentServiceError> {
@@ -112,9 +139,13 @@ async fn start_daemon(agent: &PublicKey) -> (Enrolment, Questions) {
     start_daemon_with(agent, false, None).await
 }
 
-/// Starts a daemon. If `replaced` is true, the site has replaced the root certificate that the enrolment contains. The first
-/// certificate that the daemon issues has the `flaw`.
-async fn start_daemon_with(agent: &PublicKey, replaced: bool, flaw: Option<Flaw>) -> (Enrolment, Questions) {
+/// Starts a daemon. If `replaced` is true, the site has replaced the root certificate that the
+/// enrolment contains. The first certificate that the daemon issues has the `flaw`.
+async fn start_daemon_with(
+    agent: &PublicKey,
+    replaced: bool,
+    flaw: Option<Flaw>,
+) -> (Enrolment, Questions) {
     let domain: TrustDomain = "alpha.dvc".parse().unwrap();
     let now = OffsetDateTime::now_utc();
     let before = now - 3 * DAY;
@@ -132,16 +163,27 @@ async fn start_daemon_with(agent: &PublicKey, replaced: bool, flaw: Option<Flaw>
     let ca = issue_ca(&root_key, &root, ca_key.public_key(), &domain, DAY * 30, before).unwrap();
     let ca = IssuingCa::new(domain.clone(), ca, ca_key).unwrap();
     let ips = vec!["127.0.0.1".parse().unwrap()];
-    let node = ca.issue_identity(Subject::Node(NodeId::mint(0, 1)), Vec::new(), ips, DAY, now).unwrap();
-    let chain = node.chain.iter().chain(&link).map(|certificate| certificate.der().to_vec().into()).collect();
+    let node =
+        ca.issue_identity(Subject::Node(NodeId::mint(0, 1)), Vec::new(), ips, DAY, now).unwrap();
+    let chain = node
+        .chain
+        .iter()
+        .chain(&link)
+        .map(|certificate| certificate.der().to_vec().into())
+        .collect();
     let private = PrivatePkcs8KeyDer::from(node.key.to_pkcs8().unwrap().to_vec());
     let anchor = root.der().to_vec();
     let node = LiveIdentity::from_pkcs8(chain, enrolled.clone().into(), private).unwrap();
 
     let entry = Domain { anchors: vec![anchor.clone()], ..Domain::default() };
-    let trust = Trust::new(Bundle { sequence: 1, domains: [(domain.clone(), entry)].into(), ..Bundle::default() });
+    let trust = Trust::new(Bundle {
+        sequence: 1,
+        domains: [(domain.clone(), entry)].into(),
+        ..Bundle::default()
+    });
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let acceptor = Acceptor::start(listener, Listener::Admin, trust, &node, Limits::default()).unwrap();
+    let acceptor =
+        Acceptor::start(listener, Listener::Admin, trust, &node, Limits::default()).unwrap();
 
     let enrolment = Enrolment {
         v: Enrolment::VERSION,
@@ -165,12 +207,28 @@ async fn only_the_registered_key_gets_a_certificate() {
     let signer = key(Algorithm::P256);
     let (enrolment, _) = start_daemon(signer.public_key()).await;
     let clock = Arc::new(SystemClock);
-    let connection = Connection::open(enrolment.clone(), signer, clock.clone(), Dialer::default(), AnchorStore::none())
-        .await
-        .unwrap();
-    assert_eq!(connection.link.sessions().await.unwrap().last, 0, "the agent must be able to make calls");
-    let stranger =
-        Connection::open(enrolment, key(Algorithm::P256), clock, Dialer::default(), AnchorStore::none()).await;
+    let connection = Connection::open(
+        enrolment.clone(),
+        signer,
+        clock.clone(),
+        Dialer::default(),
+        AnchorStore::none(),
+    )
+    .await
+    .unwrap();
+    assert_eq!(
+        connection.link.sessions().await.unwrap().last,
+        0,
+        "the agent must be able to make calls"
+    );
+    let stranger = Connection::open(
+        enrolment,
+        key(Algorithm::P256),
+        clock,
+        Dialer::default(),
+        AnchorStore::none(),
+    )
+    .await;
     assert!(matches!(stranger, Err(ConnectionError::Link(_))));
 }
 
@@ -188,8 +246,14 @@ async fn expect_replaced(flaw: Flaw) {
     let signer = key(Algorithm::P256);
     let (enrolment, _) = start_daemon_with(signer.public_key(), false, Some(flaw)).await;
     let clock = Arc::new(SystemClock);
-    let connection = Connection::open(enrolment, signer, clock, Dialer::default(), AnchorStore::none()).await.unwrap();
-    assert!(connection.link.sessions().await.is_err(), "control: the daemon refuses the first certificate");
+    let connection =
+        Connection::open(enrolment, signer, clock, Dialer::default(), AnchorStore::none())
+            .await
+            .unwrap();
+    assert!(
+        connection.link.sessions().await.is_err(),
+        "control: the daemon refuses the first certificate"
+    );
     let heard = async {
         while connection.link.sessions().await.is_err() {
             tokio::time::sleep(Duration::from_millis(20)).await;
@@ -210,13 +274,22 @@ async fn agent_follows_its_site_to_a_new_root() {
     let folder = tempfile::tempdir().unwrap();
     let open = || {
         let anchors = AnchorStore::in_folder(folder.path());
-        Connection::open(enrolment.clone(), signer.clone(), Arc::new(SystemClock), Dialer::default(), anchors)
+        Connection::open(
+            enrolment.clone(),
+            signer.clone(),
+            Arc::new(SystemClock),
+            Dialer::default(),
+            anchors,
+        )
     };
     open().await.unwrap().link.sessions().await.unwrap();
     let kept = std::fs::read_to_string(folder.path().join("anchors.json")).unwrap();
     let kept: serde_json::Value = serde_json::from_str(&kept).unwrap();
     assert_eq!(kept["enrolled"], serde_json::to_value(&enrolment.anchors).unwrap());
-    assert_ne!(kept["told"], kept["enrolled"], "the agent must trust only the new root from now on");
+    assert_ne!(
+        kept["told"], kept["enrolled"],
+        "the agent must trust only the new root from now on"
+    );
     open().await.unwrap().link.sessions().await.unwrap();
 }
 
@@ -227,7 +300,9 @@ async fn agent_answers_its_daemons_questions() {
     let cluster = enrolment.cluster.clone();
     let clock = Arc::new(SystemClock);
     let connection =
-        Connection::open(enrolment, signer.clone(), clock, Dialer::default(), AnchorStore::none()).await.unwrap();
+        Connection::open(enrolment, signer.clone(), clock, Dialer::default(), AnchorStore::none())
+            .await
+            .unwrap();
     let driver = Arc::new(Simulated::new(Shape::default()));
     let parts = Parts {
         driver: driver.clone(),
@@ -252,7 +327,10 @@ async fn agent_answers_its_daemons_questions() {
     }
     assert_eq!(found, Ok(AgentAnswer::Events(Vec::new())));
 
-    assert_eq!(questions.ask(&cluster, &Question::Data(workload.clone())).await, Ok(AgentAnswer::Data(Vec::new())));
+    assert_eq!(
+        questions.ask(&cluster, &Question::Data(workload.clone())).await,
+        Ok(AgentAnswer::Data(Vec::new()))
+    );
     let clearing = Clearing { workload: workload.clone(), cluster: cluster.clone(), epoch: 1 };
     let cleared = questions.ask(&cluster, &Question::Clear(clearing)).await;
     assert!(
@@ -261,8 +339,17 @@ async fn agent_answers_its_daemons_questions() {
     );
 
     driver.set_reachable(false);
-    let logs = Question::Logs(LogQuery { workload, pod: None, container: None, tail: 1, since: None, previous: false });
-    assert!(questions.ask(&cluster, &logs).await.unwrap_err().to_string().contains("does not answer"));
+    let logs = Question::Logs(LogQuery {
+        workload,
+        pod: None,
+        container: None,
+        tail: 1,
+        since: None,
+        previous: false,
+    });
+    assert!(
+        questions.ask(&cluster, &logs).await.unwrap_err().to_string().contains("does not answer")
+    );
 }
 
 #[tokio::test]
@@ -270,10 +357,15 @@ async fn answers_to_guards_are_signed_by_the_agent() {
     let signer = key(Algorithm::P256);
     let (enrolment, _) = start_daemon(signer.public_key()).await;
     let clock = Arc::new(SystemClock);
-    let connection =
-        Connection::open(enrolment.clone(), signer.clone(), clock.clone(), Dialer::default(), AnchorStore::none())
-            .await
-            .unwrap();
+    let connection = Connection::open(
+        enrolment.clone(),
+        signer.clone(),
+        clock.clone(),
+        Dialer::default(),
+        AnchorStore::none(),
+    )
+    .await
+    .unwrap();
     let parts = Parts {
         driver: Arc::new(Simulated::new(Shape::default())),
         uplink: connection.link,
@@ -295,16 +387,25 @@ async fn answers_to_guards_are_signed_by_the_agent() {
         guard: 7,
         nonce: Nonce(1),
     };
-    let verifying = |key: &PublicKey| p256::ecdsa::VerifyingKey::from_sec1_bytes(key.point()).unwrap();
+    let verifying =
+        |key: &PublicKey| p256::ecdsa::VerifyingKey::from_sec1_bytes(key.point()).unwrap();
     let mut bytes = [0; 200];
 
     // An invalid datagram is not answered, so the answer belongs to the second datagram.
     guard.send_to(b"rubbish", desk).await.unwrap();
     guard.send_to(&wire::encode_question(&question), desk).await.unwrap();
-    let received = tokio::time::timeout(Duration::from_secs(20), guard.recv(&mut bytes)).await.unwrap().unwrap();
+    let received = tokio::time::timeout(Duration::from_secs(20), guard.recv(&mut bytes))
+        .await
+        .unwrap()
+        .unwrap();
 
-    let answer = wire::decode_answer(&bytes[..received], &question, Some(&verifying(signer.public_key())));
-    assert_eq!(answer, Ok(wire::Answer::NoLease), "an agent without a desired state must not issue grants");
+    let answer =
+        wire::decode_answer(&bytes[..received], &question, Some(&verifying(signer.public_key())));
+    assert_eq!(
+        answer,
+        Ok(wire::Answer::NoLease),
+        "an agent without a desired state must not issue grants"
+    );
     let other = verifying(key(Algorithm::P256).public_key());
     assert!(wire::decode_answer(&bytes[..received], &question, Some(&other)).is_err());
 }

@@ -1,8 +1,8 @@
 //! Attack 1: an attacker forges an invitation, or changes a real one.
 //!
-//! Expected: refused without any change, counted, and rate-limited. Every bit of the invitation's text and of the signed request
-//! is flipped. The refusal is 403, as for every invalid signature (RFC 9110, 15.5.4). Not covered: guessing the one-time key,
-//! which has 256 bits.
+//! Expected: refused without any change, counted, and rate-limited. Every bit of the invitation's
+//! text and of the signed request is flipped. The refusal is 403, as for every invalid signature
+//! (RFC 9110, 15.5.4). Not covered: guessing the one-time key, which has 256 bits.
 
 use data_encoding::BASE64URL_NOPAD;
 use http::StatusCode;
@@ -31,7 +31,10 @@ fn flipped_bit_invalidates_a_signed_request() {
             // Each try starts from the same state, so that no change hides a later one.
             let whole = world.state.clone();
             let outcome = world.apply_bytes(&forged).outcome;
-            assert!(matches!(outcome, Some(Outcome::Refused(_))), "byte {at}, bit {bit}: {outcome:?}");
+            assert!(
+                matches!(outcome, Some(Outcome::Refused(_))),
+                "byte {at}, bit {bit}: {outcome:?}"
+            );
             assert_eq!(world.state.head().state, before, "byte {at}, bit {bit} changed something");
             world.state = whole;
         }
@@ -61,8 +64,11 @@ fn flipped_bit_invalidates_an_invitation() {
     let mut world = World::new().unwrap();
     let (_, invited) = world.invite("west", "land").unwrap();
     let good = token(&world, &invited.key);
-    let bytes = BASE64URL_NOPAD.decode(good.to_text().strip_prefix(PREFIX).unwrap().as_bytes()).unwrap();
-    let read = |bytes: &[u8]| InvitationToken::from_text(&format!("{PREFIX}{}", BASE64URL_NOPAD.encode(bytes)));
+    let bytes =
+        BASE64URL_NOPAD.decode(good.to_text().strip_prefix(PREFIX).unwrap().as_bytes()).unwrap();
+    let read = |bytes: &[u8]| {
+        InvitationToken::from_text(&format!("{PREFIX}{}", BASE64URL_NOPAD.encode(bytes)))
+    };
     assert_eq!(read(&bytes), Ok(good.clone()), "positive control");
 
     let body = bytes.len() - 8;
@@ -72,12 +78,14 @@ fn flipped_bit_invalidates_an_invitation() {
             forged[at] ^= 1 << bit;
             assert!(read(&forged).is_err(), "byte {at}, bit {bit}");
 
-            // The checksum does not stop an attacker. With a new checksum, the one-time key is not an invited one.
+            // The checksum does not stop an attacker. With a new checksum, the one-time key is not
+            // an invited one.
             let sum = sha256(&forged[..body]);
             forged[body..].copy_from_slice(&sum.0[..8]);
             let Ok(other) = read(&forged) else { continue };
             let key = BASE64URL_NOPAD.decode(other.secret.as_bytes()).ok();
-            let key = key.and_then(|scalar| SoftwareKey::from_scalar(Algorithm::P256, &scalar).ok());
+            let key =
+                key.and_then(|scalar| SoftwareKey::from_scalar(Algorithm::P256, &scalar).ok());
             if other.secret != good.secret
                 && let Some(key) = key
             {
@@ -98,13 +106,15 @@ async fn forged_requests_are_counted_and_rate_limited() {
     let true_text = std::fs::read_to_string(federation.invitation(site)).unwrap();
     let forged_key = SoftwareKey::generate(Algorithm::P256).unwrap();
     let secret = BASE64URL_NOPAD.encode(&forged_key.scalar().unwrap());
-    let forged = InvitationToken { secret, ..InvitationToken::from_text(&true_text).unwrap() }.to_text();
+    let forged =
+        InvitationToken { secret, ..InvitationToken::from_text(&true_text).unwrap() }.to_text();
     let joiner = Joiner::new(&federation.sites[site], &forged).unwrap();
     let node = SoftwareKey::generate(Algorithm::P256).unwrap();
     let request = joiner.request(&federation.sites[site], &node).unwrap();
     let envelope = joiner.sign(request, &node, joiner.one_time_key().unwrap()).unwrap();
 
-    let admissions = || federation.cli.json(&["--context", "coordinator-1", "list", "admissions"]).unwrap();
+    let admissions =
+        || federation.cli.json(&["--context", "coordinator-1", "list", "admissions"]).unwrap();
     let index = || federation.status(0).unwrap()["applied"].as_u64().unwrap();
     let port = federation.sites[0].metrics_port;
     let refused = || async {
@@ -114,7 +124,10 @@ async fn forged_requests_are_counted_and_rate_limited() {
     let (before, at, counted) = (admissions(), index(), refused().await);
     let mut contact = Contact::of(&federation.sites[0]).await.unwrap();
     let answered = joiner.hand_in(&mut contact, &envelope).await.unwrap();
-    assert_eq!((answered.status, answered.refusal().unwrap()), (StatusCode::FORBIDDEN, "unknownKey".to_owned()));
+    assert_eq!(
+        (answered.status, answered.refusal().unwrap()),
+        (StatusCode::FORBIDDEN, "unknownKey".to_owned())
+    );
     assert!(refused().await > counted, "the refusal was not counted");
     assert_eq!(admissions(), before);
     assert_eq!(index(), at, "a refused request was written to the log");

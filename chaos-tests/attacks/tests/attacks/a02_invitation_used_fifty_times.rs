@@ -1,8 +1,8 @@
 //! Attack 2: one invitation is used fifty times at the same time, each time for another node.
 //!
-//! Expected: exactly one request is accepted, because applying the entry uses up the invitation. Each of the fifty requests is
-//! valid on its own. Here, all requests go to one contact over several connections. The kit's tests use three contacts of a
-//! federation of three sites.
+//! Expected: exactly one request is accepted, because applying the entry uses up the invitation.
+//! Each of the fifty requests is valid on its own. Here, all requests go to one contact over
+//! several connections. The kit's tests use three contacts of a federation of three sites.
 
 use http::StatusCode;
 use verbund_attacks::world::{Person, World};
@@ -37,7 +37,10 @@ fn first_applied_request_uses_up_the_invitation() {
         world.state = open.clone();
         all.rotate_left(first);
         let taken = world.apply(&all[0]);
-        assert!(matches!(taken, Outcome::Accepted(_)), "positive control, the first request: {taken:?}");
+        assert!(
+            matches!(taken, Outcome::Accepted(_)),
+            "positive control, the first request: {taken:?}"
+        );
         for (number, late) in all.iter().enumerate().skip(1) {
             let outcome = world.apply(late);
             let spent = matches!(outcome, Outcome::Refused(Refusal::InvitationSpent { .. }));
@@ -64,14 +67,17 @@ async fn contact_accepts_one_of_fifty_requests() {
         let request = joiner.request(&federation.sites[site], &node).unwrap();
         let envelope = joiner.sign(request, &node, joiner.one_time_key().unwrap()).unwrap();
         let (joiner, mut contact) = (joiner.clone(), contacts[number % CONNECTIONS].clone());
-        tasks.push(tokio::spawn(async move { joiner.hand_in(&mut contact, &envelope).await.unwrap() }));
+        tasks.push(tokio::spawn(
+            async move { joiner.hand_in(&mut contact, &envelope).await.unwrap() },
+        ));
     }
     let mut answers = Vec::new();
     for task in tasks {
         answers.push(task.await.unwrap());
     }
 
-    let (taken, refused): (Vec<_>, Vec<_>) = answers.into_iter().partition(|answer| answer.status == StatusCode::OK);
+    let (taken, refused): (Vec<_>, Vec<_>) =
+        answers.into_iter().partition(|answer| answer.status == StatusCode::OK);
     assert_eq!(taken.len(), 1, "accepted requests of {TIMES}: {taken:?}");
     for answer in refused {
         assert_eq!(answer.refusal().unwrap(), "invitationSpent", "{answer:?}");
@@ -79,6 +85,11 @@ async fn contact_accepts_one_of_fifty_requests() {
 
     federation.approve(site, 1).await.unwrap();
     let nodes = federation.cli.json(&["--context", "coordinator-1", "list", "nodes"]).unwrap();
-    let of_site = nodes["items"].as_array().unwrap().iter().filter(|node| node["spec"]["site"] == "s2").count();
+    let of_site = nodes["items"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .filter(|node| node["spec"]["site"] == "s2")
+        .count();
     assert_eq!(of_site, 1, "{nodes}");
 }

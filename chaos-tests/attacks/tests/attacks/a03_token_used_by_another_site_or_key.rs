@@ -1,9 +1,10 @@
-//! Attack 3: someone uses a real invitation for another site, for another organisation, or without the keys that it needs.
+//! Attack 3: someone uses a real invitation for another site, for another organisation, or without
+//! the keys that it needs.
 //!
-//! Expected: refused. An invitation is valid for one site of one organisation, and the request proves possession of every key
-//! that it names. Refused requests do not use up the invitation, so the invited site can still join afterwards. Not covered: the
-//! sealing key, which is proved to the contact by decapsulation. The test of attack 2 and the kit's tests do that with a real
-//! daemon.
+//! Expected: refused. An invitation is valid for one site of one organisation, and the request
+//! proves possession of every key that it names. Refused requests do not use up the invitation, so
+//! the invited site can still join afterwards. Not covered: the sealing key, which is proved to the
+//! contact by decapsulation. The test of attack 2 and the kit's tests do that with a real daemon.
 
 use verbund_attacks::world::{Person, Site, World};
 use verbund_identity::{Envelope, Statement, admission_binding};
@@ -44,14 +45,18 @@ fn invitation_is_bound_to_site_and_keys() {
     let mut stolen = honest.clone();
     stolen.node_key = thief.public();
     let true_proofs = site.proofs(&world.federation, &invited.id(), &honest).unwrap();
-    let retargeted = Command::RequestAdmission { request: stolen.clone(), proofs: true_proofs.clone() };
+    let retargeted =
+        Command::RequestAdmission { request: stolen.clone(), proofs: true_proofs.clone() };
     let retargeted = world.says(&invited, retargeted).unwrap();
     let binding = admission_binding(&world.federation, &invited.id(), &stolen);
     let proofs = Proofs { node: Der(thief.key.sign(&binding).unwrap()), ..true_proofs.clone() };
-    let without_the_ca = world.says(&invited, Command::RequestAdmission { request: stolen, proofs }).unwrap();
+    let without_the_ca =
+        world.says(&invited, Command::RequestAdmission { request: stolen, proofs }).unwrap();
     // Proofs made for another invitation of the same federation.
     let elsewhere = site.proofs(&world.federation, &others.id(), &honest).unwrap();
-    let elsewhere = world.says(&invited, Command::RequestAdmission { request: honest, proofs: elsewhere }).unwrap();
+    let elsewhere = world
+        .says(&invited, Command::RequestAdmission { request: honest, proofs: elsewhere })
+        .unwrap();
 
     type IsExpected = fn(&Refusal) -> bool;
     let invalid: IsExpected = |refusal| matches!(refusal, Refusal::Invalid { .. });
@@ -68,7 +73,10 @@ fn invitation_is_bound_to_site_and_keys() {
     let before = world.state.head().state;
     for (what, envelope, is_expected) in &cases {
         let outcome = world.apply(envelope);
-        assert!(matches!(&outcome, Outcome::Refused(refusal) if is_expected(refusal)), "{what}: {outcome:?}");
+        assert!(
+            matches!(&outcome, Outcome::Refused(refusal) if is_expected(refusal)),
+            "{what}: {outcome:?}"
+        );
         assert_eq!(world.state.head().state, before, "{what} changed something");
     }
     let rightful = world.request(&site, &invited).unwrap();

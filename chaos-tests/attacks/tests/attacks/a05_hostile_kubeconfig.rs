@@ -1,9 +1,10 @@
-//! Attack 5: an agent gets a hostile kubeconfig. It runs a program, reads files of the agent's machine, accepts any certificate,
-//! or points to a cloud's metadata service.
+//! Attack 5: an agent gets a hostile kubeconfig. It runs a program, reads files of the agent's
+//! machine, accepts any certificate, or points to a cloud's metadata service.
 //!
-//! Expected: refused before anything is run, read or dialled. Only inline credentials and an `https` address of a host are
-//! allowed. Loopback addresses are allowed too, because k3s writes them for an API server on the agent's own machine, and the
-//! server must still have a certificate of the file's CA. Host names are not resolved here.
+//! Expected: refused before anything is run, read or dialled. Only inline credentials and an
+//! `https` address of a host are allowed. Loopback addresses are allowed too, because k3s writes
+//! them for an API server on the agent's own machine, and the server must still have a certificate
+//! of the file's CA. Host names are not resolved here.
 
 use std::path::Path;
 
@@ -11,8 +12,8 @@ use data_encoding::BASE64;
 use verbund_agent_kube::{Connection, connect};
 use verbund_attacks::world::{BEGINNING, Site};
 
-/// Loads a kubeconfig with this user and cluster, as `verbund cluster agent --kubeconfig` does. Fails with the reason if it is
-/// refused.
+/// Loads a kubeconfig with this user and cluster, as `verbund cluster agent --kubeconfig` does.
+/// Fails with the reason if it is refused.
 async fn take(folder: &Path, user: &str, cluster: &str) -> Result<(), String> {
     let path = folder.join("kubeconfig");
     let text = format!(
@@ -32,13 +33,19 @@ async fn dangerous_kubeconfigs_are_rejected() {
     let (ran, secret) = (folder.path().join("ran"), folder.path().join("secret"));
     std::fs::write(&secret, "a secret of the agent's machine").unwrap();
     let ca = BASE64.encode(Site::new("west", "land", BEGINNING).unwrap().root.pem().as_bytes());
-    let at = |server: &str, more: &str| format!("{{server: '{server}', certificate-authority-data: {ca}{more}}}");
+    let at = |server: &str, more: &str| {
+        format!("{{server: '{server}', certificate-authority-data: {ca}{more}}}")
+    };
     let good = at("https://10.0.0.1:6443", "");
     let file = secret.display();
-    let command =
-        format!("{{apiVersion: client.authentication.k8s.io/v1, command: touch, args: ['{}']}}", ran.display());
+    let command = format!(
+        "{{apiVersion: client.authentication.k8s.io/v1, command: touch, args: ['{}']}}",
+        ran.display()
+    );
 
-    for control in [&good, &at("https://127.0.0.1:6443", ""), &at("https://api.land.example:6443", "")] {
+    for control in
+        [&good, &at("https://127.0.0.1:6443", ""), &at("https://api.land.example:6443", "")]
+    {
         assert_eq!(take(folder.path(), "{token: t}", control).await, Ok(()), "positive control");
     }
     let users = [
@@ -57,7 +64,10 @@ async fn dangerous_kubeconfigs_are_rejected() {
     }
     let clusters = [
         ("insecure", at("https://10.0.0.1", ", insecure-skip-tls-verify: true")),
-        ("certificate-authority", format!("{{server: 'https://10.0.0.1', certificate-authority: '{file}'}}")),
+        (
+            "certificate-authority",
+            format!("{{server: 'https://10.0.0.1', certificate-authority: '{file}'}}"),
+        ),
         ("proxy-url", at("https://10.0.0.1", ", proxy-url: 'http://10.0.0.2:3128'")),
         ("https", at("http://10.0.0.1", "")),
         ("https", at("file:///etc/passwd", "")),

@@ -1,9 +1,11 @@
-//! Attack 7: requests for certificates that are expensive for the issuer or give it a weak key: huge requests, RSA keys of any
-//! size, forbidden curves, and invalid proofs (SPIRE's CVE on CPU exhaustion).
+//! Attack 7: requests for certificates that are expensive for the issuer or give it a weak key:
+//! huge requests, RSA keys of any size, forbidden curves, and invalid proofs (SPIRE's CVE on CPU
+//! exhaustion).
 //!
-//! Expected: refused, in less than 10 ms. That is ensured by design and not measured by an assertion: requests above 16 KiB are
-//! not parsed, keys of other kinds are refused before any arithmetic with them, and for the two allowed curves one signature is
-//! checked. The tests print the slowest refusal.
+//! Expected: refused, in less than 10 ms. That is ensured by design and not measured by an
+//! assertion: requests above 16 KiB are not parsed, keys of other kinds are refused before any
+//! arithmetic with them, and for the two allowed curves one signature is checked. The tests print
+//! the slowest refusal.
 
 use std::time::{Duration, Instant};
 
@@ -42,7 +44,10 @@ fn oversized_and_weak_requests_are_rejected() {
     }
     for bytes in [64, 128, 256, 2048, 7_000] {
         let request = rsa(bytes);
-        assert!(X509CertificationRequest::from_der(&request).is_ok(), "VOID: the request cannot be parsed");
+        assert!(
+            X509CertificationRequest::from_der(&request).is_ok(),
+            "VOID: the request cannot be parsed"
+        );
         let refused = ProvenKey::from_csr(&request).unwrap_err();
         assert!(matches!(refused, CsrError::Algorithm { .. }), "{bytes} bytes of RSA: {refused}");
     }
@@ -55,15 +60,28 @@ fn oversized_and_weak_requests_are_rejected() {
 
 #[test]
 fn altered_request_never_proves_another_key() {
-    let mut rng = seeded("attacks", "a07_csr_huge_weak_or_unproven::altered_request_never_proves_another_key");
+    let mut rng = seeded(
+        "attacks",
+        "a07_csr_huge_weak_or_unproven::altered_request_never_proves_another_key",
+    );
     let mut slowest = Duration::ZERO;
-    let all =
-        [&PKCS_ECDSA_P256_SHA256, &PKCS_ECDSA_P384_SHA384, &PKCS_ECDSA_P256_SHA256, &PKCS_ECDSA_P384_SHA384].map(good);
+    let all = [
+        &PKCS_ECDSA_P256_SHA256,
+        &PKCS_ECDSA_P384_SHA384,
+        &PKCS_ECDSA_P256_SHA256,
+        &PKCS_ECDSA_P384_SHA384,
+    ]
+    .map(good);
 
     for case in 0..CASES {
         let request = all[case % all.len()].clone();
         let key = ProvenKey::from_csr(&request).unwrap();
-        let signed = X509CertificationRequest::from_der(&request).unwrap().1.certification_request_info.raw.to_vec();
+        let signed = X509CertificationRequest::from_der(&request)
+            .unwrap()
+            .1
+            .certification_request_info
+            .raw
+            .to_vec();
 
         let mut altered = request.clone();
         for _ in 0..rng.random_range(1..6) {
@@ -80,7 +98,8 @@ fn altered_request_never_proves_another_key() {
         let answer = ProvenKey::from_csr(&altered);
         slowest = slowest.max(since.elapsed());
         if let Ok(believed) = answer {
-            // Only the frame around the signed part has changed, and the parser does not use any data from there.
+            // Only the frame around the signed part has changed, and the parser does not use any
+            // data from there.
             let whole = altered.windows(signed.len()).any(|window| window == signed);
             assert!(whole && believed == key, "case {case}");
         }

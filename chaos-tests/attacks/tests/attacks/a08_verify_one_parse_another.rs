@@ -1,8 +1,9 @@
-//! Attack 8: the bytes that are verified differ from the bytes that are parsed (SPIRE's advisories on PKCS #7).
+//! Attack 8: the bytes that are verified differ from the bytes that are parsed (SPIRE's advisories
+//! on PKCS #7).
 //!
-//! Expected: only the signed bytes are parsed. The tests flip every bit of the binary form, for a statement that is signed alone
-//! and for one in a batch. They also repeat every field of the JSON form. Each result is either refused or still contains exactly
-//! the statement that was signed.
+//! Expected: only the signed bytes are parsed. The tests flip every bit of the binary form, for a
+//! statement that is signed alone and for one in a batch. They also repeat every field of the JSON
+//! form. Each result is either refused or still contains exactly the statement that was signed.
 
 use serde_json::{Value, json};
 use verbund_attacks::world::World;
@@ -22,7 +23,8 @@ fn entry(name: &str) -> Command {
 
 /// Signs the same statements as one batch, with the administrator's key.
 fn in_a_batch(world: &World, envelopes: &[Envelope]) -> Vec<Envelope> {
-    let leaves: Vec<_> = envelopes.iter().map(|e| batch::leaf_hash(&pae(STATEMENT_TYPE, &e.payload))).collect();
+    let leaves: Vec<_> =
+        envelopes.iter().map(|e| batch::leaf_hash(&pae(STATEMENT_TYPE, &e.payload))).collect();
     let (root, proofs) = batch::build(&leaves).unwrap();
     let signature = world.administrator.key.sign(&pae(BATCH_TYPE, &root.0)).unwrap();
     let with = |(envelope, proof): (&Envelope, _)| Envelope {
@@ -50,7 +52,10 @@ fn flipped_bits_never_change_an_accepted_payload() {
                 let outcome = world.apply_bytes(&altered).outcome;
                 if let Some(Outcome::Accepted(_)) = outcome {
                     let read = Envelope::from_bytes(&altered).unwrap();
-                    assert_eq!(read.payload, good.payload, "{what}: byte {at}, bit {bit} changed an accepted payload");
+                    assert_eq!(
+                        read.payload, good.payload,
+                        "{what}: byte {at}, bit {bit} changed an accepted payload"
+                    );
                 }
                 world.state = before;
             }
@@ -63,15 +68,22 @@ fn flipped_bits_never_change_an_accepted_payload() {
 #[test]
 fn signature_is_invalid_for_other_bytes() {
     let mut world = World::new().unwrap();
-    let (mine, other) =
-        (world.administrator_says(entry("mine")).unwrap(), world.administrator_says(entry("other")).unwrap());
+    let (mine, other) = (
+        world.administrator_says(entry("mine")).unwrap(),
+        world.administrator_says(entry("other")).unwrap(),
+    );
     let two = in_a_batch(&world, &[mine.clone(), other.clone()]);
-    let lent =
-        |payload: &Envelope, signature: &Envelope| Envelope { payload: payload.payload.clone(), ..signature.clone() };
+    let lent = |payload: &Envelope, signature: &Envelope| Envelope {
+        payload: payload.payload.clone(),
+        ..signature.clone()
+    };
     let spaced = Envelope { payload: [&b" "[..], &mine.payload].concat(), ..mine.clone() };
     let behind = Envelope { payload: [&mine.payload[..], b" "].concat(), ..mine.clone() };
-    let Authentication::Batch { signature, .. } = two[0].authentication.clone() else { panic!("a batch") };
-    let root_as_statement = Envelope { authentication: Authentication::Direct { signature }, ..mine.clone() };
+    let Authentication::Batch { signature, .. } = two[0].authentication.clone() else {
+        panic!("a batch")
+    };
+    let root_as_statement =
+        Envelope { authentication: Authentication::Direct { signature }, ..mine.clone() };
 
     let cases = [
         ("another statement's signature", lent(&other, &mine)),

@@ -1,9 +1,10 @@
-//! Attack 9: users of an excluded site keep a hundred streams open at another site, and continue to read (Teleport's locked agent
-//! that stayed reachable).
+//! Attack 9: users of an excluded site keep a hundred streams open at another site, and continue to
+//! read (Teleport's locked agent that stayed reachable).
 //!
-//! Expected: all these streams end when the directive takes effect, and none can be opened again. Streams of other users stay
-//! open. The goal is 5 s (I7): this test prints the time, and `make bench-exclusion` measures it with twenty sites. Here the
-//! excluded site is not the leader. The kit's tests exclude a leader, and a site that is needed for the quorum.
+//! Expected: all these streams end when the directive takes effect, and none can be opened again.
+//! Streams of other users stay open. The goal is 5 s (I7): this test prints the time, and
+//! `make bench-exclusion` measures it with twenty sites. Here the excluded site is not the leader.
+//! The kit's tests exclude a leader, and a site that is needed for the quorum.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -15,20 +16,29 @@ use verbund_tls::LiveIdentity;
 
 /// Streams of each of the two users, who may have 64 each.
 const EACH: usize = 50;
-/// The time limit for the last stream. It is far above the goal, so that the test also passes on a busy machine.
+/// The time limit for the last stream. It is far above the goal, so that the test also passes on a
+/// busy machine.
 const TIMEOUT: Duration = Duration::from_secs(20);
 
-async fn watches(federation: &Federation, identity: &Arc<LiveIdentity>, count: usize) -> Result<Vec<Watch>> {
+async fn watches(
+    federation: &Federation,
+    identity: &Arc<LiveIdentity>,
+    count: usize,
+) -> Result<Vec<Watch>> {
     let mut all = Vec::new();
     let mut connection: Option<Connection> = None;
     for number in 0..count {
-        // Open ten streams on each connection, to check the end of whole connections and of single streams.
+        // Open ten streams on each connection, to check the end of whole connections and of single
+        // streams.
         if number % 10 == 0 {
             connection = Some(federation.sites[0].endpoint()?.connect(Some(identity)).await?);
         }
         let connection = connection.as_mut().context("a connection")?;
         let mut watch = Watch::open(connection, &["sites"]).await?;
-        assert!(matches!(watch.next().await?, Watched::Is(_)), "the first message must contain a site");
+        assert!(
+            matches!(watch.next().await?, Watched::Is(_)),
+            "the first message must contain a site"
+        );
         all.push(watch);
     }
     Ok(all)
@@ -40,14 +50,20 @@ async fn exclusion_ends_only_the_excluded_streams() {
     let administrator = federation.administrator_of(1).await.unwrap();
     let second = Author::new(federation.id).unwrap();
     let key = second.public_key().to_string();
-    federation.cli.run(&["--context", "s2", "user", "create", "second", "--org", "o2", "--key", &key]).unwrap();
+    federation
+        .cli
+        .run(&["--context", "s2", "user", "create", "second", "--org", "o2", "--key", &key])
+        .unwrap();
     let second = log_in(federation.sites[1].endpoint().unwrap(), &second).await.unwrap();
     let mut open = watches(&federation, &administrator, EACH).await.unwrap();
     open.extend(watches(&federation, &second, EACH).await.unwrap());
     let ours = federation.administrator_of(0).await.unwrap();
     let mut staying = watches(&federation, &ours, 1).await.unwrap();
     for theirs in [&administrator, &second] {
-        federation.reads(0, theirs).await.expect("control: users of the site may read before the exclusion");
+        federation
+            .reads(0, theirs)
+            .await
+            .expect("control: users of the site may read before the exclusion");
     }
 
     let (said, file) = federation.draw_up(1, &[]).unwrap();
@@ -69,8 +85,14 @@ async fn exclusion_ends_only_the_excluded_streams() {
     );
     assert_eq!(ended, 2 * EACH);
     for theirs in [&administrator, &second] {
-        assert!(federation.reads(0, theirs).await.is_err(), "a user of the excluded site can still read");
-        assert!(watches(&federation, theirs, 1).await.is_err(), "a user of the excluded site can still open streams");
+        assert!(
+            federation.reads(0, theirs).await.is_err(),
+            "a user of the excluded site can still read"
+        );
+        assert!(
+            watches(&federation, theirs, 1).await.is_err(),
+            "a user of the excluded site can still open streams"
+        );
     }
     federation.reads(0, &ours).await.unwrap();
     // Changes in flight may still arrive, but the stream does not end.

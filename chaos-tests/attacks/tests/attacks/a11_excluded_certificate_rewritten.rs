@@ -1,8 +1,9 @@
-//! Attack 11: an excluded certificate is rewritten so that its fingerprint changes (Nebula's GHSA-69x3-g4r3-p962: ECDSA allows a
-//! second signature for the same message).
+//! Attack 11: an excluded certificate is rewritten so that its fingerprint changes (Nebula's
+//! GHSA-69x3-g4r3-p962: ECDSA allows a second signature for the same message).
 //!
-//! Expected: refused, because sites are excluded by name and by public keys, never by the bytes of certificates. The control
-//! shows that a list of fingerprints would fail: each of these certificates has a new one, and is valid before the exclusion.
+//! Expected: refused, because sites are excluded by name and by public keys, never by the bytes of
+//! certificates. The control shows that a list of fingerprints would fail: each of these
+//! certificates has a new one, and is valid before the exclusion.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -28,7 +29,8 @@ impl TimeProvider for FixedClock {
 }
 
 fn leaf(site: &Site, key: &SoftwareKey, names: &[&str]) -> Vec<u8> {
-    let spiffe_id = SpiffeId { trust_domain: site.domain.clone(), subject: Subject::Node(NodeId::mint(0, 2)) };
+    let spiffe_id =
+        SpiffeId { trust_domain: site.domain.clone(), subject: Subject::Node(NodeId::mint(0, 2)) };
     let dns_names = names.iter().map(|name| (*name).to_owned()).collect();
     let (key, lifetime) = (ProvenKey::held(key), Duration::from_secs(24 * 60 * 60));
     let request = LeafRequest { spiffe_id, key, dns_names, ip_addresses: vec![], lifetime };
@@ -37,7 +39,8 @@ fn leaf(site: &Site, key: &SoftwareKey, names: &[&str]) -> Vec<u8> {
 
 fn bundle(site: &Site, sequence: u64, change: impl FnOnce(&mut Bundle)) -> Bundle {
     let domain = Domain { anchors: vec![site.root.der().to_vec()], ..Domain::default() };
-    let mut bundle = Bundle { sequence, domains: [(site.domain.clone(), domain)].into(), ..Bundle::default() };
+    let mut bundle =
+        Bundle { sequence, domains: [(site.domain.clone(), domain)].into(), ..Bundle::default() };
     change(&mut bundle);
     bundle
 }
@@ -53,8 +56,13 @@ fn rewritten_certificate_stays_excluded() {
         ("issued again", leaf(&site, &key, &[])),
         ("with an additional name", leaf(&site, &key, &["west.example"])),
     ];
-    let fingerprints: BTreeSet<_> = forms.iter().map(|(_, der)| Certificate::read(der).unwrap().fingerprint).collect();
-    assert_eq!(fingerprints.len(), forms.len(), "control: each certificate must have another fingerprint");
+    let fingerprints: BTreeSet<_> =
+        forms.iter().map(|(_, der)| Certificate::read(der).unwrap().fingerprint).collect();
+    assert_eq!(
+        fingerprints.len(),
+        forms.len(),
+        "control: each certificate must have another fingerprint"
+    );
 
     let issuing = CertificateDer::from(site.ca.certificate().der().to_vec());
     let check = |trust: &Arc<Trust>, der: &[u8]| {
@@ -67,12 +75,18 @@ fn rewritten_certificate_stays_excluded() {
     let id = Certificate::read(&first).unwrap().key;
     trust.set_bundle(bundle(&site, 2, |bundle| bundle.refused_keys.extend([id]))).unwrap();
     for (what, der) in &forms {
-        assert!(matches!(check(&trust, der), Err(TrustError::RefusedKey { .. })), "{what}: {:?}", check(&trust, der));
+        assert!(
+            matches!(check(&trust, der), Err(TrustError::RefusedKey { .. })),
+            "{what}: {:?}",
+            check(&trust, der)
+        );
     }
     let fresh = leaf(&site, &SoftwareKey::generate(Algorithm::P256).unwrap(), &[]);
     assert_eq!(check(&trust, &fresh), Ok(()), "control: another key of the same site is valid");
-    // Exclusion by the site's name covers all its certificates, including those that its CA issues later.
-    let by_name = bundle(&site, 3, |bundle| bundle.excluded_sites.extend([site.domain.site.clone()]));
+    // Exclusion by the site's name covers all its certificates, including those that its CA issues
+    // later.
+    let by_name =
+        bundle(&site, 3, |bundle| bundle.excluded_sites.extend([site.domain.site.clone()]));
     trust.set_bundle(by_name).unwrap();
     for der in forms.iter().map(|(_, der)| der).chain([&fresh]) {
         assert!(matches!(check(&trust, der), Err(TrustError::ExcludedSite { .. })));

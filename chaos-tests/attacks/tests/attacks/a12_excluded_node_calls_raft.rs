@@ -1,8 +1,9 @@
-//! Attack 12: a node of an excluded site calls Raft's RPCs with a higher term than all other nodes, to depose the leader and
-//! cause endless elections.
+//! Attack 12: a node of an excluded site calls Raft's RPCs with a higher term than all other nodes,
+//! to depose the leader and cause endless elections.
 //!
-//! Expected: the calls are dropped before Raft sees them, and no term rises. Control: before the exclusion the same calls are
-//! answered, with a term that changes nothing. `raft/node/tests/cluster` tests the same in one process, with several voters.
+//! Expected: the calls are dropped before Raft sees them, and no term rises. Control: before the
+//! exclusion the same calls are answered, with a term that changes nothing.
+//! `raft/node/tests/cluster` tests the same in one process, with several voters.
 
 use std::time::Duration;
 
@@ -15,7 +16,8 @@ use verbund_kit::{Federation, Settings};
 const SILENCE: Duration = Duration::from_secs(5);
 const CALLS: [&str; 5] = ["Vote", "PreVote", "Append", "Snapshot", "TransferLeader"];
 
-/// Encodes `VoteRequest { vote: Vote { term, node } }` with Protocol Buffers. The other requests start with the same field.
+/// Encodes `VoteRequest { vote: Vote { term, node } }` with Protocol Buffers. The other requests
+/// start with the same field.
 fn vote(term: u64, node: u64) -> Bytes {
     let varint = |mut number: u64| {
         let mut out = Vec::new();
@@ -42,7 +44,8 @@ async fn excluded_node_cannot_raise_the_term() {
     let heard = ask_for_vote(&federation.sites[0], &identity, says, old).await.unwrap();
     assert!(heard.is_ok(), "control: a member's call is answered: {heard:?}");
     let rpc = Rpc::over(peer_line(&federation.sites[0], &identity).await.unwrap()).await.unwrap();
-    let answer = rpc.call("/verbund.peer.v1.Raft/Vote", Some(says), vote(0, theirs.0)).await.unwrap();
+    let answer =
+        rpc.call("/verbund.peer.v1.Raft/Vote", Some(says), vote(0, theirs.0)).await.unwrap();
     assert!(answer.is_ok(), "control: the same on a connection that stays open: {answer:?}");
     let before = term();
 
@@ -53,13 +56,20 @@ async fn excluded_node_cannot_raise_the_term() {
         match tokio::time::timeout(SILENCE, call).await {
             // The connection is closed, or the call is not answered.
             Err(_) | Ok(Err(_)) => {}
-            Ok(Ok(answer)) => assert!(answer.is_err(), "{name} was answered on the old connection: {answer:?}"),
+            Ok(Ok(answer)) => {
+                assert!(answer.is_err(), "{name} was answered on the old connection: {answer:?}")
+            }
         }
     }
     let high = Vote { term: before + 1_000_000, node: theirs.0, committed: false };
-    let asked = tokio::time::timeout(SILENCE, ask_for_vote(&federation.sites[0], &identity, says, high)).await;
+    let asked =
+        tokio::time::timeout(SILENCE, ask_for_vote(&federation.sites[0], &identity, says, high))
+            .await;
     assert!(!matches!(asked, Ok(Ok(Ok(_)))), "the excluded node was answered: {asked:?}");
     assert_eq!(term(), before, "the excluded node's term reached Raft");
     assert_eq!(federation.leader(0).unwrap(), 0);
-    federation.cli.run(&["--context", "s1", "role", "bind", "admin", "auditor", "--org", "o1"]).unwrap();
+    federation
+        .cli
+        .run(&["--context", "s1", "role", "bind", "admin", "auditor", "--org", "o1"])
+        .unwrap();
 }

@@ -1,9 +1,11 @@
-//! Attack 14: someone replays an older revocation list, so that a revoked certificate becomes valid again, or withholds the
-//! newest list.
+//! Attack 14: someone replays an older revocation list, so that a revoked certificate becomes valid
+//! again, or withholds the newest list.
 //!
-//! Expected: the newest list of each CA counts, regardless of who submits which list and when, also after a restart. Sites accept
-//! lists from strangers, so the attacker is one here. Control: a newer list from the same stranger does take effect.
-//! `daemon/verbund/tests/command/certificates.rs` tests with two sites that access is closed once a withheld list has expired.
+//! Expected: the newest list of each CA counts, regardless of who submits which list and when, also
+//! after a restart. Sites accept lists from strangers, so the attacker is one here. Control: a
+//! newer list from the same stranger does take effect.
+//! `daemon/verbund/tests/command/certificates.rs` tests with two sites that access is closed once a
+//! withheld list has expired.
 
 use std::time::{Duration, SystemTime};
 
@@ -40,17 +42,33 @@ async fn older_list_does_not_restore_a_certificate() {
     let mut federation = Federation::found(Settings::default(), None).await.unwrap();
     let person = federation.new_user("erika").unwrap();
     let identity = log_in(federation.sites[0].endpoint().unwrap(), &person).await.unwrap();
-    federation.reads(0, &identity).await.expect("control: the certificate is valid before the revocation");
+    federation
+        .reads(0, &identity)
+        .await
+        .expect("control: the certificate is valid before the revocation");
     let before = bring(&federation.sites[0], &json!([])).await;
     let old = before["lists"].clone();
     assert_eq!(old.as_array().unwrap().len(), 1, "VOID: the site has no revocation list: {before}");
 
     let data = federation.sites[0].data_dir().display().to_string();
     let key = person.key().to_string();
-    let revoke = ["keys", "revoke", "--key", &key, "--reason", "key-compromise", "--yes", "--data-dir", &data];
+    let revoke = [
+        "keys",
+        "revoke",
+        "--key",
+        &key,
+        "--reason",
+        "key-compromise",
+        "--yes",
+        "--data-dir",
+        &data,
+    ];
     federation.cli.run(&revoke).unwrap();
     let refused = || async {
-        ensure!(federation.reads(0, &identity).await.is_err(), "the revoked certificate is still accepted");
+        ensure!(
+            federation.reads(0, &identity).await.is_err(),
+            "the revoked certificate is still accepted"
+        );
         Ok(())
     };
     until_async("the refusal of the revoked certificate", TIMEOUT, refused).await.unwrap();
@@ -61,7 +79,10 @@ async fn older_list_does_not_restore_a_certificate() {
             federation.start(0).await.unwrap();
         }
         let told = bring(&federation.sites[0], &old).await;
-        assert!(number(&told) > number(&before), "the older list is in force, restarted: {restarted}: {told}");
+        assert!(
+            number(&told) > number(&before),
+            "the older list is in force, restarted: {restarted}: {told}"
+        );
         assert!(
             federation.reads(0, &identity).await.is_err(),
             "the revoked certificate is valid again, restarted: {restarted}"
@@ -70,7 +91,10 @@ async fn older_list_does_not_restore_a_certificate() {
 
     let keys = site_keys(&federation.sites[0]).unwrap();
     let next = number(&bring(&federation.sites[0], &json!([])).await) + 1;
-    let newer = keys.ca().issue_crl(next, &[], Duration::from_secs(3600), SystemTime::now().into()).unwrap();
+    let newer = keys
+        .ca()
+        .issue_crl(next, &[], Duration::from_secs(3600), SystemTime::now().into())
+        .unwrap();
     let issuer = Der(keys.ca().certificate().der().to_vec());
     let brought = json!([{ "site": "s1", "issuer": issuer, "list": Der(newer.der().to_vec()) }]);
     let told = bring(&federation.sites[0], &brought).await;

@@ -1,9 +1,10 @@
-//! Attack 15: expired or not yet valid certificates, invitations and statements, and clocks that are wrong by 5 min, 1 h and 30 d
-//! (lease.md).
+//! Attack 15: expired or not yet valid certificates, invitations and statements, and clocks that
+//! are wrong by 5 min, 1 h and 30 d (lease.md).
 //!
-//! Expected: refused with a message that mentions the clocks. Other clients are not locked out, and everything works again once
-//! the clock is right. The tests shift the clocks that the product reads (those of the trust store, the author and the log) and
-//! issue certificates with a shifted clock. They do not change the daemon's system time. A leader with a wrong clock is tested in
+//! Expected: refused with a message that mentions the clocks. Other clients are not locked out, and
+//! everything works again once the clock is right. The tests shift the clocks that the product
+//! reads (those of the trust store, the author and the log) and issue certificates with a shifted
+//! clock. They do not change the daemon's system time. A leader with a wrong clock is tested in
 //! `raft/node/tests/cluster/attacks.rs`.
 
 use std::net::SocketAddr;
@@ -40,20 +41,36 @@ impl TimeProvider for Clock {
 }
 
 fn chain(identity: &TlsIdentity) -> Vec<CertificateDer<'static>> {
-    identity.chain.iter().map(|certificate| CertificateDer::from(certificate.der().to_vec())).collect()
+    identity
+        .chain
+        .iter()
+        .map(|certificate| CertificateDer::from(certificate.der().to_vec()))
+        .collect()
 }
 
 fn leaf(site: &Site, node: u32, days: u64) -> TlsIdentity {
-    let (node, lifetime) = (Subject::Node(NodeId::mint(0, node)), Duration::from_secs(days * DAY.unsigned_abs()));
+    let (node, lifetime) =
+        (Subject::Node(NodeId::mint(0, node)), Duration::from_secs(days * DAY.unsigned_abs()));
     site.ca.issue_identity(node, vec![], vec![], lifetime, start().unwrap()).unwrap()
 }
 
 #[test]
 fn wrong_clock_rejects_only_expired_certificates() {
-    let (short, long) = (Site::new("west", "land", BEGINNING).unwrap(), Site::new("sued", "stadt", BEGINNING).unwrap());
-    let domain =
-        |site: &Site| (site.domain.clone(), Domain { anchors: vec![site.root.der().to_vec()], ..Domain::default() });
-    let bundle = Bundle { sequence: 1, domains: [domain(&short), domain(&long)].into(), ..Bundle::default() };
+    let (short, long) = (
+        Site::new("west", "land", BEGINNING).unwrap(),
+        Site::new("sued", "stadt", BEGINNING).unwrap(),
+    );
+    let domain = |site: &Site| {
+        (
+            site.domain.clone(),
+            Domain { anchors: vec![site.root.der().to_vec()], ..Domain::default() },
+        )
+    };
+    let bundle = Bundle {
+        sequence: 1,
+        domains: [domain(&short), domain(&long)].into(),
+        ..Bundle::default()
+    };
     let clock = Arc::new(Clock(Mutex::new(0)));
     let trust = Trust::with_clock(bundle, clock.clone());
 
@@ -73,7 +90,11 @@ fn wrong_clock_rejects_only_expired_certificates() {
     }
 
     let late = at(30 * DAY, &day).unwrap_err();
-    assert!(matches!(late, TrustError::Expired { .. }) && late.to_string().contains("compare the clocks"), "{late}");
+    assert!(
+        matches!(late, TrustError::Expired { .. })
+            && late.to_string().contains("compare the clocks"),
+        "{late}"
+    );
     assert_eq!(at(30 * DAY, &quarter), Ok(()), "a certificate that is still valid was refused");
 
     for shift in [-HOUR, -30 * DAY] {
@@ -111,7 +132,10 @@ fn statements_signed_by_a_wrong_clock_are_refused() {
     for (number, (shift, is_expected)) in cases.into_iter().enumerate() {
         let envelope = world.administrator.sign(&said(&world, 100 + number as u64, shift)).unwrap();
         let outcome = world.apply(&envelope);
-        assert!(matches!(&outcome, Outcome::Refused(refusal) if is_expected(refusal)), "{shift} s: {outcome:?}");
+        assert!(
+            matches!(&outcome, Outcome::Refused(refusal) if is_expected(refusal)),
+            "{shift} s: {outcome:?}"
+        );
     }
 
     for (number, shift) in [0, 5 * MINUTE - 1, -5 * MINUTE].into_iter().enumerate() {
@@ -124,7 +148,9 @@ fn statements_signed_by_a_wrong_clock_are_refused() {
     world.now += 2 * 60 * 60 * 1000;
     let late = world.request(&site, &invited).unwrap();
     let outcome = world.apply(&late);
-    let Outcome::Refused(Refusal::InvitationSpent { reason }) = outcome else { panic!("{outcome:?}") };
+    let Outcome::Refused(Refusal::InvitationSpent { reason }) = outcome else {
+        panic!("{outcome:?}")
+    };
     assert!(reason.to_string().contains("ended at"), "{reason}");
 }
 
@@ -134,7 +160,8 @@ fn login(author: &Author, shift: i64) -> Bytes {
     let csr = CertificateParams::default().serialize_request(&key).unwrap().pem().unwrap();
     let (federation, key) = (author.federation(), author.key());
     let time = now().saturating_add_signed(1000 * shift);
-    let signature = author.sign_bytes(&LoginRequest::message(&federation, &key, time, &csr)).unwrap();
+    let signature =
+        author.sign_bytes(&LoginRequest::message(&federation, &key, time, &csr)).unwrap();
     serde_json::to_vec(&LoginRequest { federation, key, time, csr, signature }).unwrap().into()
 }
 
@@ -145,15 +172,23 @@ async fn login_with_a_wrong_clock_is_explained() {
     let endpoint = federation.sites[0].endpoint().unwrap();
     log_in(endpoint, &person).await.expect("control");
     let mut connection = endpoint.connect(None).await.unwrap();
-    for (shift, in_time) in [(-HOUR, false), (HOUR, false), (30 * DAY, false), (-4 * MINUTE, true), (4 * MINUTE, true)]
+    for (shift, in_time) in
+        [(-HOUR, false), (HOUR, false), (30 * DAY, false), (-4 * MINUTE, true), (4 * MINUTE, true)]
     {
-        let answer = connection.post("/v1/certificates", "application/json", login(&person, shift)).await.unwrap();
+        let answer = connection
+            .post("/v1/certificates", "application/json", login(&person, shift))
+            .await
+            .unwrap();
         if in_time {
             assert!(answer.status.is_success(), "{shift} s: {answer:?}");
             continue;
         }
         let text = String::from_utf8_lossy(&answer.body).into_owned();
-        assert_eq!((answer.status.as_u16(), answer.problem().as_deref()), (403, Some("clock")), "{shift} s: {text}");
+        assert_eq!(
+            (answer.status.as_u16(), answer.problem().as_deref()),
+            (403, Some("clock")),
+            "{shift} s: {text}"
+        );
         assert!(text.contains("Set the clock") && text.contains("\"now\""), "{text}");
     }
     log_in(endpoint, &person).await.expect("wrong logins must not lock out the user");
@@ -162,8 +197,11 @@ async fn login_with_a_wrong_clock_is_explained() {
     let address: SocketAddr = federation.sites[0].peer_address().parse().unwrap();
     let issue = |lifetime, now: SystemTime| {
         let node = Subject::Node(NodeId::mint(0, 1));
-        client(&keys.ca().issue_identity(node, vec![], vec![], lifetime, now.into()).unwrap(), "verbund-peer/1")
-            .unwrap()
+        client(
+            &keys.ca().issue_identity(node, vec![], vec![], lifetime, now.into()).unwrap(),
+            "verbund-peer/1",
+        )
+        .unwrap()
     };
     let (second, hour) = (Duration::from_secs(1), Duration::from_secs(3600));
     let (short, issued) = (issue(second, SystemTime::now()), SystemTime::now());
@@ -175,8 +213,12 @@ async fn login_with_a_wrong_clock_is_explained() {
     let refused = handshake(&short, address).await.unwrap().unwrap_err().to_string();
     assert!(refused.contains("CertificateExpired"), "{refused}");
     for ahead in [hour, 30 * 24 * hour] {
-        // RFC 8446 has no alert for "not yet valid". The server sends `bad_certificate` or `certificate_expired`.
-        assert!(handshake(&issue(hour, SystemTime::now() + ahead), address).await.unwrap().is_err(), "{ahead:?} ahead");
+        // RFC 8446 has no alert for "not yet valid". The server sends `bad_certificate` or
+        // `certificate_expired`.
+        assert!(
+            handshake(&issue(hour, SystemTime::now() + ahead), address).await.unwrap().is_err(),
+            "{ahead:?} ahead"
+        );
     }
     handshake(&issue(hour, SystemTime::now()), address).await.unwrap().expect("control");
 }

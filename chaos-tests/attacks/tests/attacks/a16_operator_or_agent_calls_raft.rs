@@ -1,9 +1,10 @@
-//! Attack 16: the owner of a valid certificate makes calls that its name does not allow (Nomad's CVE-2021-37218: clients could
-//! call Raft).
+//! Attack 16: the owner of a valid certificate makes calls that its name does not allow (Nomad's
+//! CVE-2021-37218: clients could call Raft).
 //!
-//! Expected: every RPC between nodes returns `PERMISSION_DENIED` (gRPC's 403) to callers that are not nodes. The same holds for
-//! the agents' RPCs, and for nodes and agents that read the API. Control: the right certificate does not get this error. The
-//! tests in `pki/tls/src/service.rs` check the underlying table for every pair.
+//! Expected: every RPC between nodes returns `PERMISSION_DENIED` (gRPC's 403) to callers that are
+//! not nodes. The same holds for the agents' RPCs, and for nodes and agents that read the API.
+//! Control: the right certificate does not get this error. The tests in `pki/tls/src/service.rs`
+//! check the underlying table for every pair.
 
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
@@ -58,10 +59,14 @@ fn rpcs(proto: &str) -> Vec<String> {
 fn tested_rpcs_match_the_proto_files() {
     assert_eq!(rpcs(include_str!("../../../../raft/node/proto/peer.proto")), PEERS);
     let agents = rpcs(include_str!("../../../../agents/link/proto/agent.proto"));
-    let others: Vec<&str> = agents.iter().map(|name| name.strip_prefix("Agent/").unwrap()).collect();
+    let others: Vec<&str> =
+        agents.iter().map(|name| name.strip_prefix("Agent/").unwrap()).collect();
     let mut named = AGENTS.to_vec();
     named.push("Certify");
-    assert!(others.len() == named.len() && named.iter().all(|name| others.contains(name)), "{others:?}");
+    assert!(
+        others.len() == named.len() && named.iter().all(|name| others.contains(name)),
+        "{others:?}"
+    );
 }
 
 /// Returns the result of a call. A stream that opens without a message counts as a success.
@@ -75,7 +80,11 @@ async fn call(rpc: &Rpc, path: &str, says: Option<Says>) -> Result<(), Status> {
 async fn agents_line(site: &Site, identity: &Arc<LiveIdentity>) -> Rpc {
     let pinned = Pinned { pin: site.endpoint().unwrap().pin, domain: None };
     let address = [site.agents_address().parse().unwrap()];
-    Rpc::over(Dialer::default().dial_pinned(&address, &pinned, Alpn::H2, Some(identity)).await.unwrap()).await.unwrap()
+    Rpc::over(
+        Dialer::default().dial_pinned(&address, &pinned, Alpn::H2, Some(identity)).await.unwrap(),
+    )
+    .await
+    .unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -83,7 +92,8 @@ async fn certificates_allow_only_their_own_rpcs() {
     let federation = Federation::found(Settings::default(), None).await.unwrap();
     let site = &federation.sites[0];
     let node = NodeId::mint(0, 1);
-    let who = |subject| identity(site, subject, SystemTime::now(), Duration::from_secs(3600)).unwrap();
+    let who =
+        |subject| identity(site, subject, SystemTime::now(), Duration::from_secs(3600)).unwrap();
     let member = who(Subject::Node(node));
     let user = who(Subject::User("erika".parse().unwrap()));
     let agent = who(Subject::Agent("nowhere".parse().unwrap()));
@@ -94,7 +104,10 @@ async fn certificates_allow_only_their_own_rpcs() {
     for name in PEERS {
         let answer = call(&rpc, &format!("/verbund.peer.v1.{name}"), says).await;
         let refused = answer.err().map(|status| status.code());
-        let far = !matches!(refused, Some(Code::PermissionDenied | Code::Unauthenticated | Code::Unimplemented));
+        let far = !matches!(
+            refused,
+            Some(Code::PermissionDenied | Code::Unauthenticated | Code::Unimplemented)
+        );
         // An empty vote does not name the calling node, so Raft's RPCs may refuse it for that.
         assert!(far || name.starts_with("Raft/"), "{name} as a node: {refused:?}");
         assert_ne!(refused, Some(Code::Unimplemented), "{name}");
@@ -110,7 +123,8 @@ async fn certificates_allow_only_their_own_rpcs() {
     for (what, identity) in [("node", &member), ("user", &user)] {
         let rpc = agents_line(site, identity).await;
         for name in AGENTS {
-            let status = call(&rpc, &format!("/verbund.agent.v1.Agent/{name}"), None).await.unwrap_err();
+            let status =
+                call(&rpc, &format!("/verbund.agent.v1.Agent/{name}"), None).await.unwrap_err();
             assert_eq!(status.code(), Code::PermissionDenied, "{name} as {what}: {status:?}");
         }
     }
@@ -125,7 +139,11 @@ async fn certificates_allow_only_their_own_rpcs() {
     for (what, identity) in [("node", &member), ("agent", &agent)] {
         let mut connection = site.endpoint().unwrap().connect(Some(identity)).await.unwrap();
         let answer = connection.get("/v1/sites").await.unwrap();
-        assert_eq!(answer.problem().as_deref(), Some("not-authorised"), "{what} reading the API: {answer:?}");
+        assert_eq!(
+            answer.problem().as_deref(),
+            Some("not-authorised"),
+            "{what} reading the API: {answer:?}"
+        );
         assert_eq!(answer.status.as_u16(), 403);
     }
     let administrator = federation.administrator_of(0).await.unwrap();

@@ -1,8 +1,9 @@
 //! Attack 18: the leader, or someone with a site's disk, rewrites the audit log.
 //!
-//! Expected: all heads from the first altered record on are different, so the signed heads that sites exchange reveal it. Here
-//! records are changed, dropped, swapped and inserted. `raft/node/tests/cluster/attacks.rs` tests that members compare heads,
-//! stop writes and raise the alarm. `daemon/audit/src/verify/tests.rs` tests how `verbund audit verify` handles rewritten
+//! Expected: all heads from the first altered record on are different, so the signed heads that
+//! sites exchange reveal it. Here records are changed, dropped, swapped and inserted.
+//! `raft/node/tests/cluster/attacks.rs` tests that members compare heads, stop writes and raise the
+//! alarm. `daemon/audit/src/verify/tests.rs` tests how `verbund audit verify` handles rewritten
 //! exports, including one that a site has signed. The kit's tests do so with real exports.
 
 use serde_json::json;
@@ -43,7 +44,11 @@ fn changed_record_changes_every_later_head() {
     let mut world = World::new().unwrap();
     let (start, honest) = history(&mut world);
     let heads = chained(start, &honest);
-    assert_eq!(heads.last(), Some(&world.state.head().chain), "control: records and state have the same chain");
+    assert_eq!(
+        heads.last(),
+        Some(&world.state.head().chain),
+        "control: records and state have the same chain"
+    );
 
     let at = 5;
     let mut time = honest.clone();
@@ -74,7 +79,8 @@ fn changed_record_changes_every_later_head() {
     for (what, records) in &cases {
         let theirs = chained(start, records);
         assert_eq!(theirs[..at], heads[..at], "{what}: an earlier head has changed");
-        let same = theirs.iter().enumerate().skip(at).any(|(place, hash)| heads.get(place) == Some(hash));
+        let same =
+            theirs.iter().enumerate().skip(at).any(|(place, hash)| heads.get(place) == Some(hash));
         assert!(!same, "{what}: a later head has not changed");
     }
 

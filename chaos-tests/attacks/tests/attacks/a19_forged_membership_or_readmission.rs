@@ -1,9 +1,11 @@
-//! Attack 19: someone changes the members without the coordinators: with one approval, with the same approval twice, with
-//! approvals by others, with a leader's own entry, or by readmitting an excluded site.
+//! Attack 19: someone changes the members without the coordinators: with one approval, with the
+//! same approval twice, with approvals by others, with a leader's own entry, or by readmitting an
+//! excluded site.
 //!
-//! Expected: nothing happens without signatures by m of n different coordinators of the current set. A follower accepts a new
-//! membership of the Raft group only if the plan in its state contains it. `raft/node/tests/cluster/attacks.rs` has a tampered
-//! leader that tries it with real followers, and a control.
+//! Expected: nothing happens without signatures by m of n different coordinators of the current
+//! set. A follower accepts a new membership of the Raft group only if the plan in its state
+//! contains it. `raft/node/tests/cluster/attacks.rs` has a tampered leader that tries it with real
+//! followers, and a control.
 
 use std::collections::BTreeSet;
 
@@ -26,9 +28,12 @@ fn admission_needs_two_different_coordinators() {
 
     let approve = || Command::Approve { subject };
     let stranger = Person::new(Algorithm::P384).unwrap();
-    let others =
-        [("an administrator", &world.administrator), ("the invited site", &invited), ("a stranger", &stranger)]
-            .map(|(who, author)| (who, world.says(author, approve()).unwrap()));
+    let others = [
+        ("an administrator", &world.administrator),
+        ("the invited site", &invited),
+        ("a stranger", &stranger),
+    ]
+    .map(|(who, author)| (who, world.says(author, approve()).unwrap()));
     for (who, envelope) in &others {
         let before = world.state.clone();
         let outcome = world.apply(envelope);
@@ -41,12 +46,16 @@ fn admission_needs_two_different_coordinators() {
     assert!(!world.has_site("west").unwrap(), "two approvals of one coordinator admitted the site");
 
     // An approval of something else does not count.
-    let other = world.says(&world.coordinators[1], Command::Approve { subject: Hash([7; 32]) }).unwrap();
+    let other =
+        world.says(&world.coordinators[1], Command::Approve { subject: Hash([7; 32]) }).unwrap();
     assert!(matches!(world.apply(&other), Outcome::Refused(Refusal::NotFound { .. })));
     assert!(!world.has_site("west").unwrap());
 
     let admitted = world.coordinator_does(1, approve()).unwrap();
-    assert!(matches!(admitted, Accepted::Admitted { .. }) && world.has_site("west").unwrap(), "positive control");
+    assert!(
+        matches!(admitted, Accepted::Admitted { .. }) && world.has_site("west").unwrap(),
+        "positive control"
+    );
 }
 
 #[test]
@@ -56,7 +65,9 @@ fn leader_cannot_add_voters() {
     let request = world.request(&site, &invited).unwrap();
     let Accepted::Waiting { subject, .. } = world.accepts(&request).unwrap() else { panic!() };
     world.coordinator_does(0, Command::Approve { subject }).unwrap();
-    let Accepted::Admitted { node: second } = world.coordinator_does(1, Command::Approve { subject }).unwrap() else {
+    let Accepted::Admitted { node: second } =
+        world.coordinator_does(1, Command::Approve { subject }).unwrap()
+    else {
         panic!()
     };
 
@@ -68,7 +79,11 @@ fn leader_cannot_add_voters() {
     let (current, basis) = (members(&[first], &[]), world.state.applied().index);
     let vet = |proposed: &Membership| world.state.vet_membership(&current, proposed, basis);
 
-    assert_eq!(vet(&members(&[first], &[second])), Ok(()), "positive control: an admitted node becomes a learner");
+    assert_eq!(
+        vet(&members(&[first], &[second])),
+        Ok(()),
+        "positive control: an admitted node becomes a learner"
+    );
 
     let forged = [
         ("another node as the only voter", members(&[second], &[])),
@@ -82,7 +97,10 @@ fn leader_cannot_add_voters() {
     }
 
     let ahead = world.state.vet_membership(&current, &members(&[first], &[second]), basis + 1);
-    assert!(matches!(ahead, Err(VetError::BasisAhead { .. })), "a plan that is not applied yet was used: {ahead:?}");
+    assert!(
+        matches!(ahead, Err(VetError::BasisAhead { .. })),
+        "a plan that is not applied yet was used: {ahead:?}"
+    );
 }
 
 /// Returns a site that two coordinators have admitted, and the subject of their approvals.
@@ -105,7 +123,10 @@ fn exclusion(world: &World, site: &Site) -> SignedDirective {
         predecessor: world.federation.0,
         coordinator_set_version: world.state.federation().value.coordinators.version,
         issued: world.now,
-        order: world.state.exclude_site_order(&site.domain.site, "its operator sold the keys").unwrap(),
+        order: world
+            .state
+            .exclude_site_order(&site.domain.site, "its operator sold the keys")
+            .unwrap(),
         accept_quorum_loss: false,
     };
     let mut signed = SignedDirective { payload: Der(directive.to_payload()), signatures: vec![] };
@@ -132,7 +153,10 @@ fn exclusion_needs_enough_coordinators() {
     let mut signed = exclusion(&world, &site);
 
     let alone = record(&mut world, &signed);
-    assert!(matches!(alone, Outcome::Refused(Refusal::BadDirective { .. })), "one of two signatures: {alone:?}");
+    assert!(
+        matches!(alone, Outcome::Refused(Refusal::BadDirective { .. })),
+        "one of two signatures: {alone:?}"
+    );
 
     let mut twice = signed.clone();
     twice.signatures.push(signed.signatures[0].clone());
@@ -168,7 +192,12 @@ fn excluded_site_cannot_be_readmitted() {
     // The excluded name can no longer be invited, and earlier approvals do not count.
     let key = Person::invited().unwrap();
     let (name, organisation) = (site.domain.site.clone(), "kost".parse().unwrap());
-    let again = Command::Invite { key: key.public(), site: name, organisation, expires: world.now + 60_000 };
+    let again = Command::Invite {
+        key: key.public(),
+        site: name,
+        organisation,
+        expires: world.now + 60_000,
+    };
     let again = world.says(&world.coordinators[0], again).unwrap();
     assert!(matches!(world.apply(&again), Outcome::Refused(Refusal::Excluded { .. })));
     let envelope = world.says(&world.coordinators[2], Command::Approve { subject }).unwrap();

@@ -1,8 +1,10 @@
-//! Attack 20: messages above every size limit, and bodies that exceed it once they are decompressed (I15).
+//! Attack 20: messages above every size limit, and bodies that exceed it once they are decompressed
+//! (I15).
 //!
-//! Expected: refused because of a fixed limit, before the body is stored. Nothing is ever decompressed, and the daemon's memory
-//! grows by less than 32 MiB. tonic returns `OUT_OF_RANGE` for a message above the limit, not `RESOURCE_EXHAUSTED`. Not covered:
-//! a member's snapshot, which may be as large as the disk and is written to disk.
+//! Expected: refused because of a fixed limit, before the body is stored. Nothing is ever
+//! decompressed, and the daemon's memory grows by less than 32 MiB. tonic returns `OUT_OF_RANGE`
+//! for a message above the limit, not `RESOURCE_EXHAUSTED`. Not covered: a member's snapshot, which
+//! may be as large as the disk and is written to disk.
 
 use std::io::Write as _;
 use std::process::{Command, Stdio};
@@ -23,9 +25,15 @@ const TIMES: usize = 8;
 
 /// Returns a gzip body that is a thousand times larger when it is decompressed.
 fn bomb() -> Bytes {
-    let mut child = Command::new("gzip").arg("-c").stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+    let mut child = Command::new("gzip")
+        .arg("-c")
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .unwrap();
     let mut into = child.stdin.take().unwrap();
-    let writing = std::thread::spawn(move || (0..64).try_for_each(|_| into.write_all(&vec![0; MIB])));
+    let writing =
+        std::thread::spawn(move || (0..64).try_for_each(|_| into.write_all(&vec![0; MIB])));
     let packed = child.wait_with_output().unwrap().stdout;
     writing.join().unwrap().unwrap();
     assert!(packed.len() < MIB / 8, "VOID: the compressed body still has {} bytes", packed.len());
@@ -71,7 +79,8 @@ async fn oversized_and_compressed_bodies_are_refused() {
         }
     }
     for _ in 0..TIMES {
-        let status = rpc.call(heads, says, Bytes::from(vec![0; 5 * MIB])).await.unwrap().unwrap_err();
+        let status =
+            rpc.call(heads, says, Bytes::from(vec![0; 5 * MIB])).await.unwrap().unwrap_err();
         assert!(matches!(status.code(), Code::OutOfRange | Code::ResourceExhausted), "{status:?}");
     }
 
@@ -84,7 +93,8 @@ async fn oversized_and_compressed_bodies_are_refused() {
         }
     }
     // gRPC marks a compressed message with a flag before it and a header with the encoding.
-    let mut raw = Connection::over(peer_line(&federation.sites[0], &member).await.unwrap()).await.unwrap();
+    let mut raw =
+        Connection::over(peer_line(&federation.sites[0], &member).await.unwrap()).await.unwrap();
     let mut message = vec![1];
     message.extend(u32::try_from(bomb.len()).unwrap().to_be_bytes());
     message.extend_from_slice(&bomb);
@@ -99,10 +109,19 @@ async fn oversized_and_compressed_bodies_are_refused() {
         ("verbund-to", from.as_str()),
     ];
     let answer = raw.post_with(heads, &headers, Bytes::from(message)).await.unwrap();
-    assert_eq!(answer.headers.get("grpc-status").unwrap(), "12", "a compressed message must be refused: {answer:?}");
+    assert_eq!(
+        answer.headers.get("grpc-status").unwrap(),
+        "12",
+        "a compressed message must be refused: {answer:?}"
+    );
 
     let after = federation.sites[0].process().unwrap().usage().unwrap().resident;
     println!("resident memory: {} MiB before, {} MiB after", before >> 20, after >> 20);
     assert!(after < before + GROWTH, "the daemon's memory grew from {before} to {after} bytes");
-    connection.get("/v1/sites").await.unwrap().json::<serde_json::Value>().expect("control: the daemon still answers");
+    connection
+        .get("/v1/sites")
+        .await
+        .unwrap()
+        .json::<serde_json::Value>()
+        .expect("control: the daemon still answers");
 }

@@ -1,10 +1,11 @@
-//! Attack 21: connections that send nothing or send slowly, and streams that are opened only to be reset (Nomad's CVE-2020-7218;
-//! HTTP/2 rapid reset, CVE-2023-44487).
+//! Attack 21: connections that send nothing or send slowly, and streams that are opened only to be
+//! reset (Nomad's CVE-2020-7218; HTTP/2 rapid reset, CVE-2023-44487).
 //!
-//! Expected: connections are limited for each address and in total, and those without requests are closed. Established
-//! connections continue, the leader stays, and memory does not grow. The test opens 600 idle handshakes at each listener, 60 from
-//! each of ten loopback addresses. Not covered: a flood that saturates the network, and members that flood their peers, which
-//! have to be excluded.
+//! Expected: connections are limited for each address and in total, and those without requests are
+//! closed. Established connections continue, the leader stays, and memory does not grow. The test
+//! opens 600 idle handshakes at each listener, 60 from each of ten loopback addresses. Not covered:
+//! a flood that saturates the network, and members that flood their peers, which have to be
+//! excluded.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -54,7 +55,8 @@ async fn ends(mut line: PeerConnection) -> Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 async fn floods_do_not_lock_out_other_clients() {
     let extra = "limits: {handshakeSeconds: 15}".to_owned();
-    let mut federation = Federation::found(Settings { extra, ..Settings::default() }, None).await.unwrap();
+    let mut federation =
+        Federation::found(Settings { extra, ..Settings::default() }, None).await.unwrap();
     let person = federation.new_user("erika").unwrap();
     let mut standing = federation.connect(0, &person).await.unwrap();
     let term = federation.status(0).unwrap()["term"].clone();
@@ -67,7 +69,8 @@ async fn floods_do_not_lock_out_other_clients() {
         Contact::of(&federation.sites[0]).await
     };
 
-    // One address opens as many connections as it can, at both listeners. Other clients can still connect.
+    // One address opens as many connections as it can, at both listeners. Other clients can still
+    // connect.
     let mut held = Vec::new();
     for to in listeners {
         for _ in 0..4 * OF_ONE {
@@ -81,9 +84,13 @@ async fn floods_do_not_lock_out_other_clients() {
     };
     until_async("the end of connections above the limit", TIMEOUT, turned_away).await.unwrap();
     get_in().await.expect("one address locked out another");
-    assert!(closed(&held) < held.len(), "other clients had to wait until all its connections were closed");
+    assert!(
+        closed(&held) < held.len(),
+        "other clients had to wait until all its connections were closed"
+    );
     // Ten addresses use up the total limit. Established connections continue.
-    for (to, source) in listeners.into_iter().flat_map(|to| (3..13).map(move |source| (to, source))) {
+    for (to, source) in listeners.into_iter().flat_map(|to| (3..13).map(move |source| (to, source)))
+    {
         for _ in 0..60 {
             held.push(idle(source, to).await);
         }
@@ -102,8 +109,8 @@ async fn floods_do_not_lock_out_other_clients() {
     until_async("the end of all idle handshakes", TIMEOUT, all_closed).await.unwrap();
     get_in().await.expect("control: clients can connect again");
 
-    // Test three clients after the handshake: one that sends nothing, one with half a request header, and an HTTP/2 client that
-    // does not open a stream.
+    // Test three clients after the handshake: one that sends nothing, one with half a request
+    // header, and an HTTP/2 client that does not open a stream.
     let silent = guest(&federation, Alpn::H2).await;
     let mut half = guest(&federation, Alpn::Http1).await;
     half.write_all(b"GET /livez HTTP/1.1\r\nHost: ").await.unwrap();
@@ -124,7 +131,12 @@ async fn floods_do_not_lock_out_other_clients() {
 
     let sent = resets(guest(&federation, Alpn::H2).await).await;
     println!("the connection was ended after {sent} of {RESETS} resets were sent");
-    standing.get("/v1/sites").await.unwrap().json::<serde_json::Value>().expect("other clients were not served");
+    standing
+        .get("/v1/sites")
+        .await
+        .unwrap()
+        .json::<serde_json::Value>()
+        .expect("other clients were not served");
 
     let status = federation.status(0).unwrap();
     assert_eq!(status["term"], term, "the flood caused an election");
@@ -148,10 +160,11 @@ fn frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Vec<u8> {
     [&length[1..], &[kind, flags], &stream.to_be_bytes(), payload].concat()
 }
 
-/// Opens streams and resets each at once. Returns the number of streams that were sent before the server closed the connection.
-/// Fails if it does not close it.
+/// Opens streams and resets each at once. Returns the number of streams that were sent before the
+/// server closed the connection. Fails if it does not close it.
 async fn resets(line: PeerConnection) -> u32 {
-    // :method GET, :scheme https, :path /livez, :authority localhost, in HPACK's static table and literals.
+    // :method GET, :scheme https, :path /livez, :authority localhost, in HPACK's static table and
+    // literals.
     let mut head = vec![0x82, 0x87, 0x04, 6];
     head.extend_from_slice(b"/livez");
     head.extend_from_slice(&[0x01, 9]);
@@ -177,6 +190,9 @@ async fn resets(line: PeerConnection) -> u32 {
         }
     }
 
-    tokio::time::timeout(TIMEOUT, reading).await.expect("the flooding connection stayed open").unwrap();
+    tokio::time::timeout(TIMEOUT, reading)
+        .await
+        .expect("the flooding connection stayed open")
+        .unwrap();
     sent
 }

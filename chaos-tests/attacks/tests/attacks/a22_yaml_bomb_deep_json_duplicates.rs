@@ -1,10 +1,11 @@
-//! Attack 22: small documents that are expensive to parse or ambiguous: YAML bombs (Kubernetes' CVE-2019-11253), deep nesting,
-//! and duplicate keys.
+//! Attack 22: small documents that are expensive to parse or ambiguous: YAML bombs (Kubernetes'
+//! CVE-2019-11253), deep nesting, and duplicate keys.
 //!
-//! Expected: refused, in less than 50 ms. The real `verbund` parses the YAML with limits on its memory and processor time, so a
-//! bomb would kill it. Daemons parse only JSON and binary data from strangers, which is tested within this process. The parsers
-//! stop after a fixed amount of work, not after a time (`daemon/operations/src/apply.rs`, `raft/model/src/document.rs`). The
-//! tests print the slowest refusal.
+//! Expected: refused, in less than 50 ms. The real `verbund` parses the YAML with limits on its
+//! memory and processor time, so a bomb would kill it. Daemons parse only JSON and binary data from
+//! strangers, which is tested within this process. The parsers stop after a fixed amount of work,
+//! not after a time (`daemon/operations/src/apply.rs`, `raft/model/src/document.rs`). The tests
+//! print the slowest refusal.
 
 use std::process::Stdio;
 use std::time::{Duration, Instant};
@@ -20,14 +21,16 @@ use verbund_machine::{AuditRecord, Entry};
 use verbund_model::{Command, Document};
 
 const CASES: usize = 3_000;
-/// Limits for `verbund` and a file of some hundred kilobytes: bytes of address space, and seconds of processor time.
+/// Limits for `verbund` and a file of some hundred kilobytes: bytes of address space, and seconds
+/// of processor time.
 const BOUNDS: [&str; 3] = ["prlimit", "--as=4294967296", "--cpu=20"];
 
 fn nested(open: &str, close: &str, depth: usize) -> String {
     format!("{}1{}", open.repeat(depth), close.repeat(depth))
 }
 
-/// Returns nine lists, each with nine references to the one before: 387 million scalars in half a kilobyte.
+/// Returns nine lists, each with nine references to the one before: 387 million scalars in half a
+/// kilobyte.
 fn laughs() -> String {
     let mut text = "a0: &a0 [x, x, x, x, x, x, x, x, x]\n".to_owned();
     for level in 1..9 {
@@ -58,11 +61,16 @@ fn command_line_rejects_yaml_bombs() {
     let render = |text: &str| {
         let file = cli.path("file.yaml");
         std::fs::write(&file, text).unwrap();
-        let arguments = ["workload", "render", "-f", &file.display().to_string(), "-o", "json"].map(String::from);
+        let arguments = ["workload", "render", "-f", &file.display().to_string(), "-o", "json"]
+            .map(String::from);
         let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
         let begun = Instant::now();
         let output = cli.command_in(&bounds, &arguments).stdin(Stdio::null()).output().unwrap();
-        (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned(), begun.elapsed())
+        (
+            output.status.code(),
+            String::from_utf8_lossy(&output.stderr).into_owned(),
+            begun.elapsed(),
+        )
     };
 
     let (code, said, _) = render(&workload(""));
@@ -73,7 +81,10 @@ fn command_line_rejects_yaml_bombs() {
         ("a bomb within a workload", workload(&format!("  x:\n{}", indented(&laughs())))),
         ("deep lists", nested("[", "]", 100_000)),
         ("deep objects", nested("{a: ", "}", 100_000)),
-        ("deep blocks", (0..5_000).map(|depth| format!("{}a:\n", " ".repeat(depth % 900))).collect()),
+        (
+            "deep blocks",
+            (0..5_000).map(|depth| format!("{}a:\n", " ".repeat(depth % 900))).collect(),
+        ),
         ("deep JSON", nested("{\"a\":", "}", 100_000)),
         ("an anchor within itself", "a: &a [*a]\n".to_owned()),
         ("a key twice", workload("  stopBudget: 3000\n")),
@@ -82,7 +93,11 @@ fn command_line_rejects_yaml_bombs() {
     ];
     for (what, text) in &cases {
         let (code, said, took) = render(text);
-        println!("{what}, {} bytes: {took:?}: {}", text.len(), said.lines().next().unwrap_or_default());
+        println!(
+            "{what}, {} bytes: {took:?}: {}",
+            text.len(),
+            said.lines().next().unwrap_or_default()
+        );
         assert!(matches!(code, Some(1 | 2)), "{what}: {code:?}: {said}");
         assert!(said.len() < 20_000, "{what}: the error message has {} bytes", said.len());
     }
@@ -137,7 +152,10 @@ fn document_rejects_duplicate_keys() {
 #[test]
 fn document_depth_is_limited() {
     let document = |text: &str| serde_json::from_str::<Document>(text);
-    assert!(document(&nested("{\"a\":", "}", 31)).is_ok() && document(&nested("{\"a\":", "}", 33)).is_err());
+    assert!(
+        document(&nested("{\"a\":", "}", 31)).is_ok()
+            && document(&nested("{\"a\":", "}", 33)).is_err()
+    );
 }
 
 fn mutated(rng: &mut StdRng, good: &[u8]) -> Vec<u8> {
@@ -168,7 +186,8 @@ fn mutated(rng: &mut StdRng, good: &[u8]) -> Vec<u8> {
 
 #[test]
 fn mutated_input_panics_no_parser() {
-    let mut rng = seeded("attacks", "a22_yaml_bomb_deep_json_duplicates::mutated_input_panics_no_parser");
+    let mut rng =
+        seeded("attacks", "a22_yaml_bomb_deep_json_duplicates::mutated_input_panics_no_parser");
     let mut world = World::new().unwrap();
     let command = Command::ApplyCatalogueEntry {
         name: "entry".parse().unwrap(),
@@ -195,7 +214,11 @@ fn mutated_input_panics_no_parser() {
             reads(&bytes);
         }
         if let Ok(statement) = Statement::from_payload(&bytes) {
-            assert_eq!(Statement::from_payload(&statement.to_payload()).unwrap(), statement, "case {case}");
+            assert_eq!(
+                Statement::from_payload(&statement.to_payload()).unwrap(),
+                statement,
+                "case {case}"
+            );
         }
 
         // Entries by a leader must not cause a panic either, whatever they contain.

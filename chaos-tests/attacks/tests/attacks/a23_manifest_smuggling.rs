@@ -1,10 +1,12 @@
-//! Attack 23: a workload's manifests reach outside its namespace: privileged pods, the node's file system, network and processes,
-//! another namespace, or cluster-scoped kinds. Some are hidden in lists, or in fields with another type than Kubernetes expects.
+//! Attack 23: a workload's manifests reach outside its namespace: privileged pods, the node's file
+//! system, network and processes, another namespace, or cluster-scoped kinds. Some are hidden in
+//! lists, or in fields with another type than Kubernetes expects.
 //!
-//! Expected: refused twice, by every replica when the workload is applied, and by the agent before it applies anything. Each
-//! cluster has its own list of allowed cluster-scoped kinds. The federation places such a workload only there
-//! (`raft/planner/tests/planner/golden.rs`, rule APP.4.4.A1), and the agent refuses all other kinds. Only the agent checks
-//! capabilities, ports of the node and similar fields. The third check, the API server's own admission, is tested in
+//! Expected: refused twice, by every replica when the workload is applied, and by the agent before
+//! it applies anything. Each cluster has its own list of allowed cluster-scoped kinds. The
+//! federation places such a workload only there (`raft/planner/tests/planner/golden.rs`, rule
+//! APP.4.4.A1), and the agent refuses all other kinds. Only the agent checks capabilities, ports of
+//! the node and similar fields. The third check, the API server's own admission, is tested in
 //! `agents/kube/tests/real`.
 
 use std::collections::BTreeSet;
@@ -44,11 +46,19 @@ fn pod_with(pointer: &str, value: Value) -> Value {
 /// Applies a workload with these manifests to a replica.
 fn applied(world: &mut World, manifests: Vec<Value>) -> Outcome {
     let workload = Workload::new(NAME, Mode::Parallel { copies: 1 }).unwrap();
-    let manifests = manifests.iter().map(|manifest| Document::from_value(manifest).unwrap()).collect();
+    let manifests =
+        manifests.iter().map(|manifest| Document::from_value(manifest).unwrap()).collect();
     let mut spec = WorkloadSpec { manifests, standby: None, ..workload.spec };
     spec.requirements.networks.clear();
     let (name, organisation) = (workload.name, "kost".parse().unwrap());
-    let command = Command::ApplyWorkload { name, organisation, customer: None, spec, expect: None, emergency: None };
+    let command = Command::ApplyWorkload {
+        name,
+        organisation,
+        customer: None,
+        spec,
+        expect: None,
+        emergency: None,
+    };
     let envelope = world.administrator_says(command).unwrap();
     world.apply(&envelope)
 }
@@ -63,7 +73,10 @@ fn judged(manifests: &[Value]) -> Result<usize, Unfit> {
         mode: Mode::Parallel { copies: 1 },
         generation: 0,
         stop_budget: 1000,
-        manifests: manifests.iter().map(|manifest| Document::from_value(manifest).unwrap()).collect(),
+        manifests: manifests
+            .iter()
+            .map(|manifest| Document::from_value(manifest).unwrap())
+            .collect(),
         secrets: Default::default(),
         sealed_manifests: Default::default(),
         database: None,
@@ -81,7 +94,8 @@ fn judged(manifests: &[Value]) -> Result<usize, Unfit> {
     .map(|(api, kind, scope)| (ObjectKey::new(api, kind, None, "x").kind, scope))
     .into();
 
-    let cluster = Cluster { name: &"kost-1".parse().unwrap(), listed: &BTreeSet::new(), scopes: &scopes };
+    let cluster =
+        Cluster { name: &"kost-1".parse().unwrap(), listed: &BTreeSet::new(), scopes: &scopes };
     read(&copy, cluster).map(|manifests| manifests.len())
 }
 
@@ -95,8 +109,7 @@ fn smuggled() -> Vec<(&'static str, Value)> {
     let mut cron = json!({ "apiVersion": "batch/v1", "kind": "CronJob", "metadata": { "name": "n" }, "spec": {} });
     cron["spec"]["jobTemplate"]["spec"]["template"]["spec"] =
         json!({ "containers": [{ "name": "c", "image": "i", "securityContext": privileged }] });
-    let list =
-        |item: &Value| json!({ "apiVersion": "v1", "kind": "List", "metadata": { "name": "l" }, "items": [item] });
+    let list = |item: &Value| json!({ "apiVersion": "v1", "kind": "List", "metadata": { "name": "l" }, "items": [item] });
     let side = json!([{ "name": "side", "image": "side:1", "securityContext": privileged }]);
 
     vec![
@@ -105,10 +118,16 @@ fn smuggled() -> Vec<(&'static str, Value)> {
             "a privileged container, as a string",
             pod_with("/containers/0/securityContext", json!({ "privileged": "true" })),
         ),
-        ("a privileged container, as a number", pod_with("/containers/0/securityContext", json!({ "privileged": 1 }))),
+        (
+            "a privileged container, as a number",
+            pod_with("/containers/0/securityContext", json!({ "privileged": 1 })),
+        ),
         ("a privileged init container", pod_with("/initContainers", side.clone())),
         ("a privileged ephemeral container", pod_with("/ephemeralContainers", side)),
-        ("the node's file system", pod_with("/volumes", json!([{ "name": "v", "hostPath": { "path": "/" } }]))),
+        (
+            "the node's file system",
+            pod_with("/volumes", json!([{ "name": "v", "hostPath": { "path": "/" } }])),
+        ),
         ("the node's network", pod_with("/hostNetwork", json!(true))),
         ("the node's processes", pod_with("/hostPID", json!(true))),
         ("the node's memory", pod_with("/hostIPC", json!(true))),
@@ -135,7 +154,9 @@ fn replicas_and_agents_reject_smuggled_manifests() {
     assert_eq!(judged(&[deployment(), own]), Ok(2), "positive control");
     for (what, manifest) in smuggled() {
         let outcome = applied(&mut world, vec![deployment(), manifest.clone()]);
-        let Outcome::Refused(Refusal::Invalid { field, reason }) = outcome else { panic!("{what}: {outcome:?}") };
+        let Outcome::Refused(Refusal::Invalid { field, reason }) = outcome else {
+            panic!("{what}: {outcome:?}")
+        };
         assert!(
             field.starts_with("spec.manifests[1]") && reason.to_string().contains("found"),
             "{what}: {field}: {reason}"
@@ -157,8 +178,13 @@ fn agent_rejects_cluster_scoped_kinds() {
             manifest.clone(),
             json!({ "apiVersion": "v1", "kind": "List", "metadata": { "name": "l" }, "items": [manifest] }),
         ] {
-            let Err(Unfit::Refused(faults)) = judged(&[deployment(), manifest]) else { panic!("{kind} was accepted") };
-            assert!(faults.iter().any(|fault| fault.problem.to_string().contains("have no namespace")), "{faults:?}");
+            let Err(Unfit::Refused(faults)) = judged(&[deployment(), manifest]) else {
+                panic!("{kind} was accepted")
+            };
+            assert!(
+                faults.iter().any(|fault| fault.problem.to_string().contains("have no namespace")),
+                "{faults:?}"
+            );
         }
     }
 }

@@ -1,8 +1,10 @@
-//! Attack 24: a packed chart writes outside its folder when it is unpacked, through `..`, absolute paths or links, or it is a
-//! decompression bomb. Charts are the only archives that Verbund unpacks.
+//! Attack 24: a packed chart writes outside its folder when it is unpacked, through `..`, absolute
+//! paths or links, or it is a decompression bomb. Charts are the only archives that Verbund
+//! unpacks.
 //!
-//! Expected: refused, and nothing is written outside. Randomly altered charts do not write anything either. The test uses the
-//! real helm, which `.ci/helm` builds. Links and limits of unpacked charts are tested in `daemon/verbund/tests/command/chart.rs`.
+//! Expected: refused, and nothing is written outside. Randomly altered charts do not write anything
+//! either. The test uses the real helm, which `.ci/helm` builds. Links and limits of unpacked
+//! charts are tested in `daemon/verbund/tests/command/chart.rs`.
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -19,7 +21,8 @@ const BOMB: usize = 256 << 20;
 const CHART: &[u8] = b"apiVersion: v2\nname: kfz\nversion: 1.2.3\n";
 const OBJECT: &[u8] = b"apiVersion: v1\nkind: ConfigMap\nmetadata: {name: c}\n";
 
-/// Appends an entry with any name. The library would refuse some names, so the bytes go directly into the header.
+/// Appends an entry with any name. The library would refuse some names, so the bytes go directly
+/// into the header.
 fn entry(archive: &mut Builder<Vec<u8>>, name: &str, kind: EntryType, link: &str, content: &[u8]) {
     let mut header = Header::new_ustar();
     header.as_old_mut().name[..name.len()].copy_from_slice(name.as_bytes());
@@ -40,8 +43,12 @@ fn archive(more: impl FnOnce(&mut Builder<Vec<u8>>)) -> Vec<u8> {
 }
 
 fn packed(bytes: &[u8]) -> Vec<u8> {
-    let mut child =
-        Command::new("gzip").args(["-n", "-c"]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+    let mut child = Command::new("gzip")
+        .args(["-n", "-c"])
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .unwrap();
     let (mut into, bytes) = (child.stdin.take().unwrap(), bytes.to_vec());
     let writing = std::thread::spawn(move || into.write_all(&bytes));
     let packed = child.wait_with_output().unwrap().stdout;
@@ -69,12 +76,18 @@ impl Scene {
         std::fs::write(self.cli.path("kfz.tgz"), chart).unwrap();
         let file = self.cli.path("kfz.yaml").display().to_string();
         let mut command = self.cli.command(&["workload", "render", "-f", &file, "-o", "json"]);
-        // Charts are unpacked next to the home directory, so that `files` also finds what is written outside.
+        // Charts are unpacked next to the home directory, so that `files` also finds what is
+        // written outside.
         let temporary = self.directory.path().join("temporary");
         std::fs::create_dir_all(&temporary).unwrap();
-        let output = command.env("TMPDIR", temporary).env("VERBUND_HELM", helm().unwrap()).output().unwrap();
+        let output =
+            command.env("TMPDIR", temporary).env("VERBUND_HELM", helm().unwrap()).output().unwrap();
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-        Said { code: output.status.code().unwrap_or(-1), out: text(&output.stdout), err: text(&output.stderr) }
+        Said {
+            code: output.status.code().unwrap_or(-1),
+            out: text(&output.stdout),
+            err: text(&output.stderr),
+        }
     }
 
     /// Checks that `tar` does write outside with such a chart, and that `files` finds it.
@@ -83,7 +96,12 @@ impl Scene {
         std::fs::create_dir_all(&folder).unwrap();
         let chart = self.cli.path("control.tgz");
         std::fs::write(&chart, three_up).unwrap();
-        let unpacked = Command::new("tar").current_dir(&folder).args(["-P", "-xzf"]).arg(&chart).status().unwrap();
+        let unpacked = Command::new("tar")
+            .current_dir(&folder)
+            .args(["-P", "-xzf"])
+            .arg(&chart)
+            .status()
+            .unwrap();
         assert!(unpacked.success(), "control: tar unpacks it");
         let written = self.directory.path().join("written");
         assert!(self.files().contains(&written), "control: the search finds {}", written.display());
@@ -128,8 +146,14 @@ fn unpacking_never_writes_outside_its_folder() {
         ("two up", up(2)),
         ("three up", up(3)),
         ("four up", up(4)),
-        ("up from the root of the archive", packed(&archive(|a| entry(a, "../../written", plain, "", b"x")))),
-        ("up with backslashes", packed(&archive(|a| entry(a, "kfz\\..\\..\\..\\written", plain, "", b"x")))),
+        (
+            "up from the root of the archive",
+            packed(&archive(|a| entry(a, "../../written", plain, "", b"x"))),
+        ),
+        (
+            "up with backslashes",
+            packed(&archive(|a| entry(a, "kfz\\..\\..\\..\\written", plain, "", b"x"))),
+        ),
         ("an absolute path", packed(&archive(|a| entry(a, &away, plain, "", b"x")))),
         (
             "through a link in the archive",
@@ -140,7 +164,9 @@ fn unpacking_never_writes_outside_its_folder() {
         ),
         (
             "a hard link",
-            packed(&archive(|a| entry(a, "kfz/templates/passwd.yaml", EntryType::Link, "/etc/passwd", b""))),
+            packed(&archive(|a| {
+                entry(a, "kfz/templates/passwd.yaml", EntryType::Link, "/etc/passwd", b"")
+            })),
         ),
     ];
 
@@ -151,7 +177,8 @@ fn unpacking_never_writes_outside_its_folder() {
         // Helm skips links and cleans paths. It may then render the rest of the chart.
         println!("{what}: code {}: {}", said.code, said.err.lines().next().unwrap_or_default());
         assert!(
-            said.code == 1 || said.out.matches("\"kind\"").count() <= good.out.matches("\"kind\"").count(),
+            said.code == 1
+                || said.out.matches("\"kind\"").count() <= good.out.matches("\"kind\"").count(),
             "{what}"
         );
     }
@@ -175,8 +202,12 @@ fn unpacking_never_writes_outside_its_folder() {
 
 /// Returns `head` followed by `count` zeros, compressed.
 fn zeros(head: &[u8], count: usize) -> Vec<u8> {
-    let mut child =
-        Command::new("gzip").args(["-1", "-n", "-c"]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+    let mut child = Command::new("gzip")
+        .args(["-1", "-n", "-c"])
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .unwrap();
     let (mut into, head) = (child.stdin.take().unwrap(), head.to_vec());
     let writing = std::thread::spawn(move || {
         into.write_all(&head)?;

@@ -1,7 +1,9 @@
-//! Attack 27: a requester approves their own request, alone or under two names; or a login is used after it was revoked.
+//! Attack 27: a requester approves their own request, alone or under two names; or a login is used
+//! after it was revoked.
 //!
-//! Expected: refused, or counted once. Every replica checks this. `daemon/api/tests/api/machine.rs` tests that a revoked key ends
-//! its certificate for reading, and `ui/src/server/gate.rs` tests the cookie of `verbund ui`.
+//! Expected: refused, or counted once. Every replica checks this. `daemon/api/tests/api/machine.rs`
+//! tests that a revoked key ends its certificate for reading, and `ui/src/server/gate.rs` tests the
+//! cookie of `verbund ui`.
 
 use verbund_attacks::world::World;
 use verbund_kit::Workload;
@@ -37,7 +39,9 @@ fn requester_cannot_approve_the_exception() {
     }
 
     let approve = || Command::ApproveException { name: "near".parse().unwrap() };
-    let approvals = |world: &World| world.state.exception(&"near".parse().unwrap()).unwrap().value.approvals.len();
+    let approvals = |world: &World| {
+        world.state.exception(&"near".parse().unwrap()).unwrap().value.approvals.len()
+    };
     let own = world.administrator_says(approve()).unwrap();
     let outcome = world.apply(&own);
     assert!(
@@ -47,12 +51,18 @@ fn requester_cannot_approve_the_exception() {
 
     world.coordinator_does(0, approve()).unwrap();
     let again = world.coordinator_does(0, approve()).unwrap();
-    assert!(matches!(again, Accepted::Unchanged { .. }), "a repeated approval had an effect: {again:?}");
+    assert!(
+        matches!(again, Accepted::Unchanged { .. }),
+        "a repeated approval had an effect: {again:?}"
+    );
     assert_eq!(approvals(&world), 1, "the same coordinator counted twice");
 
     // Coordinators cannot request exceptions, so no one has both roles.
     let by_coordinator = world.says(&world.coordinators[1], ask).unwrap();
-    assert!(matches!(world.apply(&by_coordinator), Outcome::Refused(Refusal::NotAuthorised { .. })));
+    assert!(matches!(
+        world.apply(&by_coordinator),
+        Outcome::Refused(Refusal::NotAuthorised { .. })
+    ));
 
     world.coordinator_does(1, approve()).unwrap();
     assert_eq!(approvals(&world), 2, "positive control: two coordinators");
@@ -69,8 +79,16 @@ fn proposer_counts_as_one_approval() {
         let envelope = world.says(&world.coordinators[0], command).unwrap();
         // The outcome does not matter, because each coordinator counts only once.
         world.apply(&envelope);
-        assert_ne!(world.state.timings().value.timings, longer, "one coordinator changed the timings alone");
+        assert_ne!(
+            world.state.timings().value.timings,
+            longer,
+            "one coordinator changed the timings alone"
+        );
     }
     world.coordinator_does(1, Command::Approve { subject }).unwrap();
-    assert_eq!(world.state.timings().value.timings, longer, "positive control: a second coordinator");
+    assert_eq!(
+        world.state.timings().value.timings,
+        longer,
+        "positive control: a second coordinator"
+    );
 }

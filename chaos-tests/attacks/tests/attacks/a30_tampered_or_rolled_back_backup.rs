@@ -1,9 +1,11 @@
-//! Attack 30: someone changes a backup, presents an old one as the newest, or starts a site with an old copy of its disk.
+//! Attack 30: someone changes a backup, presents an old one as the newest, or starts a site with an
+//! old copy of its disk.
 //!
-//! Expected: every changed backup is refused, with a message that names the fault. An old backup is valid, but `--at-least` and
-//! `--max-age` detect it. A node with an old disk stops before it votes, because other nodes know what it has signed since. The
-//! kit's tests (`backup_recovery.rs`) check that a federation is founded only from the longest of several backups, and only by m
-//! of n coordinators.
+//! Expected: every changed backup is refused, with a message that names the fault. An old backup is
+//! valid, but `--at-least` and `--max-age` detect it. A node with an old disk stops before it
+//! votes, because other nodes know what it has signed since. The kit's tests (`backup_recovery.rs`)
+//! check that a federation is founded only from the longest of several backups, and only by m of n
+//! coordinators.
 
 use std::path::Path;
 use std::time::Duration;
@@ -25,14 +27,21 @@ const BOUND: Duration = Duration::from_secs(120);
 
 /// Makes a change and waits until it is acknowledged.
 fn write(federation: &Federation, site: usize, role: &str) {
-    let (context, organisation) = (&federation.sites[site].name, &federation.sites[site].organisation);
-    federation.cli.run(&["--context", context, "role", "bind", "admin", role, "--org", organisation]).unwrap();
+    let (context, organisation) =
+        (&federation.sites[site].name, &federation.sites[site].organisation);
+    federation
+        .cli
+        .run(&["--context", context, "role", "bind", "admin", role, "--org", organisation])
+        .unwrap();
 }
 
 fn create(federation: &Federation, site: usize, name: &str) -> Vec<u8> {
     let out = federation.cli.path(name);
     let file = out.display().to_string();
-    federation.cli.run(&["--context", &federation.sites[site].name, "backup", "create", "--out", &file]).unwrap();
+    federation
+        .cli
+        .run(&["--context", &federation.sites[site].name, "backup", "create", "--out", &file])
+        .unwrap();
     std::fs::read(out).unwrap()
 }
 
@@ -40,7 +49,10 @@ fn verify(federation: &Federation, backup: &[u8], more: &[&str]) -> Said {
     let file = federation.cli.path("checked");
     std::fs::write(&file, backup).unwrap();
     let (file, id) = (file.display().to_string(), federation.id.to_string());
-    federation.cli.say(&[&["backup", "verify", &file, "--federation", &id, "-o", "json"], more].concat()).unwrap()
+    federation
+        .cli
+        .say(&[&["backup", "verify", &file, "--federation", &id, "-o", "json"], more].concat())
+        .unwrap()
 }
 
 fn end_of(said: &Said) -> u64 {
@@ -60,9 +72,14 @@ async fn changed_and_outdated_backups_are_detected() {
         number += 1;
         let backup = create(&federation, 1, &format!("{number}.backup"));
         let said = verify(&federation, &backup, &["--at-least", &reached.to_string()]);
-        std::future::ready(if said.code == 0 { Ok((backup, said)) } else { Err(anyhow::anyhow!("{said:?}")) })
+        std::future::ready(if said.code == 0 {
+            Ok((backup, said))
+        } else {
+            Err(anyhow::anyhow!("{said:?}"))
+        })
     };
-    let ((whole, said), _) = until_async("a backup with the last change", BOUND, newer).await.unwrap();
+    let ((whole, said), _) =
+        until_async("a backup with the last change", BOUND, newer).await.unwrap();
     assert!(
         said.out.contains(r#""site":"s2""#) || said.out.contains(r#""site": "s2""#),
         "the report must name the site that made the backup: {said:?}"
@@ -70,7 +87,8 @@ async fn changed_and_outdated_backups_are_detected() {
 
     // Change one byte in the middle of each kind of frame.
     for kind in [GENESIS, RECORD, HEAD, MANIFEST, END] {
-        let of_kind: Vec<_> = frames(&whole).unwrap().into_iter().filter(|frame| frame.kind == kind).collect();
+        let of_kind: Vec<_> =
+            frames(&whole).unwrap().into_iter().filter(|frame| frame.kind == kind).collect();
         let frame = &of_kind[of_kind.len() / 2];
         let mut changed = whole.clone();
         changed[(frame.range.start + 5 + frame.range.end) / 2] ^= 1;
@@ -93,7 +111,8 @@ async fn changed_and_outdated_backups_are_detected() {
     assert_eq!(said.code, BAD, "{said:?}");
 }
 
-/// Checks manifests that do not belong to the backup: that of an older backup, one that the thief signed, and none.
+/// Checks manifests that do not belong to the backup: that of an older backup, one that the thief
+/// signed, and none.
 fn forged_manifests(federation: &Federation, old: &[u8], whole: &[u8]) {
     let parts = Parts::of(whole).unwrap();
     let manifest = |parts: &Parts| parts.0.iter().position(|part| part.kind == MANIFEST).unwrap();
@@ -150,7 +169,10 @@ async fn node_on_an_old_disk_halts() {
         let said = federation.cli.say(&["--context", "s1", "recover", "plan", "-o", "json"])?;
         let plan: serde_json::Value = serde_json::from_str(&said.out)?;
         let logs = plan["answered"].as_array().into_iter().flatten();
-        let heads = logs.filter_map(|log| log["seen"].as_array()).flatten().filter(|head| head["node"] == node);
+        let heads = logs
+            .filter_map(|log| log["seen"].as_array())
+            .flatten()
+            .filter(|head| head["node"] == node);
         let signed = heads.filter_map(|head| head["index"].as_u64()).max();
         ensure!(signed >= Some(wanted), "{signed:?}, not {wanted}: {}", said.err);
         Ok(())

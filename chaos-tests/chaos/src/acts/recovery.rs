@@ -1,4 +1,5 @@
-//! Founds the next federation generation. The agents keep running, and they know more than the log that survives.
+//! Founds the next federation generation. The agents keep running, and they know more than the log
+//! that survives.
 
 use std::time::Duration;
 
@@ -18,7 +19,9 @@ const LOST_ENTRIES: Duration = Duration::from_secs(4);
 pub fn recover(world: &mut World, site: SiteNumber) -> Result<()> {
     let survivor = world.nodes_of(site)[0];
     let kept = applied(world, survivor)?;
-    for other in world.machines.iter().filter(|other| other.name() != world.machines[survivor].name()) {
+    for other in
+        world.machines.iter().filter(|other| other.name() != world.machines[survivor].name())
+    {
         world.testbed.cut(world.machines[survivor].name(), other.name())?;
     }
     restart_agents(world, site)?;
@@ -39,7 +42,11 @@ pub fn restore(world: &mut World, site: SiteNumber) -> Result<()> {
     // A backup ends at the last index that a majority has signed.
     until_blocking("a backup with the latest writes", FOUNDED, || {
         let _ = std::fs::remove_file(&backup);
-        let made = world.desk.json(COORDINATOR, &world.machines[survivor], &format!("backup create --out {backup}"))?;
+        let made = world.desk.json(
+            COORDINATOR,
+            &world.machines[survivor],
+            &format!("backup create --out {backup}"),
+        )?;
         ensure!(made["head"]["index"].as_u64() >= Some(kept), "it does not reach {kept}: {made}");
         Ok(())
     })?;
@@ -47,8 +54,14 @@ pub fn restore(world: &mut World, site: SiteNumber) -> Result<()> {
 
     world.machines.iter_mut().try_for_each(crate::machine::Machine::kill)?;
     let machine = &mut world.machines[survivor];
-    let (old, config, data, id) = (machine.lose_data()?, machine.config(), machine.data(), world.author.federation());
-    let places = format!("--config {} --ca-dir {} --data-dir {}", config.display(), old.display(), data.display());
+    let (old, config, data, id) =
+        (machine.lose_data()?, machine.config(), machine.data(), world.author.federation());
+    let places = format!(
+        "--config {} --ca-dir {} --data-dir {}",
+        config.display(),
+        old.display(),
+        data.display()
+    );
     world.desk.local(&format!("backup restore {backup} --found --federation {id} {places}"))?;
     world.start_with_root(survivor, &old)?;
 
@@ -62,7 +75,9 @@ fn applied(world: &World, at: usize) -> Result<u64> {
 
 /// Restarts the agents of all sites but one.
 fn restart_agents(world: &mut World, except: SiteNumber) -> Result<()> {
-    for (_, site) in world.sites.iter_mut().filter(|(number, site)| site.member && **number != except) {
+    for (_, site) in
+        world.sites.iter_mut().filter(|(number, site)| site.member && **number != except)
+    {
         site.agent.terminate()?;
         site.agent.launch(&world.desk.cli)?;
     }
@@ -71,8 +86,8 @@ fn restart_agents(world: &mut World, except: SiteNumber) -> Result<()> {
     Ok(())
 }
 
-/// Recovers from the only node that runs, and gives all other machines new nodes, one right after the other. Writes up to the
-/// index `kept` must survive.
+/// Recovers from the only node that runs, and gives all other machines new nodes, one right after
+/// the other. Writes up to the index `kept` must survive.
 fn found_again(world: &mut World, survivor: usize, kept: u64) -> Result<()> {
     world.stop_load(kept);
     let (desk, at) = (&world.desk, &world.machines[survivor]);
@@ -83,10 +98,13 @@ fn found_again(world: &mut World, survivor: usize, kept: u64) -> Result<()> {
         ensure!(plan["answered"][0].is_object() && plan["quorumStands"] == false, "{plan}");
         Ok(plan)
     })?;
-    let missing = plan["missing"].as_array().into_iter().flatten().filter_map(|one| one["site"].as_str());
-    let absent: std::collections::BTreeSet<String> = missing.map(|site| format!("--absent {site}=destroyed")).collect();
+    let missing =
+        plan["missing"].as_array().into_iter().flatten().filter_map(|one| one["site"].as_str());
+    let absent: std::collections::BTreeSet<String> =
+        missing.map(|site| format!("--absent {site}=destroyed")).collect();
 
-    let (absent, file) = (Vec::from_iter(absent).join(" "), desk.path(&format!("recover-{kept}.json")));
+    let (absent, file) =
+        (Vec::from_iter(absent).join(" "), desk.path(&format!("recover-{kept}.json")));
     desk.insist_on(
         &[0, 4],
         COORDINATOR,

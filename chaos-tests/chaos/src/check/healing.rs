@@ -20,7 +20,8 @@ use crate::world::{Site, World, ZONE, ingress};
 
 /// The federation must have healed this long after the last fault.
 pub const HEALED_WITHIN: Duration = Duration::from_secs(90);
-/// An exclusive workload may be down for this long before `verbund status` must be red. It covers a failover.
+/// An exclusive workload may be down for this long before `verbund status` must be red. It covers a
+/// failover.
 const UNNOTICED: Duration = Duration::from_secs(40);
 const LOOK_INTERVAL: Duration = Duration::from_millis(400);
 /// A lease was renewed if its end has moved by more than this error of measurement.
@@ -30,7 +31,8 @@ const RED: i32 = 3;
 /// Warnings about the way in which the harness has set the federation up.
 const EXPECTED_WARNINGS: [&str; 1] = ["revocation-list-unpublished"];
 
-/// Waits until the federation has healed, and returns the time since `start`. Fails with what is still wrong.
+/// Waits until the federation has healed, and returns the time since `start`. Fails with what is
+/// still wrong.
 pub fn wait(world: &mut World, faults: &mut Faults, start: Instant) -> Result<Duration> {
     let before = world.load.as_ref().context("no client runs")?.progress();
     let (mut first_ends, mut down_since) = (None, BTreeMap::new());
@@ -42,9 +44,16 @@ pub fn wait(world: &mut World, faults: &mut Faults, start: Instant) -> Result<Du
         let healed = leases(world, &mut first_ends).and_then(|()| look(world, &before));
         let took = start.elapsed();
         if took > HEALED_WITHIN {
-            let wrong = healed.map_or_else(|wrong| format!("{wrong:#}"), |()| "it has healed only now".to_owned());
+            let wrong = healed.map_or_else(
+                |wrong| format!("{wrong:#}"),
+                |()| "it has healed only now".to_owned(),
+            );
             let said = world.desk.say(OWNER, world.any_node()?, "status")?;
-            bail!("I18: not healed after {HEALED_WITHIN:?}: {wrong}\nverbund status says:\n{}{}", said.out, said.err);
+            bail!(
+                "I18: not healed after {HEALED_WITHIN:?}: {wrong}\nverbund status says:\n{}{}",
+                said.out,
+                said.err
+            );
         }
 
         let Err(wrong) = healed else {
@@ -67,7 +76,12 @@ fn status_shows_outages(world: &World, down_since: &mut BTreeMap<String, Instant
             *since = Instant::now();
             let said = world.desk.say(OWNER, world.any_node()?, "status")?;
             let is_hidden = said.code != RED && exclusive_workloads_down(world)?.contains(&name);
-            ensure!(!is_hidden, "I18: {name} is down, and status is not red:\n{}{}", said.out, said.err);
+            ensure!(
+                !is_hidden,
+                "I18: {name} is down, and status is not red:\n{}{}",
+                said.out,
+                said.err
+            );
         }
     }
     Ok(())
@@ -77,8 +91,12 @@ fn status_shows_outages(world: &World, down_since: &mut BTreeMap<String, Instant
 fn look(world: &mut World, before: &Progress) -> Result<()> {
     let now = world.load.as_ref().context("no client runs")?.progress();
     for name in world.nodes().map(Machine::name) {
-        let [earlier, later] = [before, &now].map(|progress| progress.answers.get(name).copied().unwrap_or_default());
-        ensure!(later.0 > earlier.0 && later.1 > earlier.1, "{name} has not answered a write and a read");
+        let [earlier, later] =
+            [before, &now].map(|progress| progress.answers.get(name).copied().unwrap_or_default());
+        ensure!(
+            later.0 > earlier.0 && later.1 > earlier.1,
+            "{name} has not answered a write and a read"
+        );
     }
     ensure!(now.watched > before.watched, "the watcher has got no change");
 
@@ -88,7 +106,13 @@ fn look(world: &mut World, before: &Progress) -> Result<()> {
     orders(world)?;
 
     let said = world.desk.say(OWNER, world.any_node()?, "status")?;
-    ensure!([0, 4].contains(&said.code), "status ends with {}: {}{}", said.code, said.out, said.err);
+    ensure!(
+        [0, 4].contains(&said.code),
+        "status ends with {}: {}{}",
+        said.code,
+        said.out,
+        said.err
+    );
     Ok(())
 }
 
@@ -96,15 +120,17 @@ fn look(world: &mut World, before: &Progress) -> Result<()> {
 pub fn lease_ends(world: &World) -> Result<Vec<(String, Instant)>> {
     let end = |site: &Site| {
         let name = site.agent.name.clone();
-        let seconds =
-            world.metric((site.space.address(), METRICS).into(), "agent_lease_seconds").context(name.clone())?;
+        let seconds = world
+            .metric((site.space.address(), METRICS).into(), "agent_lease_seconds")
+            .context(name.clone())?;
         ensure!(seconds > 0.0, "the agent of {name} holds no lease");
         Ok((name, Instant::now() + Duration::from_secs_f64(seconds)))
     };
     world.members().map(|(_, site)| end(site)).collect()
 }
 
-/// Every agent has renewed its lease since `first` was noted. A lease from before the last fault proves nothing.
+/// Every agent has renewed its lease since `first` was noted. A lease from before the last fault
+/// proves nothing.
 fn leases(world: &World, first: &mut Option<Vec<(String, Instant)>>) -> Result<()> {
     let ends = lease_ends(world)?;
 
@@ -124,43 +150,62 @@ fn nodes(world: &World) -> Result<()> {
 
     for machine in world.nodes() {
         let name = machine.name();
-        let status: Status = serde_json::from_value(world.get(&mut world.connect(machine)?, "/v1/status")?)?;
+        let status: Status =
+            serde_json::from_value(world.get(&mut world.connect(machine)?, "/v1/status")?)?;
         let quorum = status.quorum;
-        ensure!(quorum.held && quorum.voters == voters && quorum.reachable == voters, "{name} reports {quorum:?}");
+        ensure!(
+            quorum.held && quorum.voters == voters && quorum.reachable == voters,
+            "{name} reports {quorum:?}"
+        );
 
-        let warnings = status.warnings.iter().filter(|warning| !EXPECTED_WARNINGS.contains(&warning.name.as_str()));
+        let warnings = status
+            .warnings
+            .iter()
+            .filter(|warning| !EXPECTED_WARNINGS.contains(&warning.name.as_str()));
         if let Some(notice) = status.alarms.iter().chain(warnings).next() {
             bail!("{name} reports {}: {}", notice.name, notice.message.en);
         }
-        if let Some(lost) = status.sites.iter().find(|site| site.standing.is_member() && site.lost.is_some()) {
+        if let Some(lost) =
+            status.sites.iter().find(|site| site.standing.is_member() && site.lost.is_some())
+        {
             bail!("{name} reports that {} is lost", lost.site);
         }
     }
     Ok(())
 }
 
-/// Every workload runs as often as it should, where the state says, in the epoch that it says. Its name leads there.
+/// Every workload runs as often as it should, where the state says, in the epoch that it says. Its
+/// name leads there.
 fn workloads(world: &World) -> Result<()> {
     let serving = Serving::read(world.members().map(|(_, site)| &site.agent))?;
     let mut connection = world.connect(world.any_node()?)?;
-    let site_of =
-        |cluster: &str| world.members().find(|(_, site)| site.agent.name == cluster).map(|(number, _)| number);
+    let site_of = |cluster: &str| {
+        world.members().find(|(_, site)| site.agent.name == cluster).map(|(number, _)| number)
+    };
 
     let mut addresses = Vec::new();
     for (name, wanted) in &world.workloads {
         let placed = Placed::read(&world.get(&mut connection, &format!("/v1/placements/{name}"))?)?;
-        let is_stopping = placed.of(CopyRole::Stopping).any(|copy| site_of(copy.cluster.as_str()).is_some());
-        let is_settled = placed.ready().count() == *wanted && placed.waiting.is_none() && !is_stopping;
+        let is_stopping =
+            placed.of(CopyRole::Stopping).any(|copy| site_of(copy.cluster.as_str()).is_some());
+        let is_settled =
+            placed.ready().count() == *wanted && placed.waiting.is_none() && !is_stopping;
         ensure!(is_settled, "{name} is not settled: {placed:?}");
 
-        let stated: BTreeSet<_> = placed.of(CopyRole::Active).map(|copy| (copy.cluster.as_str(), copy.epoch)).collect();
+        let stated: BTreeSet<_> =
+            placed.of(CopyRole::Active).map(|copy| (copy.cluster.as_str(), copy.epoch)).collect();
         let running = serving.of(name).iter().filter(|span| span.until.is_none());
-        let running: BTreeSet<_> = running.map(|span| (span.cluster.as_str(), span.epoch)).collect();
+        let running: BTreeSet<_> =
+            running.map(|span| (span.cluster.as_str(), span.epoch)).collect();
         ensure!(stated == running, "{name} should run at {stated:?}, but runs at {running:?}");
 
         if !world.orders.contains(name) {
-            addresses
-                .extend(placed.ready().filter_map(site_of).map(|site| format!("{name}.{ZONE}. {}", ingress(site))));
+            addresses.extend(
+                placed
+                    .ready()
+                    .filter_map(site_of)
+                    .map(|site| format!("{name}.{ZONE}. {}", ingress(site))),
+            );
         }
     }
     names(world, &addresses.into_iter().collect())
@@ -168,22 +213,35 @@ fn workloads(world: &World) -> Result<()> {
 
 /// The name server of every node answers with these names and addresses.
 fn names(world: &World, wanted: &BTreeSet<String>) -> Result<()> {
-    let hosts: BTreeSet<&str> = wanted.iter().filter_map(|record| record.split(' ').next()).collect();
+    let hosts: BTreeSet<&str> =
+        wanted.iter().filter_map(|record| record.split(' ').next()).collect();
 
     for machine in world.nodes() {
         let options = ["+norecurse", "+noall", "+answer", "+time=1", "+tries=1"];
-        let answer = run(Command::new("dig").arg(format!("@{}", machine.space.address())).args(options).args(&hosts))?;
-        let record =
-            |line: &str| Some(format!("{} {}", line.split_whitespace().next()?, line.split_whitespace().last()?));
+        let answer = run(Command::new("dig")
+            .arg(format!("@{}", machine.space.address()))
+            .args(options)
+            .args(&hosts))?;
+        let record = |line: &str| {
+            Some(format!("{} {}", line.split_whitespace().next()?, line.split_whitespace().last()?))
+        };
         let found: BTreeSet<String> = answer.lines().filter_map(record).collect();
-        ensure!(found == *wanted, "the name server of {} answers {found:?}, not {wanted:?}", machine.name());
+        ensure!(
+            found == *wanted,
+            "the name server of {} answers {found:?}, not {wanted:?}",
+            machine.name()
+        );
     }
     Ok(())
 }
 
 fn orders(world: &World) -> Result<()> {
     for name in &world.orders {
-        let order: Value = world.desk.json(crate::desk::CUSTOMER, world.any_node()?, &format!("get order {name}"))?;
+        let order: Value = world.desk.json(
+            crate::desk::CUSTOMER,
+            world.any_node()?,
+            &format!("get order {name}"),
+        )?;
         ensure!(order["status"]["state"] == "active", "{name} is {}", order["status"]["state"]);
     }
     Ok(())

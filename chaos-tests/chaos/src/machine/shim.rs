@@ -77,7 +77,8 @@ impl Shim {
 
     /// Ends all faults, and resets their counts.
     pub fn clear(&self) -> Result<()> {
-        // The settings come first. An empty text would match every line while the daemon is still armed.
+        // The settings come first. An empty text would match every line while the daemon is still
+        // armed.
         self.file.write_all_at(&[0; TEXT_AT as usize], 0)?;
         Ok(self.file.write_all_at(&[0; TEXT_SIZE], TEXT_AT)?)
     }

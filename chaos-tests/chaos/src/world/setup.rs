@@ -1,4 +1,5 @@
-//! Founds the federation, and adds sites, nodes, clusters and workloads, with the commands of the manual.
+//! Founds the federation, and adds sites, nodes, clusters and workloads, with the commands of the
+//! manual.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -25,13 +26,15 @@ const JITTER: Duration = Duration::from_millis(20);
 const JOIN: Duration = Duration::from_secs(90);
 
 impl World {
-    /// Founds the federation of a schedule in an empty directory, and starts its workloads and clients.
+    /// Founds the federation of a schedule in an empty directory, and starts its workloads and
+    /// clients.
     pub fn found(runtime: Handle, directory: &Path, schedule: &Schedule) -> Result<Self> {
         let testbed = runtime.block_on(Testbed::new(directory))?;
         let desk = Desk::new(&directory.join("desk"))?;
         let shim_library = shim::compile(directory)?;
 
-        let mut first = Machine::new(1, runtime.block_on(testbed.space("s1a"))?, &shim_library, &desk.cli)?;
+        let mut first =
+            Machine::new(1, runtime.block_on(testbed.space("s1a"))?, &shim_library, &desk.cli)?;
         let id = found_at(&desk, &mut first, schedule.timings)?;
         let mut world = Self {
             runtime,
@@ -67,35 +70,62 @@ impl World {
 
     fn prepare_first_site(&self) -> Result<()> {
         let (desk, at) = (&self.desk, &self.machines[0]);
-        // A site that is lost again and again waits up to eight times as long. The default would only make runs longer.
+        // A site that is lost again and again waits up to eight times as long. The default would
+        // only make runs longer.
         desk.insist(COORDINATOR, at, "federation set-timings --returned-after 2s --yes")?;
 
         let servers = json!({ format!("ns.{ZONE}"): [at.address(NAMES).ip()] });
-        let zone = document("Zone", ZONE, json!({ "organisations": [OWNER], "network": NETWORK, "servers": servers }));
+        let zone = document(
+            "Zone",
+            ZONE,
+            json!({ "organisations": [OWNER], "network": NETWORK, "servers": servers }),
+        );
         desk.insist(COORDINATOR, at, &format!("apply -f {}", desk.file("zone.json", &zone)?))?;
 
-        desk.insist(OWNER, at, &format!("create user writer --org {OWNER} --key {}", self.author.public_key()))?;
-        desk.insist(OWNER, at, &format!("create role writer cloud-service-anbieter --org {OWNER}")).map(drop)
+        desk.insist(
+            OWNER,
+            at,
+            &format!("create user writer --org {OWNER} --key {}", self.author.public_key()),
+        )?;
+        desk.insist(OWNER, at, &format!("create role writer cloud-service-anbieter --org {OWNER}"))
+            .map(drop)
     }
 
     /// Invites a site of a new organisation, approves it, and starts its first node.
     pub fn join(&mut self, site: SiteNumber) -> Result<()> {
         let new = self.add_machine(site)?;
         let (desk, at, machine) = (&self.desk, self.any_node()?, &self.machines[new]);
-        let (organisation, invitation) = (organisation(site), desk.path(&format!("s{site}.invitation")));
+        let (organisation, invitation) =
+            (organisation(site), desk.path(&format!("s{site}.invitation")));
 
         let key = desk.new_key(&organisation, KeyLabel::User)?;
         desk.insist(
             COORDINATOR,
             at,
-            &format!("invite s{site} --org {organisation} --administrator-key {key} --out {invitation}"),
+            &format!(
+                "invite s{site} --org {organisation} --administrator-key {key} --out {invitation}"
+            ),
         )?;
 
         let (key, config) = (desk.path(&organisation), machine.config().display().to_string());
-        let join = ["join", &invitation, "--land", LAENDER[site - 1].0, "--key", &key, "--config", &config];
+        let join = [
+            "join",
+            &invitation,
+            "--land",
+            LAENDER[site - 1].0,
+            "--key",
+            &key,
+            "--config",
+            &config,
+        ];
         let mut command = desk.cli.command_in(&machine.space.entering()?, &join);
-        let mut joining = Process::spawn("verbund join", &mut command, &desk.cli.path(&format!("s{site}.join.log")))?;
-        let code = until_blocking("the digits of `verbund join`", JOIN, || digits(&joining.log_tail()))?;
+        let mut joining = Process::spawn(
+            "verbund join",
+            &mut command,
+            &desk.cli.path(&format!("s{site}.join.log")),
+        )?;
+        let code =
+            until_blocking("the digits of `verbund join`", JOIN, || digits(&joining.log_tail()))?;
         desk.insist(COORDINATOR, at, &format!("approve site s{site} --code {code}"))?;
         ensure!(joining.wait(JOIN)?.success(), "verbund join failed: {}", joining.log_tail());
 
@@ -114,7 +144,8 @@ impl World {
         self.add_node(new, &keys, self.nodes_of(1)[0])
     }
 
-    /// Gives a machine a new node with the site's keys in `old`, and starts it. The operator asks the node at the position `via`.
+    /// Gives a machine a new node with the site's keys in `old`, and starts it. The operator asks
+    /// the node at the position `via`.
     pub fn add_node(&mut self, at: usize, old: &Path, via: usize) -> Result<()> {
         let machine = &self.machines[at];
         let (site, config, data) = (machine.site, machine.config(), machine.data());
@@ -132,7 +163,8 @@ impl World {
     /// Starts a new node. Its operator keeps the site's root beside it, to replace the CA later.
     pub fn start_with_root(&mut self, at: usize, old: &Path) -> Result<()> {
         let machine = &mut self.machines[at];
-        std::fs::copy(old.join("keys/root.key"), machine.data().join("keys/root.key")).context("copying the root")?;
+        std::fs::copy(old.join("keys/root.key"), machine.data().join("keys/root.key"))
+            .context("copying the root")?;
         machine.disk.sync()?;
 
         machine.start(&self.desk.cli)
@@ -159,11 +191,14 @@ impl World {
         let space = self.runtime.block_on(self.testbed.space(&name))?;
         let metrics = format!("{}:{METRICS}", space.address());
         let options = ["--simulated", "--metrics-listen", &metrics];
-        let mut agent = Cluster::new(name.clone(), &self.testbed.directory(), space.entering()?, &options);
+        let mut agent =
+            Cluster::new(name.clone(), &self.testbed.directory(), space.entering()?, &options);
 
         let (at, (_, latitude, longitude)) = (self.first_node(site)?, LAENDER[site - 1]);
-        let daemons =
-            self.nodes().filter(|node| node.site == site).map(|node| format!("--agents {}", node.address(AGENTS)));
+        let daemons = self
+            .nodes()
+            .filter(|node| node.site == site)
+            .map(|node| format!("--agents {}", node.address(AGENTS)));
         let (daemons, folder) = (daemons.collect::<Vec<_>>().join(" "), agent.agent_dir());
         let facts = format!("--network {NETWORK} --coordinates {latitude},{longitude} --fallback");
         desk.insist(
@@ -173,20 +208,29 @@ impl World {
         )?;
         agent.launch(&desk.cli)?;
 
-        let addresses = document("ClusterAddresses", &name, json!({ "addresses": { NETWORK: [ingress(site)] } }));
-        desk.insist(&organisation(site), at, &format!("apply -f {}", desk.file("addresses.json", &addresses)?))?;
+        let addresses = document(
+            "ClusterAddresses",
+            &name,
+            json!({ "addresses": { NETWORK: [ingress(site)] } }),
+        );
+        desk.insist(
+            &organisation(site),
+            at,
+            &format!("apply -f {}", desk.file("addresses.json", &addresses)?),
+        )?;
 
         self.sites.insert(site, Site { agent, space, member: true });
         Ok(())
     }
 
-    /// Applies as many exclusive workloads as there are sites, and two parallel ones. Each has a name in the zone.
+    /// Applies as many exclusive workloads as there are sites, and two parallel ones. Each has a
+    /// name in the zone.
     fn apply_workloads(&mut self) -> Result<()> {
-        let exclusive = self
-            .sites
-            .keys()
-            .map(|site| (format!("exclusive-{site}"), Mode::Exclusive { fence: FenceLevel::Guard }, 1));
-        let parallel = [1, 2].map(|copies| (format!("parallel-{copies}"), Mode::Parallel { copies }, copies));
+        let exclusive = self.sites.keys().map(|site| {
+            (format!("exclusive-{site}"), Mode::Exclusive { fence: FenceLevel::Guard }, 1)
+        });
+        let parallel =
+            [1, 2].map(|copies| (format!("parallel-{copies}"), Mode::Parallel { copies }, copies));
 
         let mut documents = Vec::new();
         for (name, mode, copies) in exclusive.chain(parallel) {
@@ -199,7 +243,9 @@ impl World {
         // Otherwise all workloads would start at the clusters that were ready first.
         until_blocking("leases of all clusters", JOIN, || crate::check::healing::lease_ends(self))?;
         let file = self.desk.file("workloads.yaml", &documents.join("\n---\n"))?;
-        self.desk.insist(OWNER, self.any_node()?, &format!("apply --org {OWNER} -f {file}")).map(drop)
+        self.desk
+            .insist(OWNER, self.any_node()?, &format!("apply --org {OWNER} -f {file}"))
+            .map(drop)
     }
 }
 

@@ -46,7 +46,9 @@ impl ApiEndpoint {
     pub async fn connect(&self, identity: Option<&Arc<LiveIdentity>>) -> Result<Connection> {
         let pinned = Pinned { pin: self.pin, domain: None };
         let dialer = Dialer { timeout: Duration::from_secs(5), ..Dialer::default() };
-        let line = dialer.dial_pinned(std::slice::from_ref(&self.address), &pinned, Alpn::H2, identity).await?;
+        let line = dialer
+            .dial_pinned(std::slice::from_ref(&self.address), &pinned, Alpn::H2, identity)
+            .await?;
         Connection::over(line).await
     }
 }
@@ -55,7 +57,10 @@ impl Connection {
     /// Starts HTTP/2 on an existing connection.
     pub async fn over(line: PeerConnection) -> Result<Self> {
         let mut builder = Builder::new(TokioExecutor::new());
-        builder.timer(TokioTimer::new()).initial_stream_window_size(1 << 20).initial_connection_window_size(1 << 22);
+        builder
+            .timer(TokioTimer::new())
+            .initial_stream_window_size(1 << 20)
+            .initial_connection_window_size(1 << 22);
         let (sender, connection) = builder.handshake(TokioIo::new(line)).await?;
         // Ends with the connection. Requests return its errors.
         tokio::spawn(connection);
@@ -72,29 +77,54 @@ impl Connection {
         self.call(Method::GET, path, "", Bytes::new()).await
     }
 
-    /// Sends a `GET` request and returns the JSON of the answer. Fails, with the problem, unless the status is a success.
+    /// Sends a `GET` request and returns the JSON of the answer. Fails, with the problem, unless
+    /// the status is a success.
     pub async fn get_json<T: DeserializeOwned>(&mut self, path: &str) -> Result<T> {
         self.get(path).await?.json().with_context(|| format!("GET {path}"))
     }
 
     /// Sends a `POST` request. Returns answers of any status.
-    pub async fn post(&mut self, path: &str, content_type: &'static str, body: Bytes) -> Result<Answer> {
+    pub async fn post(
+        &mut self,
+        path: &str,
+        content_type: &'static str,
+        body: Bytes,
+    ) -> Result<Answer> {
         self.call(Method::POST, path, content_type, body).await
     }
 
     /// Sends a `POST` request with additional headers.
-    pub async fn post_with(&mut self, path: &str, headers: &[(&'static str, &str)], body: Bytes) -> Result<Answer> {
-        let request = headers.iter().fold(request(Method::POST, path), |all, (name, value)| all.header(*name, *value));
+    pub async fn post_with(
+        &mut self,
+        path: &str,
+        headers: &[(&'static str, &str)],
+        body: Bytes,
+    ) -> Result<Answer> {
+        let request = headers
+            .iter()
+            .fold(request(Method::POST, path), |all, (name, value)| all.header(*name, *value));
         self.answer(path, request, body).await
     }
 
     /// Sends a `GET` request with additional headers.
-    pub async fn get_with(&mut self, path: &str, headers: &[(&'static str, &str)]) -> Result<Answer> {
-        let request = headers.iter().fold(request(Method::GET, path), |all, (name, value)| all.header(*name, *value));
+    pub async fn get_with(
+        &mut self,
+        path: &str,
+        headers: &[(&'static str, &str)],
+    ) -> Result<Answer> {
+        let request = headers
+            .iter()
+            .fold(request(Method::GET, path), |all, (name, value)| all.header(*name, *value));
         self.answer(path, request, Bytes::new()).await
     }
 
-    async fn call(&mut self, method: Method, path: &str, content_type: &'static str, body: Bytes) -> Result<Answer> {
+    async fn call(
+        &mut self,
+        method: Method,
+        path: &str,
+        content_type: &'static str,
+        body: Bytes,
+    ) -> Result<Answer> {
         let mut request = request(method, path);
         if !content_type.is_empty() {
             request = request.header(http::header::CONTENT_TYPE, content_type);
@@ -102,18 +132,31 @@ impl Connection {
         self.answer(path, request, body).await
     }
 
-    async fn answer(&mut self, path: &str, request: http::request::Builder, body: Bytes) -> Result<Answer> {
+    async fn answer(
+        &mut self,
+        path: &str,
+        request: http::request::Builder,
+        body: Bytes,
+    ) -> Result<Answer> {
         let request = request.body(Full::new(body).boxed_unsync())?;
         let whole = async {
             let (head, body) = self.send(request).await?.into_parts();
-            let body =
-                Limited::new(body, MAX_ANSWER).collect().await.map_err(|error| anyhow::anyhow!(error))?.to_bytes();
+            let body = Limited::new(body, MAX_ANSWER)
+                .collect()
+                .await
+                .map_err(|error| anyhow::anyhow!(error))?
+                .to_bytes();
             anyhow::Ok(Answer { status: head.status, headers: head.headers, body })
         };
-        tokio::time::timeout(DEADLINE, whole).await.with_context(|| format!("{path}: no answer within {DEADLINE:?}"))?
+        tokio::time::timeout(DEADLINE, whole)
+            .await
+            .with_context(|| format!("{path}: no answer within {DEADLINE:?}"))?
     }
 
-    pub(super) async fn send(&mut self, request: Request<Body>) -> Result<http::Response<Incoming>> {
+    pub(super) async fn send(
+        &mut self,
+        request: Request<Body>,
+    ) -> Result<http::Response<Incoming>> {
         self.sender.ready().await?;
         Ok(self.sender.send_request(request).await?)
     }
@@ -134,7 +177,8 @@ impl Answer {
         Ok(serde_json::from_slice(&self.body)?)
     }
 
-    /// Returns the stable name of the problem: the last part of its type. `None` if the answer is not a problem.
+    /// Returns the stable name of the problem: the last part of its type. `None` if the answer is
+    /// not a problem.
     #[must_use]
     pub fn problem(&self) -> Option<String> {
         let document: serde_json::Value = serde_json::from_slice(&self.body).ok()?;

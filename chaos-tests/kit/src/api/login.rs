@@ -1,4 +1,5 @@
-//! Requests a user's certificate for reading. The site issues it for a request that the registered key signs.
+//! Requests a user's certificate for reading. The site issues it for a request that the registered
+//! key signs.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,8 +20,8 @@ use crate::author::{Author, now};
 /// How long a site may take until it has applied the registration of a key.
 const HEARD: Duration = Duration::from_secs(30);
 
-/// Requests a certificate for `author` from the site behind `endpoint`. Retries, because the author may have just been registered
-/// at another site.
+/// Requests a certificate for `author` from the site behind `endpoint`. Retries, because the author
+/// may have just been registered at another site.
 pub async fn log_in(endpoint: &ApiEndpoint, author: &Author) -> Result<Arc<LiveIdentity>> {
     Ok(until_async("a user certificate", HEARD, || log_in_once(endpoint, author)).await?.0)
 }
@@ -34,9 +35,13 @@ pub async fn log_in_once(endpoint: &ApiEndpoint, author: &Author) -> Result<Arc<
     let request = LoginRequest { federation, key: key_id, time, csr, signature };
     let body = Bytes::from(serde_json::to_vec(&request)?);
     let mut connection = endpoint.connect(None).await?;
-    let issued: IssuedCertificate =
-        connection.post("/v1/certificates", "application/json", body).await?.json().context("logging in")?;
-    let chain = CertificateDer::pem_slice_iter(issued.chain.as_bytes()).collect::<Result<Vec<_>, _>>()?;
+    let issued: IssuedCertificate = connection
+        .post("/v1/certificates", "application/json", body)
+        .await?
+        .json()
+        .context("logging in")?;
+    let chain =
+        CertificateDer::pem_slice_iter(issued.chain.as_bytes()).collect::<Result<Vec<_>, _>>()?;
     // The anchor only matters for clients that identify this one by a pin, and there are none.
     let anchor = chain.last().context("the site issued an empty chain")?.clone();
     Ok(LiveIdentity::from_pkcs8(chain, anchor, PrivatePkcs8KeyDer::from(key.serialize_der()))?)

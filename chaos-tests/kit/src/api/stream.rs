@@ -60,20 +60,27 @@ struct State {
 impl EnvelopeStream {
     pub async fn open(connection: &mut Connection) -> Result<Self> {
         let (out, envelopes) = mpsc::unbounded_channel();
-        let frames = stream::unfold(envelopes, |mut envelopes: mpsc::UnboundedReceiver<Bytes>| async move {
-            let mut some = Vec::with_capacity(COALESCE);
-            (envelopes.recv_many(&mut some, COALESCE).await > 0).then(|| (joined(&some), envelopes))
-        });
+        let frames =
+            stream::unfold(envelopes, |mut envelopes: mpsc::UnboundedReceiver<Bytes>| async move {
+                let mut some = Vec::with_capacity(COALESCE);
+                (envelopes.recv_many(&mut some, COALESCE).await > 0)
+                    .then(|| (joined(&some), envelopes))
+            });
         let body = StreamBody::new(frames.map(|bytes| Ok(Frame::data(bytes)))).boxed_unsync();
         let request = request(Method::POST, "/v1/envelopes/stream")
             .header(header::CONTENT_TYPE, ENVELOPES_TYPE)
             .header(header::ACCEPT, RESULTS_TYPE);
 
-        let response = connection.send(request.body(body)?).await.context("opening an envelope stream")?;
+        let response =
+            connection.send(request.body(body)?).await.context("opening an envelope stream")?;
         let (head, body) = response.into_parts();
         if head.status != StatusCode::OK {
             let body = body.collect().await?.to_bytes();
-            anyhow::bail!("opening an envelope stream: {}: {}", head.status, String::from_utf8_lossy(&body));
+            anyhow::bail!(
+                "opening an envelope stream: {}: {}",
+                head.status,
+                String::from_utf8_lossy(&body)
+            );
         }
 
         let shared = Arc::new(Shared::default());
@@ -87,14 +94,17 @@ impl EnvelopeStream {
         self.send(envelope)?.answer().await
     }
 
-    /// Sends an envelope. The answer can be awaited later. After an error, the envelope was not sent.
+    /// Sends an envelope. The answer can be awaited later. After an error, the envelope was not
+    /// sent.
     pub fn send(&self, envelope: &Envelope) -> Result<Pending, Lost> {
         let bytes = framed(&envelope.to_bytes());
         let mut state = self.shared.lock();
         // The numbers must follow the order of sending, so one lock covers both.
         let sent = state.out.as_ref().is_some_and(|out| out.send(bytes).is_ok());
         if !sent {
-            return Err(Lost(state.ended.clone().unwrap_or_else(|| "the stream is closed".to_owned())));
+            return Err(Lost(
+                state.ended.clone().unwrap_or_else(|| "the stream is closed".to_owned()),
+            ));
         }
         let (sender, answer) = oneshot::channel();
         let ordinal = state.next;
@@ -117,8 +127,8 @@ impl Drop for EnvelopeStream {
 }
 
 impl Shared {
-    /// Locks the state. A panic of another thread does not matter, because the state is consistent after every
-    /// statement.
+    /// Locks the state. A panic of another thread does not matter, because the state is consistent
+    /// after every statement.
     fn lock(&self) -> std::sync::MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }

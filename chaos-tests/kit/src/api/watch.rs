@@ -51,8 +51,8 @@ impl Watch {
         Ok(Self { body, buffer: BytesMut::new() })
     }
 
-    /// Returns the next message. No message is lost if the future is dropped. If the watch has ended, fails with the
-    /// reason.
+    /// Returns the next message. No message is lost if the future is dropped. If the watch has
+    /// ended, fails with the reason.
     pub async fn next(&mut self) -> Result<Watched> {
         loop {
             // An event ends with an empty line. The API ends its lines with `\n`.
@@ -73,13 +73,18 @@ impl Watch {
 /// Parses an event. Returns `None` for events that only keep the connection alive.
 fn read(event: &[u8]) -> Result<Option<Watched>> {
     let text = std::str::from_utf8(event)?;
-    let field = |name: &str| text.lines().find_map(|line| line.strip_prefix(name)).map(str::trim_start);
+    let field =
+        |name: &str| text.lines().find_map(|line| line.strip_prefix(name)).map(str::trim_start);
     let (Some(name), Some(data)) = (field("event:"), field("data:")) else { return Ok(None) };
     Ok(Some(match name {
         "resource" => Watched::Is(serde_json::from_str(data)?),
         "change" => {
             let event: Event = serde_json::from_str(data)?;
-            if event.change == Change::Deleted { Watched::Gone(event.resource) } else { Watched::Is(event.resource) }
+            if event.change == Change::Deleted {
+                Watched::Gone(event.resource)
+            } else {
+                Watched::Is(event.resource)
+            }
         }
         "bookmark" => {
             let bookmark: serde_json::Value = serde_json::from_str(data)?;
@@ -97,10 +102,14 @@ mod tests {
     #[test]
     fn parses_bookmarks_and_problems() {
         assert!(read(b": keep alive\n\n").unwrap().is_none());
-        let bookmark = read(b"event: bookmark\ndata: {\"index\":7,\"snapshot\":true}\nid: 7.x\n\n").unwrap();
+        let bookmark =
+            read(b"event: bookmark\ndata: {\"index\":7,\"snapshot\":true}\nid: 7.x\n\n").unwrap();
         assert!(matches!(bookmark, Some(Watched::Upto(7))), "{bookmark:?}");
         assert!(
-            read(b"event: problem\ndata: {\"title\":\"stopping\"}\n\n").unwrap_err().to_string().contains("stopping")
+            read(b"event: problem\ndata: {\"title\":\"stopping\"}\n\n")
+                .unwrap_err()
+                .to_string()
+                .contains("stopping")
         );
     }
 }

@@ -29,9 +29,13 @@ pub struct Condition {
 impl Conditions {
     /// Returns the selected conditions, those with the default profile first.
     pub fn each(&self) -> impl Iterator<Item = Condition> + '_ {
-        let profiles = PROFILES.into_iter().filter(|profile| self.timings.iter().any(|wanted| wanted == profile));
+        let profiles = PROFILES
+            .into_iter()
+            .filter(|profile| self.timings.iter().any(|wanted| wanted == profile));
         profiles.flat_map(|timings| {
-            self.delays.iter().map(move |millis| Condition { timings, delay: Duration::from_millis(*millis) })
+            self.delays
+                .iter()
+                .map(move |millis| Condition { timings, delay: Duration::from_millis(*millis) })
         })
     }
 }

@@ -24,14 +24,20 @@ pub struct Files {
 /// Location of a benchmark's JSON list.
 #[derive(Clone, Debug, clap::Args)]
 pub struct List {
-    /// File for the JSON list [default: named after this program, in bench/ next to this program's directory].
+    /// File for the JSON list [default: named after this program, in bench/ next to this program's
+    /// directory].
     #[arg(long)]
     out: Option<PathBuf>,
 }
 
 impl Files {
-    /// Runs the benchmark `name` in a new directory, and writes its rows. This is the whole program.
-    pub async fn run(&self, name: &str, measure: impl AsyncFnOnce(&Path) -> Result<Vec<Row>>) -> ExitCode {
+    /// Runs the benchmark `name` in a new directory, and writes its rows. This is the whole
+    /// program.
+    pub async fn run(
+        &self,
+        name: &str,
+        measure: impl AsyncFnOnce(&Path) -> Result<Vec<Row>>,
+    ) -> ExitCode {
         let measured = async {
             let directory = self.directory(name)?;
             self.list.write(name, &measure(directory.path()).await?).map(drop)
@@ -42,7 +48,9 @@ impl Files {
     /// Creates a directory for the data. Fails on a RAM disk, where fsync costs nothing.
     fn directory(&self, name: &str) -> Result<TempDir> {
         let parent = self.dir.clone().map_or_else(directory_of_this_program, Ok)?;
-        let kind = rustix::fs::statfs(&parent).with_context(|| format!("looking at {}", parent.display()))?.f_type;
+        let kind = rustix::fs::statfs(&parent)
+            .with_context(|| format!("looking at {}", parent.display()))?
+            .f_type;
         ensure!(
             kind != TMPFS,
             "{} is a RAM disk, where fsync costs nothing; choose another directory with --dir",
@@ -53,9 +61,13 @@ impl Files {
 }
 
 impl List {
-    /// Writes the rows of the benchmark `name` as a JSON list. Prints its path as the last line, and returns it.
+    /// Writes the rows of the benchmark `name` as a JSON list. Prints its path as the last line,
+    /// and returns it.
     pub fn write(&self, name: &str, rows: &[Row]) -> Result<PathBuf> {
-        let usual = || directory_of_this_program().map(|path| path.join("../bench").join(format!("{name}.json")));
+        let usual = || {
+            directory_of_this_program()
+                .map(|path| path.join("../bench").join(format!("{name}.json")))
+        };
         let out = self.out.clone().map_or_else(usual, Ok)?;
         write_rows(&out, rows)?;
         let out = out.canonicalize()?;

@@ -55,11 +55,26 @@ impl std::fmt::Display for Goal {
 impl Row {
     /// Returns a row and compares it with its goal.
     #[must_use]
-    pub fn new(name: &str, case: &str, unit: &str, numbers: (Option<f64>, Option<f64>), goal: Option<Goal>) -> Self {
+    pub fn new(
+        name: &str,
+        case: &str,
+        unit: &str,
+        numbers: (Option<f64>, Option<f64>),
+        goal: Option<Goal>,
+    ) -> Self {
         let (ours, peer) = numbers;
         let ratio = ours.zip(peer).filter(|(_, peer)| *peer > 0.0).map(|(ours, peer)| ours / peer);
         let met = goal.map(|goal| goal.met(ours, ratio));
-        Self { name: name.into(), case: case.into(), unit: unit.into(), ours, peer, ratio, goal, met }
+        Self {
+            name: name.into(),
+            case: case.into(),
+            unit: unit.into(),
+            ours,
+            peer,
+            ratio,
+            goal,
+            met,
+        }
     }
 
     /// Returns the goal and whether it was met, as text.
@@ -82,12 +97,20 @@ pub fn write_rows(path: &Path, rows: &[Row]) -> Result<()> {
     std::fs::write(path, text).with_context(|| format!("writing {}", path.display()))
 }
 
-/// Formats a table. Columns are as wide as their widest cell; the first is aligned left, the others right.
+/// Formats a table. Columns are as wide as their widest cell; the first is aligned left, the others
+/// right.
 #[must_use]
 pub fn render(title: &str, head: &[&str], lines: &[Vec<String>]) -> String {
     let count = |text: &str| text.chars().count();
     let widths: Vec<usize> = (0..head.len())
-        .map(|column| lines.iter().map(|line| count(&line[column])).chain([count(head[column])]).max().unwrap_or(0))
+        .map(|column| {
+            lines
+                .iter()
+                .map(|line| count(&line[column]))
+                .chain([count(head[column])])
+                .max()
+                .unwrap_or(0)
+        })
         .collect();
     let mut out = format!("\n{title}\n");
     let heads: Vec<String> = head.iter().map(|text| (*text).to_owned()).collect();
@@ -130,7 +153,11 @@ mod tests {
 
     #[test]
     fn render_aligns_columns() {
-        let text = render("t", &["a", "b"], &[vec!["×".into(), "1".into()], vec!["yy".into(), "100".into()]]);
+        let text = render(
+            "t",
+            &["a", "b"],
+            &[vec!["×".into(), "1".into()], vec!["yy".into(), "100".into()]],
+        );
         assert_eq!(text, "\nt\na     b\n──  ───\n×     1\nyy  100\n");
     }
 }

@@ -16,21 +16,43 @@ pub const SIMULATED: &[&str] = &["--simulated"];
 pub const NETWORK: &str = "landesnetz";
 
 impl Federation {
-    /// Registers another cluster of a site, and writes the files of its agent, but does not start the agent. `driver` contains
-    /// options for `verbund agent run`. Returns the cluster's position among the clusters of the site.
+    /// Registers another cluster of a site, and writes the files of its agent, but does not start
+    /// the agent. `driver` contains options for `verbund agent run`. Returns the cluster's position
+    /// among the clusters of the site.
     pub fn add_cluster(&mut self, site: usize, driver: &[&str]) -> Result<usize> {
         let owner = &self.sites[site];
         let (name, organisation) = (owner.name.clone(), owner.organisation.clone());
         let before = owner.clusters.len();
         let cluster_name = format!("{name}-{}", before + 1);
-        let cluster = Cluster::new(cluster_name, owner.directory(), owner.network.enter.clone(), driver);
+        let cluster =
+            Cluster::new(cluster_name, owner.directory(), owner.network.enter.clone(), driver);
         if before == 0 {
-            let bind = ["--context", &name, "role", "bind", "admin", "plattformbetreiber", "--org", &organisation];
+            let bind = [
+                "--context",
+                &name,
+                "role",
+                "bind",
+                "admin",
+                "plattformbetreiber",
+                "--org",
+                &organisation,
+            ];
             self.cli.run(&bind)?;
             self.say_facts(site)?;
         }
-        let (folder, agents) = (cluster.agent_dir().display().to_string(), self.sites[site].agents_address());
-        let add = ["--context", &name, "cluster", "add", &cluster.name, "--site", &name, "--network", NETWORK];
+        let (folder, agents) =
+            (cluster.agent_dir().display().to_string(), self.sites[site].agents_address());
+        let add = [
+            "--context",
+            &name,
+            "cluster",
+            "add",
+            &cluster.name,
+            "--site",
+            &name,
+            "--network",
+            NETWORK,
+        ];
         self.cli.run(&[&add[..], &["--agent-dir", &folder, "--agents", &agents]].concat())?;
         self.sites[site].clusters.push(cluster);
         Ok(before)
@@ -57,13 +79,14 @@ impl Federation {
         self.cli.run(&["--context", context, "apply", "-f", &file.display().to_string()]).map(drop)
     }
 
-    /// Gives each site a simulated cluster with a running agent, and waits until workloads can be placed there.
+    /// Gives each site a simulated cluster with a running agent, and waits until workloads can be
+    /// placed there.
     pub async fn simulate_clusters(&mut self) -> Result<()> {
         self.simulate_many(self.sites.len()).await
     }
 
-    /// Distributes `count` simulated clusters over the sites, each with a running agent, and waits until workloads can be placed
-    /// there.
+    /// Distributes `count` simulated clusters over the sites, each with a running agent, and waits
+    /// until workloads can be placed there.
     pub async fn simulate_many(&mut self, count: usize) -> Result<()> {
         for number in 0..count {
             let site = number % self.sites.len();
@@ -76,8 +99,10 @@ impl Federation {
 
     /// Waits until the cluster of every running agent was measured and has an open lease.
     pub async fn clusters_ready(&self) -> Result<()> {
-        let context = self.sites.iter().find(|site| site.runs()).context("no site runs")?.name.as_str();
-        let clusters = self.sites.iter().flat_map(|site| &site.clusters).filter(|cluster| cluster.runs());
+        let context =
+            self.sites.iter().find(|site| site.runs()).context("no site runs")?.name.as_str();
+        let clusters =
+            self.sites.iter().flat_map(|site| &site.clusters).filter(|cluster| cluster.runs());
         for cluster in clusters {
             let look = || async {
                 let get = |kind| self.cli.json(&["--context", context, "get", kind, &cluster.name]);
@@ -86,7 +111,9 @@ impl Federation {
                 ensure!(lease["status"]["open"] == true, "no open lease: {lease}");
                 Ok(())
             };
-            let ready = until_async(&format!("{} being ready for workloads", cluster.name), SETTLE, look).await;
+            let ready =
+                until_async(&format!("{} being ready for workloads", cluster.name), SETTLE, look)
+                    .await;
             ready.with_context(|| self.logs())?;
         }
         Ok(())
@@ -101,13 +128,17 @@ impl Federation {
     /// Returns the position of a cluster's site.
     pub fn site_of(&self, cluster: &str) -> Result<usize> {
         let has = |site: &Site| site.clusters.iter().any(|other| other.name == cluster);
-        self.sites.iter().position(has).with_context(|| format!("no site has the cluster {cluster}"))
+        self.sites
+            .iter()
+            .position(has)
+            .with_context(|| format!("no site has the cluster {cluster}"))
     }
 
     /// Sends `SIGKILL` to a site's agents and daemon. Returns the time just before.
     pub fn lose(&mut self, site: usize) -> Result<Instant> {
         let before = Instant::now();
-        // Kill the agents first. An agent that outlives its daemon is another fault than the loss of a site.
+        // Kill the agents first. An agent that outlives its daemon is another fault than the loss
+        // of a site.
         for cluster in self.sites[site].clusters.iter_mut().filter(|cluster| cluster.runs()) {
             cluster.kill()?;
         }
@@ -115,8 +146,8 @@ impl Federation {
         Ok(before)
     }
 
-    /// Starts a site's daemon and agents, and waits until the federation counts the site as returned and its clusters can take
-    /// workloads.
+    /// Starts a site's daemon and agents, and waits until the federation counts the site as
+    /// returned and its clusters can take workloads.
     pub async fn bring_back(&mut self, site: usize) -> Result<()> {
         self.start(site).await?;
         let cli = self.cli.clone();
@@ -127,10 +158,12 @@ impl Federation {
         self.clusters_ready().await
     }
 
-    /// Makes all voters forget earlier losses, so that a site counts as returned within seconds after the next loss. Otherwise
-    /// this would take longer after every run, which is intended for a site that is lost repeatedly.
+    /// Makes all voters forget earlier losses, so that a site counts as returned within seconds
+    /// after the next loss. Otherwise this would take longer after every run, which is intended for
+    /// a site that is lost repeatedly.
     pub fn forget_losses(&self) -> Result<()> {
-        // Voters forget losses when the timings change, so this alternates between two values. Leases do not depend on them.
+        // Voters forget losses when the timings change, so this alternates between two values.
+        // Leases do not depend on them.
         let shown = self.cli.json(&["--context", COORDINATOR, "timings", "show"])?;
         let other = if shown["timings"]["returnedAfter"] == 3_000 { "3001ms" } else { "3s" };
         let set = ["--context", COORDINATOR, "timings", "set", "--returned-after", other, "--yes"];
@@ -161,10 +194,20 @@ impl Federation {
         Ok(lost)
     }
 
-    /// Creates a user of the first organisation who may run workloads. The key is only in this process's memory.
+    /// Creates a user of the first organisation who may run workloads. The key is only in this
+    /// process's memory.
     pub fn new_operator(&self, user: &str) -> Result<Author> {
         let author = self.new_user(user)?;
-        self.cli.run(&["--context", "s1", "role", "bind", user, "softwarebetreiber", "--org", "o1"])?;
+        self.cli.run(&[
+            "--context",
+            "s1",
+            "role",
+            "bind",
+            user,
+            "softwarebetreiber",
+            "--org",
+            "o1",
+        ])?;
         Ok(author)
     }
 }

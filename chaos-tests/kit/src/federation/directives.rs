@@ -22,19 +22,33 @@ impl Federation {
         let (at, node) = (&self.sites[site], self.node_of(site, 0)?.to_string());
         let (peers, api) = (at.peer_address(), format!("api={}", at.admin_address()));
         self.cli
-            .run(&["--context", &at.name, "update", "node", &node, "--address", &peers, "--address", &api])
+            .run(&[
+                "--context",
+                &at.name,
+                "update",
+                "node",
+                &node,
+                "--address",
+                &peers,
+                "--address",
+                &api,
+            ])
             .map(drop)
     }
 
-    /// Registers the sealing keys of all coordinators, so that exclusions are sealed instead of being passed on as files.
+    /// Registers the sealing keys of all coordinators, so that exclusions are sealed instead of
+    /// being passed on as files.
     pub fn register_sealing_keys(&self) -> Result<()> {
-        let register =
-            |number| self.cli.run(&["--context", &coordinator(number), "coordinator", "sealing-key"]).map(drop);
+        let register = |number| {
+            self.cli
+                .run(&["--context", &coordinator(number), "coordinator", "sealing-key"])
+                .map(drop)
+        };
         (1..=self.settings.coordinators).try_for_each(register)
     }
 
-    /// As the first coordinator, creates and signs the exclusion of a site. Returns the output of the command, and the path of
-    /// the directive.
+    /// As the first coordinator, creates and signs the exclusion of a site. Returns the output of
+    /// the command, and the path of the directive.
     pub fn draw_up(&self, site: usize, more: &[&str]) -> Result<(Said, String)> {
         self.draw_up_for("site", &self.sites[site].name, more)
     }
@@ -47,8 +61,18 @@ impl Federation {
             std::fs::remove_file(&file)?;
         }
         let file = file.display().to_string();
-        let arguments = ["--context", "coordinator-1", kind, "exclude", name, "--reason", "its operator sold the keys"];
-        let said = self.cli.say(&[&arguments[..], &["--out", &file, "--yes", "-o", "json"], more].concat())?;
+        let arguments = [
+            "--context",
+            "coordinator-1",
+            kind,
+            "exclude",
+            name,
+            "--reason",
+            "its operator sold the keys",
+        ];
+        let said = self
+            .cli
+            .say(&[&arguments[..], &["--out", &file, "--yes", "-o", "json"], more].concat())?;
         Ok((said, file))
     }
 
@@ -56,16 +80,30 @@ impl Federation {
     pub fn sign_directive(&self, number: usize, file: &str) -> Result<()> {
         let context = coordinator(number);
         // Exit code 8 means that more signatures are needed.
-        self.cli.run_to(&["--context", &context, "directive", "sign", file, "--yes"], &[0, 8]).map(drop)
+        self.cli
+            .run_to(&["--context", &context, "directive", "sign", file, "--yes"], &[0, 8])
+            .map(drop)
     }
 
-    /// Submits a directive at one site, and waits for `wait`, such as `20s`. Returns the output of the command.
+    /// Submits a directive at one site, and waits for `wait`, such as `20s`. Returns the output of
+    /// the command.
     pub fn hand_in(&self, site: usize, file: &str, wait: &str) -> Result<Said> {
         let context = self.sites[site].name.as_str();
-        self.cli.say(&["--context", context, "directive", "submit", file, "--wait", wait, "-o", "json"])
+        self.cli.say(&[
+            "--context",
+            context,
+            "directive",
+            "submit",
+            file,
+            "--wait",
+            wait,
+            "-o",
+            "json",
+        ])
     }
 
-    /// Excludes a site with as many signatures as needed, and submits the directive at another site. Returns the result.
+    /// Excludes a site with as many signatures as needed, and submits the directive at another
+    /// site. Returns the result.
     pub fn exclude(&self, site: usize, at: usize, more: &[&str]) -> Result<Value> {
         self.carry_out(self.draw_up(site, more)?, at)
     }
@@ -96,7 +134,8 @@ impl Federation {
     pub async fn reads(&self, site: usize, identity: &Arc<LiveIdentity>) -> Result<()> {
         let endpoint = self.sites[site].endpoint()?.clone();
         let read = async {
-            let answer = endpoint.connect(Some(identity)).await?.get("/v1/sites?consistency=stale").await?;
+            let answer =
+                endpoint.connect(Some(identity)).await?.get("/v1/sites?consistency=stale").await?;
             if answer.status.is_success() { Ok(()) } else { bail!("{}", answer.status) }
         };
         tokio::time::timeout(SILENCE, read).await.context("no answer")?
@@ -107,16 +146,23 @@ impl Federation {
         let status = self.status(site)?;
         let name = self.sites[with].name.as_str();
         let sites = status["sites"].as_array().cloned().unwrap_or_default();
-        let nodes = sites.iter().filter(|one| one["site"] == name).flat_map(|one| one["nodes"].as_array().cloned());
+        let nodes = sites
+            .iter()
+            .filter(|one| one["site"] == name)
+            .flat_map(|one| one["nodes"].as_array().cloned());
         Ok(nodes.flatten().any(|node| node["connected"] == true))
     }
 
     /// Returns the node of a site, as another site knows it.
     pub fn node_of(&self, site: usize, by: usize) -> Result<NodeId> {
         let name = self.sites[site].name.as_str();
-        let nodes = self.cli.json(&["--context", &self.sites[by].name, "--stale", "list", "nodes"])?;
+        let nodes =
+            self.cli.json(&["--context", &self.sites[by].name, "--stale", "list", "nodes"])?;
         let items = nodes["items"].as_array().cloned().unwrap_or_default();
-        let node = items.iter().find(|node| node["spec"]["site"] == name).context("the site has no node")?;
+        let node = items
+            .iter()
+            .find(|node| node["spec"]["site"] == name)
+            .context("the site has no node")?;
         let id = node["metadata"]["name"].as_str().context("a node has a name")?;
         Ok(id.parse()?)
     }

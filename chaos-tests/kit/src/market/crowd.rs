@@ -14,14 +14,17 @@ pub fn order_name(number: u32) -> Result<OrderName> {
 }
 
 impl Market<'_> {
-    /// Opens the market, and adds copies of its entry and of one real order, `melde-db`. Half of the orders are for the same
-    /// entry. Their sealed parts have the real size, but cannot be opened. Returns a user who acts for the provider.
+    /// Opens the market, and adds copies of its entry and of one real order, `melde-db`. Half of
+    /// the orders are for the same entry. Their sealed parts have the real size, but cannot be
+    /// opened. Returns a user who acts for the provider.
     pub async fn crowd(&self, entries: u32, orders: u32) -> Result<Operator> {
         self.open()?;
         self.run(CUSTOMER, "create order-key")?;
         self.order(ORDER)?;
-        let access =
-            self.file("access.yaml", "host: db.example\nuser: app\npassword: 0123456789abcdef0123456789abcdef\n")?;
+        let access = self.file(
+            "access.yaml",
+            "host: db.example\nuser: app\npassword: 0123456789abcdef0123456789abcdef\n",
+        )?;
         self.run(self.provider(), &format!("order fulfil melde-db --access {access}"))?;
         let real = self.get(CUSTOMER, "orders")?["items"][0].take();
         let part = |value: &Value| serde_json::from_value::<SealedPart>(value.clone());
@@ -35,7 +38,8 @@ impl Market<'_> {
         let provider = Operator::of(self.0, self.0.new_provider("crowd")?, 0).await?;
         let entry = |number: u32| {
             offer["title"] = format!("Dienst {:05}", number * 7_919 % entries).into();
-            let (name, organisation) = (format!("service-{number:05}").parse()?, self.organisation().parse()?);
+            let (name, organisation) =
+                (format!("service-{number:05}").parse()?, self.organisation().parse()?);
             let document = Document::from_value(&offer).context("no document")?;
             Ok(Command::ApplyCatalogueEntry { name, organisation, schema_version: 2, document })
         };
@@ -48,7 +52,14 @@ impl Market<'_> {
                 format!("service-{:05}", number % entries).parse()?
             };
             let (customer, version, plan) = (CUSTOMER.parse()?, "17.1".parse()?, "s".parse()?);
-            Ok(OrderStep::Place { customer, entry, version, plan, consent: [].into(), request: request.clone() })
+            Ok(OrderStep::Place {
+                customer,
+                entry,
+                version,
+                plan,
+                consent: [].into(),
+                request: request.clone(),
+            })
         };
         let each = |step: &dyn Fn(u32) -> Result<OrderStep>| {
             (0..orders)
@@ -56,7 +67,9 @@ impl Market<'_> {
                 .collect::<Result<_>>()
         };
         customer.submit(self.0, 0, each(&place)?).await?;
-        provider.submit(self.0, 0, each(&|_| Ok(OrderStep::SetAccess { access: access.clone() }))?).await?;
+        provider
+            .submit(self.0, 0, each(&|_| Ok(OrderStep::SetAccess { access: access.clone() }))?)
+            .await?;
         provider.submit(self.0, 0, each(&|_| Ok(OrderStep::Provided {}))?).await?;
         Ok(provider)
     }

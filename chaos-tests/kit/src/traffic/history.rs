@@ -37,7 +37,8 @@ pub struct Write {
     pub fate: Fate,
     /// Number of attempts.
     pub tries: u32,
-    /// True if its outcome was unknown at some time, so it was sent again although it may have been applied.
+    /// True if its outcome was unknown at some time, so it was sent again although it may have been
+    /// applied.
     pub was_unknown: bool,
 }
 
@@ -74,7 +75,8 @@ impl History {
         within as f64 / (self.until - self.since).as_secs_f64()
     }
 
-    /// Returns the longest time without an acknowledgement, and when it began, counted from the start.
+    /// Returns the longest time without an acknowledgement, and when it began, counted from the
+    /// start.
     #[must_use]
     pub fn longest_gap(&self) -> (Duration, Duration) {
         let mut times: Vec<Instant> = self.acknowledgements().chain([self.since]).collect();
@@ -105,7 +107,8 @@ impl History {
         })
     }
 
-    /// Returns the final content of each catalogue entry: number and version of the newest acknowledged write.
+    /// Returns the final content of each catalogue entry: number and version of the newest
+    /// acknowledged write.
     #[must_use]
     pub fn newest(&self) -> BTreeMap<&str, (u64, u64)> {
         let mut newest = BTreeMap::new();
@@ -141,7 +144,11 @@ mod tests {
             tries: 1,
             was_unknown: false,
         };
-        History { writes: writes.iter().map(write).collect(), since, until: since + Duration::from_secs(1) }
+        History {
+            writes: writes.iter().map(write).collect(),
+            since,
+            until: since + Duration::from_secs(1),
+        }
     }
 
     #[test]

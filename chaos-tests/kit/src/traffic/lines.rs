@@ -26,7 +26,12 @@ impl Lines {
         for site in &federation.sites {
             let endpoint = site.endpoint()?.clone();
             let identity = log_in(&endpoint, author).await?;
-            lines.push(Line { endpoint, identity, stream: Mutex::default(), under_way: AtomicU64::default() });
+            lines.push(Line {
+                endpoint,
+                identity,
+                stream: Mutex::default(),
+                under_way: AtomicU64::default(),
+            });
         }
         Ok(Self(lines))
     }
@@ -35,12 +40,14 @@ impl Lines {
         self.0.len()
     }
 
-    /// Returns the number of envelopes that were sent to the site at this position and not answered.
+    /// Returns the number of envelopes that were sent to the site at this position and not
+    /// answered.
     pub(super) fn unanswered(&self, site: usize) -> u64 {
         self.0[site].under_way.load(Ordering::Relaxed)
     }
 
-    /// Counts an envelope to the site at this position as unanswered, until the returned value is dropped.
+    /// Counts an envelope to the site at this position as unanswered, until the returned value is
+    /// dropped.
     pub(super) fn under_way(&self, site: usize) -> UnderWay<'_> {
         self.0[site].under_way.fetch_add(1, Ordering::Relaxed);
         UnderWay(&self.0[site].under_way)

@@ -15,7 +15,9 @@ async fn agent_replaces_the_certificate_of_a_revoked_ca() {
     let data = site.data_dir().display().to_string();
     for step in [&["prepare"][..], &["activate"], &["taint"], &["revoke", "--yes"]] {
         assert!(!log().contains("replaced it"), "a certificate that works must stay: {}", log());
-        let command = [&["--context", &site.name, "keys", "rotate", "ca"], step, &["--data-dir", &data]].concat();
+        let command =
+            [&["--context", &site.name, "keys", "rotate", "ca"], step, &["--data-dir", &data]]
+                .concat();
         until_async(step[0], BOUND, || async { federation.cli.run(&command) }).await.unwrap();
     }
 

@@ -1,6 +1,7 @@
-//! After a load, every member has the same state hash at the same index, and `audit verify` accepts their exports. It rejects a
-//! manipulated export, and names the first bad record. The test changes bytes, drops a record and rehashes the rest, cuts the
-//! tail, and lets one site rewrite the whole chain.
+//! After a load, every member has the same state hash at the same index, and `audit verify` accepts
+//! their exports. It rejects a manipulated export, and names the first bad record. The test changes
+//! bytes, drops a record and rehashes the rest, cuts the tail, and lets one site rewrite the whole
+//! chain.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -72,7 +73,10 @@ impl Auditor<'_> {
     fn verify(&self, export: &[u8], more: &[&str]) -> Said {
         std::fs::write(&self.file, export).unwrap();
         let (file, federation) = (self.file.display().to_string(), self.federation.id.to_string());
-        self.federation.cli.say(&[&["audit", "verify", &file, "--federation", &federation], more].concat()).unwrap()
+        self.federation
+            .cli
+            .say(&[&["audit", "verify", &file, "--federation", &federation], more].concat())
+            .unwrap()
     }
 
     fn accepts(&self, export: &[u8], more: &[&str]) {
@@ -90,7 +94,10 @@ impl Auditor<'_> {
     /// Checks that a bad export is rejected with `index` as its first bad record.
     fn names(&self, export: &[u8], index: u64, what: &str) {
         let said = self.refuses(export, &[], what);
-        assert!(said.contains(&format!("First invalid entry: {index}.")), "{what}: wanted record {index}: {said}");
+        assert!(
+            said.contains(&format!("First invalid entry: {index}.")),
+            "{what}: wanted record {index}: {said}"
+        );
     }
 }
 
@@ -111,8 +118,8 @@ async fn export(federation: &Federation, site: &str, last: u64) -> Result<Vec<u8
     Ok(until_async(&format!("an export of {site} that reaches {last}"), BOUND, &mut look).await?.0)
 }
 
-/// If a client names the index of its last record, it gets exactly the following records, and heads at the end, even if no
-/// records follow.
+/// If a client names the index of its last record, it gets exactly the following records, and heads
+/// at the end, even if no records follow.
 async fn continued(federation: &Federation, author: &Author, whole: &[u8]) -> Result<()> {
     let (mut connection, records) = (federation.connect(0, author).await?, record_frames(whole)?);
     for at in [records.len() / 2, records.len() - 1] {
@@ -120,11 +127,26 @@ async fn continued(federation: &Federation, author: &Author, whole: &[u8]) -> Re
         let chain = Hash(whole[known.range.clone()][5..37].try_into()?);
         let index = record(whole, known)?.at.index;
         let more = connection.get(&format!("/v1/audit/export?after={index}&chain={chain}")).await?;
-        ensure!(more.status.is_success(), "{}: {}", more.status, String::from_utf8_lossy(&more.body));
-        let told: Vec<&[u8]> = record_frames(&more.body)?.into_iter().map(|frame| &more.body[frame.range]).collect();
-        let rest: Vec<&[u8]> = records[at + 1..].iter().map(|frame| &whole[frame.range.clone()]).collect();
-        ensure!(told.starts_with(&rest), "{} records after {index}, not {}", told.len(), rest.len());
-        ensure!(frames(&more.body)?.iter().any(|frame| frame.kind == HEAD), "the answer contains no signed head");
+        ensure!(
+            more.status.is_success(),
+            "{}: {}",
+            more.status,
+            String::from_utf8_lossy(&more.body)
+        );
+        let told: Vec<&[u8]> =
+            record_frames(&more.body)?.into_iter().map(|frame| &more.body[frame.range]).collect();
+        let rest: Vec<&[u8]> =
+            records[at + 1..].iter().map(|frame| &whole[frame.range.clone()]).collect();
+        ensure!(
+            told.starts_with(&rest),
+            "{} records after {index}, not {}",
+            told.len(),
+            rest.len()
+        );
+        ensure!(
+            frames(&more.body)?.iter().any(|frame| frame.kind == HEAD),
+            "the answer contains no signed head"
+        );
     }
     Ok(())
 }
@@ -137,11 +159,15 @@ fn same_records(exports: &[Vec<u8>]) -> Result<()> {
     let all = exports.iter().map(records).collect::<Result<Vec<_>>>()?;
     let shortest = all.iter().map(Vec::len).min().context("no exports")?;
     ensure!(shortest > WRITES, "only {shortest} records");
-    ensure!(all.iter().all(|records| records[..shortest] == all[0][..shortest]), "the members' records differ");
+    ensure!(
+        all.iter().all(|records| records[..shortest] == all[0][..shortest]),
+        "the members' records differ"
+    );
     Ok(())
 }
 
-/// Changes one byte anywhere in a record, in the genesis document, in a head, and in the last frame.
+/// Changes one byte anywhere in a record, in the genesis document, in a head, and in the last
+/// frame.
 fn flipped(cli: &Auditor<'_>, whole: &[u8], rng: &mut StdRng) {
     let frames = record_frames(whole).unwrap();
     let random: Vec<usize> = (0..FLIPS).map(|_| rng.random_range(0..frames.len())).collect();
@@ -156,10 +182,16 @@ fn flipped(cli: &Auditor<'_>, whole: &[u8], rng: &mut StdRng) {
         cli.names(&changed, index, &format!("byte {at} of record {index} at {:?}", frame.range));
         // Also with a matching last frame, so that the file as a whole looks correct.
         if let Ok(parts) = Parts::of(&changed) {
-            cli.names(&parts.assemble(), index, &format!("byte {at} of record {index}, with a matching last frame"));
+            cli.names(
+                &parts.assemble(),
+                index,
+                &format!("byte {at} of record {index}, with a matching last frame"),
+            );
         }
     }
-    for frame in verbund_kit::audit::frames(whole).unwrap().iter().filter(|frame| frame.kind != RECORD) {
+    for frame in
+        verbund_kit::audit::frames(whole).unwrap().iter().filter(|frame| frame.kind != RECORD)
+    {
         if frame.kind == HEAD && rng.random_bool(0.8) {
             continue;
         }
@@ -174,7 +206,8 @@ fn flipped(cli: &Auditor<'_>, whole: &[u8], rng: &mut StdRng) {
     }
 }
 
-/// Drops a record: first only the record itself, then with all later ones applied, numbered and hashed again.
+/// Drops a record: first only the record itself, then with all later ones applied, numbered and
+/// hashed again.
 fn dropped(cli: &Auditor<'_>, whole: &[u8], rng: &mut StdRng) {
     let parts = Parts::of(whole).unwrap();
     let records = parts.records().unwrap();
@@ -189,9 +222,14 @@ fn dropped(cli: &Auditor<'_>, whole: &[u8], rng: &mut StdRng) {
     cli.names(&gap.assemble(), index, "a record dropped");
 
     let heads = parts.heads().unwrap();
-    let of_index = |head: &Head| Ok(heads.iter().filter(|signed| signed.head.index == head.index).cloned().collect());
+    let of_index = |head: &Head| {
+        Ok(heads.iter().filter(|signed| signed.head.index == head.index).cloned().collect())
+    };
     let forged = parts.without(index, of_index).unwrap();
-    assert!(forged.records().unwrap().len() > at, "the forgery must contain records after the dropped one");
+    assert!(
+        forged.records().unwrap().len() > at,
+        "the forgery must contain records after the dropped one"
+    );
     let said = cli.refuses(&forged.assemble(), &[], "a record dropped and the rest rehashed");
     let (from, to) = range(&said, "an entry between ");
     assert!((from..=to).contains(&index), "record {index} was dropped: {said}");
@@ -208,23 +246,26 @@ fn cut(cli: &Auditor<'_>, whole: &[u8], rng: &mut StdRng) {
     cli.names(&whole[..at], index, "cut within a record");
 
     let parts = Parts::of(whole).unwrap();
-    let groups: Vec<usize> =
-        (1..parts.0.len()).filter(|at| parts.0[*at].kind != HEAD && parts.0[at - 1].kind == HEAD).collect();
+    let groups: Vec<usize> = (1..parts.0.len())
+        .filter(|at| parts.0[*at].kind != HEAD && parts.0[at - 1].kind == HEAD)
+        .collect();
     let (first, rest) = (groups[0], &groups[1..]);
     assert!(!rest.is_empty(), "the export must have several checkpoints");
     let last_of = |parts: &Parts| parts.records().unwrap().last().unwrap().at.index;
     let at_checkpoint = Parts(parts.0[..first].to_vec());
     let checkpoint = last_of(&at_checkpoint);
     // Not as far as the next checkpoint, which may follow soon after a quiet moment.
-    let next =
-        (first..parts.0.len()).find(|at| parts.0[*at].kind == HEAD).expect("the export must have several checkpoints");
+    let next = (first..parts.0.len())
+        .find(|at| parts.0[*at].kind == HEAD)
+        .expect("the export must have several checkpoints");
     let behind = Parts(parts.0[..rng.random_range(first + 1..=next)].to_vec());
     cli.names(&behind.assemble(), checkpoint + 1, "cut after a record");
 
     // An older export is valid. `--at-least` demands a newer one.
     cli.accepts(&at_checkpoint.assemble(), &[]);
     let more = (checkpoint + 1).to_string();
-    let said = cli.refuses(&at_checkpoint.assemble(), &["--at-least", &more], "cut at a checkpoint");
+    let said =
+        cli.refuses(&at_checkpoint.assemble(), &["--at-least", &more], "cut at a checkpoint");
     assert!(said.contains(&checkpoint.to_string()) && said.contains(&more), "{said}");
     assert_eq!(parts.0.last().map(|part| part.kind), Some(END));
 }
@@ -240,7 +281,13 @@ fn rewritten(cli: &Auditor<'_>, whole: &[u8], rng: &mut StdRng) {
     let sign = |head: &Head| {
         let message = SignedHead::message(&cli.federation.id, 0, head, node);
         let signature = signer.sign(&message)?;
-        let signed = SignedHead { federation: cli.federation.id, generation: 0, head: *head, node, signature };
+        let signed = SignedHead {
+            federation: cli.federation.id,
+            generation: 0,
+            head: *head,
+            node,
+            signature,
+        };
         Ok(if heads.contains(&head.index) { vec![signed] } else { Vec::new() })
     };
     let forged = parts.without(index, sign).unwrap();
@@ -259,7 +306,9 @@ fn somewhere(records: &[AuditRecord], rng: &mut StdRng) -> usize {
 /// Returns the two numbers after `lead`, as in "12 to 34" or "12 and 34".
 fn range(said: &str, lead: &str) -> (u64, u64) {
     let rest = said.split_once(lead).unwrap_or_else(|| panic!("no {lead:?} in {said}")).1;
-    let mut numbers =
-        rest.split(|c: char| !c.is_ascii_digit()).filter(|text| !text.is_empty()).map(|n| n.parse().unwrap());
+    let mut numbers = rest
+        .split(|c: char| !c.is_ascii_digit())
+        .filter(|text| !text.is_empty())
+        .map(|n| n.parse().unwrap());
     (numbers.next().unwrap(), numbers.next().unwrap())
 }

@@ -1,7 +1,7 @@
-//! Recovery from backups. All sites are lost, and only backups and keys of two of them remain. The coordinators found the next
-//! federation generation from the longer backup, never from the shorter one. Before that, no node votes. The site with the
-//! shorter backup halts when it learns of the new generation. It returns with a new node that starts from a backup and has all
-//! records.
+//! Recovery from backups. All sites are lost, and only backups and keys of two of them remain. The
+//! coordinators found the next federation generation from the longer backup, never from the shorter
+//! one. Before that, no node votes. The site with the shorter backup halts when it learns of the
+//! new generation. It returns with a new node that starts from a backup and has all records.
 
 use std::time::Duration;
 
@@ -12,14 +12,22 @@ use verbund_kit::{Federation, Settings, until_async};
 /// How long automatic changes may take on a busy machine.
 const TIMEOUT: Duration = Duration::from_secs(120);
 
-/// Binds a role to the administrator of a site's organisation. This is a write that is acknowledged.
+/// Binds a role to the administrator of a site's organisation. This is a write that is
+/// acknowledged.
 fn write(federation: &Federation, site: usize, role: &str) {
-    let (context, organisation) = (&federation.sites[site].name, &federation.sites[site].organisation);
-    federation.cli.run(&["--context", context, "role", "bind", "admin", role, "--org", organisation]).unwrap();
+    let (context, organisation) =
+        (&federation.sites[site].name, &federation.sites[site].organisation);
+    federation
+        .cli
+        .run(&["--context", context, "role", "bind", "admin", role, "--org", organisation])
+        .unwrap();
 }
 
 fn bindings(federation: &Federation, site: usize) -> String {
-    federation.cli.run(&["--context", &federation.sites[site].name, "role", "list", "-o", "json"]).unwrap()
+    federation
+        .cli
+        .run(&["--context", &federation.sites[site].name, "role", "list", "-o", "json"])
+        .unwrap()
 }
 
 /// Creates a backup that reaches at least `index`. Returns its path and the index at its end.
@@ -50,8 +58,18 @@ fn restore(federation: &Federation, site: usize, backup: &str) {
     let keys = format!("{backup}.keys");
     std::fs::rename(&data, &keys).unwrap();
     let (data, id) = (data.display().to_string(), federation.id.to_string());
-    let arguments =
-        ["backup", "restore", backup, "--found", "--data-dir", &data, "--ca-dir", &keys, "--federation", &id];
+    let arguments = [
+        "backup",
+        "restore",
+        backup,
+        "--found",
+        "--data-dir",
+        &data,
+        "--ca-dir",
+        &keys,
+        "--federation",
+        &id,
+    ];
     federation.cli.run(&arguments).unwrap();
 }
 
@@ -63,7 +81,8 @@ async fn longest_backup_founds_the_next_generation() {
     let cli = federation.cli.clone();
     let (older, ends) = backup(&federation, 0, "older", 0).await;
     write(&federation, 0, "auditor");
-    let (newer, reached) = backup(&federation, 1, "newer", applied(&federation, 0).max(ends + 1)).await;
+    let (newer, reached) =
+        backup(&federation, 1, "newer", applied(&federation, 0).max(ends + 1)).await;
     write(&federation, 0, "cloud-service-anbieter");
     for site in 0..3 {
         federation.sites[site].kill().unwrap();
@@ -77,7 +96,10 @@ async fn longest_backup_founds_the_next_generation() {
     // Two of three voters run, but there is no leader, because they have forgotten their votes.
     let found = || async {
         let plan = federation.recover_plan(1)?;
-        ensure!(plan["answered"][0]["signed"]["end"]["site"] == "s2", "the longer backup is not first yet: {plan}");
+        ensure!(
+            plan["answered"][0]["signed"]["end"]["site"] == "s2",
+            "the longer backup is not first yet: {plan}"
+        );
         Ok(plan)
     };
     let (plan, _) = until_async("the ends of the backups", TIMEOUT, found).await.unwrap();
@@ -85,16 +107,26 @@ async fn longest_backup_founds_the_next_generation() {
     assert_eq!(plan["answered"][0]["signed"]["end"]["index"].as_u64(), Some(reached), "{plan}");
     for site in 0..2 {
         let status = federation.status(site).unwrap();
-        assert!(status["leader"].is_null() && status.to_string().contains("restored from a backup"), "{status}");
+        assert!(
+            status["leader"].is_null() && status.to_string().contains("restored from a backup"),
+            "{status}"
+        );
     }
     let absent = ["s1=destroyed".to_owned(), "s3=destroyed".to_owned()];
     let (said, _) = federation.draw_recovery(&absent, &["--survivor", "s1"]).unwrap();
     assert!(said.code == 1 && said.err.contains("older backup"), "{said:?}");
     let (said, _) = federation.draw_recovery(&absent[..1], &[]).unwrap();
-    assert!(said.code == 3 && said.err.contains("s3"), "the directive must list every absent site: {said:?}");
+    assert!(
+        said.code == 3 && said.err.contains("s3"),
+        "the directive must list every absent site: {said:?}"
+    );
     let (said, file) = federation.draw_recovery(&absent, &[]).unwrap();
     assert_eq!(said.code, 8, "the directive must wait for a second signature: {said:?}");
-    assert_eq!(federation.hand_in(1, &file, "1s").unwrap().code, 1, "one of two signatures had an effect");
+    assert_eq!(
+        federation.hand_in(1, &file, "1s").unwrap().code,
+        1,
+        "one of two signatures had an effect"
+    );
     federation.sign_directive(2, &file).unwrap();
     let said = federation.hand_in(1, &file, "60s").unwrap();
     assert!([0, 4].contains(&said.code), "{said:?}");
@@ -110,7 +142,8 @@ async fn longest_backup_founds_the_next_generation() {
         "only the roles of the backup must exist: {bound}"
     );
 
-    // The other site learns of the new generation. It returns with a new node and a backup of that generation.
+    // The other site learns of the new generation. It returns with a new node and a backup of that
+    // generation.
     let log = federation.ended_by_itself(0, TIMEOUT).unwrap();
     assert!(log.contains("federation generation 0 has ended"), "{log}");
     write(&federation, 1, "auditor");
@@ -125,11 +158,14 @@ async fn longest_backup_founds_the_next_generation() {
     // The backup of the first site starts with the genesis document, so it has all records.
     let (own, _) = backup(&federation, 0, "own", applied(&federation, 0)).await;
 
-    // The restored node must report the directive of the first recovery, so that a second one gets the next number.
+    // The restored node must report the directive of the first recovery, so that a second one gets
+    // the next number.
     federation.sites[..2].iter_mut().try_for_each(verbund_kit::Site::kill).unwrap();
     restore(&federation, 0, &own);
     federation.sites[0].launch(&cli).unwrap();
     let (plan, _) =
-        until_async("the end of the backup", TIMEOUT, || async { federation.recover_plan(1) }).await.unwrap();
+        until_async("the end of the backup", TIMEOUT, || async { federation.recover_plan(1) })
+            .await
+            .unwrap();
     assert_eq!(plan["answered"][0]["lastDirective"][0], 1, "{plan}");
 }

@@ -1,6 +1,7 @@
-//! Decisions of coordinators in a real browser. The second coordinator finds an exclusion among the waiting tasks, sees the same
-//! consequences as the first one, and signs it there, so that it takes effect. Before that, a form without its confirmation tick
-//! has no effect. Afterwards, every page shows the exclusion. Coordinators also reject evidence, accept its replacement, end an
+//! Decisions of coordinators in a real browser. The second coordinator finds an exclusion among the
+//! waiting tasks, sees the same consequences as the first one, and signs it there, so that it takes
+//! effect. Before that, a form without its confirmation tick has no effect. Afterwards, every page
+//! shows the exclusion. Coordinators also reject evidence, accept its replacement, end an
 //! exception, and set a task.
 
 use std::time::Duration;
@@ -42,7 +43,16 @@ async fn evidence(federation: &Federation, one: &Browser, two: &Browser) -> Resu
         std::fs::write(&file, EVIDENCE.replace("DOCUMENT", &document.repeat(32)))?;
         federation.cli.run(&["--context", "s1", "apply", "-f", &file.display().to_string()])
     };
-    federation.cli.run(&["--context", "s1", "role", "bind", "admin", "plattformbetreiber", "--org", "o1"])?;
+    federation.cli.run(&[
+        "--context",
+        "s1",
+        "role",
+        "bind",
+        "admin",
+        "plattformbetreiber",
+        "--org",
+        "o1",
+    ])?;
     register("ab")?;
     two.until("#waiting", "Nothing waits for you").await?;
     one.go("/evidence").await?;
@@ -60,8 +70,12 @@ async fn evidence(federation: &Federation, one: &Browser, two: &Browser) -> Resu
     one.until("#review", "Coordinator 1").await?;
     let status = federation.cli.say(&["--context", "s1", "status"])?;
     ensure!(status.out.contains("was rejected (it is of another building)"), "{status:?}");
-    let deleted = federation.cli.say(&["--context", "s1", "evidence", "delete", "c5-s1", "--yes"])?;
-    ensure!(deleted.code == 1 && deleted.err.contains("until a coordinator accepts it"), "{deleted:?}");
+    let deleted =
+        federation.cli.say(&["--context", "s1", "evidence", "delete", "c5-s1", "--yes"])?;
+    ensure!(
+        deleted.code == 1 && deleted.err.contains("until a coordinator accepts it"),
+        "{deleted:?}"
+    );
 
     // The overview updates without a reload.
     register("cd")?;
@@ -71,26 +85,61 @@ async fn evidence(federation: &Federation, one: &Browser, two: &Browser) -> Resu
     two.click("#review form:not(:has(.grave)) button").await?;
     two.until("#review .good", "accepted").await?;
     let listed = federation.cli.run(&["--context", "s1", "evidence", "list"])?;
-    ensure!(listed.lines().any(|line| line.starts_with("c5-s1") && line.contains("accepted")), "{listed}");
+    ensure!(
+        listed.lines().any(|line| line.starts_with("c5-s1") && line.contains("accepted")),
+        "{listed}"
+    );
     // The command has the same effect as the button.
-    let reject = ["--context", "coordinator-1", "evidence", "reject", "c5-s1", "--reason", "expired", "--yes"];
+    let reject = [
+        "--context",
+        "coordinator-1",
+        "evidence",
+        "reject",
+        "c5-s1",
+        "--reason",
+        "expired",
+        "--yes",
+    ];
     federation.cli.run(&reject)?;
     two.until("#review", "rejected, does not count").await?;
-    federation.cli.run(&["--context", "coordinator-1", "evidence", "accept", "c5-s1", "--yes"]).map(drop)
+    federation
+        .cli
+        .run(&["--context", "coordinator-1", "evidence", "accept", "c5-s1", "--yes"])
+        .map(drop)
 }
 
 async fn exception(federation: &Federation, one: &Browser) -> Result<()> {
     let operator = Operator::new(federation, "ops", 0).await?;
     operator.apply(federation, 0, &[Workload::new("kfz", Mode::Parallel { copies: 1 })?]).await?;
-    federation.cli.run(&["--context", "s1", "role", "bind", "admin", "softwarebetreiber", "--org", "o1"])?;
+    federation.cli.run(&[
+        "--context",
+        "s1",
+        "role",
+        "bind",
+        "admin",
+        "softwarebetreiber",
+        "--org",
+        "o1",
+    ])?;
     for name in ["near", "nearer"] {
-        let ask = ["exception", "request", name, "--workload", "kfz", "--reason", "the other one is being built"];
+        let ask = [
+            "exception",
+            "request",
+            name,
+            "--workload",
+            "kfz",
+            "--reason",
+            "the other one is being built",
+        ];
         federation.cli.run(&[&["--context", "s1"][..], &ask].concat())?;
     }
 
     // Exit code 8: another approval is needed.
     for (coordinator, code) in [("coordinator-1", 8), ("coordinator-2", 0)] {
-        federation.cli.run_to(&["--context", coordinator, "exception", "approve", "near", "--yes"], &[code])?;
+        federation.cli.run_to(
+            &["--context", coordinator, "exception", "approve", "near", "--yes"],
+            &[code],
+        )?;
     }
 
     one.go("/evidence").await?;
@@ -102,7 +151,16 @@ async fn exception(federation: &Federation, one: &Browser) -> Result<()> {
     one.until("#end", "The exception ended at").await?;
 
     // Ending an exception that was never approved refuses it.
-    let end = ["--context", "coordinator-2", "exception", "end", "nearer", "--reason", "too near", "--yes"];
+    let end = [
+        "--context",
+        "coordinator-2",
+        "exception",
+        "end",
+        "nearer",
+        "--reason",
+        "too near",
+        "--yes",
+    ];
     federation.cli.run(&end)?;
     one.go("/record").await?;
     one.until("main", "too near").await.map(drop)
@@ -123,14 +181,18 @@ async fn name(federation: &Federation, one: &Browser, two: &Browser) -> Result<(
     one.until("main", "Leitstelle Nord (key").await.map(drop)
 }
 
-/// One coordinator suspends a site, and another one ends the suspension. A suspension with a time limit ends by itself.
+/// One coordinator suspends a site, and another one ends the suspension. A suspension with a time
+/// limit ends by itself.
 async fn suspension(federation: &Federation, one: &Browser, two: &Browser) -> Result<()> {
     let standing = || federation.cli.json(&["--context", "s1", "get", "sites", "s3"]);
     one.go("/sites/s3").await?;
     one.fill("#suspension [name=reason]", "odd sign-ins").await?;
     one.click("#suspension button").await?;
     one.until("#frame-lead .bad", "The action failed").await?;
-    ensure!(standing()?["status"]["standing"] == "active", "the site was suspended without confirmation");
+    ensure!(
+        standing()?["status"]["standing"] == "active",
+        "the site was suspended without confirmation"
+    );
     one.go("/sites/s3").await?;
     one.fill("#suspension [name=reason]", "odd sign-ins").await?;
     one.click("#suspension [name=sure]").await?;
@@ -152,8 +214,8 @@ async fn suspension(federation: &Federation, one: &Browser, two: &Browser) -> Re
     one.until("main", "ended the suspension s2").await.map(drop)
 }
 
-/// The first coordinator hands over the office. The page shows the old and the new coordinator before the proposal, and to those
-/// who approve it.
+/// The first coordinator hands over the office. The page shows the old and the new coordinator
+/// before the proposal, and to those who approve it.
 async fn replacement(federation: &Federation, one: &Browser, two: &Browser) -> Result<()> {
     let key = federation.cli.new_key("coordinator", "next")?;
     one.go("/coordinators").await?;
@@ -168,13 +230,18 @@ async fn replacement(federation: &Federation, one: &Browser, two: &Browser) -> R
     two.until("#details", "Leitstelle Nord").await?;
     two.click("#approve button").await?;
     // Leaving the page before the answer could cancel the approval.
-    two.until_true("the proposal being approved", "return !document.querySelector('#approve button')").await?;
+    two.until_true(
+        "the proposal being approved",
+        "return !document.querySelector('#approve button')",
+    )
+    .await?;
     two.go("/coordinators").await?;
     let gone = "return !document.querySelector('#list').innerText.includes('Leitstelle Nord')";
     two.until_true("the former coordinator leaving the list", gone).await.map(drop)
 }
 
-/// Without sealing keys, the page says that an exclusion is passed on as a file. Both coordinators register theirs.
+/// Without sealing keys, the page says that an exclusion is passed on as a file. Both coordinators
+/// register theirs.
 async fn sealing_keys(one: &Browser, two: &Browser) -> Result<()> {
     // The page knows no site but s1, so it asks before it tells s1 of its own exclusion.
     one.go("/exclusion?site=s1&reason=sold").await?;
@@ -193,8 +260,8 @@ async fn sealing_keys(one: &Browser, two: &Browser) -> Result<()> {
     Ok(())
 }
 
-/// An exclusion that must leave no trace in advance. The second coordinator signs its file, and neither signature is written to
-/// the log.
+/// An exclusion that must leave no trace in advance. The second coordinator signs its file, and
+/// neither signature is written to the log.
 async fn directive_as_file(federation: &Federation, one: &Browser, two: &Browser) -> Result<()> {
     let proposals = || federation.cli.json(&["--context", "s1", "get", "sealed-signatures"]);
     let before = proposals()?;
@@ -230,7 +297,8 @@ async fn directive_as_file(federation: &Federation, one: &Browser, two: &Browser
 
 /// The first coordinator prepares the exclusion, and the second one signs it.
 async fn exclusion(federation: &Federation, one: &Browser, two: &Browser) -> Result<()> {
-    // Create another proposal with the same number. It cannot be signed once one of them has taken effect.
+    // Create another proposal with the same number. It cannot be signed once one of them has taken
+    // effect.
     let (said, _) = federation.draw_up(2, &[])?;
     let other = serde_json::from_str::<serde_json::Value>(&said.out)?["proposal"].clone();
     let other = format!("/proposals/{}", other.as_str().with_context(|| format!("{said:?}"))?);
@@ -269,15 +337,23 @@ async fn exclusion(federation: &Federation, one: &Browser, two: &Browser) -> Res
     one.run("document.querySelector('#sign [name=sure]').checked = true").await?;
     one.click("#sign button.grave").await?;
     one.until("#frame-lead", "You have signed").await?;
-    ensure!(one.run("return location.pathname").await? == here, "the exclusion was proposed a second time");
+    ensure!(
+        one.run("return location.pathname").await? == here,
+        "the exclusion was proposed a second time"
+    );
 
     // The member to be excluded finds nothing on its pages, and cannot open the draft.
     let theirs = Ui::start(&federation.cli, "s3").await?;
     let target = Browser::open(&federation.cli, &theirs).await?;
-    for (path, text) in [(here, "is not sealed for your key"), ("/todo", "To do"), ("/record", "sealed draft")] {
+    for (path, text) in
+        [(here, "is not sealed for your key"), ("/todo", "To do"), ("/record", "sealed draft")]
+    {
         target.go(path).await?;
         target.until("main", text).await?;
-        ensure!(!target.text("main").await?.contains("the keys were copied"), "{path} warns the member");
+        ensure!(
+            !target.text("main").await?.contains("the keys were copied"),
+            "{path} warns the member"
+        );
     }
     drop((target, theirs));
 
@@ -295,7 +371,10 @@ async fn exclusion(federation: &Federation, one: &Browser, two: &Browser) -> Res
     two.click("#sign button.grave").await?;
     two.until("#frame-lead .bad", "The action failed").await?;
     let standing = || federation.cli.json(&["--context", "s1", "get", "sites", "s3"]);
-    ensure!(standing()?["status"]["standing"] == "active", "the site was excluded without confirmation");
+    ensure!(
+        standing()?["status"]["standing"] == "active",
+        "the site was excluded without confirmation"
+    );
     two.go(here).await?;
     two.click("#sign [name=sure]").await?;
     two.click("#sign button.grave").await?;
@@ -314,7 +393,8 @@ async fn exclusion(federation: &Federation, one: &Browser, two: &Browser) -> Res
     two.until("#waiting", "Nothing waits for you").await.map(drop)
 }
 
-/// On the page of the exclusion, the second coordinator sets a member a task. The member sees it in their status, and closes it.
+/// On the page of the exclusion, the second coordinator sets a member a task. The member sees it in
+/// their status, and closes it.
 async fn task(federation: &Federation, one: &Browser, two: &Browser) -> Result<()> {
     two.go("/exclusion").await?;
     two.click("#past a").await?;
@@ -328,11 +408,20 @@ async fn task(federation: &Federation, one: &Browser, two: &Browser) -> Result<(
     one.until("#waiting-others", "Replace the shared printer").await?;
     let status = federation.cli.say(&["--context", "s1", "status"])?;
     ensure!(
-        status.out.contains("Replace the shared printer") && status.out.contains("close task directive-1-1"),
+        status.out.contains("Replace the shared printer")
+            && status.out.contains("close task directive-1-1"),
         "{status:?}"
     );
 
-    federation.cli.run(&["--context", "s1", "task", "done", "directive-1-1", "--what", "It is a new one"])?;
+    federation.cli.run(&[
+        "--context",
+        "s1",
+        "task",
+        "done",
+        "directive-1-1",
+        "--what",
+        "It is a new one",
+    ])?;
     two.until("main", "It is a new one").await?;
 
     // The report is as recent as the answering site's records, which may be a moment behind.
@@ -354,7 +443,14 @@ async fn task(federation: &Federation, one: &Browser, two: &Browser) -> Result<(
     };
     until_async("the task in the report", Duration::from_secs(60), report).await?;
 
-    federation.cli.run(&["--context", "coordinator-1", "delete", "tasks", "directive-1-1", "--yes"])?;
+    federation.cli.run(&[
+        "--context",
+        "coordinator-1",
+        "delete",
+        "tasks",
+        "directive-1-1",
+        "--yes",
+    ])?;
     one.go("/record?member=o1").await?;
     one.until("main", "closed the task directive-1-1").await.map(drop)
 }

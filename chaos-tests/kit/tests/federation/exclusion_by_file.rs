@@ -1,6 +1,7 @@
-//! Exclusion by a directive's file. It takes effect at every connected site without the log: connections and streams of the
-//! excluded site end, and its handshakes and certificates are refused. A site that was down enforces it before it accepts any
-//! connection. This also works if the excluded site leads, and if the quorum is lost because of the exclusion. In that case, the
+//! Exclusion by a directive's file. It takes effect at every connected site without the log:
+//! connections and streams of the excluded site end, and its handshakes and certificates are
+//! refused. A site that was down enforces it before it accepts any connection. This also works if
+//! the excluded site leads, and if the quorum is lost because of the exclusion. In that case, the
 //! log is completed automatically.
 
 use std::sync::Arc;
@@ -17,11 +18,13 @@ use verbund_tls::LiveIdentity;
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 async fn federation(sites: usize) -> Federation {
-    Federation::of(sites, Settings { coordinators: 3, threshold: 2, ..Settings::default() }).await.unwrap()
+    Federation::of(sites, Settings { coordinators: 3, threshold: 2, ..Settings::default() })
+        .await
+        .unwrap()
 }
 
-/// Returns three sites, any of which can be excluded. A site that counted as lost before it was started would not count for the
-/// quorum.
+/// Returns three sites, any of which can be excluded. A site that counted as lost before it was
+/// started would not count for the quorum.
 async fn three() -> Federation {
     let federation = federation(3).await;
     for site in 0..3 {
@@ -30,20 +33,23 @@ async fn three() -> Federation {
     federation
 }
 
-/// Requests a vote from `site` as the node of another site. Fails if it is refused, in the handshake or later.
+/// Requests a vote from `site` as the node of another site. Fails if it is refused, in the
+/// handshake or later.
 async fn votes(federation: &Federation, site: usize, as_node: usize, node: NodeId) -> Result<()> {
     let identity = node_identity(&federation.sites[as_node], node)?;
     let to = federation.node_of(site, site)?;
     let old = Vote { term: 0, node: node.0, committed: false };
     let says = Says { federation: federation.id, from: node, to };
     let asked = ask_for_vote(&federation.sites[site], &identity, says, old);
-    let reply = tokio::time::timeout(Duration::from_secs(5), asked).await.context("no answer")??;
+    let reply =
+        tokio::time::timeout(Duration::from_secs(5), asked).await.context("no answer")??;
     reply.map(drop).map_err(|status| anyhow::anyhow!("{status}"))
 }
 
 /// Opens a watch at `site`, and waits for its first message.
 async fn watch(federation: &Federation, site: usize, identity: &Arc<LiveIdentity>) -> Watch {
-    let mut connection = federation.sites[site].endpoint().unwrap().connect(Some(identity)).await.unwrap();
+    let mut connection =
+        federation.sites[site].endpoint().unwrap().connect(Some(identity)).await.unwrap();
     let mut watch = Watch::open(&mut connection, &["sites"]).await.unwrap();
     assert!(matches!(watch.next().await.unwrap(), Watched::Is(_)));
     watch
@@ -70,10 +76,14 @@ async fn excluded_site_is_disconnected_everywhere() {
     }
     let ours = federation.administrator_of(0).await.unwrap();
     // A suspension, which one coordinator can revert, keeps the site connected.
-    let standing =
-        || federation.cli.json(&["--context", "s1", "get", "sites", "s3"]).unwrap()["status"]["standing"].clone();
+    let standing = || {
+        federation.cli.json(&["--context", "s1", "get", "sites", "s3"]).unwrap()["status"]["standing"].clone()
+    };
     federation.cli.run(&["--context", "coordinator-1", "site", "suspend", "s3", "--yes"]).unwrap();
-    assert_eq!((standing(), federation.is_connected(0, 2).unwrap()), (serde_json::json!("suspended"), true));
+    assert_eq!(
+        (standing(), federation.is_connected(0, 2).unwrap()),
+        (serde_json::json!("suspended"), true)
+    );
     federation.cli.run(&["--context", "coordinator-1", "site", "resume", "s3"]).unwrap();
     assert_eq!(standing(), serde_json::json!("active"));
     let staying = watch(&federation, 1, &ours).await;
@@ -86,7 +96,10 @@ async fn excluded_site_is_disconnected_everywhere() {
         shown.contains("voters remain") && shown.contains("stays a member"),
         "the command must show the consequences: {said:?}"
     );
-    assert!(said.err.contains("as a file"), "without sealing keys, the directive is a file: {said:?}");
+    assert!(
+        said.err.contains("as a file"),
+        "without sealing keys, the directive is a file: {said:?}"
+    );
     let said = federation.hand_in(1, &file, "1s").unwrap();
     assert_eq!(said.code, 1, "{said:?}");
     federation.reads(1, &theirs).await.unwrap();
@@ -98,9 +111,16 @@ async fn excluded_site_is_disconnected_everywhere() {
     let said = federation.hand_in(1, &file, "3s").unwrap();
     assert_eq!(said.code, 4, "s3 has not answered: {said:?}");
     let seen: serde_json::Value = serde_json::from_str(&said.out).unwrap();
-    let enforced: Vec<&str> =
-        seen["enforced"].as_array().unwrap().iter().filter_map(|one| one["site"].as_str()).collect();
-    assert!(enforced.contains(&"s1") && enforced.contains(&"s2") && !enforced.contains(&"s4"), "{seen}");
+    let enforced: Vec<&str> = seen["enforced"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .filter_map(|one| one["site"].as_str())
+        .collect();
+    assert!(
+        enforced.contains(&"s1") && enforced.contains(&"s2") && !enforced.contains(&"s4"),
+        "{seen}"
+    );
     assert!(said.err.contains("Still to do"), "{said:?}");
     for stream in streams {
         ends(stream).await.unwrap();
@@ -124,7 +144,9 @@ async fn excluded_site_is_disconnected_everywhere() {
         let mut let_in = 0_u32;
         let mut stopped = std::pin::pin!(stopped);
         loop {
-            let once = async { endpoint.connect(Some(&theirs)).await?.get("/v1/sites?consistency=stale").await };
+            let once = async {
+                endpoint.connect(Some(&theirs)).await?.get("/v1/sites?consistency=stale").await
+            };
             tokio::select! {
                 _ = &mut stopped => return (tries, let_in),
                 answer = tokio::time::timeout(Duration::from_secs(2), once) => {
@@ -138,8 +160,14 @@ async fn excluded_site_is_disconnected_everywhere() {
     federation.start(2).await.unwrap();
     let all = || async {
         let shown = federation.cli.json(&["--context", "s3", "directive", "list"])?;
-        ensure!(shown[0]["receipts"].as_array().is_some_and(|all| all.len() == 3), "not all have answered: {shown}");
-        ensure!(shown[0]["recorded"] == true && shown[0]["awaited"] == serde_json::json!([]), "{shown}");
+        ensure!(
+            shown[0]["receipts"].as_array().is_some_and(|all| all.len() == 3),
+            "not all have answered: {shown}"
+        );
+        ensure!(
+            shown[0]["recorded"] == true && shown[0]["awaited"] == serde_json::json!([]),
+            "{shown}"
+        );
         Ok(())
     };
     until_async("receipts of all three", TIMEOUT, all).await.unwrap();
@@ -150,10 +178,14 @@ async fn excluded_site_is_disconnected_everywhere() {
     assert!(tries > 10, "VOID: the excluded site tried only {tries} times");
     assert_eq!(let_in, 0, "the excluded site connected, in {tries} attempts");
 
-    // No site contacts the excluded one, but it still learns why, from the directive itself, which contains the reason.
+    // No site contacts the excluded one, but it still learns why, from the directive itself, which
+    // contains the reason.
     let learns = || async {
         let said = federation.cli.say(&["--context", "s4", "status"])?;
-        ensure!(said.out.contains("site-excluded") && said.out.contains("sold the keys"), "{said:?}");
+        ensure!(
+            said.out.contains("site-excluded") && said.out.contains("sold the keys"),
+            "{said:?}"
+        );
         ensure!(!said.out.contains("node-removed"), "{said:?}");
         Ok(())
     };
@@ -164,7 +196,8 @@ async fn excluded_site_is_disconnected_everywhere() {
     federation.start(0).await.unwrap();
     votes(&federation, 0, out, node).await.unwrap_err();
     // Exit code 4 means that the receipts of the other sites may not have arrived again yet.
-    let shown = federation.cli.run_to(&["--context", "s1", "directive", "show", "1"], &[0, 4]).unwrap();
+    let shown =
+        federation.cli.run_to(&["--context", "s1", "directive", "show", "1"], &[0, 4]).unwrap();
     assert!(shown.contains("exclude the site s4") && shown.contains("sold the keys"), "{shown}");
     let members = federation.cli.json(&["--context", "s1", "list", "sites"]).unwrap().to_string();
     assert!(members.contains("excluded"), "the log must contain the exclusion: {members}");
@@ -196,7 +229,9 @@ async fn excluded_organisation_loses_its_sites_and_keys() {
         assert!(!federation.is_connected(site, out).unwrap());
     }
 
-    let read = |kind: &str, name: &str| federation.cli.json(&["--context", "s1", "get", kind, name]).unwrap();
+    let read = |kind: &str, name: &str| {
+        federation.cli.json(&["--context", "s1", "get", kind, name]).unwrap()
+    };
     for (kind, name) in [("sites", "s3"), ("organisations", "o3")] {
         assert_eq!(read(kind, name)["status"]["standing"], "excluded", "{kind}/{name}");
     }
@@ -221,7 +256,8 @@ async fn excluded_leader_is_replaced() {
     let out = federation.leader(0).unwrap();
     let at = (out + 1) % 3;
 
-    // The coordinators' context uses s1. If s1 is the leader, it creates the directive for its own exclusion.
+    // The coordinators' context uses s1. If s1 is the leader, it creates the directive for its own
+    // exclusion.
     let seen = federation.exclude(out, at, &[]).unwrap();
     assert!(!seen["recordedAfterMs"].is_null(), "{seen}");
     println!("the excluded site led; enforced: {}", seen["enforced"]);
@@ -231,8 +267,15 @@ async fn excluded_leader_is_replaced() {
         for site in (0..3).filter(|site| *site != out) {
             let status = federation.status(site)?;
             let voters = status["voters"].as_array().cloned().unwrap_or_default();
-            ensure!(voters.len() == 1 && !voters.contains(&serde_json::json!(node)), "voters: {voters:?}");
-            ensure!(!status["leader"].is_null() && status["leader"] != serde_json::json!(node), "{}", status["leader"]);
+            ensure!(
+                voters.len() == 1 && !voters.contains(&serde_json::json!(node)),
+                "voters: {voters:?}"
+            );
+            ensure!(
+                !status["leader"].is_null() && status["leader"] != serde_json::json!(node),
+                "{}",
+                status["leader"]
+            );
         }
         Ok(())
     };
@@ -258,7 +301,8 @@ async fn exclusion_without_quorum_is_recorded_later() {
     for site in [3, 4] {
         federation.sites[site].kill().unwrap();
     }
-    // The federation must notice the two lost sites before it can predict the consequences of losing another.
+    // The federation must notice the two lost sites before it can predict the consequences of
+    // losing another.
     let refused = || async {
         let said = federation.draw_up(out, &[])?.0;
         ensure!(said.code == 3, "not refused: {said:?}");
@@ -267,7 +311,10 @@ async fn exclusion_without_quorum_is_recorded_later() {
     };
     until_async("the loss of the quorum being announced", TIMEOUT, refused).await.unwrap();
     let seen = federation.exclude(out, 1, &["--accept", "quorum-loss"]).unwrap();
-    assert!(seen["recordedAfterMs"].is_null(), "the directive was recorded without a quorum: {seen}");
+    assert!(
+        seen["recordedAfterMs"].is_null(),
+        "the directive was recorded without a quorum: {seen}"
+    );
     println!("two of five were down; enforced: {}", seen["enforced"]);
     for site in 0..2 {
         federation.reads(site, &theirs).await.unwrap_err();
@@ -275,7 +322,9 @@ async fn exclusion_without_quorum_is_recorded_later() {
         assert!(!federation.is_connected(site, out).unwrap());
     }
 
-    let get = |site: &str| federation.cli.run(&["--context", site, "--stale", "get", "directives"]).unwrap();
+    let get = |site: &str| {
+        federation.cli.run(&["--context", site, "--stale", "get", "directives"]).unwrap()
+    };
     for listed in ["s1", "s2"].map(get) {
         assert!(listed.contains("in force, not recorded") && listed.contains("s3"), "{listed}");
     }

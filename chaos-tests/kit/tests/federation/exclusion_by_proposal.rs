@@ -1,6 +1,7 @@
-//! An exclusion through an unsealed proposal in the log: the next coordinator finds it in the federation, sees its consequences, and signs
-//! it there with one command. It takes effect with the last signature, as if it had been submitted as a file. A site that is
-//! rebuilt later takes the directive's record from the state, although its signers are no longer coordinators.
+//! An exclusion through an unsealed proposal in the log: the next coordinator finds it in the
+//! federation, sees its consequences, and signs it there with one command. It takes effect with the
+//! last signature, as if it had been submitted as a file. A site that is rebuilt later takes the
+//! directive's record from the state, although its signers are no longer coordinators.
 
 use std::time::Duration;
 
@@ -18,11 +19,20 @@ async fn last_signature_enforces_a_proposed_exclusion() {
     let (said, _) = federation.draw_up(out, &["--unsealed"]).unwrap();
     assert_eq!(said.code, 8, "{said:?}");
     let drawn: Value = serde_json::from_str(&said.out).unwrap();
-    let proposal = drawn["proposal"].as_str().unwrap_or_else(|| panic!("{said:?}"))[..12].to_owned();
-    let second = |arguments: &[&str]| federation.cli.say(&[&["--context", "coordinator-2"], arguments].concat());
+    let proposal =
+        drawn["proposal"].as_str().unwrap_or_else(|| panic!("{said:?}"))[..12].to_owned();
+    let second = |arguments: &[&str]| {
+        federation.cli.say(&[&["--context", "coordinator-2"], arguments].concat())
+    };
     let status = second(&["status"]).unwrap();
-    let waits = status.out.lines().find(|line| line.contains(&proposal)).unwrap_or_else(|| panic!("{status:?}"));
-    for part in ["exclude the site s4", "its operator sold the keys", "waits for you", "verbund approve"] {
+    let waits = status
+        .out
+        .lines()
+        .find(|line| line.contains(&proposal))
+        .unwrap_or_else(|| panic!("{status:?}"));
+    for part in
+        ["exclude the site s4", "its operator sold the keys", "waits for you", "verbund approve"]
+    {
         assert!(waits.contains(part), "{part} is missing: {waits}");
     }
     let ours = federation.administrator_of(0).await.unwrap();
@@ -31,7 +41,10 @@ async fn last_signature_enforces_a_proposed_exclusion() {
 
     let said = second(&["proposal", "approve", &proposal, "--yes", "-o", "json"]).unwrap();
     assert!([0, 4].contains(&said.code), "{said:?}");
-    assert!(said.err.contains("voters remain"), "the second coordinator must see the consequences: {said:?}");
+    assert!(
+        said.err.contains("voters remain"),
+        "the second coordinator must see the consequences: {said:?}"
+    );
     let seen: Value = serde_json::from_str(&said.out).unwrap();
     assert!(seen["enforced"].as_array().is_some_and(|all| !all.is_empty()), "{seen}");
     for site in 0..out {
@@ -42,7 +55,9 @@ async fn last_signature_enforces_a_proposed_exclusion() {
     let done = || async {
         let proposals = federation.cli.json(&["--context", "s1", "list", "proposals"])?;
         let all = proposals["items"].as_array().cloned().unwrap_or_default();
-        let ours = all.iter().find(|one| one["metadata"]["name"].as_str().is_some_and(|n| n.starts_with(&proposal)));
+        let ours = all
+            .iter()
+            .find(|one| one["metadata"]["name"].as_str().is_some_and(|n| n.starts_with(&proposal)));
         ensure!(ours.is_some_and(|one| one["status"]["done"] == true), "{proposals}");
         Ok(())
     };
@@ -51,8 +66,16 @@ async fn last_signature_enforces_a_proposed_exclusion() {
     assert!(again.code == 0 && again.out.contains("Carried out"), "{again:?}");
     // The list ends at the last entry that a majority of sites has signed.
     let recorded = || async {
-        let record = federation.cli.run(&["--context", "s1", "audit", "list", "--act", "recordDirective"])?;
-        for part in ["the coordinators 1, 2 issued a directive", "s4", "its operator sold the keys"] {
+        let record = federation.cli.run(&[
+            "--context",
+            "s1",
+            "audit",
+            "list",
+            "--act",
+            "recordDirective",
+        ])?;
+        for part in ["the coordinators 1, 2 issued a directive", "s4", "its operator sold the keys"]
+        {
             ensure!(record.contains(part), "{part} is missing: {record}");
         }
         Ok(())
@@ -61,10 +84,22 @@ async fn last_signature_enforces_a_proposed_exclusion() {
 
     // Replace a coordinator, and rebuild a site of which only the keys are left.
     let key = federation.cli.new_key("coordinator", "coordinator-4").unwrap();
-    let replace = ["--context", "coordinator-2", "coordinator", "replace", "1", "--key", &key, "--yes", "-o", "json"];
+    let replace = [
+        "--context",
+        "coordinator-2",
+        "coordinator",
+        "replace",
+        "1",
+        "--key",
+        &key,
+        "--yes",
+        "-o",
+        "json",
+    ];
     let said = federation.cli.run_to(&replace, &[8]).unwrap();
     let subject = serde_json::from_str::<Value>(&said).unwrap()["waiting"]["subject"].clone();
-    let approve = ["--context", "coordinator-3", "proposal", "approve", subject.as_str().unwrap(), "--yes"];
+    let approve =
+        ["--context", "coordinator-3", "proposal", "approve", subject.as_str().unwrap(), "--yes"];
     federation.cli.run(&approve).unwrap();
     federation.sites[2].kill().unwrap();
     federation.return_as_new(2, 0).await.unwrap();

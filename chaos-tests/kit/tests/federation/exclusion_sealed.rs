@@ -1,4 +1,5 @@
-//! A sealed exclusion does not warn its target, even if that site leads and the coordinators' contexts name it.
+//! A sealed exclusion does not warn its target, even if that site leads and the coordinators'
+//! contexts name it.
 
 use std::time::Duration;
 
@@ -22,13 +23,26 @@ fn until_status(federation: &Federation, context: &str, text: &str, contains: bo
         ensure!(status.contains(text) == contains, "{status}");
         Ok(())
     };
-    until_blocking(&format!("the status of {context} about {text}"), Duration::from_secs(60), check).unwrap();
+    until_blocking(
+        &format!("the status of {context} about {text}"),
+        Duration::from_secs(60),
+        check,
+    )
+    .unwrap();
 }
 
-/// Drafts an exclusion as the first coordinator. Returns the name of its proposal, if it has one, and the messages.
-fn draft(federation: &Federation, site: &str, reason: &str, more: &[&str]) -> (Option<String>, String) {
-    let file = federation.cli.path(&format!("{site}{}.json", Canary::new().value)).display().to_string();
-    let exclude = ["exclude", "site", site, "--reason", reason, "--out", &file, "--yes", "-o", "json"];
+/// Drafts an exclusion as the first coordinator. Returns the name of its proposal, if it has one,
+/// and the messages.
+fn draft(
+    federation: &Federation,
+    site: &str,
+    reason: &str,
+    more: &[&str],
+) -> (Option<String>, String) {
+    let file =
+        federation.cli.path(&format!("{site}{}.json", Canary::new().value)).display().to_string();
+    let exclude =
+        ["exclude", "site", site, "--reason", reason, "--out", &file, "--yes", "-o", "json"];
     let said = run(federation, "coordinator-1", &[&exclude, more].concat(), &[8]);
     let value: Value = serde_json::from_str(&said.out).unwrap();
     (value["proposal"].as_str().map(|name| name[..12].to_owned()), said.err)
@@ -58,7 +72,12 @@ async fn target_learns_of_a_sealed_exclusion_only_when_it_takes_effect() {
 
     // As long as the context knows only the target, the command does not ask it without consent.
     let secret = Canary::new();
-    let asked = run(&federation, "coordinator-1", &["exclude", "site", "s1", "--reason", &secret.value], &[2]);
+    let asked = run(
+        &federation,
+        "coordinator-1",
+        &["exclude", "site", "s1", "--reason", &secret.value],
+        &[2],
+    );
     assert!(asked.err.contains("it learns of the exclusion"), "{asked:?}");
     run(&federation, "s2", &["role", "bind", "admin", "plattformbetreiber", "--org", "o2"], &[0]);
     federation.advertise_api(1).unwrap();
@@ -69,7 +88,8 @@ async fn target_learns_of_a_sealed_exclusion_only_when_it_takes_effect() {
             ensure!(shown.contains(&federation.sites[1].admin_address()), "{shown}");
             Ok(())
         };
-        until_blocking("the context learning the address of s2", Duration::from_secs(60), knows_s2).unwrap();
+        until_blocking("the context learning the address of s2", Duration::from_secs(60), knows_s2)
+            .unwrap();
     }
     let (name, told) = draft(&federation, "s1", &secret.value, &[]);
     let name = name.unwrap_or_else(|| panic!("{told}"));
@@ -103,14 +123,18 @@ async fn target_learns_of_a_sealed_exclusion_only_when_it_takes_effect() {
     let mut spec = sealed["items"].as_array().unwrap().iter().find(own).unwrap()["spec"].clone();
     spec["draft"] = format!("{unsealed:0<64}").into();
     let metadata = json!({ "name": "ab".repeat(32) });
-    let document =
-        json!({ "apiVersion": "verbund.de/v1", "kind": "SealedSignature", "metadata": metadata, "spec": spec });
+    let document = json!({ "apiVersion": "verbund.de/v1", "kind": "SealedSignature", "metadata": metadata, "spec": spec });
     let file = federation.cli.path("squatter.json");
     std::fs::write(&file, document.to_string()).unwrap();
     run(&federation, "coordinator-1", &["apply", "-f", &file.display().to_string()], &[0]);
     let shown = run(&federation, "coordinator-1", &["describe", "proposal", &unsealed], &[0]);
     assert!(shown.out.contains(&open.value), "{shown:?}");
-    run(&federation, "coordinator-1", &["delete", "sealed-signatures", &"ab".repeat(32), "--yes"], &[0]);
+    run(
+        &federation,
+        "coordinator-1",
+        &["delete", "sealed-signatures", &"ab".repeat(32), "--yes"],
+        &[0],
+    );
 
     let theirs = federation.administrator_of(TARGET).await.unwrap();
     federation.reads(1, &theirs).await.unwrap();

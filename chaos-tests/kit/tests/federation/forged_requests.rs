@@ -1,5 +1,6 @@
-//! An operator's certificate cannot call Raft, and a node's certificate cannot act for another site. The API refuses envelopes
-//! that are unsigned, wrongly signed, replayed or unauthorised, each with its own error, and identically on every replica.
+//! An operator's certificate cannot call Raft, and a node's certificate cannot act for another
+//! site. The API refuses envelopes that are unsigned, wrongly signed, replayed or unauthorised,
+//! each with its own error, and identically on every replica.
 
 use std::time::Duration;
 
@@ -39,7 +40,8 @@ async fn only_nodes_call_raft_in_their_own_name() {
 
     // A certificate of s2's node, with a call and a vote in the name of s3's node.
     for (from, candidate) in [(s3, s3), (s2, s3)] {
-        let status = ask_for_vote(site, &second, says(from), vote(candidate)).await.unwrap().unwrap_err();
+        let status =
+            ask_for_vote(site, &second, says(from), vote(candidate)).await.unwrap().unwrap_err();
         assert_eq!(status.code(), tonic::Code::PermissionDenied, "{status:?}");
         assert!(
             status.message().contains("0.3") && status.message().contains("0.2"),
@@ -77,7 +79,8 @@ async fn all_replicas_reject_the_same_envelopes() {
         sites.push(federation.connect(site, &provider).await.unwrap());
     }
     let (byte, bit) = (rng.random_range(0..64usize), rng.random_range(0..8u8));
-    let mut any = |envelope: &Envelope| post(sites[rng.random_range(0..3)].clone(), envelope.to_bytes());
+    let mut any =
+        |envelope: &Envelope| post(sites[rng.random_range(0..3)].clone(), envelope.to_bytes());
     let statement = |author: &Author, at, name| author.statement(at, None, entry(name, 1));
     let signed = |author: &Author, at, name| author.sign(&statement(author, at, name)).unwrap();
 
@@ -85,7 +88,8 @@ async fn all_replicas_reject_the_same_envelopes() {
         let open = author.sign(&author.statement((1, 0), None, Command::OpenSession {})).unwrap();
         assert_eq!(any(&open).await.unwrap().0, "", "the session was not opened");
     }
-    // Control: a valid envelope is accepted. Sent again, at any site, it returns the first outcome and changes nothing.
+    // Control: a valid envelope is accepted. Sent again, at any site, it returns the first outcome
+    // and changes nothing.
     let good = signed(&provider, (1, 1), "good");
     let (problem, first) = any(&good).await.unwrap();
     assert_eq!(problem, "", "{first}");
@@ -96,8 +100,13 @@ async fn all_replicas_reject_the_same_envelopes() {
 
     let stranger = Author::new(federation.id).unwrap();
     let elsewhere = Author::new(FederationId(sha256(b"another federation"))).unwrap();
-    let with = |signature: Vec<u8>| Envelope { authentication: Authentication::Direct { signature }, ..good.clone() };
-    let Authentication::Direct { signature } = &good.authentication else { panic!("signed by itself") };
+    let with = |signature: Vec<u8>| Envelope {
+        authentication: Authentication::Direct { signature },
+        ..good.clone()
+    };
+    let Authentication::Direct { signature } = &good.authentication else {
+        panic!("signed by itself")
+    };
     let mut flipped = signature.clone();
     flipped[byte] ^= 1 << bit;
     let theirs = signed(&stranger, (1, 2), "theirs");
@@ -108,15 +117,21 @@ async fn all_replicas_reject_the_same_envelopes() {
     let mut altered = good.clone();
     let name = altered.payload.windows(4).position(|bytes| bytes == b"good").unwrap();
     altered.payload[name] ^= 1;
-    let foreign =
-        verbund_identity::Statement { federation: elsewhere.federation(), ..statement(&provider, (1, 5), "f") };
+    let foreign = verbund_identity::Statement {
+        federation: elsewhere.federation(),
+        ..statement(&provider, (1, 5), "f")
+    };
     let reserved = Authentication::Passkey { assertion: vec![1] };
 
     let bad = [
         ("unsigned", with(Vec::new()), "bad-signature"),
         ("a flipped bit in the signature", with(flipped), "bad-signature"),
         ("a flipped bit in the payload", altered, "bad-signature"),
-        ("another's signature", Envelope { key: provider.key(), ..theirs.clone() }, "bad-signature"),
+        (
+            "another's signature",
+            Envelope { key: provider.key(), ..theirs.clone() },
+            "bad-signature",
+        ),
         ("an unregistered key", theirs, "unknown-key"),
         ("another federation's statement", provider.sign(&foreign).unwrap(), "wrong-federation"),
         ("expired", provider.sign(&expired).unwrap(), "expired"),
@@ -146,12 +161,20 @@ async fn all_replicas_reject_the_same_envelopes() {
     same_records_everywhere(&mut sites, last).await.unwrap();
     for (number, site) in sites.iter_mut().enumerate() {
         let list: Value = site.get_json("/v1/catalogue").await.unwrap();
-        let names: Vec<&str> =
-            list["items"].as_array().unwrap().iter().filter_map(|i| i["metadata"]["name"].as_str()).collect();
+        let names: Vec<&str> = list["items"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .filter_map(|i| i["metadata"]["name"].as_str())
+            .collect();
         assert_eq!(names, ["after", "good"]);
         let page = metrics::read(federation.sites[number].metrics_port).await.unwrap();
         let refused = metrics::value(&page, "verbund_refused_by_apply_total").unwrap();
-        assert!(refused > 0.0, "VOID: no refusal reached the log of {}", federation.sites[number].name);
+        assert!(
+            refused > 0.0,
+            "VOID: no refusal reached the log of {}",
+            federation.sites[number].name
+        );
     }
 }
 
@@ -164,7 +187,8 @@ fn entry(name: &str, value: u64) -> Command {
     }
 }
 
-/// Submits an envelope. Returns the name of the problem, which is empty on success, and the whole answer.
+/// Submits an envelope. Returns the name of the problem, which is empty on success, and the whole
+/// answer.
 async fn post(mut connection: Connection, envelope: Vec<u8>) -> Result<(String, Value)> {
     let answer = connection.post("/v1/envelopes", ENVELOPE_TYPE, Bytes::from(envelope)).await?;
     let body: Value = serde_json::from_slice(&answer.body).context("the answer is not JSON")?;
@@ -177,10 +201,16 @@ async fn post(mut connection: Connection, envelope: Vec<u8>) -> Result<(String, 
 async fn same_records_everywhere(sites: &mut [Connection], last: u64) -> Result<()> {
     let mut all: Vec<Vec<Vec<u8>>> = Vec::new();
     for site in sites {
-        let export = tokio::time::timeout(Duration::from_secs(90), export_reaching(site, last)).await??;
-        all.push(record_frames(&export)?.into_iter().map(|frame| export[frame.range].to_vec()).collect());
+        let export =
+            tokio::time::timeout(Duration::from_secs(90), export_reaching(site, last)).await??;
+        all.push(
+            record_frames(&export)?.into_iter().map(|frame| export[frame.range].to_vec()).collect(),
+        );
     }
     let shortest = all.iter().map(Vec::len).min().unwrap_or(0);
-    ensure!(all.iter().all(|records| records[..shortest] == all[0][..shortest]), "the members' records differ");
+    ensure!(
+        all.iter().all(|records| records[..shortest] == all[0][..shortest]),
+        "the members' records differ"
+    );
     Ok(())
 }

@@ -1,6 +1,7 @@
-//! A fourth site joins by invitation when enough coordinators have approved it. An invitation that is used fifty times at the
-//! same time admits one site. A flipped bit, another name, another key, a wrong pin and an expired invitation are each refused
-//! with their own message. This also holds if the joining site skips all checks.
+//! A fourth site joins by invitation when enough coordinators have approved it. An invitation that
+//! is used fifty times at the same time admits one site. A flipped bit, another name, another key,
+//! a wrong pin and an expired invitation are each refused with their own message. This also holds
+//! if the joining site skips all checks.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -43,11 +44,18 @@ async fn a_fourth_site(federation: &mut Federation) -> Result<()> {
     let said = federation.cli.say(&once.iter().map(String::as_str).collect::<Vec<_>>())?;
     ensure!(said.code == 8, "the request must wait for the coordinators: {said:?}");
     federation.approve(site, 1).await?;
-    ensure!(!names(federation, "sites")?.contains("s4"), "one of two coordinators admitted the site");
+    ensure!(
+        !names(federation, "sites")?.contains("s4"),
+        "one of two coordinators admitted the site"
+    );
     // A second approval by the same coordinator does not count.
     federation.approve(site, 1).await?;
-    ensure!(!names(federation, "sites")?.contains("s4"), "two approvals of one coordinator admitted the site");
-    // Runs `verbund join` again, which continues the same request, and repeats the approvals of both coordinators.
+    ensure!(
+        !names(federation, "sites")?.contains("s4"),
+        "two approvals of one coordinator admitted the site"
+    );
+    // Runs `verbund join` again, which continues the same request, and repeats the approvals of
+    // both coordinators.
     federation.join(site).await?;
     federation.settle().await?;
     let read = || async { names_at(federation, "s4", "sites") };
@@ -56,8 +64,8 @@ async fn a_fourth_site(federation: &mut Federation) -> Result<()> {
     Ok(())
 }
 
-/// Submits fifty different requests to three contacts at the same time. Each would be valid on its own, but all use one
-/// invitation.
+/// Submits fifty different requests to three contacts at the same time. Each would be valid on its
+/// own, but all use one invitation.
 async fn fifty_simultaneous_requests(federation: &mut Federation) -> Result<()> {
     let site = federation.invite()?;
     let text = std::fs::read_to_string(federation.invitation(site))?;
@@ -110,10 +118,25 @@ async fn refusals(federation: &mut Federation, rng: &mut StdRng) -> Result<()> {
     let cases = [
         ("a flipped bit", site, flip(text.trim(), rng), "damaged"),
         ("another name", other, text.clone(), "the invitation is for s6.dvc"),
-        ("another key", site, InvitationToken { secret, ..token.clone() }.to_text(), "is not registered"),
+        (
+            "another key",
+            site,
+            InvitationToken { secret, ..token.clone() }.to_text(),
+            "is not registered",
+        ),
         ("a wrong pin", site, with(|token| token.pin = Hash([7; 32])), "trust anchor"),
-        ("a passed expiry", site, with(|token| token.expires = now() - 1), "the invitation for s6 expired at"),
-        ("another federation", site, with(|token| token.federation.0 = Hash([7; 32])), "belongs to the federation"),
+        (
+            "a passed expiry",
+            site,
+            with(|token| token.expires = now() - 1),
+            "the invitation for s6 expired at",
+        ),
+        (
+            "another federation",
+            site,
+            with(|token| token.federation.0 = Hash([7; 32])),
+            "belongs to the federation",
+        ),
     ];
     let mut messages = BTreeSet::new();
     for (what, site, invitation, wanted) in &cases {
@@ -126,7 +149,8 @@ async fn refusals(federation: &mut Federation, rng: &mut StdRng) -> Result<()> {
     hostile(federation, site, other).await
 }
 
-/// Submits the same requests without any checks on the joining side, so that the federation must refuse them.
+/// Submits the same requests without any checks on the joining side, so that the federation must
+/// refuse them.
 async fn hostile(federation: &Federation, site: usize, other: usize) -> Result<()> {
     let text = std::fs::read_to_string(federation.invitation(site))?;
     let joiner = Joiner::new(&federation.sites[site], &text)?;
@@ -154,7 +178,10 @@ async fn hostile(federation: &Federation, site: usize, other: usize) -> Result<(
 
     // Long enough to be signed on a busy machine.
     federation.invite_for(other, "15s")?;
-    let late = Joiner::new(&federation.sites[other], &std::fs::read_to_string(federation.invitation(other))?)?;
+    let late = Joiner::new(
+        &federation.sites[other],
+        &std::fs::read_to_string(federation.invitation(other))?,
+    )?;
     let expires = late.token.expires;
     let passed = || async {
         ensure!(now() > expires, "the invitation has not expired yet");
@@ -164,15 +191,24 @@ async fn hostile(federation: &Federation, site: usize, other: usize) -> Result<(
     let request = late.request(&federation.sites[other], &node)?;
     let envelope = late.sign(request, &node, late.one_time_key()?)?;
     let answered = hand_in(federation, &late, &envelope).await?;
-    println!("refused by the federation: name {name}, key {key}, bit {bit}, proof {proof}, expiry {answered:?}");
+    println!(
+        "refused by the federation: name {name}, key {key}, bit {bit}, proof {proof}, expiry {answered:?}"
+    );
     ensure!(key == "badSignature" && bit == "badSignature", "{key}, {bit}");
     ensure!(proof == "badProof", "{proof}");
     ensure!(!name.is_empty() && name != "badSignature" && name != "invitationSpent", "{name}");
-    ensure!(answered.refusal()? == "invitationSpent" && answered.body.to_string().contains("ended at"), "{answered:?}");
+    ensure!(
+        answered.refusal()? == "invitationSpent" && answered.body.to_string().contains("ended at"),
+        "{answered:?}"
+    );
     Ok(())
 }
 
-async fn hand_in(federation: &Federation, joiner: &Joiner, envelope: &verbund_identity::Envelope) -> Result<Answered> {
+async fn hand_in(
+    federation: &Federation,
+    joiner: &Joiner,
+    envelope: &verbund_identity::Envelope,
+) -> Result<Answered> {
     joiner.hand_in(&mut Contact::of(&federation.sites[0]).await?, envelope).await
 }
 
@@ -206,7 +242,9 @@ fn names(federation: &Federation, kind: &str) -> Result<BTreeSet<String>> {
 
 fn names_at(federation: &Federation, context: &str, kind: &str) -> Result<BTreeSet<String>> {
     let out = federation.cli.run(&["--context", context, "list", kind, "-o", "name"])?;
-    let name = |line: &str| Some(line.trim().rsplit('/').next()?.to_owned()).filter(|name| !name.is_empty());
+    let name = |line: &str| {
+        Some(line.trim().rsplit('/').next()?.to_owned()).filter(|name| !name.is_empty())
+    };
     let names: BTreeSet<String> = out.lines().filter_map(name).collect();
     Some(names).filter(|names| !names.is_empty()).context("an empty list")
 }
@@ -214,7 +252,9 @@ fn names_at(federation: &Federation, context: &str, kind: &str) -> Result<BTreeS
 /// Returns the number of matching objects in a document.
 fn count(value: &Value, fits: &dyn Fn(&Value) -> bool) -> usize {
     match value {
-        Value::Object(fields) => usize::from(fits(value)) + fields.values().map(|v| count(v, fits)).sum::<usize>(),
+        Value::Object(fields) => {
+            usize::from(fits(value)) + fields.values().map(|v| count(v, fits)).sum::<usize>()
+        }
         Value::Array(items) => items.iter().map(|v| count(v, fits)).sum(),
         _ => 0,
     }
@@ -227,5 +267,8 @@ async fn contact_sends_its_time_in_the_body() {
 
     let before = now();
     let answered = contact.get("/join/v1/time").await.unwrap();
-    assert!(answered.body["now"].as_u64().is_some_and(|time| (before..=now()).contains(&time)), "{answered:?}");
+    assert!(
+        answered.body["now"].as_u64().is_some_and(|time| (before..=now()).contains(&time)),
+        "{answered:?}"
+    );
 }

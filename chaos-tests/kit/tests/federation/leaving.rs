@@ -1,6 +1,7 @@
-//! An organisation leaves with one command. Its site's workloads move away first, exclusive ones with a receipt, so that there is
-//! never a second copy. Another site gets its vote, and the federation's data about it is exported. Then its keys, names and
-//! connections become invalid, while the others continue.
+//! An organisation leaves with one command. Its site's workloads move away first, exclusive ones
+//! with a receipt, so that there is never a second copy. Another site gets its vote, and the
+//! federation's data about it is exported. Then its keys, names and connections become invalid,
+//! while the others continue.
 
 use std::time::Duration;
 
@@ -22,14 +23,21 @@ async fn leaving_organisation_moves_its_workloads_first() {
     let mut federation = Federation::of(4, Settings::default()).await.unwrap();
     federation.simulate_clusters().await.unwrap();
     let operator = Operator::new(&federation, "ops", 0).await.unwrap();
-    let (site, organisation) = (federation.sites[OUT].name.clone(), federation.sites[OUT].organisation.clone());
-    let (old, node) = (federation.sites[OUT].clusters[0].name.clone(), federation.node_of(OUT, 0).unwrap());
+    let (site, organisation) =
+        (federation.sites[OUT].name.clone(), federation.sites[OUT].organisation.clone());
+    let (old, node) =
+        (federation.sites[OUT].clusters[0].name.clone(), federation.node_of(OUT, 0).unwrap());
     let theirs = federation.administrator_of(OUT).await.unwrap();
     federation.reads(0, &theirs).await.unwrap();
 
-    let kinds = [("parallel", Mode::Parallel { copies: 1 }), ("guarded", Mode::Exclusive { fence: FenceLevel::Guard })];
-    let all: Vec<Workload> = kinds.iter().map(|(name, mode)| Workload::new(name, mode.clone()).unwrap()).collect();
-    let there: Vec<Workload> = all.iter().map(|one| one.clone().only_at(&[&site]).unwrap()).collect();
+    let kinds = [
+        ("parallel", Mode::Parallel { copies: 1 }),
+        ("guarded", Mode::Exclusive { fence: FenceLevel::Guard }),
+    ];
+    let all: Vec<Workload> =
+        kinds.iter().map(|(name, mode)| Workload::new(name, mode.clone()).unwrap()).collect();
+    let there: Vec<Workload> =
+        all.iter().map(|one| one.clone().only_at(&[&site]).unwrap()).collect();
     operator.apply(&federation, 0, &there).await.unwrap();
     let mut placements = Placements::follow(&federation, 0, &operator.author).await.unwrap();
     let serving = |now: &All, wanted: &dyn Fn(&str) -> bool| {
@@ -40,13 +48,19 @@ async fn leaving_organisation_moves_its_workloads_first() {
             Ok(())
         })
     };
-    placements.until("both running at the site that leaves", BOUND, |now| serving(now, &|at| at == old)).await.unwrap();
+    placements
+        .until("both running at the site that leaves", BOUND, |now| serving(now, &|at| at == old))
+        .await
+        .unwrap();
     operator.apply(&federation, 0, &all).await.unwrap();
 
     // Other organisations cannot start it.
     let export = federation.cli.path("export.json").display().to_string();
     let leave = |context: &str, more: &[&str]| {
-        federation.cli.say(&[&["--context", context, "org", "leave", &organisation, "--yes"], more].concat()).unwrap()
+        federation
+            .cli
+            .say(&[&["--context", context, "org", "leave", &organisation, "--yes"], more].concat())
+            .unwrap()
     };
     assert_eq!(leave("s1", &["--out", &export]).code, 1);
     // A started departure can be cancelled, and started again with the same command.
@@ -62,19 +76,41 @@ async fn leaving_organisation_moves_its_workloads_first() {
         ensure!(sites["status"]["standing"] == "left", "{sites}");
         let status = federation.status(0)?;
         let voters = status["voters"].as_array().cloned().unwrap_or_default();
-        ensure!(!voters.contains(&serde_json::json!(node)) && !federation.is_connected(0, OUT)?, "{status}");
+        ensure!(
+            !voters.contains(&serde_json::json!(node)) && !federation.is_connected(0, OUT)?,
+            "{status}"
+        );
         Ok(())
     };
     until_async("the site having left", BOUND, gone).await.unwrap();
-    placements.until("both running elsewhere", BOUND, |now| serving(now, &|at| at != old)).await.unwrap();
+    placements
+        .until("both running elsewhere", BOUND, |now| serving(now, &|at| at != old))
+        .await
+        .unwrap();
     federation.reads(0, &theirs).await.unwrap_err();
     let held: Value = serde_json::from_slice(&std::fs::read(&export).unwrap()).unwrap();
-    let kinds: Vec<&str> =
-        held["resources"].as_array().unwrap().iter().filter_map(|one| one["kind"].as_str()).collect();
-    assert!(["Organisation", "Site", "Node", "Cluster", "User"].iter().all(|kind| kinds.contains(kind)), "{kinds:?}");
+    let kinds: Vec<&str> = held["resources"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .filter_map(|one| one["kind"].as_str())
+        .collect();
+    assert!(
+        ["Organisation", "Site", "Node", "Cluster", "User"].iter().all(|kind| kinds.contains(kind)),
+        "{kinds:?}"
+    );
     // The others continue.
     federation
         .cli
-        .run(&["--context", "s2", "role", "bind", "admin", "auditor", "--org", &federation.sites[1].organisation])
+        .run(&[
+            "--context",
+            "s2",
+            "role",
+            "bind",
+            "admin",
+            "auditor",
+            "--org",
+            &federation.sites[1].organisation,
+        ])
         .unwrap();
 }

@@ -1,4 +1,5 @@
-//! Status, lists, page and metrics report a cluster that has an exclusive workload, but holds no lease.
+//! Status, lists, page and metrics report a cluster that has an exclusive workload, but holds no
+//! lease.
 
 use std::time::Duration;
 
@@ -12,11 +13,15 @@ use crate::site_loss::{BOUND, federation};
 async fn with_exclusive_workload() -> Federation {
     let (federation, operator) = federation().await;
     let kfz = Workload::new("kfz", Mode::Exclusive { fence: FenceLevel::Guard }).unwrap();
-    operator.settle_at(&federation, 0, &[kfz.moved_by(FailoverAuthority::Manual, 0)]).await.unwrap();
+    operator
+        .settle_at(&federation, 0, &[kfz.moved_by(FailoverAuthority::Manual, 0)])
+        .await
+        .unwrap();
     federation
 }
 
-/// Waits until status and metrics of a site report the alarm with this remedy. With `None`, waits until they do not.
+/// Waits until status and metrics of a site report the alarm with this remedy. With `None`, waits
+/// until they do not.
 async fn expect_alarm(federation: &Federation, site: usize, remedy: Option<&str>) {
     let site = &federation.sites[site];
     let look = || async {
@@ -29,8 +34,14 @@ async fn expect_alarm(federation: &Federation, site: usize, remedy: Option<&str>
             ensure!(said.code != 3 && !text.contains("no-lease"), "{said:?}");
         }
 
-        let missing = metrics::value(&metrics::read(site.metrics_port).await?, "verbund_cluster_lease_missing");
-        ensure!(missing == Some(f64::from(u8::from(remedy.is_some()))), "the metric is {missing:?}");
+        let missing = metrics::value(
+            &metrics::read(site.metrics_port).await?,
+            "verbund_cluster_lease_missing",
+        );
+        ensure!(
+            missing == Some(f64::from(u8::from(remedy.is_some()))),
+            "the metric is {missing:?}"
+        );
         Ok(())
     };
     let found = until_async(&format!("{remedy:?} at {}", site.name), BOUND, look).await;
@@ -69,7 +80,10 @@ async fn paused_agent_gets_no_new_lease() {
     let cli = federation.cli.clone();
     let lease = || {
         let lease = cli.json(&["--context", "s2", "get", "leases", "s1-1"])?;
-        anyhow::Ok((lease["status"]["generation"].as_u64().unwrap(), lease["status"]["open"] == true))
+        anyhow::Ok((
+            lease["status"]["generation"].as_u64().unwrap(),
+            lease["status"]["open"] == true,
+        ))
     };
     let (generation, _) = lease().unwrap();
 
@@ -96,7 +110,8 @@ async fn open_lease_without_grants_raises_the_alarm() {
         federation.sites[site].kill().unwrap();
     }
     expect_alarm(&federation, 0, Some("no majority of voters grants")).await;
-    let lease = federation.cli.json(&["--context", "s1", "--stale", "get", "leases", "s1-1"]).unwrap();
+    let lease =
+        federation.cli.json(&["--context", "s1", "--stale", "get", "leases", "s1-1"]).unwrap();
     assert_eq!(lease["status"]["open"], true, "VOID: the lease was closed");
     let listed = placements(&federation).unwrap();
     assert!(listed.contains("s1-1 (must stop: the cluster holds no lease)"), "{listed}");

@@ -1,4 +1,5 @@
-//! A workload that needs people for its failover appears on the to-do page of the one who can act next.
+//! A workload that needs people for its failover appears on the to-do page of the one who can act
+//! next.
 
 use anyhow::Result;
 use verbund_kit::federation::COORDINATOR;
@@ -9,7 +10,16 @@ use verbund_model::resource::{FailoverAuthority, FenceLevel, Mode};
 async fn to_do_page_leads_owner_and_coordinator_through_a_failover() -> Result<()> {
     let mut federation = Federation::of(3, Settings::default()).await?;
     federation.simulate_clusters().await?;
-    federation.cli.run(&["--context", "s1", "role", "bind", "admin", "softwarebetreiber", "--org", "o1"])?;
+    federation.cli.run(&[
+        "--context",
+        "s1",
+        "role",
+        "bind",
+        "admin",
+        "softwarebetreiber",
+        "--org",
+        "o1",
+    ])?;
     let workload = Workload::new("kasse", Mode::Exclusive { fence: FenceLevel::Agent })?;
     let operator = Operator::new(&federation, "ops", 0).await?;
     operator.settle_at(&federation, 2, &[workload.moved_by(FailoverAuthority::Ask, 0)]).await?;

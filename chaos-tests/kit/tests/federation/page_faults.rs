@@ -1,5 +1,5 @@
-//! An open page while an agent, a site, the page's own daemon and `verbund ui` itself are killed. The page says so above its
-//! heading without a reload, and shows nothing that is unknown as good.
+//! An open page while an agent, a site, the page's own daemon and `verbund ui` itself are killed.
+//! The page says so above its heading without a reload, and shows nothing that is unknown as good.
 
 use anyhow::{Result, ensure};
 use verbund_kit::{Browser, Federation, Operator, Placements, Settings, Ui, Workload};
@@ -26,20 +26,27 @@ async fn page_is_never_green_without_proof() {
     assert_eq!(page.run("return document.body.className").await.unwrap(), "ended");
 }
 
-/// Runs `fixed-1` to `fixed-4`, which fit only at s3, and `aaa` with a standby. Tells users the address of s2.
+/// Runs `fixed-1` to `fixed-4`, which fit only at s3, and `aaa` with a standby. Tells users the
+/// address of s2.
 async fn furnish(federation: &Federation) -> Result<()> {
     federation.advertise_api(1)?;
     let operator = Operator::new(federation, "ops", 0).await?;
-    operator.settle_at(federation, 0, &[Workload::new("aaa", Mode::Parallel { copies: 1 })?]).await?;
+    operator
+        .settle_at(federation, 0, &[Workload::new("aaa", Mode::Parallel { copies: 1 })?])
+        .await?;
     let mut all = Vec::new();
     for number in 1..=4 {
-        let mut fixed = Workload::new(&format!("fixed-{number}"), Mode::Parallel { copies: 1 })?.only_at(&["s3"])?;
+        let mut fixed = Workload::new(&format!("fixed-{number}"), Mode::Parallel { copies: 1 })?
+            .only_at(&["s3"])?;
         (fixed.spec.standby, fixed.spec.requirements.amounts.cpu_millis) = (None, 15_000);
         all.push(fixed);
     }
     operator.apply(federation, 0, &all).await?;
     let ready = |now: &verbund_kit::placements::All| {
-        ensure!(now.values().filter(|placed| placed.ready().next().is_some()).count() == 5, "{now:?}");
+        ensure!(
+            now.values().filter(|placed| placed.ready().next().is_some()).count() == 5,
+            "{now:?}"
+        );
         Ok(())
     };
     let mut placements = Placements::follow(federation, 0, &operator.author).await?;
@@ -47,11 +54,15 @@ async fn furnish(federation: &Federation) -> Result<()> {
 }
 
 async fn full_cluster(page: &Browser) -> Result<()> {
-    page.until("#frame-lead .warning", "for lack of room if one of these sites were lost: s3").await?;
+    page.until("#frame-lead .warning", "for lack of room if one of these sites were lost: s3")
+        .await?;
     page.go("/sites").await?;
     page.until("#clusters .warning", "CPU: 93 % in use").await?;
-    page.until("#clusters", "internal · protection need normal · internal data of the administration · production")
-        .await?;
+    page.until(
+        "#clusters",
+        "internal · protection need normal · internal data of the administration · production",
+    )
+    .await?;
     page.go("/clusters/s3-1").await?;
     page.until("#capacity", "of 64 cores. Verbund: 60 cores").await.map(drop)
 }
@@ -59,7 +70,10 @@ async fn full_cluster(page: &Browser) -> Result<()> {
 async fn silent_agent(federation: &mut Federation, page: &Browser) -> Result<()> {
     page.until("#facts .good", "ready").await?;
     federation.sites[2].clusters[0].kill()?;
-    println!("a killed agent: {:?}", page.until(MESSAGES, "Cluster s3-1: no report from the agent since").await?);
+    println!(
+        "a killed agent: {:?}",
+        page.until(MESSAGES, "Cluster s3-1: no report from the agent since").await?
+    );
     page.until_gone("main .good").await?;
     page.go("/sites").await?;
     page.until("#where table .warning", "answers, but a cluster is not ready").await?;
@@ -77,7 +91,10 @@ async fn lost_site(federation: &mut Federation, page: &Browser) -> Result<()> {
     page.until("#frame-lead li", "4 workloads are down because s3 is lost").await?;
     page.until("#frame-lead li", "No cluster has room for 4 of them").await?;
     let status = federation.cli.say(&["--context", "s1", "status"])?.out;
-    ensure!(status.contains("4 workloads are down because s3 is lost") && !status.contains("fixed-2"), "{status}");
+    ensure!(
+        status.contains("4 workloads are down because s3 is lost") && !status.contains("fixed-2"),
+        "{status}"
+    );
     page.click("#frame-lead li a").await?;
     page.until("#list tbody tr", "fixed-1").await?;
     page.click("#frame-lead [href$='state=down']").await?;
@@ -98,7 +115,10 @@ async fn lost_daemon(federation: &mut Federation, page: &Browser) -> Result<()> 
     page.until("#where .good", "").await?;
 
     federation.sites[1].freeze()?;
-    println!("its last daemon frozen: {:?}", page.until(MESSAGES, "No connection to s2 since").await?);
+    println!(
+        "its last daemon frozen: {:?}",
+        page.until(MESSAGES, "No connection to s2 since").await?
+    );
     page.until_gone("main .good").await?;
     page.go("/workloads").await?;
     page.until(MESSAGES, "No connection to s2 since").await?;
@@ -110,8 +130,10 @@ async fn lost_daemon(federation: &mut Federation, page: &Browser) -> Result<()> 
     page.until(MESSAGES, "Keine Verbindung zu s2 seit").await?;
     let german = page.text("body").await?;
     // Agents report in English why a copy is not ready.
-    let mut words = german.lines().filter(|line| !line.contains("apps/v1/")).flat_map(str::split_whitespace);
-    let english = words.find(|word| ["the", "is", "are", "not", "no", "of", "reading"].contains(word));
+    let mut words =
+        german.lines().filter(|line| !line.contains("apps/v1/")).flat_map(str::split_whitespace);
+    let english =
+        words.find(|word| ["the", "is", "are", "not", "no", "of", "reading"].contains(word));
     ensure!(english.is_none(), "{english:?} in {german}");
 
     page.click(".languages [value=en]").await?;

@@ -1,4 +1,5 @@
-//! A customer finds a service on the page and orders it. Its provider sees the same order and the same statement.
+//! A customer finds a service on the page and orders it. Its provider sees the same order and the
+//! same statement.
 
 use anyhow::{Result, ensure};
 use verbund_kit::market::{CUSTOMER, DELIVERY, ENTRY, Market, PROVIDER, TEMPLATE};
@@ -37,7 +38,11 @@ async fn customer_and_provider_finish_an_order_on_their_pages() -> Result<()> {
     page.click("#incidents button").await?;
     page.until("#incidents", "<b>langsam</b>").await?;
     page.click("#change [href$=change]").await?;
-    page.until_true("the earlier value", "return document.getElementById('parameter')?.value === '120'").await?;
+    page.until_true(
+        "the earlier value",
+        "return document.getElementById('parameter')?.value === '120'",
+    )
+    .await?;
     page.click("#order button").await?;
     page.until(MESSAGES, "You have changed nothing").await?;
     page.click("#change summary").await?;
@@ -71,7 +76,11 @@ async fn order(page: &Browser) -> Result<()> {
     page.until("main", "wrong check digits").await?;
 
     page.click("main .links a").await?;
-    page.until_true("the typed values", "return document.getElementById('parameter')?.value === '120'").await?;
+    page.until_true(
+        "the typed values",
+        "return document.getElementById('parameter')?.value === '120'",
+    )
+    .await?;
     page.run("document.getElementById('leitweg').value = '04011000-1234512345-06'").await?;
     page.click("#order button").await?;
     page.until("main", "until a person at o1 approves it").await.map(drop)
@@ -79,15 +88,20 @@ async fn order(page: &Browser) -> Result<()> {
 
 /// An entry of an earlier release is readable, and its values are carried over into an offer.
 async fn draft(market: &Market<'_>, page: &Browser) -> Result<()> {
-    let head = ENTRY.split("  schemaVersion").next().unwrap_or_default().replace("postgresql", "ablage");
-    let draft = head + "  schemaVersion: 1\n  document: {Titel: Einfache Ablage, Schutzbedarf: Sehr hoch}\n";
+    let head =
+        ENTRY.split("  schemaVersion").next().unwrap_or_default().replace("postgresql", "ablage");
+    let draft = head
+        + "  schemaVersion: 1\n  document: {Titel: Einfache Ablage, Schutzbedarf: Sehr hoch}\n";
     market.run(PROVIDER, &format!("apply --org o1 -f {}", market.file("draft.yaml", &draft)?))?;
     page.go("/catalogue/ablage").await?;
     page.until("main", "It cannot be ordered").await?;
     page.click("main [href$='outline=yes']").await?;
     page.until("#write", "Document").await?;
     let outline = page.run("return document.getElementById('document').value").await?.to_string();
-    ensure!(outline.contains("title: Einfache Ablage") && outline.contains("schutzbedarf: sehr-hoch"), "{outline}");
+    ensure!(
+        outline.contains("title: Einfache Ablage") && outline.contains("schutzbedarf: sehr-hoch"),
+        "{outline}"
+    );
     page.click("#write button").await?;
     page.until("main", "spec.document.supportedUntil is missing").await.map(drop)
 }

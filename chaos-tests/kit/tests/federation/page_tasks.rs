@@ -14,9 +14,13 @@ const MESSAGES: &str = "#frame-messages";
 async fn users_finish_their_tasks_on_the_page() {
     let mut federation = Federation::of(3, Settings::default()).await.unwrap();
     federation.simulate_clusters().await.unwrap();
-    federation.cli.run(&["--context", "s1", "role", "bind", "admin", "softwarebetreiber", "--org", "o1"]).unwrap();
+    federation
+        .cli
+        .run(&["--context", "s1", "role", "bind", "admin", "softwarebetreiber", "--org", "o1"])
+        .unwrap();
     let operator = Operator::new(&federation, "ops", 0).await.unwrap();
-    let all = ["kfz", "melde", "wohngeld"].map(|name| Workload::new(name, Mode::Parallel { copies: 1 }).unwrap());
+    let all = ["kfz", "melde", "wohngeld"]
+        .map(|name| Workload::new(name, Mode::Parallel { copies: 1 }).unwrap());
     operator.settle_at(&federation, 0, &all).await.unwrap();
     let ui = Ui::start(&federation.cli, "s1").await.unwrap();
     let page = Browser::open(&federation.cli, &ui).await.unwrap();
@@ -44,7 +48,10 @@ async fn frame(federation: &Federation, page: &Browser) -> Result<()> {
     page.until("#own-workloads .good", "3 ready").await?;
     page.until("#own-clusters", "s1-1").await?;
     ensure!(page.run("return document.querySelectorAll('nav a').length").await? == 6);
-    ensure!(page.run("return document.querySelectorAll('.wide[tabindex]').length").await? == 0, "no table scrolls");
+    ensure!(
+        page.run("return document.querySelectorAll('.wide[tabindex]').length").await? == 0,
+        "no table scrolls"
+    );
     ensure!(
         page.run("return [...document.querySelectorAll('caption')].some((one) => one.textContent === one.closest('section').querySelector('h2').textContent)").await? == false,
         "a table is named twice"
@@ -53,16 +60,19 @@ async fn frame(federation: &Federation, page: &Browser) -> Result<()> {
     page.type_text("wohn\u{e007}").await?;
     page.until("#list", "wohngeld").await?;
     page.appear(390, false).await?;
-    page.until_true("a low header", "return document.querySelector('header').offsetHeight < 150").await?;
+    page.until_true("a low header", "return document.querySelector('header').offsetHeight < 150")
+        .await?;
     page.appear(1280, false).await?;
 
     let other = Ui::start(&federation.cli, "s1").await?;
     let known = other.let_in().await?;
-    let german = other.raw("GET /workloads", &format!("{known}Accept-Language: de-DE,en;q=0.5\r\n")).await?;
+    let german =
+        other.raw("GET /workloads", &format!("{known}Accept-Language: de-DE,en;q=0.5\r\n")).await?;
     ensure!(german.contains("<html lang=\"de\">") && german.contains("Zu erledigen"), "{german}");
     // As if another tab had changed the language.
     for (language, title) in [("de", "Alles durchsuchen"), ("en", "Search everything")] {
-        page.run(&format!("fetch('/language', {{ method: 'POST', body: 'language={language}' }})")).await?;
+        page.run(&format!("fetch('/language', {{ method: 'POST', body: 'language={language}' }})"))
+            .await?;
         page.until(&format!("html[lang={language}] h1"), title).await?;
     }
     Ok(())
@@ -90,7 +100,11 @@ async fn drill_preview(page: &Browser) -> Result<()> {
 async fn drain(page: &Browser) -> Result<()> {
     page.go("/clusters/s1-1").await?;
     page.click("#maintenance [href$='/drain']").await?;
-    page.until("#plan", "Copies that move: 3. Of these, with an interruption: 0. Copies that stay: 0.").await?;
+    page.until(
+        "#plan",
+        "Copies that move: 3. Of these, with an interruption: 0. Copies that stay: 0.",
+    )
+    .await?;
     page.click("#plan button").await?;
     page.until("#maintenance .good", "The drain of s1-1 is complete").await?;
     page.until("#there", "None.").await?;
@@ -107,7 +121,8 @@ async fn drain(page: &Browser) -> Result<()> {
     page.until("#ways a", "Move").await.map(drop)
 }
 
-/// The preview names the standby at the end of the move. If there is none, the user must accept that.
+/// The preview names the standby at the end of the move. If there is none, the user must accept
+/// that.
 async fn move_without_standby(federation: &Federation, page: &Browser) -> Result<()> {
     let placement = || federation.cli.json(&["--context", "s1", "get", "placements", "kfz"]);
     page.until("#standby", "no gap found").await?;
@@ -116,14 +131,17 @@ async fn move_without_standby(federation: &Federation, page: &Browser) -> Result
     let (standby, third) = if is_at_s2 { ("s2", "s3") } else { ("s3", "s2") };
     let preview = format!("/workloads/kfz/move?how=relocate&to={standby}-1");
     page.go(&preview).await?;
-    let has_standby =
-        "return [...document.querySelectorAll('#plan td:last-child')].some((cell) => cell.innerText === 'standby')";
+    let has_standby = "return [...document.querySelectorAll('#plan td:last-child')].some((cell) => cell.innerText === 'standby')";
     page.until_true("a standby afterwards", has_standby).await?;
     page.until_gone("#plan [name=no-standby]").await?;
 
     let cordon = |verb: &str| {
-        let one =
-            |site: &str| federation.cli.run(&["--context", site, "cluster", verb, &format!("{site}-1")]).map(drop);
+        let one = |site: &str| {
+            federation
+                .cli
+                .run(&["--context", site, "cluster", verb, &format!("{site}-1")])
+                .map(drop)
+        };
         one("s1").and_then(|()| one(third))
     };
     cordon("cordon")?;
@@ -136,7 +154,11 @@ async fn move_without_standby(federation: &Federation, page: &Browser) -> Result
     page.click("#plan [name=no-standby]").await?;
     page.click("#plan button").await?;
     page.until(MESSAGES, "Started: moving the workload kfz").await?;
-    page.until_true("the end of the move", "return document.querySelectorAll('#runs tbody tr').length === 1").await?;
+    page.until_true(
+        "the end of the move",
+        "return document.querySelectorAll('#runs tbody tr').length === 1",
+    )
+    .await?;
     page.go("/workloads").await?;
     page.until("#list tbody tr:has(.warning)", "kfz").await?;
     page.until("#frame-lead .warning", "1 without a ready standby").await?;
@@ -194,7 +216,10 @@ async fn create_from_a_chart(federation: &Federation, page: &Browser) -> Result<
                    data: {a: {{ required \"text is missing\" .Values.text }}}\n---\n\
                    apiVersion: v1\nkind: Secret\nmetadata: {name: zugang}\nstringData: {a: {{ randAlphaNum 24 | quote }}}\n";
     std::fs::write(chart.join("templates/all.yaml"), objects)?;
-    let packed = Command::new(helm()?).args(["package", "amt"]).current_dir(federation.cli.path("")).output()?;
+    let packed = Command::new(helm()?)
+        .args(["package", "amt"])
+        .current_dir(federation.cli.path(""))
+        .output()?;
     ensure!(packed.status.success(), "{packed:?}");
 
     page.go("/new").await?;
@@ -210,14 +235,24 @@ async fn create_from_a_chart(federation: &Federation, page: &Browser) -> Result<
     page.click("#would button").await?;
     page.until("#done .good", "created").await?;
     let stored = federation.cli.json(&["--context", "s1", "get", "workloads", "amt"])?.to_string();
-    ensure!(stored.contains("guten-tag") && stored.contains("amt-1.0.0") && !stored.contains("stringData"), "{stored}");
+    ensure!(
+        stored.contains("guten-tag")
+            && stored.contains("amt-1.0.0")
+            && !stored.contains("stringData"),
+        "{stored}"
+    );
     let secrets = federation.cli.run(&["--context", "s1", "get", "secrets", "-o", "name"])?;
     ensure!(secrets.contains("secrets/amt."), "the chart's Secret is not sealed: {secrets}");
     federation.cli.run(&["--context", "s1", "delete", "workload", "amt", "--yes"]).map(drop)
 }
 
-/// A workload grows until its standby's cluster has no room for it. The page and the command line warn.
-async fn outgrown_standby(federation: &Federation, page: &Browser, sample: &Workload) -> Result<()> {
+/// A workload grows until its standby's cluster has no room for it. The page and the command line
+/// warn.
+async fn outgrown_standby(
+    federation: &Federation,
+    page: &Browser,
+    sample: &Workload,
+) -> Result<()> {
     let document = |name: &str, sites: &[&str], cores: u64| {
         let mut spec = json!(sample.spec);
         spec["organisation"] = "o1".into();
@@ -243,10 +278,13 @@ async fn outgrown_standby(federation: &Federation, page: &Browser, sample: &Work
 
     let file = federation.cli.path("grown.json");
     std::fs::write(&file, grown)?;
-    let said = federation.cli.say(&["--context", "s1", "apply", "-f", &file.display().to_string()])?;
+    let said =
+        federation.cli.say(&["--context", "s1", "apply", "-f", &file.display().to_string()])?;
     ensure!(said.err.contains(warning), "{said:?}");
 
-    let delete = |name| federation.cli.run(&["--context", "s1", "delete", "workload", name, "--yes"]).map(drop);
+    let delete = |name| {
+        federation.cli.run(&["--context", "s1", "delete", "workload", name, "--yes"]).map(drop)
+    };
     ["klein", "gross"].into_iter().try_for_each(delete)
 }
 
@@ -256,8 +294,7 @@ async fn timeline(page: &Browser) -> Result<()> {
     page.until("#timeline tbody tr:first-child", "The other sites found s3 lost").await?;
     page.until("#timeline tbody tr:has(.shares):nth-child(n+2)", "was told to").await?;
     page.until("#timeline tbody tr:last-child", "was ready").await?;
-    let is_short =
-        "const time = document.querySelector('#timeline time'); return time.innerText.length < time.title.length";
+    let is_short = "const time = document.querySelector('#timeline time'); return time.innerText.length < time.title.length";
     page.until_true("a short time with the exact one as its tooltip", is_short).await.map(drop)
 }
 
@@ -309,14 +346,35 @@ async fn reviews(federation: &mut Federation, page: &Browser) -> Result<()> {
     federation.bring_back(2).await
 }
 
-async fn hand_over(federation: &Federation, page: &Browser, coordinator: &Browser, sample: &Workload) -> Result<()> {
-    federation.cli.run(&["--context", COORDINATOR, "org", "update", "o3", "--add-role", "softwarebetreiber"])?;
-    federation.cli.run(&["--context", "s3", "role", "bind", "admin", "softwarebetreiber", "--org", "o3"])?;
+async fn hand_over(
+    federation: &Federation,
+    page: &Browser,
+    coordinator: &Browser,
+    sample: &Workload,
+) -> Result<()> {
+    federation.cli.run(&[
+        "--context",
+        COORDINATOR,
+        "org",
+        "update",
+        "o3",
+        "--add-role",
+        "softwarebetreiber",
+    ])?;
+    federation.cli.run(&[
+        "--context",
+        "s3",
+        "role",
+        "bind",
+        "admin",
+        "softwarebetreiber",
+        "--org",
+        "o3",
+    ])?;
     let mut spec = serde_json::to_value(&sample.spec)?;
     spec["organisation"] = "o3".into();
     for name in ["akte", "steuer"] {
-        let document =
-            json!({ "apiVersion": "verbund.de/v1", "kind": "Workload", "metadata": { "name": name }, "spec": spec });
+        let document = json!({ "apiVersion": "verbund.de/v1", "kind": "Workload", "metadata": { "name": name }, "spec": spec });
         federation.apply(2, name, &document)?;
     }
     coordinator.go("/exclusion?org=o3&reason=sold").await?;

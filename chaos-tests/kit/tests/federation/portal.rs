@@ -1,4 +1,5 @@
-//! Programs order through the portal: with its JSON API and as a service broker. Receivers get events.
+//! Programs order through the portal: with its JSON API and as a service broker. Receivers get
+//! events.
 
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};
@@ -29,7 +30,10 @@ impl Message {
     }
 
     fn header(&self, name: &str) -> &str {
-        self.head.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(": ")).unwrap_or_default()
+        self.head
+            .lines()
+            .find_map(|line| line.strip_prefix(name)?.strip_prefix(": "))
+            .unwrap_or_default()
     }
 
     /// Returns the body of an answer that must have this status.
@@ -50,7 +54,10 @@ impl Caller {
     fn new(port: u16, name: &str, password: &str) -> Self {
         Self {
             port,
-            headers: format!("Authorization: Basic {}\r\n", BASE64.encode(format!("{name}:{password}").as_bytes())),
+            headers: format!(
+                "Authorization: Basic {}\r\n",
+                BASE64.encode(format!("{name}:{password}").as_bytes())
+            ),
         }
     }
 
@@ -60,8 +67,11 @@ impl Caller {
 
     fn send(&self, request: &str, body: &Value) -> Result<Message> {
         let (mut stream, body) = (TcpStream::connect(("127.0.0.1", self.port))?, body.to_string());
-        let head =
-            format!("Host: x\r\nContent-Type: application/json\r\nContent-Length: {}\r\n{}", body.len(), self.headers);
+        let head = format!(
+            "Host: x\r\nContent-Type: application/json\r\nContent-Length: {}\r\n{}",
+            body.len(),
+            self.headers
+        );
         stream.write_all(format!("{request} HTTP/1.1\r\n{head}\r\n{body}").as_bytes())?;
         Message::read(&stream)
     }
@@ -85,7 +95,8 @@ fn receiver(port: u16) -> Result<mpsc::Receiver<Message>> {
     std::thread::spawn(move || {
         for mut stream in listener.incoming().flatten() {
             let Ok(message) = Message::read(&stream) else { continue };
-            let _gone = stream.write_all(b"HTTP/1.1 201 Created\r\nContent-Length: 11\r\n\r\n{\"id\":4711}");
+            let _gone = stream
+                .write_all(b"HTTP/1.1 201 Created\r\nContent-Length: 11\r\n\r\n{\"id\":4711}");
             let _ended = sender.send(message);
         }
     });
@@ -102,7 +113,8 @@ async fn programs_order_through_the_portal() -> Result<()> {
     let _serve = market.serve(TEMPLATE, DELIVERY)?;
     let new = federation.cli.json(&["portal", "--new-secret"])?;
     let password = new["secret"].as_str().context("no secret")?;
-    let [inner, outer, hook, tickets] = [Ports::free()?, Ports::free()?, Ports::free()?, Ports::free()?];
+    let [inner, outer, hook, tickets] =
+        [Ports::free()?, Ports::free()?, Ports::free()?, Ports::free()?];
     market.file("hook.key", &BASE64.encode(&[7; 32]))?;
     market.file("ticket.json", r#"{"title": "{{/data/order}}: {{/data/text}}", "ticket": "{{/data/reference}}", "closed": "{{/data/closed}}"}"#)?;
     let mut config = json!({
@@ -119,10 +131,15 @@ async fn programs_order_through_the_portal() -> Result<()> {
     });
     let (shop, desk) = (Caller::new(inner, "shop", password), Caller::new(inner, "desk", password));
     let start = |config: &Value| -> Result<Process> {
-        let mut command =
-            federation.cli.command(&["portal", "--config", &market.file("portal.yaml", &config.to_string())?]);
+        let mut command = federation.cli.command(&[
+            "portal",
+            "--config",
+            &market.file("portal.yaml", &config.to_string())?,
+        ]);
         let process = Process::spawn("portal", &mut command, &federation.cli.path("portal.log"))?;
-        until_blocking("the portal", PATIENCE, || shop.get("/livez").with_context(|| process.log_tail()))?;
+        until_blocking("the portal", PATIENCE, || {
+            shop.get("/livez").with_context(|| process.log_tail())
+        })?;
         Ok(process)
     };
     let portal = start(&config)?;
@@ -133,33 +150,49 @@ async fn programs_order_through_the_portal() -> Result<()> {
     incidents(&shop, &desk, &tickets)?;
     broker(&shop)?;
 
-    // The shop's receiver was away all the time, and the portal restarts. The last state of each order still arrives, once.
+    // The shop's receiver was away all the time, and the portal restarts. The last state of each
+    // order still arrives, once.
     portal.kill()?;
     let (events, portal) = (receiver(hook)?, start(&config)?);
     let all = [events.recv_timeout(PATIENCE)?, events.recv_timeout(PATIENCE)?];
     let event: Value = serde_json::from_str(&all[0].body)?;
     ensure!(
-        event["subject"] == "orders/melde-db" && event["data"] == shop.get("/v1/orders/melde-db")?.expect(200),
+        event["subject"] == "orders/melde-db"
+            && event["data"] == shop.get("/v1/orders/melde-db")?.expect(200),
         "{event}"
     );
-    ensure!(event["id"] == all[0].header("webhook-id") && all[0].header("webhook-signature").starts_with("v1,"));
+    ensure!(
+        event["id"] == all[0].header("webhook-id")
+            && all[0].header("webhook-signature").starts_with("v1,")
+    );
     portal.terminate(PATIENCE)?;
     config["rate"] = json!(1);
     let _portal = start(&config)?;
     shop.send("DELETE /v1/orders/melde-db", &json!({}))?.expect(200);
-    let next =
-        std::iter::from_fn(|| events.recv_timeout(PATIENCE).ok()).find(|one| one.body.contains("orders/melde-db"));
-    ensure!(next.is_some_and(|next| !next.body.contains("\"state\":\"active\"")), "a delivered state was sent again");
+    let next = std::iter::from_fn(|| events.recv_timeout(PATIENCE).ok())
+        .find(|one| one.body.contains("orders/melde-db"));
+    ensure!(
+        next.is_some_and(|next| !next.body.contains("\"state\":\"active\"")),
+        "a delivered state was sent again"
+    );
     // The log deletes the open incident with the order's workload.
     let last: Value = serde_json::from_str(&tickets.recv_timeout(PATIENCE)?.body)?;
-    ensure!(last == json!({"title": "melde-db: bleibt", "ticket": "4711", "closed": true}), "{last}");
-    let limited =
-        (0..100).filter_map(|_| shop.get("/v1/none").ok()).find(|answer| answer.head.starts_with("http/1.1 429"));
+    ensure!(
+        last == json!({"title": "melde-db: bleibt", "ticket": "4711", "closed": true}),
+        "{last}"
+    );
+    let limited = (0..100)
+        .filter_map(|_| shop.get("/v1/none").ok())
+        .find(|answer| answer.head.starts_with("http/1.1 429"));
     ensure!(limited.is_some_and(|answer| answer.header("retry-after") == "1"));
 
     config["listen"][0]["address"] = json!("0.0.0.0:0");
     config["state"] = json!("other.redb");
-    let said = federation.cli.say(&["portal", "--config", &market.file("open.yaml", &config.to_string())?])?;
+    let said = federation.cli.say(&[
+        "portal",
+        "--config",
+        &market.file("open.yaml", &config.to_string())?,
+    ])?;
     ensure!(said.code == 1 && said.err.contains("certificate and key are required"), "{said:?}");
     Ok(())
 }
@@ -171,10 +204,14 @@ fn guards(shop: &Caller, stranger: &Caller) -> Result<()> {
     shop.with("Origin: https://elsewhere.example").get("/v1/orders")?.expect(403);
     shop.send("POST /v1/orders", &json!({"name": "x".repeat(64 * 1024)}))?.expect(413);
     ensure!(shop.send("PUT /v1/orders", &json!({}))?.header("allow") == "get, post");
-    let problem =
-        shop.with("Accept-Language: de").send("POST /v1/orders", &json!({"name": "a", "entri": "b"}))?.expect(400);
+    let problem = shop
+        .with("Accept-Language: de")
+        .send("POST /v1/orders", &json!({"name": "a", "entri": "b"}))?
+        .expect(400);
     ensure!(
-        problem["detail"].as_str().is_some_and(|detail| detail.contains("plan fehlt") && detail.contains("entry")),
+        problem["detail"]
+            .as_str()
+            .is_some_and(|detail| detail.contains("plan fehlt") && detail.contains("entry")),
         "{problem}"
     );
     Ok(())
@@ -197,18 +234,25 @@ fn orders(shop: &Caller, desk: &Caller, from_internet: &Caller) -> Result<()> {
     shop.send("POST /v1/orders/melde-db/approve", &json!({}))?.expect(403);
     ensure!(desk.get("/v1/orders?role=provider")?.expect(200)["items"][0]["name"] == "melde-db");
     desk.send("POST /v1/orders/melde-db/approve?resourceVersion=1", &json!({}))?.expect(412);
-    desk.send(&format!("POST /v1/orders/melde-db/approve?resourceVersion={}", placed["resourceVersion"]), &json!({}))?
-        .expect(200);
+    desk.send(
+        &format!("POST /v1/orders/melde-db/approve?resourceVersion={}", placed["resourceVersion"]),
+        &json!({}),
+    )?
+    .expect(200);
 
     ensure!(shop.until("/v1/orders/melde-db", "/state", "active")?["access"]["user"] == "app");
     shop.send("PATCH /v1/orders/melde-db", &json!({"plan": "s"}))?.expect(200);
     ensure!(shop.until("/v1/orders/melde-db", "/plan", "s")?["request"]["reference"] == "B-1");
-    desk.send("POST /v1/orders/melde-db/usage", &json!({"unit": "restore", "quantity": "1"}))?.expect(200);
+    desk.send("POST /v1/orders/melde-db/usage", &json!({"unit": "restore", "quantity": "1"}))?
+        .expect(200);
     ensure!(shop.with("Accept: text/csv").get("/v1/statements")?.body.contains(",40.00,kiel,"));
 
     from_internet.get("/v1/orders/melde-db")?.expect(404);
     for list in ["catalogue", "orders", "statements"] {
-        ensure!(from_internet.get(&format!("/v1/{list}"))?.expect(200)["items"] == json!([]), "{list}");
+        ensure!(
+            from_internet.get(&format!("/v1/{list}"))?.expect(200)["items"] == json!([]),
+            "{list}"
+        );
     }
     Ok(())
 }
@@ -217,12 +261,23 @@ fn incidents(shop: &Caller, desk: &Caller, tickets: &mpsc::Receiver<Message>) ->
     let incident = json!({"name": "langsam", "order": "melde-db", "text": "\"sehr\" langsam"});
     shop.send("POST /v1/incidents", &incident)?.expect(201);
     shop.send("POST /v1/incidents", &incident)?.expect(200);
-    let ticket = || Ok::<Value, anyhow::Error>(serde_json::from_str(&tickets.recv_timeout(PATIENCE)?.body)?);
-    ensure!(ticket()? == json!({"title": "melde-db: \"sehr\" langsam", "ticket": null, "closed": false}));
+    let ticket =
+        || Ok::<Value, anyhow::Error>(serde_json::from_str(&tickets.recv_timeout(PATIENCE)?.body)?);
+    ensure!(
+        ticket()?
+            == json!({"title": "melde-db: \"sehr\" langsam", "ticket": null, "closed": false})
+    );
     desk.until("/v1/incidents", "/items/0/reference", "4711")?;
     ensure!(desk.send("DELETE /v1/incidents/langsam", &json!({}))?.expect(200)["closed"] == true);
-    ensure!(ticket()? == json!({"title": "melde-db: \"sehr\" langsam", "ticket": "4711", "closed": true}));
-    shop.send("POST /v1/incidents", &json!({"name": "offen", "order": "melde-db", "text": "bleibt"}))?.expect(201);
+    ensure!(
+        ticket()?
+            == json!({"title": "melde-db: \"sehr\" langsam", "ticket": "4711", "closed": true})
+    );
+    shop.send(
+        "POST /v1/incidents",
+        &json!({"name": "offen", "order": "melde-db", "text": "bleibt"}),
+    )?
+    .expect(201);
     ensure!(ticket()?["closed"] == false);
     Ok(())
 }
@@ -231,9 +286,14 @@ fn broker(shop: &Caller) -> Result<()> {
     shop.get("/v2/catalog")?.expect(412);
     let platform = shop.with("X-Broker-API-Version: 2.17");
     let service = platform.get("/v2/catalog")?.expect(200)["services"][0].take();
-    ensure!(service["plans"].as_array().is_some_and(|plans| plans.len() == 1), "a plan that needs approval is listed");
-    let (service, plan) =
-        (service["id"].as_str().context("no id")?, service["plans"][0]["id"].as_str().context("no id")?);
+    ensure!(
+        service["plans"].as_array().is_some_and(|plans| plans.len() == 1),
+        "a plan that needs approval is listed"
+    );
+    let (service, plan) = (
+        service["id"].as_str().context("no id")?,
+        service["plans"][0]["id"].as_str().context("no id")?,
+    );
 
     let mut body = json!({"service_id": service, "plan_id": plan, "organization_guid": "o", "space_guid": "s"});
     let (path, later) = ("/v2/service_instances/1", "?accepts_incomplete=true");
@@ -243,7 +303,10 @@ fn broker(shop: &Caller) -> Result<()> {
     platform.send(&format!("PUT {path}{later}"), &body)?.expect(200);
 
     let binding = format!("{path}/service_bindings/a");
-    ensure!(platform.send(&format!("PUT {binding}"), &body)?.expect(201) == platform.get(&binding)?.expect(200));
+    ensure!(
+        platform.send(&format!("PUT {binding}"), &body)?.expect(201)
+            == platform.get(&binding)?.expect(200)
+    );
 
     body["parameters"] = json!({"connections": 20});
     platform.send(&format!("PUT {path}{later}"), &body)?.expect(409);
@@ -253,7 +316,11 @@ fn broker(shop: &Caller) -> Result<()> {
 
     let delete = format!("DELETE {path}{later}&service_id={service}&plan_id={plan}");
     platform.send(&delete, &json!({}))?.expect(202);
-    platform.until(&format!("{path}/last_operation?operation=deprovision"), "/state", "succeeded")?;
+    platform.until(
+        &format!("{path}/last_operation?operation=deprovision"),
+        "/state",
+        "succeeded",
+    )?;
     platform.send(&delete, &json!({}))?.expect(410);
     platform.get(&binding)?.expect(404);
     Ok(())

@@ -1,8 +1,9 @@
-//! Recovery of a lost quorum. Of eight sites, five vote. Three voters are lost permanently, one of them excluded. The
-//! coordinators found the next federation generation from the longest log that answers, never from a shorter one. Lost sites that
-//! come back, and meet the excluded one first, do not vote. They halt when they learn of the new generation, and the report shows
-//! the writes that only they had. Sites return under new ids without an invitation. Two recoveries of the same generation halt
-//! each other. Agents keep running through a recovery.
+//! Recovery of a lost quorum. Of eight sites, five vote. Three voters are lost permanently, one of
+//! them excluded. The coordinators found the next federation generation from the longest log that
+//! answers, never from a shorter one. Lost sites that come back, and meet the excluded one first,
+//! do not vote. They halt when they learn of the new generation, and the report shows the writes
+//! that only they had. Sites return under new ids without an invitation. Two recoveries of the same
+//! generation halt each other. Agents keep running through a recovery.
 
 use std::time::Duration;
 
@@ -17,10 +18,15 @@ use crate::site_loss::settle_at;
 /// How long automatic changes may take.
 const TIMEOUT: Duration = Duration::from_secs(120);
 
-/// Binds a role to the administrator of a site's organisation. This is a write that is acknowledged.
+/// Binds a role to the administrator of a site's organisation. This is a write that is
+/// acknowledged.
 fn write(federation: &Federation, site: usize, role: &str) {
-    let (context, organisation) = (&federation.sites[site].name, &federation.sites[site].organisation);
-    federation.cli.run(&["--context", context, "role", "bind", "admin", role, "--org", organisation]).unwrap();
+    let (context, organisation) =
+        (&federation.sites[site].name, &federation.sites[site].organisation);
+    federation
+        .cli
+        .run(&["--context", context, "role", "bind", "admin", role, "--org", organisation])
+        .unwrap();
 }
 
 fn end_of<'a>(plan: &'a Value, site: &str) -> &'a Value {
@@ -39,7 +45,9 @@ async fn longest_log_founds_the_next_generation() {
     let mut federation = Federation::of(8, settings).await.unwrap();
     federation.note_every_site().unwrap();
     let voters = federation.status(0).unwrap()["voters"].as_array().unwrap().clone();
-    let votes = |federation: &Federation, site: usize| voters.contains(&json!(federation.node_of(site, 0).unwrap()));
+    let votes = |federation: &Federation, site: usize| {
+        voters.contains(&json!(federation.node_of(site, 0).unwrap()))
+    };
     // The coordinators' context uses s1.
     let voting: Vec<usize> = (1..8).filter(|site| votes(&federation, *site)).collect();
     let (lost, shorter) = (voting[..3].to_vec(), voting[3]);
@@ -47,7 +55,8 @@ async fn longest_log_founds_the_next_generation() {
     let stay: Vec<usize> = (0..8).filter(|site| !lost.contains(site)).collect();
     let name = |federation: &Federation, site: usize| federation.sites[site].name.clone();
 
-    // One of the remaining sites lacks a write. Another write is acknowledged only by the three sites that will be lost.
+    // One of the remaining sites lacks a write. Another write is acknowledged only by the three
+    // sites that will be lost.
     federation.sites[shorter].kill().unwrap();
     write(&federation, lost[0], "auditor");
     for site in stay.iter().filter(|site| **site != shorter) {
@@ -68,7 +77,10 @@ async fn longest_log_founds_the_next_generation() {
         plan["missing"].as_array().unwrap().iter().filter_map(|one| one["site"].as_str()).collect();
     assert!(lost.iter().all(|site| missing.contains(&name(&federation, *site).as_str())), "{plan}");
     let longest = plan["answered"][0]["signed"]["end"].clone();
-    assert!(end_of(&plan, &name(&federation, shorter))["index"].as_u64() < longest["index"].as_u64(), "VOID: {plan}");
+    assert!(
+        end_of(&plan, &name(&federation, shorter))["index"].as_u64() < longest["index"].as_u64(),
+        "VOID: {plan}"
+    );
 
     // The exclusion takes effect without a quorum, but is not recorded yet.
     let (said, file) = federation.draw_up(out, &["--accept", "quorum-loss"]).unwrap();
@@ -82,7 +94,10 @@ async fn longest_log_founds_the_next_generation() {
     let absent: Vec<String> = missing
         .iter()
         .map(|site| {
-            format!("{site}={}", if *site == name(&federation, out) { "fork-risk-accepted" } else { "destroyed" })
+            format!(
+                "{site}={}",
+                if *site == name(&federation, out) { "fork-risk-accepted" } else { "destroyed" }
+            )
         })
         .collect();
     let short = name(&federation, shorter);
@@ -105,7 +120,12 @@ async fn longest_log_founds_the_next_generation() {
     until_async("the next generation", TIMEOUT, founded).await.unwrap();
     // Now the log contains the exclusion.
     let recorded = || async {
-        let shown = federation.cli.json(&["--context", &name(&federation, survivor), "directive", "list"])?;
+        let shown = federation.cli.json(&[
+            "--context",
+            &name(&federation, survivor),
+            "directive",
+            "list",
+        ])?;
         let all = shown.as_array().cloned().unwrap_or_default();
         ensure!(all.len() == 2 && all.iter().all(|one| one["recorded"] == true), "{shown}");
         Ok(())
@@ -117,14 +137,18 @@ async fn longest_log_founds_the_next_generation() {
         assert!(log.contains("federation generation 0 has ended"), "{log}");
     }
 
-    // Two lost sites and the excluded one, which has not learned of its exclusion, are three of five voters. No other site runs.
+    // Two lost sites and the excluded one, which has not learned of its exclusion, are three of
+    // five voters. No other site runs.
     federation.sites[survivor].terminate().unwrap();
     for site in &lost {
         federation.sites[*site].launch(&cli).unwrap();
     }
     let wait = || async {
         for site in &lost {
-            ensure!(log_of(&federation, *site).contains("this node does not vote until it has one"), "{site} votes");
+            ensure!(
+                log_of(&federation, *site).contains("this node does not vote until it has one"),
+                "{site} votes"
+            );
         }
         Ok(())
     };
@@ -145,9 +169,17 @@ async fn longest_log_founds_the_next_generation() {
     // The report shows the write that was acknowledged only by the lost sites.
     for site in &lost[..2] {
         let report = federation.recover_report(survivor, *site).unwrap();
-        let commands: Vec<&str> =
-            report["lost"].as_array().unwrap().iter().filter_map(|one| one["command"].as_str()).collect();
-        assert_eq!(commands.iter().filter(|command| **command == "bindRole").count(), 1, "{report}");
+        let commands: Vec<&str> = report["lost"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .filter_map(|one| one["command"].as_str())
+            .collect();
+        assert_eq!(
+            commands.iter().filter(|command| **command == "bindRole").count(),
+            1,
+            "{report}"
+        );
     }
 
     // Sites return under new ids, without an invitation.
@@ -167,8 +199,10 @@ async fn longest_log_founds_the_next_generation() {
 fn expect_members(federation: &Federation, at: usize, count: usize) -> Result<()> {
     let status = federation.status(at)?;
     let sites = status["sites"].as_array().cloned().unwrap_or_default();
-    let nodes: Vec<Value> =
-        sites.iter().flat_map(|site| site["nodes"].as_array().cloned().unwrap_or_default()).collect();
+    let nodes: Vec<Value> = sites
+        .iter()
+        .flat_map(|site| site["nodes"].as_array().cloned().unwrap_or_default())
+        .collect();
     ensure!(nodes.len() == count, "{} nodes: {status}", nodes.len());
     let voters = status["voters"].as_array().map_or(0, Vec::len);
     ensure!(voters == count, "{voters} voters: {status}");
@@ -181,8 +215,10 @@ async fn found_alone(federation: &Federation, site: usize) {
     let found = || async { federation.recover_plan_by(&context, 1) };
     let (plan, _) = until_async("the end of one log", TIMEOUT, found).await.unwrap();
     let missing = plan["missing"].as_array().unwrap();
-    let absent: Vec<String> =
-        missing.iter().map(|one| format!("{}=fork-risk-accepted", one["site"].as_str().unwrap())).collect();
+    let absent: Vec<String> = missing
+        .iter()
+        .map(|one| format!("{}=fork-risk-accepted", one["site"].as_str().unwrap()))
+        .collect();
 
     let (said, file) = federation.draw_recovery_by(&context, &absent, &[]).unwrap();
     assert_eq!(said.code, 8, "{said:?}");
@@ -197,7 +233,12 @@ async fn found_alone(federation: &Federation, site: usize) {
     let founded = || async {
         let status = federation.status(site)?;
         ensure!(status["federation"]["generation"] == 1 && !status["leader"].is_null(), "{status}");
-        let held = federation.cli.json(&["--context", &federation.sites[site].name, "directive", "list"])?;
+        let held = federation.cli.json(&[
+            "--context",
+            &federation.sites[site].name,
+            "directive",
+            "list",
+        ])?;
         ensure!(held[0]["recorded"] == true, "not recorded: {held}");
         Ok(())
     };
@@ -266,11 +307,14 @@ async fn one_of_two_sites_recovers_alone() {
     write(&federation, left, "auditor");
 }
 
-/// Fails unless the agent of a site has acquired the lease after it has registered in this federation generation.
+/// Fails unless the agent of a site has acquired the lease after it has registered in this
+/// federation generation.
 fn expect_lease(federation: &Federation, site: usize, generation: u32) -> Result<()> {
     let log = std::fs::read_to_string(federation.sites[site].clusters[0].log())?;
-    let since = log.rsplit_once("registered this start of the agent").map_or("", |(_, since)| since);
-    let registered = since.lines().next().unwrap_or_default().contains(&format!("generation={generation}"));
+    let since =
+        log.rsplit_once("registered this start of the agent").map_or("", |(_, since)| since);
+    let registered =
+        since.lines().next().unwrap_or_default().contains(&format!("generation={generation}"));
     ensure!(registered && since.contains("lease acquired"), "{log}");
     Ok(())
 }
@@ -283,7 +327,13 @@ async fn agent_whose_start_was_lost_gets_a_lease_again() {
     federation.switch_all_on().unwrap();
     federation.simulate_clusters().await.unwrap();
     let operator = Operator::new(&federation, "ops", 0).await.unwrap();
-    settle_at(&federation, &operator, 1, &[("w".to_owned(), Mode::Exclusive { fence: FenceLevel::Guard })]).await;
+    settle_at(
+        &federation,
+        &operator,
+        1,
+        &[("w".to_owned(), Mode::Exclusive { fence: FenceLevel::Guard })],
+    )
+    .await;
 
     // The agent of the second site restarts while the later survivor is away.
     let cli = federation.cli.clone();
@@ -291,7 +341,11 @@ async fn agent_whose_start_was_lost_gets_a_lease_again() {
     federation.sites[1].clusters[0].kill().unwrap();
     std::fs::remove_file(federation.sites[1].clusters[0].log()).unwrap();
     federation.sites[1].clusters[0].launch(&cli).unwrap();
-    until_async("the restarted agent's lease", TIMEOUT, || async { expect_lease(&federation, 1, 0) }).await.unwrap();
+    until_async("the restarted agent's lease", TIMEOUT, || async {
+        expect_lease(&federation, 1, 0)
+    })
+    .await
+    .unwrap();
 
     federation.sites[1].kill().unwrap();
     federation.lose(2).unwrap();
@@ -303,7 +357,13 @@ async fn agent_whose_start_was_lost_gets_a_lease_again() {
         for site in [0, 1] {
             expect_lease(&federation, site, 1)?;
         }
-        let placed = Placed::read(&cli.json(&["--context", &federation.sites[0].name, "get", "placements", "w"])?)?;
+        let placed = Placed::read(&cli.json(&[
+            "--context",
+            &federation.sites[0].name,
+            "get",
+            "placements",
+            "w",
+        ])?)?;
         ensure!(placed.serving().is_some() && placed.epoch > 1_000_000, "{placed:?}");
         Ok(())
     };

@@ -1,9 +1,11 @@
-//! The loss of a site, with three sites and a simulated cluster each. When a site is lost (`kill -9` of daemon and agent), leader
-//! or not, its parallel workloads become ready elsewhere, based on a verdict of a majority of voters. An exclusive workload of
-//! level `guard` moves only after such a verdict has ended its lease, one of level `agent` only after an operator's `fence
-//! confirm`. A site that is isolated while its cluster runs keeps its parallel workloads and fences its exclusive ones. After its
-//! return, it restarts none of the exclusive ones, and gives up the others. If failover needs a decision, an incident asks the
-//! operator, and the workload does not move before that.
+//! The loss of a site, with three sites and a simulated cluster each. When a site is lost
+//! (`kill -9` of daemon and agent), leader or not, its parallel workloads become ready elsewhere,
+//! based on a verdict of a majority of voters. An exclusive workload of level `guard` moves only
+//! after such a verdict has ended its lease, one of level `agent` only after an operator's
+//! `fence confirm`. A site that is isolated while its cluster runs keeps its parallel workloads and
+//! fences its exclusive ones. After its return, it restarts none of the exclusive ones, and gives
+//! up the others. If failover needs a decision, an incident asks the operator, and the workload
+//! does not move before that.
 //!
 //! Tests wait for conditions, and print how long they took. No test depends on timing.
 
@@ -12,8 +14,12 @@ use std::time::Duration;
 use anyhow::{Result, ensure};
 use verbund_kit::checker::export_reaching;
 use verbund_kit::placements::{All, Placed};
-use verbund_kit::{Federation, Operator, Placements, Replay, Serving, Settings, Workload, until_async};
-use verbund_model::resource::{CopyRole, FailoverAuthority, FenceLevel, Incident, Mode, VoterFinding, Waiting};
+use verbund_kit::{
+    Federation, Operator, Placements, Replay, Serving, Settings, Workload, until_async,
+};
+use verbund_model::resource::{
+    CopyRole, FailoverAuthority, FenceLevel, Incident, Mode, VoterFinding, Waiting,
+};
 
 /// Number of sites, each with a voter and a cluster.
 const SITES: usize = 3;
@@ -34,8 +40,14 @@ fn names(prefix: &str, count: usize) -> Vec<String> {
 }
 
 /// Runs workloads at one site, each with a standby at another, then lets them move anywhere.
-pub(crate) async fn settle_at(federation: &Federation, operator: &Operator, site: usize, wanted: &[(String, Mode)]) {
-    let all: Vec<Workload> = wanted.iter().map(|(name, mode)| Workload::new(name, mode.clone()).unwrap()).collect();
+pub(crate) async fn settle_at(
+    federation: &Federation,
+    operator: &Operator,
+    site: usize,
+    wanted: &[(String, Mode)],
+) {
+    let all: Vec<Workload> =
+        wanted.iter().map(|(name, mode)| Workload::new(name, mode.clone()).unwrap()).collect();
     operator.settle_at(federation, site, &all).await.unwrap();
 }
 
@@ -52,7 +64,10 @@ fn placed<'a>(all: &'a All, name: &str) -> Result<&'a Placed> {
 pub(crate) fn elsewhere(all: &All, name: &str, old: &str) -> Result<()> {
     let placed = placed(all, name)?;
     let ready: Vec<&str> = placed.ready().collect();
-    ensure!(ready.len() == 1 && ready[0] != old, "{name} is not ready elsewhere than {old}: {placed:?}");
+    ensure!(
+        ready.len() == 1 && ready[0] != old,
+        "{name} is not ready elsewhere than {old}: {placed:?}"
+    );
     Ok(())
 }
 
@@ -68,18 +83,29 @@ async fn replay(federation: &Federation, operator: &Operator, site: usize) -> Re
     Replay::of(&export).unwrap()
 }
 
-/// Checks that the last activation of each workload is based on a majority's verdict about this site, and was at another site.
-fn expect_moved_by_verdict(federation: &Federation, replay: &Replay, workloads: &[String], site: usize) {
+/// Checks that the last activation of each workload is based on a majority's verdict about this
+/// site, and was at another site.
+fn expect_moved_by_verdict(
+    federation: &Federation,
+    replay: &Replay,
+    workloads: &[String],
+    site: usize,
+) {
     let (name, cluster) = (&federation.sites[site].name, cluster_of(federation, site));
     for workload in workloads {
         let last = replay.moves_of(workload).last().unwrap();
-        let finding =
-            replay.finding(last, SITES).unwrap().unwrap_or_else(|| panic!("{last:?} is not based on a verdict"));
-        let VoterFinding::Unreachable { site: lost, .. } = finding else { panic!("{last:?} is based on {finding:?}") };
+        let finding = replay
+            .finding(last, SITES)
+            .unwrap()
+            .unwrap_or_else(|| panic!("{last:?} is not based on a verdict"));
+        let VoterFinding::Unreachable { site: lost, .. } = finding else {
+            panic!("{last:?} is based on {finding:?}")
+        };
         assert_eq!(lost.as_str(), name);
         assert_ne!(last.cluster.as_str(), cluster);
         // According to the records, it was active at the lost site before.
-        let before = replay.moves_of(workload).take_while(|moved| moved.index < last.index).last().unwrap();
+        let before =
+            replay.moves_of(workload).take_while(|moved| moved.index < last.index).last().unwrap();
         assert_eq!(before.cluster.as_str(), cluster, "{workload} was somewhere else before");
     }
 }
@@ -97,10 +123,15 @@ async fn expect_failover(
     let mut placements = Placements::follow(federation, watcher, &operator.author).await.unwrap();
     let before = federation.lose(site).unwrap();
     let moved = |all: &All| workloads.iter().try_for_each(|name| elsewhere(all, name, &cluster));
-    let seen = placements.until("workloads ready elsewhere", BOUND, moved).await.unwrap_or_else(|error| {
-        panic!("{error:#}\n{}", federation.logs());
-    });
-    println!("{what}: {} workloads ready elsewhere {:?} after the loss", workloads.len(), seen - before);
+    let seen =
+        placements.until("workloads ready elsewhere", BOUND, moved).await.unwrap_or_else(|error| {
+            panic!("{error:#}\n{}", federation.logs());
+        });
+    println!(
+        "{what}: {} workloads ready elsewhere {:?} after the loss",
+        workloads.len(),
+        seen - before
+    );
     let replay = replay(federation, operator, watcher).await;
     expect_moved_by_verdict(federation, &replay, workloads, site);
 }
@@ -110,11 +141,13 @@ async fn expect_failover(
 async fn parallel_workloads_move_when_any_site_is_lost() {
     let (mut federation, operator) = federation().await;
     let workloads = names("register", 6);
-    let wanted: Vec<(String, Mode)> = workloads.iter().map(|name| (name.clone(), PARALLEL)).collect();
+    let wanted: Vec<(String, Mode)> =
+        workloads.iter().map(|name| (name.clone(), PARALLEL)).collect();
 
     let follower = (federation.leader(0).unwrap() + 1) % SITES;
     settle_at(&federation, &operator, follower, &wanted).await;
-    expect_failover(&mut federation, &operator, follower, &workloads, "a site that does not lead").await;
+    expect_failover(&mut federation, &operator, follower, &workloads, "a site that does not lead")
+        .await;
     federation.bring_back(follower).await.unwrap();
     expect_given_up(&federation, &operator, follower, &workloads).await;
 
@@ -126,24 +159,37 @@ async fn parallel_workloads_move_when_any_site_is_lost() {
     expect_given_up(&federation, &operator, leader, &workloads).await;
 }
 
-/// Waits until a returned site has given up all workloads that moved away, and has stopped their old copies.
-async fn expect_given_up(federation: &Federation, operator: &Operator, site: usize, workloads: &[String]) {
+/// Waits until a returned site has given up all workloads that moved away, and has stopped their
+/// old copies.
+async fn expect_given_up(
+    federation: &Federation,
+    operator: &Operator,
+    site: usize,
+    workloads: &[String],
+) {
     let cluster = cluster_of(federation, site);
     let mut placements =
-        Placements::follow(federation, federation.another(site).unwrap(), &operator.author).await.unwrap();
+        Placements::follow(federation, federation.another(site).unwrap(), &operator.author)
+            .await
+            .unwrap();
     let given_up = |all: &All| {
         workloads.iter().try_for_each(|name| {
             let placed = placed(all, name)?;
             ensure!(!placed.is_at(&cluster, CopyRole::Active), "{name} is back: {placed:?}");
-            ensure!(!placed.is_at(&cluster, CopyRole::Stopping), "{name} is still being stopped: {placed:?}");
+            ensure!(
+                !placed.is_at(&cluster, CopyRole::Stopping),
+                "{name} is still being stopped: {placed:?}"
+            );
             elsewhere(all, name, &cluster)
         })
     };
-    let given_up = placements.until("the returned site giving up the moved workloads", BOUND, given_up).await;
+    let given_up =
+        placements.until("the returned site giving up the moved workloads", BOUND, given_up).await;
     given_up.unwrap_or_else(|error| panic!("{error:#}\n{}", federation.logs()));
 }
 
-/// Runs a guarded, an agent-fenced and a parallel workload at a site that does not lead. Returns its position.
+/// Runs a guarded, an agent-fenced and a parallel workload at a site that does not lead. Returns
+/// its position.
 async fn three_kinds(federation: &Federation, operator: &Operator) -> usize {
     let site = (federation.leader(0).unwrap() + 1) % SITES;
     let exclusive = |fence| Mode::Exclusive { fence };
@@ -156,7 +202,8 @@ async fn three_kinds(federation: &Federation, operator: &Operator) -> usize {
     site
 }
 
-/// Checks that a guarded workload moved because a majority's verdict ended the lease of its cluster.
+/// Checks that a guarded workload moved because a majority's verdict ended the lease of its
+/// cluster.
 fn expect_moved_by_the_lease(replay: &Replay, workload: &str, cluster: &str) {
     let last = replay.moves_of(workload).last().unwrap();
     let finding = replay.finding(last, SITES).unwrap();
@@ -172,9 +219,15 @@ async fn exclusive_workload_moves_only_after_fencing() {
     let (watcher, cluster) = (federation.another(site).unwrap(), cluster_of(&federation, site));
     let mut placements = Placements::follow(&federation, watcher, &operator.author).await.unwrap();
     let before = federation.lose(site).unwrap();
-    let seen = placements.until("parallel", BOUND, |all| elsewhere(all, "parallel", &cluster)).await.unwrap();
+    let seen = placements
+        .until("parallel", BOUND, |all| elsewhere(all, "parallel", &cluster))
+        .await
+        .unwrap();
     println!("parallel: ready elsewhere {:?} after the loss", seen - before);
-    let seen = placements.until("guarded", BOUND, |all| elsewhere(all, "guarded", &cluster)).await.unwrap();
+    let seen = placements
+        .until("guarded", BOUND, |all| elsewhere(all, "guarded", &cluster))
+        .await
+        .unwrap();
     println!("exclusive, level guard: ready elsewhere {:?} after the loss", seen - before);
     let waits = |all: &All| {
         let placed = placed(all, "fenced")?;
@@ -182,23 +235,46 @@ async fn exclusive_workload_moves_only_after_fencing() {
         ensure!(placed.waiting == fence && placed.of(CopyRole::Active).count() == 0, "{placed:?}");
         Ok(placed.of(CopyRole::Stopping).next().map_or(0, |copy| copy.epoch))
     };
-    placements.until("fenced waiting for the operator", BOUND, |all| waits(all).map(drop)).await.unwrap();
+    placements
+        .until("fenced waiting for the operator", BOUND, |all| waits(all).map(drop))
+        .await
+        .unwrap();
     let epoch = waits(placements.all()).unwrap();
     let replay_before = replay(&federation, &operator, watcher).await;
     expect_moved_by_the_lease(&replay_before, "guarded", &cluster);
-    assert_eq!(replay_before.moves_of("fenced").last().unwrap().cluster.as_str(), cluster, "fenced has moved");
+    assert_eq!(
+        replay_before.moves_of("fenced").last().unwrap().cluster.as_str(),
+        cluster,
+        "fenced has moved"
+    );
 
-    // The operator of the lost cluster confirms that its copy has stopped. Their own site is down, so the command uses another
-    // one.
-    let (owner, there) = (federation.sites[site].name.clone(), federation.sites[watcher].admin_address());
+    // The operator of the lost cluster confirms that its copy has stopped. Their own site is down,
+    // so the command uses another one.
+    let (owner, there) =
+        (federation.sites[site].name.clone(), federation.sites[watcher].admin_address());
     let data = federation.sites[watcher].data_dir().display().to_string();
-    let key =
-        format!("file:{}", federation.cli.path(&format!("admin-{}", federation.sites[site].organisation)).display());
+    let key = format!(
+        "file:{}",
+        federation.cli.path(&format!("admin-{}", federation.sites[site].organisation)).display()
+    );
     let context = format!("{owner}-elsewhere");
-    federation.cli.run(&["context", "add", &context, "--address", &there, "--data-dir", &data, "--key", &key]).unwrap();
+    federation
+        .cli
+        .run(&["context", "add", &context, "--address", &there, "--data-dir", &data, "--key", &key])
+        .unwrap();
     let epoch = epoch.to_string();
-    let confirm =
-        ["--context", &context, "fence", "confirm", "fenced", "--cluster", &cluster, "--epoch", &epoch, "--yes"];
+    let confirm = [
+        "--context",
+        &context,
+        "fence",
+        "confirm",
+        "fenced",
+        "--cluster",
+        &cluster,
+        "--epoch",
+        &epoch,
+        "--yes",
+    ];
     federation.cli.run(&confirm).unwrap();
     placements.until("fenced", BOUND, |all| elsewhere(all, "fenced", &cluster)).await.unwrap();
 
@@ -226,16 +302,23 @@ async fn isolated_site_keeps_only_parallel_workloads() {
     let mut placements = Placements::follow(&federation, watcher, &operator.author).await.unwrap();
     // The frozen daemon isolates the agent and its cluster, which keep running.
     federation.sites[site].freeze().unwrap();
-    let moved = |all: &All| ["parallel", "guarded"].iter().try_for_each(|name| elsewhere(all, name, &cluster));
-    placements.until("the parallel and the guarded workload elsewhere", BOUND, moved).await.unwrap();
+    let moved = |all: &All| {
+        ["parallel", "guarded"].iter().try_for_each(|name| elsewhere(all, name, &cluster))
+    };
+    placements
+        .until("the parallel and the guarded workload elsewhere", BOUND, moved)
+        .await
+        .unwrap();
     let waits = |all: &All| {
         let placed = placed(all, "fenced")?;
         ensure!(placed.waiting.is_some() && placed.of(CopyRole::Active).count() == 0, "{placed:?}");
         Ok(())
     };
     placements.until("fenced waiting", BOUND, waits).await.unwrap();
-    let serving = || Serving::read(federation.sites.iter().flat_map(|site| &site.clusters)).unwrap();
-    let there = |serving: &Serving, workload: &str| serving.now(workload).contains(&cluster.as_str());
+    let serving =
+        || Serving::read(federation.sites.iter().flat_map(|site| &site.clusters)).unwrap();
+    let there =
+        |serving: &Serving, workload: &str| serving.now(workload).contains(&cluster.as_str());
     let cut_off = serving();
     assert!(
         there(&cut_off, "parallel"),
@@ -244,14 +327,19 @@ async fn isolated_site_keeps_only_parallel_workloads() {
     );
     assert_eq!(cut_off.now("parallel").len(), 2, "the parallel workload must also run elsewhere");
     for workload in ["guarded", "fenced"] {
-        assert!(!there(&cut_off, workload), "{workload} still runs without its lease: {:?}", cut_off.of(workload));
+        assert!(
+            !there(&cut_off, workload),
+            "{workload} still runs without its lease: {:?}",
+            cut_off.of(workload)
+        );
     }
 
     federation.sites[site].thaw().unwrap();
     federation.returned(site).await.unwrap();
     // The running agent signs the receipt that the workload was waiting for.
     placements.until("fenced", BOUND, |all| elsewhere(all, "fenced", &cluster)).await.unwrap();
-    expect_given_up(&federation, &operator, site, &["guarded".to_owned(), "parallel".to_owned()]).await;
+    expect_given_up(&federation, &operator, site, &["guarded".to_owned(), "parallel".to_owned()])
+        .await;
     let look = || async {
         let serving = Serving::read(federation.sites.iter().flat_map(|site| &site.clusters))?;
         ensure!(serving.now("parallel").len() == 1, "{:?}", serving.of("parallel"));
@@ -267,7 +355,8 @@ async fn isolated_site_keeps_only_parallel_workloads() {
 
 /// Returns the open incidents of a workload, as the command line lists them.
 fn incidents(federation: &Federation, workload: &str) -> Result<Vec<Incident>> {
-    let list = federation.cli.json(&["--context", "s1", "incident", "list", "--workload", workload])?;
+    let list =
+        federation.cli.json(&["--context", "s1", "incident", "list", "--workload", workload])?;
     let items = list["items"].as_array().ok_or_else(|| anyhow::anyhow!("no list: {list}"))?;
     let whole = |item: &serde_json::Value| {
         let mut fields = item["spec"].clone();
@@ -284,7 +373,10 @@ fn incidents(federation: &Federation, workload: &str) -> Result<Vec<Incident>> {
 #[ignore = "long: make e2e WHAT=long"]
 async fn failover_on_request_waits_for_the_operator() {
     let (mut federation, operator) = federation().await;
-    federation.cli.run(&["--context", "s1", "role", "bind", "admin", "softwarebetreiber", "--org", "o1"]).unwrap();
+    federation
+        .cli
+        .run(&["--context", "s1", "role", "bind", "admin", "softwarebetreiber", "--org", "o1"])
+        .unwrap();
     // The operator's context uses the first site. Another site is lost, which does not lead.
     let leader = federation.leader(0).unwrap();
     let site = (1..SITES).find(|site| *site != leader).unwrap();
@@ -300,17 +392,26 @@ async fn failover_on_request_waits_for_the_operator() {
     let mut placements = Placements::follow(&federation, 0, &operator.author).await.unwrap();
     federation.lose(site).unwrap();
     // The end of the lease moves one workload, while the other one waits.
-    placements.until("by-itself elsewhere", BOUND, |all| elsewhere(all, "by-itself", &cluster)).await.unwrap();
+    placements
+        .until("by-itself elsewhere", BOUND, |all| elsewhere(all, "by-itself", &cluster))
+        .await
+        .unwrap();
     let waits = |all: &All| {
         let placed = placed(all, "asked")?;
         ensure!(placed.waiting == Some(Waiting::Person), "{placed:?}");
-        ensure!(placed.is_at(&cluster, CopyRole::Active) && placed.of(CopyRole::Active).count() == 1, "{placed:?}");
+        ensure!(
+            placed.is_at(&cluster, CopyRole::Active) && placed.of(CopyRole::Active).count() == 1,
+            "{placed:?}"
+        );
         Ok(())
     };
     placements.until("asked waiting for the operator", BOUND, waits).await.unwrap();
     let awaited = |incidents: &[Incident]| {
         let asks: Vec<_> = incidents.iter().filter(|incident| incident.awaits.is_some()).collect();
-        ensure!(asks.len() == 1 && asks[0].cluster.as_str() == cluster, "no incident awaits a decision: {incidents:?}");
+        ensure!(
+            asks.len() == 1 && asks[0].cluster.as_str() == cluster,
+            "no incident awaits a decision: {incidents:?}"
+        );
         Ok(asks[0].clone())
     };
     let asks = awaited(&incidents(&federation, "asked").unwrap()).unwrap();
@@ -323,23 +424,43 @@ async fn failover_on_request_waits_for_the_operator() {
         assert!(status.out.contains(part), "\"{part}\" is missing:\n{}", status.out);
     }
     let before = replay(&federation, &operator, 0).await;
-    assert_eq!(before.moves_of("asked").last().unwrap().cluster.as_str(), cluster, "asked has moved");
+    assert_eq!(
+        before.moves_of("asked").last().unwrap().cluster.as_str(),
+        cluster,
+        "asked has moved"
+    );
     placements.until("asked still waiting", BOUND, waits).await.unwrap();
 
     // The administrator of another organisation may not decide.
-    let other = federation.sites.iter().find(|other| other.runs() && other.name != "s1").unwrap().name.clone();
+    let other = federation
+        .sites
+        .iter()
+        .find(|other| other.runs() && other.name != "s1")
+        .unwrap()
+        .name
+        .clone();
     let foreign = federation.cli.say(&["--context", &other, "failover", "asked", "--yes"]).unwrap();
     assert_eq!(foreign.code, 1, "{}{}", foreign.out, foreign.err);
     federation.cli.run(&["--context", "s1", "failover", "asked", "--yes"]).unwrap();
-    placements.until("asked elsewhere", BOUND, |all| elsewhere(all, "asked", &cluster)).await.unwrap();
+    placements
+        .until("asked elsewhere", BOUND, |all| elsewhere(all, "asked", &cluster))
+        .await
+        .unwrap();
     let after = incidents(&federation, "asked").unwrap();
-    assert!(after.iter().all(|incident| incident.awaits.is_none()), "an incident still awaits a decision: {after:?}");
+    assert!(
+        after.iter().all(|incident| incident.awaits.is_none()),
+        "an incident still awaits a decision: {after:?}"
+    );
     let replay = replay(&federation, &operator, 0).await;
     let last = replay.moves_of("asked").last().unwrap();
-    assert!(replay.finding(last, SITES).unwrap().is_none(), "a verdict moved the workload, not the operator: {last:?}");
+    assert!(
+        replay.finding(last, SITES).unwrap().is_none(),
+        "a verdict moved the workload, not the operator: {last:?}"
+    );
 
     federation.bring_back(site).await.unwrap();
-    expect_given_up(&federation, &operator, site, &["asked".to_owned(), "by-itself".to_owned()]).await;
+    expect_given_up(&federation, &operator, site, &["asked".to_owned(), "by-itself".to_owned()])
+        .await;
     let over = || async {
         let open = incidents(&federation, "asked")?;
         ensure!(open.is_empty(), "{open:?}");

@@ -1,7 +1,8 @@
-//! The page of `verbund ui` in a real browser. It shows how a workload moves when its site is lost, or by a button. An
-//! administrator binds a role, practises a failover and registers a cluster, and two coordinators exclude a site on their pages,
-//! from the reason to the last receipt, mostly with the keyboard alone. Text of other members is never interpreted as HTML, and
-//! clients without a ticket get no access.
+//! The page of `verbund ui` in a real browser. It shows how a workload moves when its site is lost,
+//! or by a button. An administrator binds a role, practises a failover and registers a cluster, and
+//! two coordinators exclude a site on their pages, from the reason to the last receipt, mostly with
+//! the keyboard alone. Text of other members is never interpreted as HTML, and clients without a
+//! ticket get no access.
 
 use anyhow::{Result, ensure};
 use verbund_kit::cli::PASSPHRASE;
@@ -91,12 +92,15 @@ async fn page_shows_a_failover_and_excludes_a_site() {
     }
     two.until("#frame-lead .good", "").await.unwrap();
     let name = federation.sites[lost].name.as_str();
-    let standing = federation.cli.json(&["--context", &federation.sites[there].name, "get", "sites", name]).unwrap();
+    let standing = federation
+        .cli
+        .json(&["--context", &federation.sites[there].name, "get", "sites", name])
+        .unwrap();
     assert_eq!(standing["status"]["standing"], "excluded");
 }
 
-/// An administrator binds a role, practises a failover and reverts it, registers a cluster and starts its maintenance, with the
-/// keyboard alone and while the pages update themselves.
+/// An administrator binds a role, practises a failover and reverts it, registers a cluster and
+/// starts its maintenance, with the keyboard alone and while the pages update themselves.
 async fn by_keys_alone(federation: &Federation, browser: &mut Browser, home: &str) -> Result<()> {
     let ui = Ui::start(&federation.cli, "s1").await?;
     browser.visit(&ui).await?;
@@ -150,7 +154,8 @@ async fn passphrase(browser: &Browser) -> Result<()> {
     Ok(())
 }
 
-/// The first Tab leads to a link that skips the header, narrow screens do not cut off content, and a button changes the language.
+/// The first Tab leads to a link that skips the header, narrow screens do not cut off content, and
+/// a button changes the language.
 async fn keyboard_and_telephone(browser: &Browser) -> Result<()> {
     browser.press("\u{e004}").await?;
     ensure!(
@@ -158,11 +163,21 @@ async fn keyboard_and_telephone(browser: &Browser) -> Result<()> {
         "the first Tab does not lead to the skip link"
     );
     browser.press("\u{e007}").await?;
-    ensure!(browser.run("return location.hash").await? == "#main", "Enter does not follow the skip link");
+    ensure!(
+        browser.run("return location.hash").await? == "#main",
+        "Enter does not follow the skip link"
+    );
 
     browser.appear(320, true).await?;
     let root = "const root = document.documentElement; return root.scrollWidth <= root.clientWidth";
-    for path in ["/", "/workloads", &format!("/workloads/{NAME}"), "/sites", "/exclusion", "/resources/keys"] {
+    for path in [
+        "/",
+        "/workloads",
+        &format!("/workloads/{NAME}"),
+        "/sites",
+        "/exclusion",
+        "/resources/keys",
+    ] {
         browser.go(path).await?;
         ensure!(browser.run(root).await? == true, "{path} is wider than 320 pixels");
     }
@@ -190,14 +205,20 @@ async fn strangers(ui: &Ui) -> Result<()> {
     answers("GET /", "Host: evil.example\r\n", "421").await?;
     answers("GET /", &format!("Host: 127.0.0.1:{}\r\n", ui.port), "421").await?;
 
-    // Control: public files are available to everyone who knows the host name, with the policy that blocks foreign scripts.
+    // Control: public files are available to everyone who knows the host name, with the policy that
+    // blocks foreign scripts.
     let style = answers("GET /style.css", &host, "200").await?;
-    ensure!(style.contains("default-src 'none'") && style.contains("frame-ancestors 'none'"), "{style}");
+    ensure!(
+        style.contains("default-src 'none'") && style.contains("frame-ancestors 'none'"),
+        "{style}"
+    );
 
     // Even with the cookie, forms must come from this page.
     let known = ui.let_in().await?;
     answers("GET /", &known, "200").await?;
     answers("POST /language", &known, "403").await?;
     answers("POST /language", &format!("{known}Origin: http://evil.example\r\n"), "403").await?;
-    answers("POST /language", &format!("{known}Origin: http://{}\r\n", ui.host()), "303").await.map(drop)
+    answers("POST /language", &format!("{known}Origin: http://{}\r\n", ui.host()), "303")
+        .await
+        .map(drop)
 }

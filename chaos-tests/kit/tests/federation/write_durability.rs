@@ -1,6 +1,7 @@
-//! Two of five sites are killed (`kill -9`), one after the other, under a load of at least 200 writes/s. Afterwards, no member
-//! lacks an acknowledged write, and writes with an unknown outcome were applied exactly once when sent again. One killed site
-//! catches up from the log, the other from a snapshot.
+//! Two of five sites are killed (`kill -9`), one after the other, under a load of at least 200
+//! writes/s. Afterwards, no member lacks an acknowledged write, and writes with an unknown outcome
+//! were applied exactly once when sent again. One killed site catches up from the log, the other
+//! from a snapshot.
 
 use std::time::Duration;
 
@@ -11,8 +12,8 @@ use verbund_kit::checker::{check_members, equal_heads};
 use verbund_kit::traffic::{Load, Traffic};
 use verbund_kit::{Federation, Settings, metrics, seeded, until_async};
 
-/// Entries between snapshots, and entries that are kept before a snapshot. A node that lacks less than `KEPT` catches up from the
-/// log, one that lacks more than both from a snapshot.
+/// Entries between snapshots, and entries that are kept before a snapshot. A node that lacks less
+/// than `KEPT` catches up from the log, one that lacks more than both from a snapshot.
 const SNAPSHOT: usize = 1500;
 const KEPT: usize = 3000;
 /// Acknowledged writes between two faults.
@@ -25,9 +26,13 @@ const BOUND: Duration = Duration::from_secs(120);
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "long: make e2e WHAT=long"]
 async fn acknowledged_writes_survive_two_killed_sites() {
-    let mut rng = seeded("federation", "write_durability::acknowledged_writes_survive_two_killed_sites");
-    let extra = format!("raft: {{snapshotEntries: {SNAPSHOT}, keptEntries: {KEPT}}}\ncheckpoint: {{quietSeconds: 2}}");
-    let mut federation = Federation::of(5, Settings { extra, ..Settings::default() }).await.unwrap();
+    let mut rng =
+        seeded("federation", "write_durability::acknowledged_writes_survive_two_killed_sites");
+    let extra = format!(
+        "raft: {{snapshotEntries: {SNAPSHOT}, keptEntries: {KEPT}}}\ncheckpoint: {{quietSeconds: 2}}"
+    );
+    let mut federation =
+        Federation::of(5, Settings { extra, ..Settings::default() }).await.unwrap();
     let author = federation.new_provider("load").unwrap();
     let traffic = Traffic::start(&federation, &author, Load::default()).await.unwrap();
     traffic.acknowledge(BETWEEN).await.unwrap();
@@ -63,15 +68,18 @@ async fn acknowledged_writes_survive_two_killed_sites() {
     equal_heads(&federation, &author, history.last_version()).await.unwrap();
 }
 
-/// Waits until a returned site has all writes that are acknowledged now. Returns how many snapshots it installed for that.
+/// Waits until a returned site has all writes that are acknowledged now. Returns how many snapshots
+/// it installed for that.
 async fn caught_up(federation: &Federation, site: usize, traffic: &Traffic) -> Result<u64> {
     let site = &federation.sites[site];
     let wanted = traffic.last_version();
     let look = || async {
         let metrics = metrics::read(site.metrics_port).await?;
-        let applied = metrics::value(&metrics, "verbund_applied_index").context("no applied index")?;
+        let applied =
+            metrics::value(&metrics, "verbund_applied_index").context("no applied index")?;
         ensure!(applied >= wanted as f64, "applied {applied}, not {wanted}");
-        metrics::value(&metrics, "verbund_snapshots_installed_total").context("no count of snapshots")
+        metrics::value(&metrics, "verbund_snapshots_installed_total")
+            .context("no count of snapshots")
     };
     Ok(until_async(&format!("{} catching up", site.name), BOUND, look).await?.0 as u64)
 }

@@ -16,14 +16,18 @@ use verbund_testbed::Site;
 use super::volumes::Volumes;
 use crate::Federation;
 
-/// How long an application may take until it is ready. The probes of some charts start only after half a minute.
+/// How long an application may take until it is ready. The probes of some charts start only after
+/// half a minute.
 const START: Duration = Duration::from_secs(300);
 
 /// Option that confirms that the content of the volumes stays where it is.
 const EMPTY: &str = "--start-empty";
 
 /// Waits until `look` succeeds. Checks only once a second, because each check starts a process.
-async fn until_slowly<T, F: Future<Output = Result<T>>>(what: &str, mut look: impl FnMut() -> F) -> Result<T> {
+async fn until_slowly<T, F: Future<Output = Result<T>>>(
+    what: &str,
+    mut look: impl FnMut() -> F,
+) -> Result<T> {
     let slowly = || {
         let look = look();
         async {
@@ -64,8 +68,8 @@ fn witness(federation: &Federation) -> Result<usize> {
     federation.without_cluster().context("a third site is needed, which only votes")
 }
 
-/// Returns the context of a member's administrator that uses the witness. Isolated sites can still be reached from this machine,
-/// but would return an old state.
+/// Returns the context of a member's administrator that uses the witness. Isolated sites can still
+/// be reached from this machine, but would return an old state.
 fn person(federation: &Federation, member: usize) -> String {
     format!("{}-elsewhere", federation.name(member))
 }
@@ -75,17 +79,19 @@ pub fn introduce(federation: &Federation) -> Result<()> {
     let site = &federation.kit.sites[witness(federation)?];
     let (address, data) = (site.admin_address(), site.data_dir().display().to_string());
     for member in 0..federation.kit.sites.len() {
-        let key = federation.cli().path(&format!("admin-{}", federation.kit.sites[member].organisation));
+        let key =
+            federation.cli().path(&format!("admin-{}", federation.kit.sites[member].organisation));
         let (name, key) = (person(federation, member), format!("file:{}", key.display()));
-        let add = ["context", "add", &name, "--address", &address, "--data-dir", &data, "--key", &key];
+        let add =
+            ["context", "add", &name, "--address", &address, "--data-dir", &data, "--key", &key];
         federation.cli().run(&add)?;
     }
     Ok(())
 }
 
 impl Application {
-    /// Writes `document` to the home directory of the command line, with the chart of the same name from `charts`, if there is
-    /// one.
+    /// Writes `document` to the home directory of the command line, with the chart of the same name
+    /// from `charts`, if there is one.
     pub fn new(
         (name, document): (&'static str, &str),
         claims: usize,
@@ -99,7 +105,8 @@ impl Application {
         fs::write(&file, document)?;
         let chart = charts.join(name);
         if chart.is_dir() {
-            let copied = Command::new("cp").arg("--recursive").arg(&chart).arg(&directory).status()?;
+            let copied =
+                Command::new("cp").arg("--recursive").arg(&chart).arg(&directory).status()?;
             ensure!(copied.success(), "copying {}", chart.display());
         }
         Ok(Self { name, claims, setting, file })
@@ -110,7 +117,8 @@ impl Application {
         let render = ["-o", "json", "workload", "render", "--org", federation.organisation()];
         let text = self.run(federation.cli(), &render)?;
         let mut images = BTreeSet::new();
-        let mut open: Vec<Value> = vec![serde_json::from_str(&text).context("parsing the rendered workload")?];
+        let mut open: Vec<Value> =
+            vec![serde_json::from_str(&text).context("parsing the rendered workload")?];
         while let Some(value) = open.pop() {
             match value {
                 Value::Array(items) => open.extend(items),
@@ -125,11 +133,14 @@ impl Application {
         Ok(images)
     }
 
-    /// Runs `verbund apply`, and waits until the workload serves at one site and stands by at the other. Returns the member where
-    /// it serves.
+    /// Runs `verbund apply`, and waits until the workload serves at one site and stands by at the
+    /// other. Returns the member where it serves.
     pub async fn apply(&self, federation: &Federation) -> Result<usize> {
         let organisation = federation.organisation();
-        self.run(federation.cli(), &["--context", &person(federation, 0), "apply", "--org", organisation])?;
+        self.run(
+            federation.cli(),
+            &["--context", &person(federation, 0), "apply", "--org", organisation],
+        )?;
         self.settled(federation).await
     }
 
@@ -152,10 +163,17 @@ impl Application {
     /// Returns its placement, as reported by the site that is never isolated.
     fn placed(&self, federation: &Federation) -> Result<Placed> {
         let witness = federation.name(witness(federation)?);
-        Placed::read(&federation.cli().json(&["--context", witness, "get", "placements", self.name])?)
+        Placed::read(&federation.cli().json(&[
+            "--context",
+            witness,
+            "get",
+            "placements",
+            self.name,
+        ])?)
     }
 
-    /// Waits until the workload serves at one site and stands by at the other. Returns the member where it serves.
+    /// Waits until the workload serves at one site and stands by at the other. Returns the member
+    /// where it serves.
     pub async fn settled(&self, federation: &Federation) -> Result<usize> {
         let look = || async {
             let placed = self.placed(federation)?;
@@ -186,8 +204,8 @@ impl Application {
         self.settled(federation).await.map(drop)
     }
 
-    /// Returns options that affect only this container. Manual additions to others stay, because the document does not mention
-    /// them.
+    /// Returns options that affect only this container. Manual additions to others stay, because
+    /// the document does not mention them.
     fn environment(&self, setting: Setting) -> [&'static str; 8] {
         let name = setting.deployment;
         ["--namespace", self.name, "set", "env", "deployment", name, "--containers", name]
@@ -196,7 +214,8 @@ impl Application {
     async fn has(&self, site: &Site, setting: Setting, value: &str) -> Result<()> {
         let wanted = format!("{}={value}", setting.variable);
         let look = || async {
-            let found = site.kubectl(&[&self.environment(setting)[..], &["--list"]].concat()).await?;
+            let found =
+                site.kubectl(&[&self.environment(setting)[..], &["--list"]].concat()).await?;
             ensure!(found.lines().any(|line| line == wanted), "{wanted} is not among {found}");
             Ok(())
         };
@@ -208,7 +227,8 @@ impl Application {
         Volumes::of(federation.cluster(member)?, self.name).await
     }
 
-    /// Confirms each pending failover step after the site is lost, until the application runs at member `to`.
+    /// Confirms each pending failover step after the site is lost, until the application runs at
+    /// member `to`.
     pub async fn confirm_failover(&self, federation: &Federation, to: usize) -> Result<()> {
         let cluster = federation.cluster_name(to)?;
         let look = || async {
@@ -226,7 +246,8 @@ impl Application {
         match &placed.waiting {
             Some(Waiting::Person) => {
                 let operator = person(federation, 0);
-                let failover = ["--context", &operator, "failover", self.name, "--no-wait", "--yes"];
+                let failover =
+                    ["--context", &operator, "failover", self.name, "--no-wait", "--yes"];
                 let refused = federation.cli().say(&failover)?;
                 ensure!(
                     refused.code != 0 && refused.err.contains("--accept empty-volumes"),
@@ -239,8 +260,19 @@ impl Application {
                 let owner = person(federation, federation.kit.site_of(cluster.as_str())?);
                 let copy = placed.of(CopyRole::Stopping).next().context("no copy has to stop")?;
                 let epoch = copy.epoch.to_string();
-                let confirm = ["--context", &owner, "fence", "confirm", self.name, "--cluster", cluster.as_str()];
-                federation.cli().run(&[&confirm[..], &["--epoch", &epoch, "--yes"]].concat()).map(drop)
+                let confirm = [
+                    "--context",
+                    &owner,
+                    "fence",
+                    "confirm",
+                    self.name,
+                    "--cluster",
+                    cluster.as_str(),
+                ];
+                federation
+                    .cli()
+                    .run(&[&confirm[..], &["--epoch", &epoch, "--yes"]].concat())
+                    .map(drop)
             }
             _ => Ok(()),
         }
@@ -248,9 +280,22 @@ impl Application {
 
     /// Runs `verbund failback`, and waits until the workload serves at the member `to`.
     pub async fn move_back(&self, federation: &Federation, to: usize) -> Result<()> {
-        federation.cli().run(&["--context", &person(federation, 0), "failback", self.name, "--yes", EMPTY])?;
+        federation.cli().run(&[
+            "--context",
+            &person(federation, 0),
+            "failback",
+            self.name,
+            "--yes",
+            EMPTY,
+        ])?;
         let member = self.settled(federation).await?;
-        ensure!(member == to, "{} serves at {}, not at {}", self.name, federation.name(member), federation.name(to));
+        ensure!(
+            member == to,
+            "{} serves at {}, not at {}",
+            self.name,
+            federation.name(member),
+            federation.name(to)
+        );
         Ok(())
     }
 }

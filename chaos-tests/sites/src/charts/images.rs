@@ -1,5 +1,6 @@
-//! Replacements for the images of the charts, which cannot be pulled here. Each has the original name, answers on the port that
-//! the chart's probes use, and writes to the volumes that the chart mounts.
+//! Replacements for the images of the charts, which cannot be pulled here. Each has the original
+//! name, answers on the port that the chart's probes use, and writes to the volumes that the chart
+//! mounts.
 //!
 //! | image | what runs |
 //! |---|---|
@@ -23,8 +24,8 @@ const ZAMMAD: &str = include_str!("images/zammad.sh");
 /// Directory of Debian's PostgreSQL.
 const POSTGRESQL_PROGRAMS: &str = "usr/lib/postgresql/15";
 
-/// Returns the replacement for `reference`, an image name from a manifest. `programs` is the directory of the unpacked Debian
-/// packages. Fails if there is no replacement.
+/// Returns the replacement for `reference`, an image name from a manifest. `programs` is the
+/// directory of the unpacked Debian packages. Fails if there is no replacement.
 pub fn stand_in(reference: &str, programs: &Path) -> Result<Image> {
     let full = full(reference);
     let repository = full.rsplit_once(':').map_or(full.as_str(), |(repository, _)| repository);
@@ -32,10 +33,13 @@ pub fn stand_in(reference: &str, programs: &Path) -> Result<Image> {
         "postgres" | "postgresql" => postgresql(&full, programs)?,
         "redis" => of_programs(&full, programs, &["redis-server", "redis-cli"])?,
         "memcached" => of_programs(&full, programs, &["memcached"])?.runs(["/usr/bin/memcached"]),
-        "nextcloud" => shell(&full, [ImageFile::text("/entrypoint", NEXTCLOUD, 0o755)])?.runs(["/entrypoint"]),
+        "nextcloud" => {
+            shell(&full, [ImageFile::text("/entrypoint", NEXTCLOUD, 0o755)])?.runs(["/entrypoint"])
+        }
         "zammad" => {
             let places = ["/usr/bin/bundle", "/usr/sbin/nginx", "/docker-entrypoint.sh"];
-            shell(&full, places.map(|place| ImageFile::text(place, ZAMMAD, 0o755)))?.runs(["/docker-entrypoint.sh"])
+            shell(&full, places.map(|place| ImageFile::text(place, ZAMMAD, 0o755)))?
+                .runs(["/docker-entrypoint.sh"])
         }
         _ => bail!("there is no replacement for the image {reference}"),
     };
@@ -60,19 +64,28 @@ fn postgresql(reference: &str, programs: &Path) -> Result<Image> {
         ImageFile::text("/usr/bin/pg_isready", PG_ISREADY, 0o755),
     ];
 
-    for name in ["bin/initdb", "bin/postgres", "bin/pg_isready", "bin/psql", "lib/libpqwalreceiver.so"] {
+    for name in
+        ["bin/initdb", "bin/postgres", "bin/pg_isready", "bin/psql", "lib/libpqwalreceiver.so"]
+    {
         let path = format!("/{POSTGRESQL_PROGRAMS}/{name}");
         files.extend(ImageFile::unpacked_program(programs, &home.join(name), &path)?);
     }
     for name in ["lib/plpgsql.so", "lib/dict_snowball.so"] {
-        files.push(ImageFile::copy(&home.join(name), &format!("/{POSTGRESQL_PROGRAMS}/{name}"), 0o644));
+        files.push(ImageFile::copy(
+            &home.join(name),
+            &format!("/{POSTGRESQL_PROGRAMS}/{name}"),
+            0o644,
+        ));
     }
     for name in ["usr/share/postgresql/15", "usr/share/zoneinfo/Etc"] {
         files.extend(ImageFile::folder(&programs.join(name), &format!("/{name}"))?);
     }
 
     files.push(ImageFile::link("Etc/UTC", "/usr/share/zoneinfo/UTC"));
-    files.push(ImageFile::link(&format!("/{POSTGRESQL_PROGRAMS}/bin/postgres"), "/usr/bin/postgres"));
+    files.push(ImageFile::link(
+        &format!("/{POSTGRESQL_PROGRAMS}/bin/postgres"),
+        "/usr/bin/postgres",
+    ));
     files.push(ImageFile::link(&format!("/{POSTGRESQL_PROGRAMS}/bin/psql"), "/usr/bin/psql"));
     Ok(shell(reference, files)?.runs(["/entrypoint"]))
 }
@@ -90,7 +103,8 @@ fn of_programs(reference: &str, programs: &Path, names: &[&str]) -> Result<Image
 
 /// Returns the target of a link.
 fn real(path: &Path) -> Result<PathBuf> {
-    path.canonicalize().with_context(|| format!("{} is missing; .ci/charts brings it", path.display()))
+    path.canonicalize()
+        .with_context(|| format!("{} is missing; .ci/charts brings it", path.display()))
 }
 
 /// Returns an image with these files, busybox, bash, and the users whose ids the charts use.

@@ -13,7 +13,8 @@ const DEFINITION: &str = include_str!("../../charts/definition.yaml");
 /// Pause between two checks.
 const LOOK: Duration = Duration::from_secs(3);
 
-/// Installs the custom resource definition in a cluster, and serves its objects until the returned task is aborted.
+/// Installs the custom resource definition in a cluster, and serves its objects until the returned
+/// task is aborted.
 pub async fn serve(site: &Site) -> Result<JoinHandle<()>> {
     site.apply(DEFINITION).await?;
     let site = site.clone();
@@ -29,7 +30,8 @@ pub async fn serve(site: &Site) -> Result<JoinHandle<()>> {
 async fn look(site: &Site) -> Result<()> {
     for database in list(site, &["databases.test.verbund.de", "--all-namespaces"]).await? {
         let metadata = &database["metadata"];
-        let (name, namespace) = (metadata["name"].as_str().context("a name")?, &metadata["namespace"]);
+        let (name, namespace) =
+            (metadata["name"].as_str().context("a name")?, &metadata["namespace"]);
         if !metadata["deletionTimestamp"].is_null() {
             continue;
         }

@@ -22,7 +22,11 @@ pub async fn is_quiet(federation: &Federation, length: Duration) -> Result<()> {
     since.retain(|_, times| *times > 0);
     let all: usize = since.values().sum();
     println!("{all} writes of the agents in {} s", length.as_secs());
-    ensure!(all == 0, "{all} writes of the agents in {} quiet seconds: {since:#?}", length.as_secs());
+    ensure!(
+        all == 0,
+        "{all} writes of the agents in {} quiet seconds: {since:#?}",
+        length.as_secs()
+    );
     Ok(())
 }
 
@@ -35,9 +39,13 @@ fn written(federation: &Federation) -> Result<BTreeMap<String, usize>> {
             let object = &change["objectRef"];
             let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
             let [verb, namespace, resource, name] =
-                [&change["verb"], &object["namespace"], &object["resource"], &object["name"]].map(text);
-            let what =
-                format!("{} {verb} {namespace}/{resource}/{name}: {}", site.name(), change["responseStatus"]["code"]);
+                [&change["verb"], &object["namespace"], &object["resource"], &object["name"]]
+                    .map(text);
+            let what = format!(
+                "{} {verb} {namespace}/{resource}/{name}: {}",
+                site.name(),
+                change["responseStatus"]["code"]
+            );
             *found.entry(what).or_default() += 1;
         }
     }

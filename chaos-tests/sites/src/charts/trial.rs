@@ -25,7 +25,8 @@ const MEASURED: Duration = Duration::from_secs(60);
 pub fn applications(cli: &UserCli) -> Result<Vec<Application>> {
     let charts = where_is("where")?;
     let charts = Path::new(&charts);
-    let setting = |deployment, variable, value, next| Some(Setting { deployment, variable, value, next });
+    let setting =
+        |deployment, variable, value, next| Some(Setting { deployment, variable, value, next });
     let limit = setting("nextcloud", "PHP_MEMORY_LIMIT", "512M", "1024M");
     let pool = setting("zammad-railsserver", "POSTGRESQL_OPTIONS", "pool=50", "pool=60");
     let new = |document, claims, setting| Application::new(document, claims, setting, cli, charts);
@@ -40,9 +41,13 @@ pub fn applications(cli: &UserCli) -> Result<Vec<Application>> {
 /// Returns a directory of `.ci/charts`. Fails if the script was not run.
 fn where_is(what: &str) -> Result<String> {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../.ci/charts");
-    let said = Command::new(script).arg(what).output().with_context(|| format!("starting {script}"))?;
+    let said =
+        Command::new(script).arg(what).output().with_context(|| format!("starting {script}"))?;
     let place = String::from_utf8(said.stdout)?.trim().to_owned();
-    ensure!(Path::new(&place).is_dir(), "{place} is missing: .ci/charts (or make test-charts) brings it");
+    ensure!(
+        Path::new(&place).is_dir(),
+        "{place} is missing: .ci/charts (or make test-charts) brings it"
+    );
     Ok(place)
 }
 
@@ -59,7 +64,11 @@ impl Running {
         let home = application.apply(federation).await.context("applying")?;
         let mut running = Self { application, home, volumes: Vec::new() };
         running.mark(federation, home).await?;
-        running.application.reverts_manual_changes(federation).await.context("after a manual change")?;
+        running
+            .application
+            .reverts_manual_changes(federation)
+            .await
+            .context("after a manual change")?;
         running.application.applies_updates(federation).await.context("updating")?;
         running.check(federation).await?;
         Ok(running)
@@ -67,7 +76,10 @@ impl Running {
 
     /// Moves it after the loss of its site.
     async fn fail_over(&mut self, federation: &Federation, to: usize) -> Result<()> {
-        self.application.confirm_failover(federation, to).await.context("after the site was cut off")?;
+        self.application
+            .confirm_failover(federation, to)
+            .await
+            .context("after the site was cut off")?;
         self.mark(federation, to).await
     }
 
@@ -95,8 +107,8 @@ impl Running {
     }
 }
 
-/// Applications in one federation. If one of them fails a step, it skips the next ones, and the others continue, so that a run
-/// shows as many results as possible.
+/// Applications in one federation. If one of them fails a step, it skips the next ones, and the
+/// others continue, so that a run shows as many results as possible.
 pub struct Trial {
     federation: Federation,
     applications: Vec<Application>,
@@ -122,10 +134,16 @@ impl Trial {
             names.extend(application.images(&federation)?);
         }
         let foreign = names.iter().filter(|name| !name.starts_with("verbund.de/"));
-        let images = foreign.map(|name| stand_in(name, Path::new(&programs))).collect::<Result<Vec<_>>>()?;
+        let images =
+            foreign.map(|name| stand_in(name, Path::new(&programs))).collect::<Result<Vec<_>>>()?;
 
-        let mut trial =
-            Self { federation, applications, failures: Vec::new(), operators: Vec::new(), begin: Instant::now() };
+        let mut trial = Self {
+            federation,
+            applications,
+            failures: Vec::new(),
+            operators: Vec::new(),
+            begin: Instant::now(),
+        };
         for member in trial.clusters() {
             let site = trial.federation.cluster(member)?;
             site.offer_volumes(VOLUMES.0, VOLUMES.1).await?;
@@ -142,14 +160,19 @@ impl Trial {
         Ok(trial)
     }
 
-    /// Waits until the federation knows a cluster's volumes, which the agent measures every ten seconds. Otherwise secrets would
-    /// not be sealed for this site, because it could not run the workload when it is applied.
+    /// Waits until the federation knows a cluster's volumes, which the agent measures every ten
+    /// seconds. Otherwise secrets would not be sealed for this site, because it could not run the
+    /// workload when it is applied.
     async fn offers_volumes(&self, member: usize) -> Result<()> {
         let (name, context) = (self.federation.cluster_name(member)?, self.federation.name(member));
         let look = || async {
-            let cluster = self.federation.cli().json(&["--context", context, "get", "clusters", &name])?;
+            let cluster =
+                self.federation.cli().json(&["--context", context, "get", "clusters", &name])?;
             let classes = &cluster["status"]["observation"]["storageClasses"];
-            ensure!(classes.as_array().is_some_and(|all| !all.is_empty()), "{name} offers {classes}");
+            ensure!(
+                classes.as_array().is_some_and(|all| !all.is_empty()),
+                "{name} offers {classes}"
+            );
             Ok(())
         };
         until_async(&format!("volumes at {name}"), MEASURED, look).await.map(drop)
@@ -168,7 +191,8 @@ impl Trial {
         self.note("the agents", "quiet", silence);
 
         for member in self.clusters() {
-            let (here, there): (Vec<_>, Vec<_>) = running.into_iter().partition(|one: &Running| one.home == member);
+            let (here, there): (Vec<_>, Vec<_>) =
+                running.into_iter().partition(|one: &Running| one.home == member);
             running = there;
             running.extend(self.lose(member, here).await?);
         }
@@ -178,22 +202,31 @@ impl Trial {
             let there = one.check(&self.federation).await;
             self.note(one.application.name, "all volumes are complete", there);
         }
-        ensure!(self.failures.is_empty(), "{} failures:\n{}", self.failures.len(), self.failures.join("\n"));
+        ensure!(
+            self.failures.is_empty(),
+            "{} failures:\n{}",
+            self.failures.len(),
+            self.failures.join("\n")
+        );
         Ok(())
     }
 
-    /// Isolates a site with these applications, runs them at the other site, then reconnects the site and moves them back.
+    /// Isolates a site with these applications, runs them at the other site, then reconnects the
+    /// site and moves them back.
     async fn lose(&mut self, victim: usize, here: Vec<Running>) -> Result<Vec<Running>> {
         if here.is_empty() {
             return Ok(here);
         }
 
-        let (name, other) = (self.federation.name(victim).to_owned(), self.federation.fallback_of(victim)?);
+        let (name, other) =
+            (self.federation.name(victim).to_owned(), self.federation.fallback_of(victim)?);
         self.federation.testbed.cut_off(&name)?;
         let mut moved = Vec::new();
         for mut one in here {
             let answered = one.fail_over(&self.federation, other).await;
-            moved.extend(self.note(one.application.name, "running elsewhere", answered).map(|()| one));
+            moved.extend(
+                self.note(one.application.name, "running elsewhere", answered).map(|()| one),
+            );
         }
 
         self.federation.testbed.reconnect(&name)?;
@@ -207,7 +240,9 @@ impl Trial {
     }
 
     fn clusters(&self) -> Vec<usize> {
-        (0..self.federation.kit.sites.len()).filter(|member| self.federation.has_cluster(*member)).collect()
+        (0..self.federation.kit.sites.len())
+            .filter(|member| self.federation.has_cluster(*member))
+            .collect()
     }
 
     /// Prints the result of a step, and returns its value on success.

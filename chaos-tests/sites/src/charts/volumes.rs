@@ -33,15 +33,19 @@ impl Volumes {
         let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
         let claims = claims.iter().map(|claim| {
             let name = text(&claim["metadata"]["name"]);
-            let volume = volumes.iter().find(|volume| volume["metadata"]["name"] == claim["spec"]["volumeName"]);
-            let volume = volume.with_context(|| format!("{name} has no volume: {}", claim["status"]))?;
+            let volume = volumes
+                .iter()
+                .find(|volume| volume["metadata"]["name"] == claim["spec"]["volumeName"]);
+            let volume =
+                volume.with_context(|| format!("{name} has no volume: {}", claim["status"]))?;
             let directory = PathBuf::from(text(&volume["spec"]["hostPath"]["path"]));
             Ok((name, Claim { uid: text(&claim["metadata"]["uid"]), directory }))
         });
         Ok(Self { site: site.name().to_owned(), claims: claims.collect::<Result<_>>()? })
     }
 
-    /// Writes a mark into each volume. Fails unless there are `wanted` claims, or if the application has not written anything.
+    /// Writes a mark into each volume. Fails unless there are `wanted` claims, or if the
+    /// application has not written anything.
     pub fn mark(&self, wanted: usize) -> Result<()> {
         ensure!(self.claims.len() == wanted, "{wanted} claims were to be there: {self:?}");
         let mut written = 0;
@@ -58,9 +62,17 @@ impl Volumes {
         let now = Self::of(site, workload).await?;
         for (name, claim) in &self.claims {
             let found = now.claims.get(name);
-            ensure!(found == Some(claim), "LOST at {}: the claim {name} was {claim:?} and is {found:?}", self.site);
+            ensure!(
+                found == Some(claim),
+                "LOST at {}: the claim {name} was {claim:?} and is {found:?}",
+                self.site
+            );
             let mark = std::fs::read_to_string(claim.directory.join(MARK));
-            ensure!(mark.is_ok_and(|mark| mark == self.site), "LOST at {}: the content of {name}", self.site);
+            ensure!(
+                mark.is_ok_and(|mark| mark == self.site),
+                "LOST at {}: the content of {name}",
+                self.site
+            );
         }
         Ok(())
     }

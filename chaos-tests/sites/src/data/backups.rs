@@ -34,7 +34,8 @@ struct Garage {
 impl Garage {
     async fn start(trial: &Trial, programs: &DatabasePrograms) -> Result<Self> {
         let space = trial.federation.testbed.space("s3").await?;
-        let (directory, random) = (space.directory().display(), || format!("{:032x}", rand::random::<u128>()));
+        let (directory, random) =
+            (space.directory().display(), || format!("{:032x}", rand::random::<u128>()));
         let (key, secret) = (format!("GK{}", &random()[..24]), random() + &random());
 
         let file = space.directory().join("garage.toml");
@@ -80,21 +81,31 @@ impl Garage {
             "podSelector": { "matchLabels": { "cnpg.io/cluster": "db" } }, "policyTypes": ["Egress"],
             "egress": [{ "ports": [{ "port": S3_PORT }] }],
         });
-        add(document, object("v1", "Secret", "stringData", json!({ "key": self.key, "secret": self.secret })));
+        add(
+            document,
+            object("v1", "Secret", "stringData", json!({ "key": self.key, "secret": self.secret })),
+        );
         add(document, object("barmancloud.cnpg.io/v1", "ObjectStore", "spec", store));
         add(document, object("networking.k8s.io/v1", "NetworkPolicy", "spec", policy));
     }
 }
 
 fn add(document: &mut Value, manifest: Value) {
-    document["spec"]["manifests"].as_array_mut().into_iter().for_each(|all| all.push(manifest.clone()));
+    document["spec"]["manifests"]
+        .as_array_mut()
+        .into_iter()
+        .for_each(|all| all.push(manifest.clone()));
 }
 
-/// Takes backups, loses the active site, deletes all rows by mistake, and restores the second before that.
+/// Takes backups, loses the active site, deletes all rows by mistake, and restores the second
+/// before that.
 pub(super) async fn restore_across_failover(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
     let programs = trial.programs()?;
     let garage = Garage::start(trial, &programs).await?;
-    try_join_all(trial.federation.testbed.started().iter().map(|site| site.install_barman(&programs))).await?;
+    try_join_all(
+        trial.federation.testbed.started().iter().map(|site| site.install_barman(&programs)),
+    )
+    .await?;
     trial.measured("barmancloud").await?;
 
     trial.change(with_backups(trial.document(1), &garage)).await?;
@@ -106,20 +117,31 @@ pub(super) async fn restore_across_failover(trial: &mut Trial, roles: Roles) -> 
     let copied = backed_up(&old).await?;
     ensure!(copied != archive, "both sites write to the archive {archive}");
 
-    // Rows that were acknowledged before this moment must be restored, and those sent two seconds later must not.
+    // Rows that were acknowledged before this moment must be restored, and those sent two seconds
+    // later must not.
     let before = trial.client.now();
     let second = "SELECT to_char(now() + '1 s', 'YYYY-MM-DD\"T\"HH24:MI:SS\"Z\"')";
     let (second, after) = (new.sql(&[second]).await?, trial.client.now() + Duration::from_secs(1));
     sleep(Duration::from_secs(3)).await;
-    new.sql(&["CREATE TABLE saved AS TABLE rows", "DELETE FROM rows WHERE number IN (TABLE saved)"]).await?;
-    new.sql(&["INSERT INTO rows TABLE saved", "DROP TABLE saved", "SELECT pg_switch_wal()"]).await?;
+    new.sql(&[
+        "CREATE TABLE saved AS TABLE rows",
+        "DELETE FROM rows WHERE number IN (TABLE saved)",
+    ])
+    .await?;
+    new.sql(&["INSERT INTO rows TABLE saved", "DROP TABLE saved", "SELECT pg_switch_wal()"])
+        .await?;
 
     let restored = restore(trial, &garage, &archive, second.trim()).await?;
     let mut rows = trial.kept_rows();
     let late = rows.iter().find(|row| row.sent > after && restored.contains(&row.number)).copied();
     rows.retain(|row| row.answered < before);
     let missing = history::missing(&rows, &restored);
-    ensure!(missing.is_empty(), "LOST: the restored database lacks {} rows, from {:?} on", missing.len(), missing[0]);
+    ensure!(
+        missing.is_empty(),
+        "LOST: the restored database lacks {} rows, from {:?} on",
+        missing.len(),
+        missing[0]
+    );
     ensure!(late.is_none(), "the restored database has {late:?}, which is from after {second}");
 
     trial.change(trial.document(1)).await?;
@@ -129,10 +151,10 @@ pub(super) async fn restore_across_failover(trial: &mut Trial, roles: Roles) -> 
 
 fn with_backups(mut document: Value, garage: &Garage) -> Value {
     garage.add_store(&mut document);
-    document["spec"]["manifests"][0]["spec"]["plugins"] =
-        json!([{ "name": PLUGIN, "isWALArchiver": true, "parameters": { "barmanObjectName": "s3" } }]);
+    document["spec"]["manifests"][0]["spec"]["plugins"] = json!([{ "name": PLUGIN, "isWALArchiver": true, "parameters": { "barmanObjectName": "s3" } }]);
     // A standby's backup ends only when the primary begins a new WAL segment.
-    document["spec"]["manifests"][0]["spec"]["postgresql"]["parameters"]["archive_timeout"] = "20s".into();
+    document["spec"]["manifests"][0]["spec"]["postgresql"]["parameters"]["archive_timeout"] =
+        "20s".into();
 
     let schedule = json!({
         "apiVersion": "postgresql.cnpg.io/v1", "kind": "ScheduledBackup", "metadata": { "name": "daily" },
@@ -149,21 +171,37 @@ fn with_backups(mut document: Value, garage: &Garage) -> Value {
 async fn backed_up(database: &Database) -> Result<String> {
     until(&format!("a backup at {}", database.0.name()), async || {
         let cluster = database.cluster().await?;
-        let backups: Value = serde_json::from_str(&database.kubectl(&["get", "backups", "--output=json"]).await?)?;
-        let created = |object: &Value| object["metadata"]["creationTimestamp"].as_str().map(str::to_owned);
-        let mut own = backups["items"].as_array().into_iter().flatten().filter(|one| created(one) >= created(&cluster));
+        let backups: Value =
+            serde_json::from_str(&database.kubectl(&["get", "backups", "--output=json"]).await?)?;
+        let created =
+            |object: &Value| object["metadata"]["creationTimestamp"].as_str().map(str::to_owned);
+        let mut own = backups["items"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter(|one| created(one) >= created(&cluster));
         ensure!(own.any(|backup| backup["status"]["phase"] == "completed"), "{}", backups["items"]);
 
         let mut conditions = cluster["status"]["conditions"].as_array().into_iter().flatten();
-        let archiving = conditions.find(|one| one["type"] == "ContinuousArchiving").context("no WAL is archived")?;
+        let archiving = conditions
+            .find(|one| one["type"] == "ContinuousArchiving")
+            .context("no WAL is archived")?;
         ensure!(archiving["status"] == "True", "{archiving}");
-        Ok(cluster["spec"]["plugins"][0]["parameters"]["serverName"].as_str().unwrap_or("db").to_owned())
+        Ok(cluster["spec"]["plugins"][0]["parameters"]["serverName"]
+            .as_str()
+            .unwrap_or("db")
+            .to_owned())
     })
     .await
 }
 
 /// Restores an archive to a second, as a new workload. Returns its rows, and deletes it.
-async fn restore(trial: &Trial, garage: &Garage, archive: &str, second: &str) -> Result<history::Stored> {
+async fn restore(
+    trial: &Trial,
+    garage: &Garage,
+    archive: &str,
+    second: &str,
+) -> Result<history::Stored> {
     let mut document = trial.document(1);
     let mut cluster = document["spec"]["manifests"][0].take();
     let source = json!({ "name": PLUGIN, "parameters": { "barmanObjectName": "s3", "serverName": archive } });
@@ -179,7 +217,8 @@ async fn restore(trial: &Trial, garage: &Garage, archive: &str, second: &str) ->
     let rows = until("the restored database with a current standby", async || {
         let replication = &trial.get(&["replications", RESTORED])?["status"];
         ensure!(replication["state"] == "current", "{replication}");
-        let primary = trial.federation.kit.site_of(replication["primary"].as_str().unwrap_or_default())?;
+        let primary =
+            trial.federation.kit.site_of(replication["primary"].as_str().unwrap_or_default())?;
         Database(trial.federation.cluster(primary)?.clone(), RESTORED).rows().await
     });
     let rows = rows.await?;

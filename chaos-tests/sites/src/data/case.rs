@@ -14,7 +14,8 @@ use crate::failover::Loss;
 /// A fault or an action of a user. The cases run in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub enum Case {
-    /// The clusters have a CloudNativePG that is too old, so the workload is not placed. `apply` names the operator.
+    /// The clusters have a CloudNativePG that is too old, so the workload is not placed. `apply`
+    /// names the operator.
     NoOperator,
     /// The active site is cut off, but keeps running.
     LinkCut,
@@ -28,7 +29,8 @@ pub enum Case {
     StandbyLost,
     /// The databases cannot reach each other, but the daemons can.
     ReplicationBroken,
-    /// The replication breaks, and 30 s later the active site is lost. A person accepts the loss of rows.
+    /// The replication breaks, and 30 s later the active site is lost. A person accepts the loss of
+    /// rows.
     StandbyBehind,
     /// The standby's site is lost, then the active one. The standby returns first, and waits.
     BothLost,
@@ -36,9 +38,11 @@ pub enum Case {
     WalGone,
     /// `apply` refuses settings that could lose rows.
     UnsafeSettings,
-    /// SQL turns `synchronous_commit` off for a role. `status` warns, and a failover keeps the old database.
+    /// SQL turns `synchronous_commit` off for a role. `status` warns, and a failover keeps the old
+    /// database.
     UnsafeRole,
-    /// CloudNativePG rejects a change of the manifest. Then the replication breaks, and later the active site is lost.
+    /// CloudNativePG rejects a change of the manifest. Then the replication breaks, and later the
+    /// active site is lost.
     RejectedManifest,
     /// Strangers reach only PostgreSQL, and only with TLS.
     Closed,
@@ -66,15 +70,18 @@ pub enum Case {
     LateInstance,
     /// With three instances, the active site and the standby's receiving instance are lost.
     LateStandby,
-    /// Like `late-instance`, but an administrator promotes the third instance. The standby has the last copy of some rows.
+    /// Like `late-instance`, but an administrator promotes the third instance. The standby has the
+    /// last copy of some rows.
     StandbyAhead,
     /// A backup from before a failover and WAL from after it are restored to a chosen second.
     Backup,
     /// pgbench measures what a synchronous standby costs.
     Cost,
-    /// Control: `synchronous` is removed by hand at the lost site. The checker must find missing rows.
+    /// Control: `synchronous` is removed by hand at the lost site. The checker must find missing
+    /// rows.
     WithoutRule2,
-    /// Control: one write makes the lost site a replica and removes `synchronous`. The checker must find missing rows.
+    /// Control: one write makes the lost site a replica and removes `synchronous`. The checker must
+    /// find missing rows.
     WithoutRule4,
     /// `pg_upgrade` refuses the database. Its owner applies the old image again.
     FailedUpgrade,
@@ -91,7 +98,8 @@ pub struct Outcome {
     pub gap: Option<Duration>,
     /// Time from the end of the fault until the standby had every row again.
     pub recovery: Option<Duration>,
-    /// Number of acknowledged rows that were found at both sites afterwards, including those of earlier runs.
+    /// Number of acknowledged rows that were found at both sites afterwards, including those of
+    /// earlier runs.
     pub found: usize,
     /// Number of acknowledged rows that this run lost, as its case intends.
     pub lost: usize,
@@ -111,11 +119,17 @@ impl Case {
     /// The cases in which the active site is lost, and the workload fails over by itself.
     pub const LOSSES: [Self; 3] = [Self::LinkCut, Self::PowerOff, Self::AgentKilled];
 
-    /// The cases that lose an acknowledged row without their protection. Each list needs a federation of its own, because the
-    /// control of its last case cannot be repaired.
+    /// The cases that lose an acknowledged row without their protection. Each list needs a
+    /// federation of its own, because the control of its last case cannot be repaired.
     pub const PROTECTED: [&[Self]; 2] = [
         &[Self::LateStandby],
-        &[Self::UnsafeRole, Self::BusyCheckpointer, Self::AcceptedLoss, Self::LateInstance, Self::StandbyAhead],
+        &[
+            Self::UnsafeRole,
+            Self::BusyCheckpointer,
+            Self::AcceptedLoss,
+            Self::LateInstance,
+            Self::StandbyAhead,
+        ],
     ];
 
     #[must_use]
@@ -142,7 +156,8 @@ impl Case {
             _ => 1,
         });
 
-        if matches!(self, Self::AcceptedLoss | Self::StuckMove | Self::WithinRpo | Self::BeyondRpo) {
+        if matches!(self, Self::AcceptedLoss | Self::StuckMove | Self::WithinRpo | Self::BeyondRpo)
+        {
             document["spec"]["rpo"] = asynchronous::RPO.into();
         }
         if matches!(self, Self::WithinRpo | Self::BeyondRpo) {
@@ -151,8 +166,8 @@ impl Case {
         document
     }
 
-    /// Runs the case once, repairs everything, and checks all rows. Fails if an acknowledged row is missing, or if Verbund does
-    /// not behave as the case expects.
+    /// Runs the case once, repairs everything, and checks all rows. Fails if an acknowledged row is
+    /// missing, or if Verbund does not behave as the case expects.
     pub async fn run(self, trial: &mut Trial) -> Result<Outcome> {
         if self == Self::NoOperator {
             return refusals::no_operator(trial).await;

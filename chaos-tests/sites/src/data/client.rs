@@ -1,4 +1,5 @@
-//! A client on the machine itself. No cut affects it, so it also writes to a site that the federation has lost.
+//! A client on the machine itself. No cut affects it, so it also writes to a site that the
+//! federation has lost.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -17,7 +18,8 @@ use super::resolver::{Resolver, resolve};
 
 /// Pause between two rows for the same site.
 const PAUSE: Duration = Duration::from_millis(100);
-/// How long the client waits for a connection. TCP would try again after a second, and send an old row late.
+/// How long the client waits for a connection. TCP would try again after a second, and send an old
+/// row late.
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(900);
 /// How long the client waits for an answer. The application gives up earlier.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(15);
@@ -33,8 +35,8 @@ struct Seen {
     name_error: String,
 }
 
-/// Sends a new row ten times a second to the workload's name, and to each other site. Each row has its own connection, and does
-/// not wait for earlier answers. Stops on drop.
+/// Sends a new row ten times a second to the workload's name, and to each other site. Each row has
+/// its own connection, and does not wait for earlier answers. Stops on drop.
 #[derive(Debug)]
 pub struct Client {
     start: Instant,
@@ -48,7 +50,10 @@ impl Client {
     pub(super) fn start(sites: Vec<(usize, SocketAddr)>, resolver: Resolver) -> Self {
         let (start, seen) = (Instant::now(), Arc::<Mutex<Seen>>::default());
         let mut task = JoinSet::new();
-        task.spawn(Writer { sites: sites.into(), resolver: resolver.address, start, seen: seen.clone() }.run());
+        task.spawn(
+            Writer { sites: sites.into(), resolver: resolver.address, start, seen: seen.clone() }
+                .run(),
+        );
         Self { start, seen, _task: task, _resolver: resolver }
     }
 
@@ -64,8 +69,8 @@ impl Client {
         lock(&self.seen).rows.clone()
     }
 
-    /// Waits until the client gets a row acknowledged that it sent after `since` and that is `wanted`. Returns the first one. Fails
-    /// after `bound`, with the last errors.
+    /// Waits until the client gets a row acknowledged that it sent after `since` and that is
+    /// `wanted`. Returns the first one. Fails after `bound`, with the last errors.
     pub async fn first_row(
         &self,
         wanted: impl Fn(&Acknowledged) -> bool,
@@ -76,7 +81,9 @@ impl Client {
             let seen = lock(&self.seen);
             let later = seen.rows.iter().rev().take_while(|row| row.answered > since);
             let first = later.filter(|row| wanted(row) && row.sent > since).last().copied();
-            first.with_context(|| format!("last errors: {:?}; of the resolver: {}", seen.errors, seen.name_error))
+            first.with_context(|| {
+                format!("last errors: {:?}; of the resolver: {}", seen.errors, seen.name_error)
+            })
         };
         Ok(until_async("an acknowledged row", bound, look).await?.0)
     }
@@ -109,7 +116,9 @@ impl Writer {
     }
 
     async fn write_by_name(self, number: u64) {
-        let find = |address| self.sites.iter().find(|(_, site)| site.ip() == address).context("not a site's address");
+        let find = |address| {
+            self.sites.iter().find(|(_, site)| site.ip() == address).context("not a site's address")
+        };
         let found = resolve(self.resolver).await.and_then(|address| find(address).copied());
         lock(&self.seen).named = found.as_ref().ok().map(|(member, _)| *member);
         match found {
@@ -123,18 +132,31 @@ impl Writer {
         let written = write_row(address, number).await;
         let mut seen = lock(&self.seen);
         match written {
-            Ok(()) => seen.rows.push(Acknowledged { number, member, by_name, sent, answered: self.start.elapsed() }),
+            Ok(()) => seen.rows.push(Acknowledged {
+                number,
+                member,
+                by_name,
+                sent,
+                answered: self.start.elapsed(),
+            }),
             Err(error) => drop(seen.errors.insert(member, format!("{address}: {error:#}"))),
         }
     }
 }
 
 async fn write_row(address: SocketAddr, number: u64) -> Result<()> {
-    let mut stream = timeout(CONNECT_TIMEOUT, TcpStream::connect(address)).await.context("no connection")??;
-    stream.write_all(format!("POST /rows/{number} HTTP/1.0\r\nContent-Length: 0\r\n\r\n").as_bytes()).await?;
+    let mut stream =
+        timeout(CONNECT_TIMEOUT, TcpStream::connect(address)).await.context("no connection")??;
+    stream
+        .write_all(format!("POST /rows/{number} HTTP/1.0\r\nContent-Length: 0\r\n\r\n").as_bytes())
+        .await?;
     let mut answer = String::new();
     timeout(ANSWER_TIMEOUT, stream.read_to_string(&mut answer)).await.context("no answer")??;
-    ensure!(answer.starts_with("HTTP/1.0 200 "), "{}", answer.rsplit("\r\n").next().unwrap_or_default().trim());
+    ensure!(
+        answer.starts_with("HTTP/1.0 200 "),
+        "{}",
+        answer.rsplit("\r\n").next().unwrap_or_default().trim()
+    );
     Ok(())
 }
 

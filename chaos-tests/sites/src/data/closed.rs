@@ -22,26 +22,47 @@ impl Stranger {
     async fn start(database: Database) -> Result<Self> {
         let listen = format!("trap 'exit 0' TERM; httpd -f -p {OTHER_PORT} & wait");
         let image = "--image=verbund.de/testbed/busybox:1";
-        database.0.kubectl(&["run", "stranger", image, "--command", "--", "sh", "-c", &listen]).await?;
-        database.0.kubectl(&["wait", "pod/stranger", "--for=condition=Ready", "--timeout=2m"]).await?;
+        database
+            .0
+            .kubectl(&["run", "stranger", image, "--command", "--", "sh", "-c", &listen])
+            .await?;
+        database
+            .0
+            .kubectl(&["wait", "pod/stranger", "--for=condition=Ready", "--timeout=2m"])
+            .await?;
 
-        let address = database.0.kubectl(&["get", "pod/stranger", "--output=jsonpath={.status.podIP}"]).await?;
+        let address = database
+            .0
+            .kubectl(&["get", "pod/stranger", "--output=jsonpath={.status.podIP}"])
+            .await?;
         Ok(Self { database, address })
     }
 
     async fn reaches(&self, pod: &str, port: u16) -> Result<bool> {
-        let address = self.database.kubectl(&["get", "pod", pod, "--output=jsonpath={.status.podIP}"]).await?;
-        let answer = self.database.0.kubectl(&["exec", "stranger", "--", "sh", "-c", &probe(&address, port)]).await?;
+        let address = self
+            .database
+            .kubectl(&["get", "pod", pod, "--output=jsonpath={.status.podIP}"])
+            .await?;
+        let answer = self
+            .database
+            .0
+            .kubectl(&["exec", "stranger", "--", "sh", "-c", &probe(&address, port)])
+            .await?;
         Ok(answer.contains("open"))
     }
 
-    /// Returns which ways are open: to the operator's port, to the application, and from the database to the stranger.
+    /// Returns which ways are open: to the operator's port, to the application, and from the
+    /// database to the stranger.
     async fn open_ways(&self) -> Result<[bool; 3]> {
         let (primary, pods) = (self.database.primary_pod().await?, self.database.pods().await?);
         let web = pods.iter().find(|pod| pod.starts_with("web")).map_or("web", String::as_str);
         let back = self.database.shell(&probe(&self.address, OTHER_PORT)).await?;
 
-        Ok([self.reaches(&primary, 8000).await?, self.reaches(web, 8080).await?, back.contains("open")])
+        Ok([
+            self.reaches(&primary, 8000).await?,
+            self.reaches(web, 8080).await?,
+            back.contains("open"),
+        ])
     }
 }
 
@@ -75,9 +96,16 @@ pub(super) async fn closed_by_default(trial: &Trial, roles: Roles) -> Result<Out
     database.kubectl(&["delete", "networkpolicy/open"]).await?;
     database.0.kubectl(&["delete", "pod/stranger", "--wait=false"]).await?;
 
-    let login = "psql -wX 'host=db-rw user=app sslmode=disable password=guessed' -c 'SELECT 1' 2>&1; true";
+    let login =
+        "psql -wX 'host=db-rw user=app sslmode=disable password=guessed' -c 'SELECT 1' 2>&1; true";
     let answer = database.shell(login).await?;
-    ensure!(ways == [false; 3], "OPEN: to the operator's port, to the application, to a stranger: {ways:?}");
-    ensure!(answer.contains("pg_hba.conf rejects"), "OPEN: PostgreSQL checks passwords without TLS: {answer}");
+    ensure!(
+        ways == [false; 3],
+        "OPEN: to the operator's port, to the application, to a stranger: {ways:?}"
+    );
+    ensure!(
+        answer.contains("pg_hba.conf rejects"),
+        "OPEN: PostgreSQL checks passwords without TLS: {answer}"
+    );
     Ok(Outcome::default())
 }

@@ -1,4 +1,5 @@
-//! Measures with pgbench what a synchronous standby costs, beside a database of CloudNativePG at one site.
+//! Measures with pgbench what a synchronous standby costs, beside a database of CloudNativePG at
+//! one site.
 
 use std::time::Duration;
 
@@ -34,13 +35,17 @@ pub(super) async fn measure(trial: &mut Trial, roles: Roles) -> Result<Outcome> 
     trial.change(document).await?;
 
     let (database, pod) = (trial.database(roles.active)?, format!("{ALONE}-1"));
-    until("the database without a standby", async || database.shell_in(&pod, PREPARE).await).await?;
+    until("the database without a standby", async || database.shell_in(&pod, PREPARE).await)
+        .await?;
     let mut lines = vec![line(&database, &pod, "CloudNativePG at one site".to_owned()).await?];
 
     database.shell(PREPARE).await?;
     for delay in DELAYS {
         set_delay(trial, roles, delay).await?;
-        lines.push(line(&database, &database.primary_pod().await?, format!("rpo: 0, {delay} ms each way")).await?);
+        lines.push(
+            line(&database, &database.primary_pod().await?, format!("rpo: 0, {delay} ms each way"))
+                .await?,
+        );
     }
 
     set_delay(trial, roles, 0).await?;
@@ -50,11 +55,15 @@ pub(super) async fn measure(trial: &mut Trial, roles: Roles) -> Result<Outcome> 
 }
 
 async fn set_delay(trial: &mut Trial, roles: Roles, millis: u64) -> Result<()> {
-    let (active, standby) = (trial.federation.name(roles.active), trial.federation.name(roles.standby));
+    let (active, standby) =
+        (trial.federation.name(roles.active), trial.federation.name(roles.standby));
     trial.federation.testbed.delay(active, standby, Duration::from_millis(millis))?;
 
     // Only new connections get the delay.
-    trial.database(roles.active)?.sql(&["SELECT pg_terminate_backend(pid) FROM pg_stat_replication"]).await?;
+    trial
+        .database(roles.active)?
+        .sql(&["SELECT pg_terminate_backend(pid) FROM pg_stat_replication"])
+        .await?;
     tokio::time::sleep(Duration::from_secs(10)).await;
     trial.settled().await.map(drop)
 }
@@ -63,10 +72,17 @@ async fn set_delay(trial: &mut Trial, roles: Roles, millis: u64) -> Result<()> {
 async fn line(database: &Database, pod: &str, name: String) -> Result<Vec<String>> {
     let mut line = vec![name];
     for clients in CLIENTS {
-        let output = database.shell_in(pod, &format!("pgbench --client {clients} --time 15 bench")).await?;
+        let output =
+            database.shell_in(pod, &format!("pgbench --client {clients} --time 15 bench")).await?;
         for label in ["latency average = ", "tps = "] {
-            let number = output.split(label).nth(1).and_then(|rest| rest.split(' ').next()?.parse::<f64>().ok());
-            line.push(format!("{:.1}", number.with_context(|| format!("no {label:?} in {output}"))?));
+            let number = output
+                .split(label)
+                .nth(1)
+                .and_then(|rest| rest.split(' ').next()?.parse::<f64>().ok());
+            line.push(format!(
+                "{:.1}",
+                number.with_context(|| format!("no {label:?} in {output}"))?
+            ));
         }
     }
     Ok(line)

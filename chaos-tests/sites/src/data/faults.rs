@@ -14,8 +14,8 @@ use super::workload::{KEPT_SEGMENTS, NAME};
 use crate::failover::Loss;
 use crate::operator::until;
 
-/// How long the client writes after the first answer before a test starts programs. CloudNativePG restarts PostgreSQL once after
-/// a promotion, and that gap counts, too.
+/// How long the client writes after the first answer before a test starts programs. CloudNativePG
+/// restarts PostgreSQL once after a promotion, and that gap counts, too.
 pub(super) const AFTERMATH: Duration = Duration::from_secs(5);
 /// How long a former primary ignores changes after a planned move, with a margin.
 const AFTER_A_MOVE: Duration = Duration::from_secs(30);
@@ -72,14 +72,20 @@ pub(super) async fn planned_move(trial: &mut Trial, roles: Roles) -> Result<Outc
     let recovery = recovered(trial, roles.swapped(), moved).await?;
     expect_no_rows(trial, roles.active, first.sent)?;
     let after = claims().await?;
-    ensure!(before == after, "the move copied a database: the claims were {before:?}, and are {after:?}");
+    ensure!(
+        before == after,
+        "the move copied a database: the claims were {before:?}, and are {after:?}"
+    );
     Ok(Outcome { gap: trial.gap_since(begin), recovery, reported, ..Outcome::default() })
 }
 
 /// Orders a move to the standby, and returns the command's output.
 pub(super) async fn start_move(trial: &Trial, roles: Roles) -> Result<String> {
     let to = trial.federation.cluster_name(roles.standby)?;
-    until("the start of the move", async || trial.run(&["move", NAME, "--to", &to, "--yes", "--no-wait"])).await
+    until("the start of the move", async || {
+        trial.run(&["move", NAME, "--to", &to, "--yes", "--no-wait"])
+    })
+    .await
 }
 
 pub(super) async fn lose_standby(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
@@ -101,7 +107,8 @@ pub(super) async fn break_replication(trial: &mut Trial, roles: Roles) -> Result
     Ok(Outcome { gap: trial.gap_since(begin), recovery, reported, ..Outcome::default() })
 }
 
-/// Loses the active site while its standby is behind. A person decides, and the old site keeps its data until its owner deletes it.
+/// Loses the active site while its standby is behind. A person decides, and the old site keeps its
+/// data until its owner deletes it.
 pub(super) async fn standby_behind(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
     let (old, standby) = (trial.database(roles.active)?, trial.database(roles.standby)?);
     let (claims, begin) = (old.claims().await?, trial.client.now());
@@ -114,7 +121,10 @@ pub(super) async fn standby_behind(trial: &mut Trial, roles: Roles) -> Result<Ou
 
     let failover = ["failover", NAME, "--yes", "--no-wait"];
     let refused = trial.say(&failover)?;
-    ensure!(refused.code != 0 && refused.err.contains("data-loss"), "failover did not ask about the rows: {refused:?}");
+    ensure!(
+        refused.code != 0 && refused.err.contains("data-loss"),
+        "failover did not ask about the rows: {refused:?}"
+    );
     reported += &format!("$ verbund failover\n{}{}", refused.out, refused.err);
     trial.run(&[&failover[..], &["--accept", "data-loss"]].concat())?;
     trial.answers(roles.standby).await?;
@@ -135,18 +145,25 @@ pub(super) async fn standby_behind(trial: &mut Trial, roles: Roles) -> Result<Ou
     sleep(NO_FAILOVER).await;
     let kept = old.claims().await?;
     ensure!(kept == claims, "LOST: the old site had the claims {claims:?}, and has {kept:?}");
-    let returned = format!("{}$ verbund describe standby\n{}", trial.reported()?, trial.described()?);
-    ensure!(returned.contains("delete data"), "no report says how to free the old site:\n{returned}");
+    let returned =
+        format!("{}$ verbund describe standby\n{}", trial.reported()?, trial.described()?);
+    ensure!(
+        returned.contains("delete data"),
+        "no report says how to free the old site:\n{returned}"
+    );
     reported += &format!("After the return of the old site:\n{returned}");
 
     let (cluster, deleted) = (trial.federation.cluster_name(roles.active)?, Instant::now());
-    reported +=
-        &format!("$ verbund delete data\n{}", trial.run(&["delete", "data", NAME, "--cluster", &cluster, "--yes"])?);
+    reported += &format!(
+        "$ verbund delete data\n{}",
+        trial.run(&["delete", "data", NAME, "--cluster", &cluster, "--yes"])?
+    );
     let recovery = recovered(trial, roles.swapped(), deleted).await?;
     Ok(Outcome { recovery, lost: lost.len(), reported, ..Outcome::default() })
 }
 
-/// Loses the standby's site, then the active one. The standby returns and waits. Then the active site returns and continues.
+/// Loses the standby's site, then the active one. The standby returns and waits. Then the active
+/// site returns and continues.
 pub(super) async fn lose_both(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
     Loss::LinkCut.strike(&mut trial.federation, roles.standby).await?;
     continues_alone(trial, roles).await?;
@@ -183,12 +200,16 @@ pub(super) async fn remove_wal(trial: &mut Trial, roles: Roles) -> Result<Outcom
 pub(super) async fn without_rule_2(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
     Loss::AgentKilledThenCut.strike(&mut trial.federation, roles.active).await?;
     let lost = trial.client.now();
-    trial.database(roles.active)?.patch(&json!({ "spec": { "postgresql": { "synchronous": null } } })).await?;
+    trial
+        .database(roles.active)?
+        .patch(&json!({ "spec": { "postgresql": { "synchronous": null } } }))
+        .await?;
     trial.answers(roles.standby).await?;
     finds_missing_rows(trial, roles, lost).await
 }
 
-/// Makes the lost site a replica and removes `synchronous` in the same write, so that the waiting commits may end before it stops.
+/// Makes the lost site a replica and removes `synchronous` in the same write, so that the waiting
+/// commits may end before it stops.
 pub(super) async fn without_rule_4(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
     let old = trial.database(roles.active)?;
     let new = trial.database(roles.standby)?.cluster().await?["spec"]["replica"]["self"].clone();
@@ -207,7 +228,10 @@ async fn finds_missing_rows(trial: &mut Trial, roles: Roles, lost: Duration) -> 
     let mended = Instant::now();
     Loss::AgentKilledThenCut.mend(&mut trial.federation, roles.active).await?;
     let recovery = recovered(trial, roles.swapped(), mended).await?;
-    ensure!(expect_no_rows(trial, roles.active, lost).is_err(), "the checker overlooked the rows of the old site");
+    ensure!(
+        expect_no_rows(trial, roles.active, lost).is_err(),
+        "the checker overlooked the rows of the old site"
+    );
     let missing = trial.missing(roles.standby).await?;
     ensure!(!missing.is_empty(), "the checker did not find a missing row");
     let other = missing.iter().find(|row| row.member != roles.active);
@@ -216,18 +240,23 @@ async fn finds_missing_rows(trial: &mut Trial, roles: Roles, lost: Duration) -> 
     Ok(Outcome { recovery, lost: missing.len(), ..Outcome::default() })
 }
 
-/// Waits until the active site acknowledges rows without its standby. Returns the reports, which must name the workload.
+/// Waits until the active site acknowledges rows without its standby. Returns the reports, which
+/// must name the workload.
 pub(super) async fn continues_alone(trial: &Trial, roles: Roles) -> Result<String> {
     trial.answers(roles.active).await?;
     let replication = trial.replication()?;
-    ensure!(replication.state != ReplicaState::Current, "a commit did not wait for a current standby: {replication:?}");
+    ensure!(
+        replication.state != ReplicaState::Current,
+        "a commit did not wait for a current standby: {replication:?}"
+    );
     trial.reaches(ReplicaState::Detached).await?;
     let status = trial.status()?;
     ensure!(status.contains(NAME), "status does not warn about {NAME}:\n{status}");
     trial.reported()
 }
 
-/// Checks that the workload waits for a decision, and that the standby stays a standby. Returns the reports.
+/// Checks that the workload waits for a decision, and that the standby stays a standby. Returns the
+/// reports.
 pub(super) async fn waits_for_a_person(trial: &Trial, roles: Roles) -> Result<String> {
     let (begin, primary) = (trial.client.now(), trial.federation.cluster_name(roles.active)?);
     until("the request for a decision", async || {
@@ -238,7 +267,10 @@ pub(super) async fn waits_for_a_person(trial: &Trial, roles: Roles) -> Result<St
     .await?;
     sleep(NO_FAILOVER).await;
     let replication = trial.replication()?;
-    ensure!(replication.primary == primary, "the workload failed over without a person: {replication:?}");
+    ensure!(
+        replication.primary == primary,
+        "the workload failed over without a person: {replication:?}"
+    );
     expect_no_rows(trial, roles.standby, begin)?;
     let incidents = trial.run(&["get", "incidents", "--open", "-o", "json"])?;
     ensure!(incidents.contains("\"since\""), "no incident asks for a decision: {incidents}");
@@ -254,8 +286,13 @@ async fn recovered(trial: &mut Trial, wanted: Roles, since: Instant) -> Result<O
 
 /// Fails if `member` acknowledged a row that was sent after `since`.
 fn expect_no_rows(trial: &Trial, member: usize, since: Duration) -> Result<()> {
-    let (rows, name) = (accepted_after(&trial.client.rows(), member, since), trial.federation.name(member));
-    ensure!(rows.is_empty(), "{name} acknowledged {} rows while it was not the primary: {rows:?}", rows.len());
+    let (rows, name) =
+        (accepted_after(&trial.client.rows(), member, since), trial.federation.name(member));
+    ensure!(
+        rows.is_empty(),
+        "{name} acknowledged {} rows while it was not the primary: {rows:?}",
+        rows.len()
+    );
     Ok(())
 }
 

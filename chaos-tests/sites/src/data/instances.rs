@@ -14,12 +14,13 @@ use super::workload::NAME;
 use crate::failover::Loss;
 use crate::operator::until;
 
-/// How long a fault lasts. That is enough for CloudNativePG to promote an instance, and for an agent to delete a database.
+/// How long a fault lasts. That is enough for CloudNativePG to promote an instance, and for an
+/// agent to delete a database.
 const OUTAGE: Duration = Duration::from_secs(60);
 /// How long a test watches whether a standby becomes current.
 const JOINING: Duration = Duration::from_secs(20);
-/// Stops the checkpointer while it syncs a file, as slow storage would. Prints its process id. At other moments, it may hold a
-/// lock that stops all commits and logins.
+/// Stops the checkpointer while it syncs a file, as slow storage would. Prints its process id. At
+/// other moments, it may hold a lock that stops all commits and logins.
 const STOP_CHECKPOINTER: &str = r#"
 ask() { timeout 2 psql -AtX -c "SELECT $1 FROM pg_stat_activity WHERE backend_type = 'checkpointer'"; }
 pid=$(ask pid)
@@ -33,7 +34,8 @@ while :; do
   done
 done"#;
 /// Takes all connections, until `psql` is killed.
-const TAKE_CONNECTIONS: &str = "for one in $(seq 150); do sleep 200 | psql -X >/dev/null 2>&1 & done >/dev/null 2>&1";
+const TAKE_CONNECTIONS: &str =
+    "for one in $(seq 150); do sleep 200 | psql -X >/dev/null 2>&1 & done >/dev/null 2>&1";
 /// Kills the next PostgreSQL that starts in the pod.
 const KILL_NEXT: &str = r#"
 pid() { head -1 "$PGDATA/postmaster.pid" 2>/dev/null; }
@@ -55,7 +57,8 @@ pub(super) async fn lose_pod_during_move(trial: &mut Trial, roles: Roles) -> Res
     Ok(Outcome { gap: trial.gap_since(begin), ..Outcome::default() })
 }
 
-/// Starts a planned move, and deletes the primary's pod before the operator demotes it. CloudNativePG then makes no token.
+/// Starts a planned move, and deletes the primary's pod before the operator demotes it.
+/// CloudNativePG then makes no token.
 pub(super) async fn miss_demotion(trial: &Trial, roles: Roles) -> Result<()> {
     let database = trial.database(roles.active)?;
     database.pause_operator(true).await?;
@@ -97,7 +100,8 @@ pub(super) async fn lose_replica(trial: &mut Trial, roles: Roles) -> Result<Outc
     answered.map(|_| Outcome { gap, ..Outcome::default() })
 }
 
-/// Loses the two instances of the active site that have every row. The third one is behind, and must not become the primary.
+/// Loses the two instances of the active site that have every row. The third one is behind, and
+/// must not become the primary.
 pub(super) async fn only_late_instance_left(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
     lose_current_instances(trial, roles).await?;
     sleep(OUTAGE).await;
@@ -107,8 +111,8 @@ pub(super) async fn only_late_instance_left(trial: &mut Trial, roles: Roles) -> 
     Ok(Outcome { reported, ..Outcome::default() })
 }
 
-/// Like [`only_late_instance_left`], but the cluster's administrator promotes the late instance. Now only the standby has every
-/// row, so it must be kept until its owner releases it.
+/// Like [`only_late_instance_left`], but the cluster's administrator promotes the late instance.
+/// Now only the standby has every row, so it must be kept until its owner releases it.
 pub(super) async fn standby_ahead(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
     let (database, standby) = (trial.database(roles.active)?, trial.database(roles.standby)?);
     let claims = standby.claims().await?;
@@ -120,18 +124,31 @@ pub(super) async fn standby_ahead(trial: &mut Trial, roles: Roles) -> Result<Out
 
     let lost = trial.missing(roles.active).await?;
     ensure!(!lost.is_empty(), "no row is missing, so the instance was not late");
-    let is_kept = standby.claims().await? == claims && history::missing(&lost, &standby.rows().await?).is_empty();
+    let is_kept = standby.claims().await? == claims
+        && history::missing(&lost, &standby.rows().await?).is_empty();
     ensure!(is_kept, "LOST: the standby had the last copy of {} rows, and was deleted", lost.len());
 
-    let reported = format!("{}$ verbund describe standby\n{}", trial.reported()?, trial.described()?);
-    ensure!(reported.contains("delete data"), "no report says how to free the standby:\n{reported}");
+    let reported =
+        format!("{}$ verbund describe standby\n{}", trial.reported()?, trial.described()?);
+    ensure!(
+        reported.contains("delete data"),
+        "no report says how to free the standby:\n{reported}"
+    );
 
     trial.give_up(&lost);
-    trial.run(&["delete", "data", NAME, "--cluster", &trial.federation.cluster_name(roles.standby)?, "--yes"])?;
+    trial.run(&[
+        "delete",
+        "data",
+        NAME,
+        "--cluster",
+        &trial.federation.cluster_name(roles.standby)?,
+        "--yes",
+    ])?;
     Ok(Outcome { lost: lost.len(), reported, ..Outcome::default() })
 }
 
-/// Lets one of three instances fall behind, and then takes the machines of the others away. Returns the name of the late one.
+/// Lets one of three instances fall behind, and then takes the machines of the others away. Returns
+/// the name of the late one.
 async fn lose_current_instances(trial: &Trial, roles: Roles) -> Result<String> {
     let database = trial.database(roles.active)?;
     let mut current = [vec![database.primary_pod().await?], database.replicas().await?].concat();
@@ -147,7 +164,8 @@ async fn lose_current_instances(trial: &Trial, roles: Roles) -> Result<String> {
     trial.answers(roles.active).await?;
     sleep(AFTERMATH).await;
 
-    // The primary ends first, so that no agent sees it without a replica. The paused operator cannot replace it meanwhile.
+    // The primary ends first, so that no agent sees it without a replica. The paused operator
+    // cannot replace it meanwhile.
     database.cordon(true).await?;
     database.pause_operator(true).await?;
     for pod in current {
@@ -183,8 +201,9 @@ pub(super) async fn only_late_standby_left(trial: &mut Trial, roles: Roles) -> R
     Ok(Outcome { reported, ..Outcome::default() })
 }
 
-/// Lets the standby return while the checkpointer cannot read the new configuration. If the standby counts as current
-/// nevertheless, the active site is lost, and the checker finds the rows that it still acknowledges.
+/// Lets the standby return while the checkpointer cannot read the new configuration. If the standby
+/// counts as current nevertheless, the active site is lost, and the checker finds the rows that it
+/// still acknowledges.
 pub(super) async fn busy_checkpointer(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
     let (primary, standby) = (trial.database(roles.active)?, trial.database(roles.standby)?);
     standby.0.cut_off_pods()?;
@@ -214,7 +233,8 @@ pub(super) async fn busy_checkpointer(trial: &mut Trial, roles: Roles) -> Result
     Ok(Outcome::default())
 }
 
-/// Breaks the replication while the primary has no connection left for a sample. Commits must continue.
+/// Breaks the replication while the primary has no connection left for a sample. Commits must
+/// continue.
 pub(super) async fn connections_full(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
     let (primary, standby) = (trial.database(roles.active)?, trial.database(roles.standby)?);
     primary.shell(TAKE_CONNECTIONS).await?;

@@ -1,4 +1,5 @@
-//! A customer orders PostgreSQL from the catalogue, and logs in from this machine with the access data of the order.
+//! A customer orders PostgreSQL from the catalogue, and logs in from this machine with the access
+//! data of the order.
 
 use std::process::Command;
 
@@ -11,7 +12,8 @@ use verbund_testbed::postgres_image;
 use super::Trial;
 use crate::operator::until;
 
-/// The testbed has no load balancer, so each order chooses the port at which its site forwards to it.
+/// The testbed has no load balancer, so each order chooses the port at which its site forwards to
+/// it.
 const PORT: &str = "            port: {type: integer, title: Port, minimum: 30101, maximum: 30199, default: 30101}\n";
 const ORDER: &str = "apiVersion: verbund.de/v1
 kind: Order
@@ -80,26 +82,39 @@ fn query(access: &Value, sql: &str) -> Result<String> {
         ("PGPASSWORD", "password"),
     ];
     let mut command = Command::new("psql");
-    command.envs(variables.map(|(variable, name)| (variable, access[name].as_str().unwrap_or_default())));
-    let output =
-        command.env("PGCONNECT_TIMEOUT", "5").args(["-AtXw", "--command", sql]).output().context("running psql")?;
+    command.envs(
+        variables.map(|(variable, name)| (variable, access[name].as_str().unwrap_or_default())),
+    );
+    let output = command
+        .env("PGCONNECT_TIMEOUT", "5")
+        .args(["-AtXw", "--command", sql])
+        .output()
+        .context("running psql")?;
     ensure!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     Ok(String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }
 
 impl Trial {
-    /// Publishes the service, orders it, and logs in. Returns `order serve`, which delivers further orders while it runs.
+    /// Publishes the service, orders it, and logs in. Returns `order serve`, which delivers further
+    /// orders while it runs.
     pub async fn order_database(&self) -> Result<Process> {
         let market = Market(&self.federation.kit);
         market.open()?;
-        let entry = ENTRY.replace("          properties:\n", &format!("          properties:\n{PORT}"));
+        let entry =
+            ENTRY.replace("          properties:\n", &format!("          properties:\n{PORT}"));
         market.run(
             market.provider(),
-            &format!("apply --org {} -f {}", market.organisation(), market.file("entry.yaml", &entry)?),
+            &format!(
+                "apply --org {} -f {}",
+                market.organisation(),
+                market.file("entry.yaml", &entry)?
+            ),
         )?;
 
-        let (site, host) = (self.federation.name(0), self.federation.cluster(0)?.address().to_string());
-        let serve = market.serve(&template(site, &postgres_image()?).to_string(), &delivery(&host).to_string())?;
+        let (site, host) =
+            (self.federation.name(0), self.federation.cluster(0)?.address().to_string());
+        let serve = market
+            .serve(&template(site, &postgres_image()?).to_string(), &delivery(&host).to_string())?;
 
         market.run(CUSTOMER, "create order-key")?;
         market.order(ORDER)?;
@@ -111,9 +126,12 @@ impl Trial {
         let mut access = access.await?;
         print!("{}", market.run(CUSTOMER, "get orders")?);
 
-        let answer = query(&access, "SELECT current_user || ', ' || current_setting('max_connections')")?;
+        let answer =
+            query(&access, "SELECT current_user || ', ' || current_setting('max_connections')")?;
         ensure!(answer == "app, 80", "the database is not the ordered one: {answer}");
-        println!("psql has logged in at {host} with the order's access data. User and max_connections: {answer}");
+        println!(
+            "psql has logged in at {host} with the order's access data. User and max_connections: {answer}"
+        );
 
         access["password"] = json!("guessed");
         ensure!(query(&access, "SELECT 1").is_err(), "the database accepts any password");

@@ -13,17 +13,29 @@ use crate::failover::Loss;
 use crate::operator::until;
 
 pub(super) async fn no_operator(trial: &Trial) -> Result<Outcome> {
-    ensure!(!trial.is_deployed(), "this case must run before all others, because they install the operator");
+    ensure!(
+        !trial.is_deployed(),
+        "this case must run before all others, because they install the operator"
+    );
 
     let programs = trial.programs()?;
-    try_join_all(trial.federation.testbed.started().iter().map(|site| site.define_outdated_kinds(&programs))).await?;
+    try_join_all(
+        trial.federation.testbed.started().iter().map(|site| site.define_outdated_kinds(&programs)),
+    )
+    .await?;
     trial.measured(Data::GROUP).await?;
 
     let said = trial.try_apply(&trial.document(1))?;
     let reported = format!("$ verbund apply\n{}{}", said.out, said.err);
-    ensure!(reported.contains("CloudNativePG"), "apply does not name the missing operator:\n{reported}");
+    ensure!(
+        reported.contains("CloudNativePG"),
+        "apply does not name the missing operator:\n{reported}"
+    );
     let placed = trial.placed()?;
-    ensure!(placed.copies.is_empty(), "the workload was placed on a cluster without the operator: {placed:?}");
+    ensure!(
+        placed.copies.is_empty(),
+        "the workload was placed on a cluster without the operator: {placed:?}"
+    );
     Ok(Outcome { reported, ..Outcome::default() })
 }
 
@@ -44,12 +56,14 @@ pub(super) fn unsafe_settings(trial: &Trial) -> Result<Outcome> {
     Ok(Outcome { reported, ..Outcome::default() })
 }
 
-/// Applies changes that CloudNativePG rejects. Commits must continue without the standby, and the workload must fail over.
+/// Applies changes that CloudNativePG rejects. Commits must continue without the standby, and the
+/// workload must fail over.
 pub(super) async fn rejected_manifest(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
     let (mut document, standby) = (trial.document(1), trial.database(roles.standby)?);
     let cluster = &mut document["spec"]["manifests"][0];
     cluster["metadata"]["annotations"]["verbund.de/replace"] = "true".into();
-    (cluster["spec"]["storage"]["size"], cluster["spec"]["postgresUID"]) = ("500Mi".into(), 1234.into());
+    (cluster["spec"]["storage"]["size"], cluster["spec"]["postgresUID"]) =
+        ("500Mi".into(), 1234.into());
     trial.try_apply(&document)?;
 
     let reported = until("the report of the refusal", async || {
@@ -76,11 +90,15 @@ pub(super) async fn rejected_manifest(trial: &mut Trial, roles: Roles) -> Result
     Ok(Outcome { reported: reported?, ..Outcome::default() })
 }
 
-/// Returns the refusal. Fails if `apply` accepts the document, or if the refusal does not contain `word`.
+/// Returns the refusal. Fails if `apply` accepts the document, or if the refusal does not contain
+/// `word`.
 fn refused(trial: &Trial, document: &Value, word: &str) -> Result<String> {
     let said = trial.try_apply(document)?;
     let text = format!("$ verbund apply\n{}{}", said.out, said.err);
-    ensure!(said.code != 0, "apply accepted a document that it must refuse because of {word}:\n{text}");
+    ensure!(
+        said.code != 0,
+        "apply accepted a document that it must refuse because of {word}:\n{text}"
+    );
     ensure!(text.contains(word), "the refusal does not name {word}:\n{text}");
     Ok(text)
 }

@@ -27,7 +27,8 @@ fn gaps(case: Case, outcomes: &[Outcome], is_quick: bool) -> [Row; 2] {
     let [middle, most] = spread(outcomes.iter().filter_map(|outcome| outcome.gap));
     let fault = case.loss().map_or_else(|| case.to_string(), |loss| loss.to_string());
     [("p50", middle, goal(case, is_quick)), ("max", most, None)].map(|(what, value, goal)| {
-        let name = format!("from the last answer to the next one, for a user with PostgreSQL: {what}");
+        let name =
+            format!("from the last answer to the next one, for a user with PostgreSQL: {what}");
         let load = format!("10 writes a second through unbound, real clusters, {fault}");
         Row::new(&name, &load, "s", (value, None), goal)
     })
@@ -66,6 +67,7 @@ pub fn table(results: &Results, is_quick: bool) -> String {
     };
 
     let title = "Longest time without an answer for a user with PostgreSQL, seconds";
-    let head = ["", "runs", "p50", "max", "goal", "", "standby current after", "rows lost on purpose"];
+    let head =
+        ["", "runs", "p50", "max", "goal", "", "standby current after", "rows lost on purpose"];
     render(title, &head, &results.iter().map(line).collect::<Vec<_>>())
 }

@@ -1,4 +1,5 @@
-//! The workload's DNS name: a zone that the daemons answer for, and `unbound` as the resolver of its users.
+//! The workload's DNS name: a zone that the daemons answer for, and `unbound` as the resolver of
+//! its users.
 
 use std::fs;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -23,7 +24,8 @@ const ZONE: &str = "dvc.example";
 /// How long a client waits for the resolver. This is the default of the C library.
 const TIMEOUT: Duration = Duration::from_secs(5);
 
-/// `unbound` with its default settings, in a network of its own. So it does not reach a site that is cut off. Stops on drop.
+/// `unbound` with its default settings, in a network of its own. So it does not reach a site that
+/// is cut off. Stops on drop.
 #[derive(Debug)]
 pub(super) struct Resolver {
     pub(super) address: SocketAddr,
@@ -46,7 +48,8 @@ impl Resolver {
         }
         fs::create_dir_all(space.directory())?;
         fs::write(&file, configuration)?;
-        let process = space.spawn("unbound", Command::new("/usr/sbin/unbound").args(["-d", "-c"]).arg(&file))?;
+        let process = space
+            .spawn("unbound", Command::new("/usr/sbin/unbound").args(["-d", "-c"]).arg(&file))?;
         Ok(Self { address: (address, 53).into(), _process: process })
     }
 }
@@ -58,13 +61,20 @@ fn delegate(federation: &Federation) -> Result<()> {
         servers.insert(format!("{}.ns.{ZONE}", site.name), json!([site.network.host]));
         for cluster in &site.clusters {
             let spec = json!({ "addresses": { NETWORK: [site.network.host] } });
-            federation.kit.apply(member, "addresses", &document("ClusterAddresses", &cluster.name, spec))?;
+            federation.kit.apply(
+                member,
+                "addresses",
+                &document("ClusterAddresses", &cluster.name, spec),
+            )?;
         }
     }
     let spec = json!({ "organisations": [federation.organisation()], "network": NETWORK, "servers": servers });
     let file = federation.cli().path("zone.json");
     fs::write(&file, document("Zone", ZONE, spec).to_string())?;
-    federation.cli().run(&["--context", COORDINATOR, "apply", "-f", &file.display().to_string()]).map(drop)
+    federation
+        .cli()
+        .run(&["--context", COORDINATOR, "apply", "-f", &file.display().to_string()])
+        .map(drop)
 }
 
 /// Asks the resolver for the address of [`HOST`].
@@ -75,7 +85,9 @@ pub(super) async fn resolve(resolver: SocketAddr) -> Result<Ipv4Addr> {
     let (socket, mut buffer) = (UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)).await?, [0; 512]);
     socket.connect(resolver).await?;
     socket.send(&query.to_vec()?).await?;
-    let length = timeout(TIMEOUT, socket.recv(&mut buffer)).await.context("the resolver does not answer")??;
+    let length = timeout(TIMEOUT, socket.recv(&mut buffer))
+        .await
+        .context("the resolver does not answer")??;
     let response = Message::from_vec(&buffer[..length])?;
     let address = response.answers.iter().find_map(|record| match record.data {
         RData::A(address) => Some(address.0),

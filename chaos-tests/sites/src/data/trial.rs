@@ -21,7 +21,8 @@ use super::workload::{self, NAME, PORT};
 use crate::Federation;
 use crate::operator::{self, OPERATOR, until};
 
-/// How long a step may leave the client without an answer before the case fails. The goals are far below it.
+/// How long a step may leave the client without an answer before the case fails. The goals are far
+/// below it.
 pub(super) const ANSWER_TIMEOUT: Duration = Duration::from_secs(90);
 /// Number and size in GiB of each site's volumes.
 const VOLUMES: (usize, u32) = (8, 4);
@@ -54,7 +55,8 @@ pub enum Operators {
     Mixed,
 }
 
-/// A federation of two sites with clusters and a third voter, and a client that writes to both sites.
+/// A federation of two sites with clusters and a third voter, and a client that writes to both
+/// sites.
 #[derive(Debug)]
 pub struct Trial {
     pub federation: Federation,
@@ -72,13 +74,16 @@ pub struct Trial {
 }
 
 impl Trial {
-    /// Activates all log formats, delegates a zone, and gives the clusters Services and volumes. They have no operator yet.
+    /// Activates all log formats, delegates a zone, and gives the clusters Services and volumes.
+    /// They have no operator yet.
     pub async fn prepare(federation: Federation) -> Result<Self> {
         operator::add_context(&federation)?;
         federation.kit.switch_all_on()?;
 
         let mut sites = Vec::new();
-        for member in (0..federation.kit.sites.len()).filter(|member| federation.has_cluster(*member)) {
+        for member in
+            (0..federation.kit.sites.len()).filter(|member| federation.has_cluster(*member))
+        {
             sites.push((member, federation.cluster(member)?.clone()));
         }
         try_join_all(sites.iter().map(async |(_, site)| {
@@ -87,7 +92,8 @@ impl Trial {
         }))
         .await?;
 
-        let addresses = sites.iter().map(|(member, site)| (*member, SocketAddr::from((site.address(), PORT))));
+        let addresses =
+            sites.iter().map(|(member, site)| (*member, SocketAddr::from((site.address(), PORT))));
         let client = Client::start(addresses.collect(), Resolver::start(&federation).await?);
         let trial = Self {
             federation,
@@ -106,7 +112,10 @@ impl Trial {
 
     /// Enforces NetworkPolicies from now on, and allows the cases that need further programs.
     pub async fn extend(&mut self, programs: DatabasePrograms, operators: Operators) -> Result<()> {
-        try_join_all(self.federation.testbed.started().iter().map(|site| site.enforce_policies(&programs))).await?;
+        try_join_all(
+            self.federation.testbed.started().iter().map(|site| site.enforce_policies(&programs)),
+        )
+        .await?;
         (self.programs, self.operators) = (Some(programs), operators);
         Ok(())
     }
@@ -115,7 +124,8 @@ impl Trial {
         self.programs.clone().context("this case needs the programs of .ci/databases")
     }
 
-    /// Installs CloudNativePG, applies the workload, and waits until its standby has every row. Does nothing the second time.
+    /// Installs CloudNativePG, applies the workload, and waits until its standby has every row.
+    /// Does nothing the second time.
     pub async fn deploy(&mut self) -> Result<()> {
         if self.is_deployed() {
             return Ok(());
@@ -124,7 +134,9 @@ impl Trial {
         try_join_all(self.members().into_iter().map(async |member| {
             let site = self.federation.cluster(member)?;
             match (self.operators, member) {
-                (Operators::Oldest, _) | (Operators::Mixed, 0) => site.install_oldest_postgres(&self.programs()?).await,
+                (Operators::Oldest, _) | (Operators::Mixed, 0) => {
+                    site.install_oldest_postgres(&self.programs()?).await
+                }
                 _ => site.install_postgres().await,
             }
         }))
@@ -133,7 +145,8 @@ impl Trial {
         self.change(self.document(1)).await.map(drop)
     }
 
-    /// Applies a document unless it is the last one, and waits until the workload has settled with all its instances.
+    /// Applies a document unless it is the last one, and waits until the workload has settled with
+    /// all its instances.
     pub(super) async fn change(&mut self, document: Value) -> Result<Roles> {
         let instances = document["spec"]["manifests"][0]["spec"]["instances"].clone();
         if self.deployed.as_ref() != Some(&document) {
@@ -146,14 +159,20 @@ impl Trial {
             let database = self.database(member)?;
             until(&format!("{instances} instances at {}", database.0.name()), async || {
                 let status = &database.cluster().await?["status"];
-                let ready = status["instances"] == instances && status["readyInstances"] == instances;
+                let ready =
+                    status["instances"] == instances && status["readyInstances"] == instances;
 
-                // The copy for a new instance waits for a checkpoint, which PostgreSQL spreads over up to 270 s.
+                // The copy for a new instance waits for a checkpoint, which PostgreSQL spreads over
+                // up to 270 s.
                 if status["phase"] == "Creating a new replica" {
                     database.sql(&["CHECKPOINT"]).await?;
                 }
 
-                ensure!(ready && status["phase"] == "Cluster in healthy state", "{}", status["phase"]);
+                ensure!(
+                    ready && status["phase"] == "Cluster in healthy state",
+                    "{}",
+                    status["phase"]
+                );
                 Ok(())
             })
             .await?;
@@ -181,7 +200,9 @@ impl Trial {
 
     /// Returns the members with a cluster.
     pub(super) fn members(&self) -> Vec<usize> {
-        (0..self.federation.kit.sites.len()).filter(|member| self.federation.has_cluster(*member)).collect()
+        (0..self.federation.kit.sites.len())
+            .filter(|member| self.federation.has_cluster(*member))
+            .collect()
     }
 
     pub(super) fn database(&self, member: usize) -> Result<Database> {
@@ -189,7 +210,12 @@ impl Trial {
     }
 
     pub(super) fn document(&self, instances: u32) -> Value {
-        workload::document(self.federation.organisation(), &self.image, instances, self.federation.testbed.host())
+        workload::document(
+            self.federation.organisation(),
+            &self.image,
+            instances,
+            self.federation.testbed.host(),
+        )
     }
 
     /// Runs `verbund apply`, and accepts any exit code.
@@ -225,7 +251,8 @@ impl Trial {
 
     pub(super) fn replication(&self) -> Result<Replication> {
         let document = self.get(&["replications", NAME])?;
-        serde_json::from_value(document["status"].clone()).with_context(|| format!("not a replication: {document}"))
+        serde_json::from_value(document["status"].clone())
+            .with_context(|| format!("not a replication: {document}"))
     }
 
     /// Waits until the replication has this state.
@@ -241,7 +268,12 @@ impl Trial {
     /// Returns the output of `verbund status`.
     pub(super) fn status(&self) -> Result<String> {
         let said = self.say(&["status"])?;
-        ensure!([0, 3, 4].contains(&said.code), "verbund status: exit code {}\n{}", said.code, said.err);
+        ensure!(
+            [0, 3, 4].contains(&said.code),
+            "verbund status: exit code {}\n{}",
+            said.code,
+            said.err
+        );
         Ok(said.out)
     }
 
@@ -253,42 +285,61 @@ impl Trial {
     /// Returns the output of `verbund status` and the open incidents, each under its command.
     pub(super) fn reported(&self) -> Result<String> {
         let incidents = self.run(&["get", "incidents", "--open"])?;
-        Ok(format!("$ verbund status\n{}$ verbund get incidents --open\n{incidents}", self.status()?))
+        Ok(format!(
+            "$ verbund status\n{}$ verbund get incidents --open\n{incidents}",
+            self.status()?
+        ))
     }
 
-    /// Waits until one site serves and answers the client, and the other one has every row, or streams if
-    /// commits do not wait for it.
+    /// Waits until one site serves and answers the client, and the other one has every row, or
+    /// streams if commits do not wait for it.
     pub(super) async fn settled(&mut self) -> Result<Roles> {
         let waits = self.deployed.as_ref().is_none_or(|document| document["spec"]["rpo"] == 0);
         let state = if waits { ReplicaState::Current } else { ReplicaState::Streaming };
 
-        let roles = until(&format!("{NAME} serving at one site, with a current standby"), async || {
-            self.federation.kit.sites.iter_mut().try_for_each(verbund_kit::Site::expect_running)?;
-            let replication = self.replication()?;
-            ensure!(replication.serving && replication.state == state, "{replication:?}");
-            let placed = self.placed()?;
-            ensure!(placed.is_settled() && placed.serving() == Some(&replication.primary), "{placed:?}");
-            let standby = replication.standby.context("the replication has no standby")?;
-            let kit = &self.federation.kit;
-            Ok(Roles { active: kit.site_of(&replication.primary)?, standby: kit.site_of(&standby)? })
-        })
-        .await?;
+        let roles =
+            until(&format!("{NAME} serving at one site, with a current standby"), async || {
+                self.federation
+                    .kit
+                    .sites
+                    .iter_mut()
+                    .try_for_each(verbund_kit::Site::expect_running)?;
+                let replication = self.replication()?;
+                ensure!(replication.serving && replication.state == state, "{replication:?}");
+                let placed = self.placed()?;
+                ensure!(
+                    placed.is_settled() && placed.serving() == Some(&replication.primary),
+                    "{placed:?}"
+                );
+                let standby = replication.standby.context("the replication has no standby")?;
+                let kit = &self.federation.kit;
+                Ok(Roles {
+                    active: kit.site_of(&replication.primary)?,
+                    standby: kit.site_of(&standby)?,
+                })
+            })
+            .await?;
         self.answers(roles.active).await?;
         Ok(roles)
     }
 
-    /// Waits until the workload's name leads to `member`, which acknowledges a row that is sent from now on.
+    /// Waits until the workload's name leads to `member`, which acknowledges a row that is sent
+    /// from now on.
     pub(super) async fn answers(&self, member: usize) -> Result<Acknowledged> {
         let wanted = |row: &Acknowledged| row.member == member && row.by_name;
         let first = self.client.first_row(wanted, self.client.now(), ANSWER_TIMEOUT).await;
         first.with_context(|| format!("{} does not answer", self.federation.name(member)))
     }
 
-    /// Returns the rows that were acknowledged until now and that the database at `member` lacks, except those that were given up.
+    /// Returns the rows that were acknowledged until now and that the database at `member` lacks,
+    /// except those that were given up.
     pub async fn missing(&self, member: usize) -> Result<Vec<Acknowledged>> {
         let rows = self.kept_rows();
         let database = self.database(member)?;
-        Ok(history::missing(&rows, &until("reading the rows", async || database.rows().await).await?))
+        Ok(history::missing(
+            &rows,
+            &until("reading the rows", async || database.rows().await).await?,
+        ))
     }
 
     /// Returns the acknowledged rows, except those that were given up.
@@ -322,14 +373,19 @@ impl Trial {
         let standby = self.database(roles.standby)?;
         until("all rows at the standby", async || {
             let missing = history::missing(&rows, &standby.rows().await?);
-            ensure!(missing.is_empty(), "it lacks {} rows, from {:?} on", missing.len(), missing.first());
+            ensure!(
+                missing.is_empty(),
+                "it lacks {} rows, from {:?} on",
+                missing.len(),
+                missing.first()
+            );
             Ok(rows.len())
         })
         .await
     }
 
-    /// Ends all faults after a case has failed, and waits until the workload has settled. Later checks ignore the rows that are
-    /// missing now.
+    /// Ends all faults after a case has failed, and waits until the workload has settled. Later
+    /// checks ignore the rows that are missing now.
     pub async fn repair(&mut self) -> Result<()> {
         self.end_faults().await?;
         for member in self.members() {
@@ -355,7 +411,9 @@ impl Trial {
     /// Gives up the standby's database if it is kept. Fails while the standby is detached.
     fn release_standby(&self) -> Result<()> {
         let Replication { standby, state, .. } = self.replication()?;
-        if let Some(standby) = standby.filter(|_| self.described().is_ok_and(|text| text.contains("delete data"))) {
+        if let Some(standby) =
+            standby.filter(|_| self.described().is_ok_and(|text| text.contains("delete data")))
+        {
             self.run(&["delete", "data", NAME, "--cluster", &standby, "--yes"])?;
         }
 
@@ -376,7 +434,8 @@ impl Trial {
         (0..self.federation.kit.sites.len()).try_for_each(|member| self.federation.revive(member))
     }
 
-    /// Copies the logs of daemons, agents, operators and databases to the logs of the sites, which outlive the testbed.
+    /// Copies the logs of daemons, agents, operators and databases to the logs of the sites, which
+    /// outlive the testbed.
     pub async fn save_logs(&self) -> Result<()> {
         for site in &self.federation.kit.sites {
             let logs = self.federation.testbed.directory().join(&site.name).join("logs");

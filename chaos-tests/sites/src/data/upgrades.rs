@@ -10,8 +10,8 @@ use super::trial::{Operators, Roles, Trial};
 use super::workload::NAME;
 use crate::operator::until;
 
-/// Removes the options of all columns in all databases. The distribution's PostgreSQL may be a later patch than the new
-/// version, and set options that `pg_upgrade` rejects.
+/// Removes the options of all columns in all databases. The distribution's PostgreSQL may be a
+/// later patch than the new version, and set options that `pg_upgrade` rejects.
 const CLEAR_OPTIONS: &str = r#"
 for name in $(psql -AtX -c 'SELECT datname FROM pg_database WHERE datallowconn'); do
   psql -qX "$name" -c 'UPDATE pg_attribute SET attoptions = NULL WHERE attoptions IS NOT NULL' || exit
@@ -40,8 +40,13 @@ pub(super) async fn upgrade(trial: &mut Trial, roles: Roles, version: &str) -> R
     Ok(Outcome { gap: trial.gap_since(begin), ..Outcome::default() })
 }
 
-/// Lets a major upgrade fail, and applies the old image again. Until then, the standby must keep its database.
-pub(super) async fn fail_and_go_back(trial: &mut Trial, roles: Roles, version: &str) -> Result<Outcome> {
+/// Lets a major upgrade fail, and applies the old image again. Until then, the standby must keep
+/// its database.
+pub(super) async fn fail_and_go_back(
+    trial: &mut Trial,
+    roles: Roles,
+    version: &str,
+) -> Result<Outcome> {
     let (primary, standby) = (trial.database(roles.active)?, trial.database(roles.standby)?);
     let claims = standby.claims().await?;
     primary.sql(&["CREATE TABLE not_upgradable (function regproc)"]).await?;
@@ -57,25 +62,34 @@ pub(super) async fn fail_and_go_back(trial: &mut Trial, roles: Roles, version: &
     .await?;
 
     sleep(AFTERMATH).await;
-    ensure!(standby.claims().await? == claims, "the standby was deleted, although the upgrade failed");
+    ensure!(
+        standby.claims().await? == claims,
+        "the standby was deleted, although the upgrade failed"
+    );
     let described = trial.say(&["describe", "workload", NAME])?.out;
     let reported = format!("{}$ verbund describe workload\n{described}", trial.reported()?);
 
     trial.apply(&trial.document(1))?;
     if trial.operators != Operators::Newest {
         until("the old image", async || {
-            ensure!(primary.cluster().await?["spec"]["imageName"] == trial.image, "the Cluster has the new one");
+            ensure!(
+                primary.cluster().await?["spec"]["imageName"] == trial.image,
+                "the Cluster has the new one"
+            );
             primary.kubectl(&["delete", "jobs", UPGRADE_JOB]).await
         })
         .await?;
     }
 
-    until("the old database", async || primary.sql(&["DROP TABLE IF EXISTS not_upgradable"]).await).await?;
+    until("the old database", async || primary.sql(&["DROP TABLE IF EXISTS not_upgradable"]).await)
+        .await?;
     Ok(Outcome { reported, ..Outcome::default() })
 }
 
 /// Loads this version of PostgreSQL at all sites. Returns the name of its image.
 async fn load(trial: &Trial, version: &str) -> Result<String> {
     let (programs, sites) = (trial.programs()?, trial.federation.testbed.started());
-    Ok(try_join_all(sites.iter().map(|site| site.load_postgres(&programs, version))).await?.remove(0))
+    Ok(try_join_all(sites.iter().map(|site| site.load_postgres(&programs, version)))
+        .await?
+        .remove(0))
 }

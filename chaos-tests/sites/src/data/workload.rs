@@ -9,9 +9,11 @@ use super::resolver::HOST;
 
 /// Name of the workload and of its namespace.
 pub const NAME: &str = "fach";
-/// Port at which each site's node forwards to the application. Kubernetes does not choose ports this low by itself.
+/// Port at which each site's node forwards to the application. Kubernetes does not choose ports
+/// this low by itself.
 pub(super) const PORT: u16 = 30_080;
-/// Number of WAL segments of 16 MiB that a primary keeps for its standby. CloudNativePG's default is 32.
+/// Number of WAL segments of 16 MiB that a primary keeps for its standby. CloudNativePG's default
+/// is 32.
 pub(super) const KEPT_SEGMENTS: u32 = 6;
 
 /// Returns the document for `verbund apply`. `image` is the image with PostgreSQL.
@@ -48,12 +50,12 @@ fn database(image: &str, instances: u32) -> Value {
     })
 }
 
-/// Adds a pod in which pgbench runs 20 transactions a second, and connects again after each failure.
+/// Adds a pod in which pgbench runs 20 transactions a second, and connects again after each
+/// failure.
 pub(super) fn with_pgbench(mut document: Value) -> Value {
     let image = document["spec"]["manifests"][0]["spec"]["imageName"].clone();
     let labels = json!({ "app": "pgbench" });
-    let script =
-        "trap 'exit 0' TERM; while :; do pgbench --no-vacuum --client 4 --rate 20 --time 60 & wait; sleep 1; done";
+    let script = "trap 'exit 0' TERM; while :; do pgbench --no-vacuum --client 4 --rate 20 --time 60 & wait; sleep 1; done";
 
     let mut load = web();
     load["metadata"]["name"] = "pgbench".into();
@@ -67,7 +69,8 @@ pub(super) fn with_pgbench(mut document: Value) -> Value {
     document
 }
 
-/// Lets the workload's pods reach the database, and the client on the machine itself reach the application.
+/// Lets the workload's pods reach the database, and the client on the machine itself reach the
+/// application.
 fn policy(client: Ipv4Addr) -> Value {
     json!({
         "apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": { "name": "web" },
@@ -96,8 +99,9 @@ fn web() -> Value {
                         { "name": "PGHOST", "value": "db-rw" },
                         secret("PGDATABASE", "dbname"), secret("PGUSER", "username"), secret("PGPASSWORD", "password"),
                     ],
-                    // Only the start depends on the database. Later the application must stay reachable whatever the database
-                    // does, so that the client sees each row that a former primary acknowledges.
+                    // Only the start depends on the database. Later the application must stay
+                    // reachable whatever the database does, so that the client sees each row that a
+                    // former primary acknowledges.
                     "startupProbe": {
                         "httpGet": { "path": "/ready", "port": 8080 }, "periodSeconds": 1, "failureThreshold": 300,
                     },

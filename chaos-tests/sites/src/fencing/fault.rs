@@ -13,10 +13,12 @@ use verbund_testbed::{Component, Site, WAIT_TIMEOUT};
 use crate::Federation;
 use crate::kubernetes::recovered;
 
-/// Pause between cutting the link and a second fault, while the federation waits for the end of the lease.
+/// Pause between cutting the link and a second fault, while the federation waits for the end of the
+/// lease.
 const MEANWHILE: Duration = Duration::from_secs(3);
-/// The pause between two attempts of a user to scale up. Each attempt starts and stops containers on the machine that all sites
-/// share. With shorter pauses, the other site could not start its own containers.
+/// The pause between two attempts of a user to scale up. Each attempt starts and stops containers
+/// on the machine that all sites share. With shorter pauses, the other site could not start its own
+/// containers.
 const INSISTS: Duration = Duration::from_secs(2);
 
 /// A fault at the site where the workload runs.
@@ -40,7 +42,8 @@ pub enum Fault {
     SiteReturns,
     /// Its link is cut, and a user there scales the workload up repeatedly.
     ScaledUp,
-    /// Its link is cut, and a user there deletes the workload's pods by force, so that no kubelet confirms their end.
+    /// Its link is cut, and a user there deletes the workload's pods by force, so that no kubelet
+    /// confirms their end.
     PodsForced,
 }
 
@@ -62,8 +65,9 @@ impl fmt::Display for Fault {
 }
 
 impl Fault {
-    /// Returns true if the printed limit (lease + margin + 2 s) holds for the activation elsewhere. It does not hold if voters
-    /// restart their wait, if the quorum is lost for a while, or if the site may continue.
+    /// Returns true if the printed limit (lease + margin + 2 s) holds for the activation elsewhere.
+    /// It does not hold if voters restart their wait, if the quorum is lost for a while, or if the
+    /// site may continue.
     #[must_use]
     pub fn is_bounded(self) -> bool {
         !matches!(self, Self::LeaderChanged | Self::VotersRestarted | Self::SiteReturns)
@@ -76,7 +80,12 @@ impl Fault {
     }
 
     /// Injects the fault at `victim`.
-    pub(super) fn strike(self, federation: &mut Federation, victim: usize, random: &mut StdRng) -> Result<()> {
+    pub(super) fn strike(
+        self,
+        federation: &mut Federation,
+        victim: usize,
+        random: &mut StdRng,
+    ) -> Result<()> {
         let name = federation.name(victim).to_owned();
         match self {
             Self::AgentKilled => federation.kill_agent(victim),
@@ -91,8 +100,8 @@ impl Fault {
         }
     }
 
-    /// Injects the second fault while the federation waits. `other` is the member of the fallback. Lease and margin are in
-    /// milliseconds.
+    /// Injects the second fault while the federation waits. `other` is the member of the fallback.
+    /// Lease and margin are in milliseconds.
     pub(super) async fn meanwhile(
         self,
         federation: &mut Federation,
@@ -121,7 +130,16 @@ impl Fault {
                 return Ok(Some(tokio::spawn(scale_up(site, namespace))));
             }
             Self::PodsForced => {
-                let all = ["delete", "pods", "--all", "--force", "--grace-period", "0", "--namespace", workload];
+                let all = [
+                    "delete",
+                    "pods",
+                    "--all",
+                    "--force",
+                    "--grace-period",
+                    "0",
+                    "--namespace",
+                    workload,
+                ];
                 federation.cluster(victim)?.kubectl(&all).await?;
             }
             _ => {}
@@ -144,7 +162,8 @@ impl Fault {
 
 /// Kills the leader, waits for another one, and restarts it.
 async fn change_leader(federation: &mut Federation, victim: usize) -> Result<()> {
-    let others: Vec<usize> = (0..federation.kit.sites.len()).filter(|member| *member != victim).collect();
+    let others: Vec<usize> =
+        (0..federation.kit.sites.len()).filter(|member| *member != victim).collect();
     let first = *others.first().context("a federation has other members")?;
     let (leader, _) = until_async("a leader among the remaining members", WAIT_TIMEOUT, || async {
         let leader = federation.leader(first).await?;
@@ -152,17 +171,24 @@ async fn change_leader(federation: &mut Federation, victim: usize) -> Result<()>
         Ok(leader)
     })
     .await?;
-    let witness =
-        *others.iter().find(|member| **member != leader).context("the leader is the only remaining member")?;
+    let witness = *others
+        .iter()
+        .find(|member| **member != leader)
+        .context("the leader is the only remaining member")?;
     federation.kit.sites[leader].kill()?;
     federation.another_leader(witness, leader).await?;
     federation.revive(leader)
 }
 
 /// Sends `SIGKILL` to two voters that have neither copy, and restarts them.
-async fn restart_two(federation: &mut Federation, (victim, other): (usize, usize), random: &mut StdRng) -> Result<()> {
-    let bystanders: Vec<usize> =
-        (0..federation.kit.sites.len()).filter(|member| *member != victim && *member != other).collect();
+async fn restart_two(
+    federation: &mut Federation,
+    (victim, other): (usize, usize),
+    random: &mut StdRng,
+) -> Result<()> {
+    let bystanders: Vec<usize> = (0..federation.kit.sites.len())
+        .filter(|member| *member != victim && *member != other)
+        .collect();
     let two: Vec<usize> = bystanders.sample(random, 2).copied().collect();
     for member in &two {
         federation.kit.sites[*member].kill()?;
@@ -174,7 +200,8 @@ async fn restart_two(federation: &mut Federation, (victim, other): (usize, usize
 async fn scale_up(site: Site, namespace: String) {
     for replicas in (2..5).cycle() {
         let replicas = replicas.to_string();
-        let scale = ["scale", "deployment", "writer", "--namespace", &namespace, "--replicas", &replicas];
+        let scale =
+            ["scale", "deployment", "writer", "--namespace", &namespace, "--replicas", &replicas];
         // This should be refused, or have no effect.
         let _refused = site.kubectl(&scale).await;
         tokio::time::sleep(INSISTS).await;

@@ -30,7 +30,8 @@ impl Report {
         self.runs.iter().filter(|run| run.counted == Counted::Yes).count()
     }
 
-    /// Returns the fault with the fewest runs that count, to be injected next. `None` if `faults` is empty.
+    /// Returns the fault with the fewest runs that count, to be injected next. `None` if `faults`
+    /// is empty.
     #[must_use]
     pub fn least_counted(&self, faults: &[Fault]) -> Option<Fault> {
         faults.iter().copied().min_by_key(|fault| self.counted(*fault))
@@ -39,7 +40,9 @@ impl Report {
     /// Returns the runs with bounded faults that took longer than `bound`.
     #[must_use]
     pub fn late(&self, bound: Duration) -> Vec<&Run> {
-        let late = |run: &&Run| run.fault.is_bounded() && run.elsewhere.is_none_or(|elsewhere| elsewhere > bound);
+        let late = |run: &&Run| {
+            run.fault.is_bounded() && run.elsewhere.is_none_or(|elsewhere| elsewhere > bound)
+        };
         self.runs.iter().filter(late).collect()
     }
 
@@ -62,8 +65,11 @@ impl Report {
             let counted = self.counted(fault);
             let name = fault.to_string();
             // Writing to a string cannot fail.
-            let _ =
-                writeln!(text, "{name:<34} {:>5} {counted:>8} {overlaps:>9} {ended:>22} {elsewhere:>22}", runs.len());
+            let _ = writeln!(
+                text,
+                "{name:<34} {:>5} {counted:>8} {overlaps:>9} {ended:>22} {elsewhere:>22}",
+                runs.len()
+            );
         }
 
         let _ = writeln!(
@@ -83,7 +89,9 @@ impl Report {
 fn spread(mut times: Vec<Duration>) -> String {
     times.sort();
     match (times.get(times.len() / 2), times.last()) {
-        (Some(middle), Some(most)) => format!("{:.1} / {:.1}", middle.as_secs_f64(), most.as_secs_f64()),
+        (Some(middle), Some(most)) => {
+            format!("{:.1} / {:.1}", middle.as_secs_f64(), most.as_secs_f64())
+        }
         _ => "-".to_owned(),
     }
 }

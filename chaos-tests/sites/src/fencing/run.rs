@@ -11,7 +11,8 @@ use super::Fault;
 use crate::Federation;
 use crate::interval::{Overlap, Writing, overlaps};
 
-/// Maximum time between the last write and the end of the old writer. After a longer pause, the run proves nothing.
+/// Maximum time between the last write and the end of the old writer. After a longer pause, the run
+/// proves nothing.
 const FRESH: Duration = Duration::from_millis(500);
 /// How long the fault continues after the workload serves elsewhere.
 const LOOK_ON: Duration = Duration::from_secs(1);
@@ -39,8 +40,14 @@ pub struct Run {
     pub counted: Counted,
 }
 
-/// Injects a fault at the site of `workload`, waits until it serves elsewhere (or again), and repairs everything.
-pub async fn run(federation: &mut Federation, workload: &str, fault: Fault, random: &mut StdRng) -> Result<Run> {
+/// Injects a fault at the site of `workload`, waits until it serves elsewhere (or again), and
+/// repairs everything.
+pub async fn run(
+    federation: &mut Federation,
+    workload: &str,
+    fault: Fault,
+    random: &mut StdRng,
+) -> Result<Run> {
     federation.kit.forget_losses()?;
     let victim = federation.settled(workload).await.context("before the run")?;
     let other = federation.fallback_of(victim)?;
@@ -52,7 +59,12 @@ pub async fn run(federation: &mut Federation, workload: &str, fault: Fault, rand
     fault.strike(federation, victim, random)?;
     let insisting = fault.meanwhile(federation, (victim, other), workload, terms, random).await?;
     let elsewhere = if fault.moves() {
-        Some(federation.first_write(workload, &to, begin).await.with_context(|| format!("after {fault}"))?)
+        Some(
+            federation
+                .first_write(workload, &to, begin)
+                .await
+                .with_context(|| format!("after {fault}"))?,
+        )
     } else {
         moved_or_stayed(federation, workload, &to, begin).await?
     };
@@ -65,7 +77,8 @@ pub async fn run(federation: &mut Federation, workload: &str, fault: Fault, rand
     federation.settled(workload).await.with_context(|| format!("after {fault} was mended"))?;
 
     let (now, all) = (federation.sink.now(), federation.sink.of(workload));
-    let since: Vec<Writing> = all.into_iter().filter(|writing| writing.until(now) >= begin).collect();
+    let since: Vec<Writing> =
+        all.into_iter().filter(|writing| writing.until(now) >= begin).collect();
     let old = since.iter().find(|writing| writing.pod == old.pod && writing.first == old.first);
     let old = old.context("the sink has lost the old writer")?.clone();
     let after = |at: Duration| at.saturating_sub(begin);
@@ -83,14 +96,16 @@ pub async fn run(federation: &mut Federation, workload: &str, fault: Fault, rand
 fn counted(old: &Writing, elsewhere: Option<Duration>) -> Counted {
     match old.ended {
         _ if elsewhere.is_none() => Counted::No("the workload did not move".to_owned()),
-        Some(ended) if ended.saturating_sub(old.last) > FRESH => {
-            Counted::No(format!("the old writer did not write for {:?} before its end", ended.saturating_sub(old.last)))
-        }
+        Some(ended) if ended.saturating_sub(old.last) > FRESH => Counted::No(format!(
+            "the old writer did not write for {:?} before its end",
+            ended.saturating_sub(old.last)
+        )),
         _ => Counted::Yes,
     }
 }
 
-/// Returns the time of the first write elsewhere, or `None` if the workload has settled where it was.
+/// Returns the time of the first write elsewhere, or `None` if the workload has settled where it
+/// was.
 async fn moved_or_stayed(
     federation: &Federation,
     workload: &str,
@@ -140,6 +155,10 @@ mod tests {
         assert_eq!(counted(&old(9_800, Some(10_000)), elsewhere), Counted::Yes);
         assert!(matches!(counted(&old(9_000, Some(10_000)), elsewhere), Counted::No(_)));
         assert!(matches!(counted(&old(9_800, Some(10_000)), None), Counted::No(_)));
-        assert_eq!(counted(&old(9_800, None), elsewhere), Counted::Yes, "a writer that never ended must count");
+        assert_eq!(
+            counted(&old(9_800, None), elsewhere),
+            Counted::Yes,
+            "a writer that never ended must count"
+        );
     }
 }

@@ -8,14 +8,14 @@ use std::path::Path;
 use anyhow::{Context as _, Result};
 use data_encoding::BASE64;
 use rcgen::{
-    BasicConstraints, CertificateParams, CertifiedIssuer, DnType, ExtendedKeyUsagePurpose, IsCa, KeyPair,
-    KeyUsagePurpose, PKCS_ECDSA_P256_SHA256, date_time_ymd,
+    BasicConstraints, CertificateParams, CertifiedIssuer, DnType, ExtendedKeyUsagePurpose, IsCa,
+    KeyPair, KeyUsagePurpose, PKCS_ECDSA_P256_SHA256, date_time_ymd,
 };
 
 use super::Layout;
 
-/// Kubeconfigs: file name, user and group (kubernetes.io, "Authenticating", X.509). The default roles bind the names of the
-/// components.
+/// Kubeconfigs: file name, user and group (kubernetes.io, "Authenticating", X.509). The default
+/// roles bind the names of the components.
 const USERS: [(&str, &str, &str); 3] = [
     ("admin", "verbund-testbed-admin", "system:masters"),
     ("controller-manager", "system:kube-controller-manager", ""),
@@ -41,7 +41,11 @@ pub(crate) fn write_certificates(layout: &Layout) -> Result<()> {
     ];
     let server = ExtendedKeyUsagePurpose::ServerAuth;
     let node = vec![layout.address().to_string(), layout.name().to_owned()];
-    write_pair(layout, "api-server", &issue(&authority, "kube-apiserver", "", api, server.clone())?)?;
+    write_pair(
+        layout,
+        "api-server",
+        &issue(&authority, "kube-apiserver", "", api, server.clone())?,
+    )?;
     write_pair(layout, "kubelet-server", &issue(&authority, layout.name(), "", node, server)?)?;
     // The API server asks the kubelet for logs and runs commands through it.
     let asking = client(&authority, "kube-apiserver-kubelet-client", "system:masters")?;
@@ -71,7 +75,8 @@ fn authority(site: &str) -> Result<Authority> {
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
     let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
-    CertifiedIssuer::self_signed(params, key).context("making the cluster's certification authority")
+    CertifiedIssuer::self_signed(params, key)
+        .context("making the cluster's certification authority")
 }
 
 fn client(authority: &Authority, name: &str, group: &str) -> Result<Pair> {
@@ -89,8 +94,9 @@ fn issue(
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     params.extended_key_usages = vec![purpose];
     let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
-    let certificate =
-        params.signed_by(&key, authority).with_context(|| format!("issuing the certificate of {name}"))?;
+    let certificate = params
+        .signed_by(&key, authority)
+        .with_context(|| format!("issuing the certificate of {name}"))?;
     Ok(Pair { certificate: certificate.pem(), key: key.serialize_pem() })
 }
 
@@ -138,6 +144,7 @@ fn write_pair(layout: &Layout, name: &str, pair: &Pair) -> Result<()> {
 
 /// Writes a file that only its owner can read, because most of these files are secret.
 fn write(path: &Path, text: &str) -> Result<()> {
-    let mut file = fs::OpenOptions::new().create(true).truncate(true).write(true).mode(0o600).open(path)?;
+    let mut file =
+        fs::OpenOptions::new().create(true).truncate(true).write(true).mode(0o600).open(path)?;
     file.write_all(text.as_bytes()).with_context(|| format!("writing {}", path.display()))
 }

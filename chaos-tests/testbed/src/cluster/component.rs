@@ -30,8 +30,14 @@ pub enum Component {
 
 impl Component {
     /// All components, in a possible start order.
-    pub const ALL: [Self; 6] =
-        [Self::Etcd, Self::Containerd, Self::ApiServer, Self::ControllerManager, Self::Scheduler, Self::Kubelet];
+    pub const ALL: [Self; 6] = [
+        Self::Etcd,
+        Self::Containerd,
+        Self::ApiServer,
+        Self::ControllerManager,
+        Self::Scheduler,
+        Self::Kubelet,
+    ];
 
     /// Returns the name on the command line and of the log file.
     #[must_use]
@@ -53,11 +59,13 @@ impl fmt::Display for Component {
     }
 }
 
-/// Directory in which every kubelet keeps the socket and the state of its device plugins, regardless of its own directory.
+/// Directory in which every kubelet keeps the socket and the state of its device plugins,
+/// regardless of its own directory.
 pub(crate) const DEVICE_PLUGINS: &str = "/var/lib/kubelet/device-plugins";
 
-/// Mounts the kubelet's own directory at `DEVICE_PLUGINS` in a private mount namespace, then starts the kubelet. The kubelet's
-/// directory is a shared mount, so that the runtime outside the namespace sees the volumes in it.
+/// Mounts the kubelet's own directory at `DEVICE_PLUGINS` in a private mount namespace, then starts
+/// the kubelet. The kubelet's directory is a shared mount, so that the runtime outside the
+/// namespace sees the volumes in it.
 const KUBELET: &str = r#"set -e
 own=$1; plugins=$2; shift 2
 mkdir -p "$own/device-plugins" "$plugins"
@@ -76,7 +84,9 @@ pub(crate) fn command(component: Component, layout: &Layout, binaries: &Binaries
     let (program, arguments) = match component {
         Component::Etcd => (binaries.path(Kubernetes::Newest, "etcd"), etcd(layout)),
         Component::ApiServer => (kubernetes("kube-apiserver"), api_server(layout)),
-        Component::ControllerManager => (kubernetes("kube-controller-manager"), controller_manager(layout)),
+        Component::ControllerManager => {
+            (kubernetes("kube-controller-manager"), controller_manager(layout))
+        }
         Component::Scheduler => (kubernetes("kube-scheduler"), scheduler(layout)),
         Component::Containerd => (
             on_path("containerd").unwrap_or_else(|| "containerd".into()),
@@ -87,7 +97,8 @@ pub(crate) fn command(component: Component, layout: &Layout, binaries: &Binaries
 
     let mut command = Command::new(program);
     command.args(arguments);
-    // The network plugins and runc may be in directories that only an administrator's path contains.
+    // The network plugins and runc may be in directories that only an administrator's path
+    // contains.
     let path = std::env::var("PATH").unwrap_or_default();
     command.env("PATH", format!("{path}:/usr/sbin:/sbin"));
     command
@@ -140,7 +151,8 @@ fn api_server(layout: &Layout) -> Vec<String> {
     ]
 }
 
-/// Logs each change of an object with its user, except changes by nodes and by the cluster's own programs.
+/// Logs each change of an object with its user, except changes by nodes and by the cluster's own
+/// programs.
 const AUDIT_POLICY: &str = "\
 apiVersion: audit.k8s.io/v1
 kind: Policy
@@ -158,13 +170,17 @@ fn controller_manager(layout: &Layout) -> Vec<String> {
         flag("bind-address", "127.0.0.1"),
         flag("leader-elect", false),
         flag("use-service-account-credentials", true),
-        // The default of 20 requests a second delays the start of a cluster, when this program creates the service accounts.
+        // The default of 20 requests a second delays the start of a cluster, when this program
+        // creates the service accounts.
         flag("kube-api-qps", 200),
         flag("kube-api-burst", 400),
         flag("root-ca-file", layout.pki("ca.pem").display()),
         flag("service-account-private-key-file", layout.pki("service-accounts.key").display()),
         flag("cluster-cidr", layout.pods()),
-        flag("pv-recycler-pod-template-filepath-hostpath", layout.path("volumes/recycler.yaml").display()),
+        flag(
+            "pv-recycler-pod-template-filepath-hostpath",
+            layout.path("volumes/recycler.yaml").display(),
+        ),
         flag("service-cluster-ip-range", layout.services()),
     ]
 }
@@ -217,8 +233,9 @@ fn containerd_configuration(layout: &Layout) -> String {
     let socket = layout.containerd_socket();
     let socket = socket.display();
 
-    // restrict_oom_score_adj: on some machines, not even root may lower the score. netns_mounts_under_state_dir: puts the
-    // namespaces of pods into a directory that the teardown knows.
+    // restrict_oom_score_adj: on some machines, not even root may lower the score.
+    // netns_mounts_under_state_dir: puts the namespaces of pods into a directory that the teardown
+    // knows.
     format!(
         r#"version = 2
 root = "{root}"
@@ -265,21 +282,25 @@ fn network_configuration(layout: &Layout) -> String {
 
 fn kubelet_configuration(layout: &Layout) -> String {
     let display = |below: &str| layout.path(below).display().to_string();
-    let (ca, certificate, key) =
-        (display("pki/ca.pem"), display("pki/kubelet-server.pem"), display("pki/kubelet-server.key"));
+    let (ca, certificate, key) = (
+        display("pki/ca.pem"),
+        display("pki/kubelet-server.pem"),
+        display("pki/kubelet-server.key"),
+    );
     let (logs, plugins, resolver) =
         (display("pods"), display("kubelet/volume-plugins"), display("kubelet/resolv.conf"));
     let socket = layout.containerd_socket();
     let socket = socket.display();
     let group = Cgroup::of_space(layout.slot(), layout.name()).name();
-    // Some machines have control groups of version 1. The oldest kubelet always accepts them, and does not know the setting.
+    // Some machines have control groups of version 1. The oldest kubelet always accepts them, and
+    // does not know the setting.
     let cgroup_v1 = match layout.kubernetes() {
         Kubernetes::Newest => "failCgroupV1: false\n",
         Kubernetes::Oldest => "",
     };
 
-    // enforceNodeAllocatable, oomScoreAdj: on some machines, not even root may lower the score. Thresholds: the machine shares
-    // this disk, and removed images could not be pulled again.
+    // enforceNodeAllocatable, oomScoreAdj: on some machines, not even root may lower the score.
+    // Thresholds: the machine shares this disk, and removed images could not be pulled again.
     format!(
         "apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration

@@ -22,7 +22,8 @@ impl Layout {
     /// Returns the layout of the space `name`, which must be in `state`.
     pub(crate) fn of(state: &State, name: &str) -> Self {
         let number = state.spaces.get(name).map_or(0, |space| space.number);
-        let earlier = state.spaces.values().filter(|space| space.cluster && space.number < number).count();
+        let earlier =
+            state.spaces.values().filter(|space| space.cluster && space.number < number).count();
         Self {
             slot: state.slot,
             number,
@@ -61,7 +62,17 @@ impl Layout {
 
     /// Returns the directories that are removed when the testbed stops: all except the logs.
     pub(crate) fn data(&self) -> Vec<PathBuf> {
-        let all = ["etcd", "containerd", "kubelet", "pods", "cni", "networks", "images", "volumes", "audit"];
+        let all = [
+            "etcd",
+            "containerd",
+            "kubelet",
+            "pods",
+            "cni",
+            "networks",
+            "images",
+            "volumes",
+            "audit",
+        ];
         all.into_iter().chain(["pki", "kubeconfig"]).map(|name| self.directory.join(name)).collect()
     }
 
@@ -78,7 +89,8 @@ impl Layout {
         self.directory.join("pki").join(file)
     }
 
-    /// Returns the kubeconfig of the user `of`: `admin`, `scheduler`, `controller-manager` or `kubelet`.
+    /// Returns the kubeconfig of the user `of`: `admin`, `scheduler`, `controller-manager` or
+    /// `kubelet`.
     pub(crate) fn kubeconfig(&self, of: &str) -> PathBuf {
         self.directory.join("kubeconfig").join(of)
     }

@@ -16,7 +16,8 @@ use crate::command::run;
 
 /// Returns a client with the rights of the kubeconfig.
 pub(crate) async fn client(kubeconfig: &Path) -> Result<Client> {
-    let read = Kubeconfig::read_from(kubeconfig).with_context(|| format!("reading {}", kubeconfig.display()))?;
+    let read = Kubeconfig::read_from(kubeconfig)
+        .with_context(|| format!("reading {}", kubeconfig.display()))?;
     let config = Config::from_custom_kubeconfig(read, &KubeConfigOptions::default()).await?;
     Ok(Client::try_from(config)?)
 }
@@ -40,18 +41,30 @@ pub(crate) fn runtime_answers(layout: &Layout) -> Result<()> {
     Ok(())
 }
 
-/// Fails unless the node is Ready without a taint, its kubelet has renewed its lease since `began`, and the namespace `default`
-/// has a ServiceAccount. A restarted cluster remembers that its node was ready, so only a new lease counts.
+/// Fails unless the node is Ready without a taint, its kubelet has renewed its lease since `began`,
+/// and the namespace `default` has a ServiceAccount. A restarted cluster remembers that its node
+/// was ready, so only a new lease counts.
 pub(crate) async fn node_is_ready(client: &Client, name: &str, began: Timestamp) -> Result<()> {
     let leases = Api::<Lease>::namespaced(client.clone(), "kube-node-lease");
     let lease = leases.get(name).await.context("the kubelet has no lease yet")?;
-    let renewed = lease.spec.and_then(|spec| spec.renew_time).context("the kubelet has not renewed its lease yet")?.0;
+    let renewed = lease
+        .spec
+        .and_then(|spec| spec.renew_time)
+        .context("the kubelet has not renewed its lease yet")?
+        .0;
     ensure!(renewed >= began, "the kubelet last renewed its lease at {renewed}, before the start");
-    let node = Api::<Node>::all(client.clone()).get(name).await.context("the node has not registered")?;
+    let node =
+        Api::<Node>::all(client.clone()).get(name).await.context("the node has not registered")?;
     let conditions = node.status.and_then(|status| status.conditions).unwrap_or_default();
-    let ready =
-        conditions.iter().find(|condition| condition.type_ == "Ready").context("the node has no condition Ready")?;
-    ensure!(ready.status == "True", "the node is not ready: {}", ready.message.clone().unwrap_or_default());
+    let ready = conditions
+        .iter()
+        .find(|condition| condition.type_ == "Ready")
+        .context("the node has no condition Ready")?;
+    ensure!(
+        ready.status == "True",
+        "the node is not ready: {}",
+        ready.message.clone().unwrap_or_default()
+    );
     if let Some(taint) = node.spec.and_then(|spec| spec.taints).unwrap_or_default().first() {
         bail!("the node has the taint {}", taint.key);
     }

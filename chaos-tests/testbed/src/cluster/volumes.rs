@@ -11,7 +11,8 @@ use super::Layout;
 /// Storage class of a site's volumes, and default for claims.
 const CLASS: &str = "testbed";
 
-/// The pod with which the controller manager empties a released volume. It fills in the volume's path.
+/// The pod with which the controller manager empties a released volume. It fills in the volume's
+/// path.
 pub(super) const RECYCLER: &str = "\
 apiVersion: v1
 kind: Pod
@@ -28,8 +29,9 @@ spec:
     volumeMounts: [{name: volume, mountPath: /volume}]
 ";
 
-/// Creates the directories of `count` volumes, and returns the manifest that offers them. Like node-local volumes elsewhere, they
-/// are bound when a pod needs them. **When a claim is deleted, its volume is emptied and offered again.**
+/// Creates the directories of `count` volumes, and returns the manifest that offers them. Like
+/// node-local volumes elsewhere, they are bound when a pod needs them. **When a claim is deleted,
+/// its volume is emptied and offered again.**
 pub(crate) fn offer(layout: &Layout, count: usize, gibibytes: u32) -> Result<String> {
     let class = json!({
         "apiVersion": "storage.k8s.io/v1", "kind": "StorageClass",
@@ -40,7 +42,8 @@ pub(crate) fn offer(layout: &Layout, count: usize, gibibytes: u32) -> Result<Str
     let mut items = vec![class];
     for number in 1..=count {
         let directory = layout.path("volumes").join(number.to_string());
-        fs::create_dir_all(&directory).with_context(|| format!("making {}", directory.display()))?;
+        fs::create_dir_all(&directory)
+            .with_context(|| format!("making {}", directory.display()))?;
         // Containers may run as any user, and the kubelet does not change owners here.
         fs::set_permissions(&directory, Permissions::from_mode(0o777))?;
         items.push(json!({

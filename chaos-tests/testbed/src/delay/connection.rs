@@ -14,12 +14,14 @@ use tokio::time::{Instant, sleep, sleep_until};
 
 use super::proxy::{Delays, MARK};
 
-/// Maximum bytes of one read, and maximum number of reads in flight. With 16 MiB in flight, reading pauses.
+/// Maximum bytes of one read, and maximum number of reads in flight. With 16 MiB in flight, reading
+/// pauses.
 const PIECE: usize = 64 * 1024;
 const PIECES: usize = 256;
 
-/// Connects `stream` to `target`, and copies bytes in both directions with a delay. Waits for one round trip before it connects,
-/// because a TCP handshake over the delayed link would take that long. Resets both connections if either one fails.
+/// Connects `stream` to `target`, and copies bytes in both directions with a delay. Waits for one
+/// round trip before it connects, because a TCP handshake over the delayed link would take that
+/// long. Resets both connections if either one fails.
 pub(super) async fn forward(mut stream: TcpStream, target: SocketAddrV4, delays: &Delays) {
     let delay = || delays.to(*target.ip());
     sleep(delay() * 2).await;
@@ -48,14 +50,19 @@ async fn connect(target: SocketAddrV4) -> io::Result<TcpStream> {
 }
 
 /// Copies until `from` ends, then closes `to` without a reset.
-async fn carry(mut from: ReadHalf<'_>, mut to: WriteHalf<'_>, delay: impl Fn() -> Duration) -> io::Result<()> {
+async fn carry(
+    mut from: ReadHalf<'_>,
+    mut to: WriteHalf<'_>,
+    delay: impl Fn() -> Duration,
+) -> io::Result<()> {
     let (sender, mut pieces) = mpsc::channel::<(Instant, Bytes)>(PIECES);
     let reading = async move {
         loop {
             let mut piece = vec![0; PIECE];
             let count = from.read(&mut piece).await?;
             piece.truncate(count);
-            // An empty piece marks the end. The receiver exists as long as this future, because both are polled together.
+            // An empty piece marks the end. The receiver exists as long as this future, because
+            // both are polled together.
             let sent = sender.send((Instant::now(), piece.into())).await;
             if count == 0 || sent.is_err() {
                 return Ok(());

@@ -26,8 +26,13 @@ pub(super) struct Delays(Arc<Mutex<BTreeMap<Ipv4Addr, (Duration, Duration)>>>);
 
 impl Delays {
     pub(super) fn to(&self, address: Ipv4Addr) -> Duration {
-        let (one_way, jitter) =
-            self.0.lock().unwrap_or_else(PoisonError::into_inner).get(&address).copied().unwrap_or_default();
+        let (one_way, jitter) = self
+            .0
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .get(&address)
+            .copied()
+            .unwrap_or_default();
         one_way + jitter.mul_f64(rand::random())
     }
 }
@@ -51,33 +56,43 @@ impl Proxy {
         let (told, port) = mpsc::channel();
         let (inside, shared) = (space.clone(), delays.clone());
 
-        let thread = std::thread::Builder::new().name(format!("delay {}", space.name())).spawn(move || {
-            // Sockets belong to the namespace of the thread that opens them, so one thread does everything.
-            let listening = inside.enter_thread().and_then(|()| {
-                let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-                let listener = runtime.block_on(TcpListener::bind((Ipv4Addr::UNSPECIFIED, 0)))?;
-                let port = listener.local_addr()?.port();
-                Ok((runtime, listener, port))
-            });
-            match listening {
-                Ok((runtime, listener, port)) => {
-                    let _ = told.send(Ok(port));
-                    runtime.block_on(serve(listener, shared, stopped));
+        let thread = std::thread::Builder::new().name(format!("delay {}", space.name())).spawn(
+            move || {
+                // Sockets belong to the namespace of the thread that opens them, so one thread does
+                // everything.
+                let listening = inside.enter_thread().and_then(|()| {
+                    let runtime =
+                        tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+                    let listener =
+                        runtime.block_on(TcpListener::bind((Ipv4Addr::UNSPECIFIED, 0)))?;
+                    let port = listener.local_addr()?.port();
+                    Ok((runtime, listener, port))
+                });
+                match listening {
+                    Ok((runtime, listener, port)) => {
+                        let _ = told.send(Ok(port));
+                        runtime.block_on(serve(listener, shared, stopped));
+                    }
+                    Err(error) => {
+                        let _ = told.send(Err(error));
+                    }
                 }
-                Err(error) => {
-                    let _ = told.send(Err(error));
-                }
-            }
-        })?;
+            },
+        )?;
 
         let port = port.recv().map_err(|_| anyhow!("the proxy of {} ended", space.name()))?;
         let port = port.with_context(|| format!("starting the proxy of {}", space.name()))?;
         Ok(Self { space, slot, port, delays, stop: Some(stop), thread: Some(thread) })
     }
 
-    /// Delays new connections to `address` by `one_way` in each direction. Zero lets them go directly again. Connections that
-    /// already go through the proxy follow every change.
-    pub(crate) fn delay(&self, address: Ipv4Addr, one_way: Duration, jitter: Duration) -> Result<()> {
+    /// Delays new connections to `address` by `one_way` in each direction. Zero lets them go
+    /// directly again. Connections that already go through the proxy follow every change.
+    pub(crate) fn delay(
+        &self,
+        address: Ipv4Addr,
+        one_way: Duration,
+        jitter: Duration,
+    ) -> Result<()> {
         let addresses = {
             let mut delays = self.delays.0.lock().unwrap_or_else(PoisonError::into_inner);
             if one_way.is_zero() {
@@ -89,7 +104,8 @@ impl Proxy {
         };
         let rules = rules(&addresses, self.port);
         let mut nft = network::inside(self.slot, self.space.name());
-        run_with(nft.args(["nft", "-f", "-"]), &rules).context("leading connections through the proxy")?;
+        run_with(nft.args(["nft", "-f", "-"]), &rules)
+            .context("leading connections through the proxy")?;
         Ok(())
     }
 }
@@ -135,7 +151,8 @@ fn rules(addresses: &[String], port: u16) -> String {
     if addresses.is_empty() {
         return drop.to_owned();
     }
-    let lead = format!("ip daddr {{ {} }} meta l4proto tcp redirect to :{port}", addresses.join(", "));
+    let lead =
+        format!("ip daddr {{ {} }} meta l4proto tcp redirect to :{port}", addresses.join(", "));
     format!(
         "{drop}table ip delay {{\n chain programs {{\n  type nat hook output priority -100\n  meta mark {MARK:#x} return\n  \
          {lead}\n }}\n chain pods {{\n  type nat hook prerouting priority dstnat\n  iifname \"cni0\" {lead}\n }}\n}}\n"

@@ -41,20 +41,23 @@ impl ImageFile {
         Self { path: inside(path), entry: Entry::Link { target: target.into() } }
     }
 
-    /// Returns the program `source` at `path`, with the shared libraries and the loader that it needs, at the paths where it
-    /// looks for them. Fails if a library is missing.
+    /// Returns the program `source` at `path`, with the shared libraries and the loader that it
+    /// needs, at the paths where it looks for them. Fails if a library is missing.
     pub fn program(source: &Path, path: &str) -> Result<Vec<Self>> {
         Self::unpacked_program(Path::new("/"), source, path)
     }
 
-    /// Like [`Self::program`], for packages that were unpacked below `root` but not installed. Takes libraries from there, or
-    /// else from this machine.
+    /// Like [`Self::program`], for packages that were unpacked below `root` but not installed.
+    /// Takes libraries from there, or else from this machine.
     pub fn unpacked_program(root: &Path, source: &Path, path: &str) -> Result<Vec<Self>> {
         ensure!(source.is_file(), "{} is not a file", source.display());
         let mut files = vec![Self::copy(source, path, 0o755)];
         let mut ldd = Command::new("ldd");
         if root != Path::new("/") {
-            ldd.env("LD_LIBRARY_PATH", root.join(format!("usr/lib/{}-linux-gnu", std::env::consts::ARCH)));
+            ldd.env(
+                "LD_LIBRARY_PATH",
+                root.join(format!("usr/lib/{}-linux-gnu", std::env::consts::ARCH)),
+            );
         }
         // ldd returns an error for a static program, so only its output counts.
         let listed = ldd.arg(source).output().context("starting ldd")?;
@@ -70,7 +73,9 @@ impl ImageFile {
     /// Returns everything below the directory `source`, to be placed below `path`.
     pub fn folder(source: &Path, path: &str) -> Result<Vec<Self>> {
         let mut files = Vec::new();
-        for found in fs::read_dir(source).with_context(|| format!("reading {}", source.display()))? {
+        for found in
+            fs::read_dir(source).with_context(|| format!("reading {}", source.display()))?
+        {
             let found = found?;
             let (from, kind) = (found.path(), found.file_type()?);
             let to = format!("{path}/{}", found.file_name().to_string_lossy());
@@ -95,7 +100,8 @@ impl ImageFile {
     }
 }
 
-/// Returns the paths in the output of ldd. Its lines have the form `name => path (address)`, or `path (address)` for the loader.
+/// Returns the paths in the output of ldd. Its lines have the form `name => path (address)`, or
+/// `path (address)` for the loader.
 fn libraries(listed: &str) -> impl Iterator<Item = &str> {
     listed.lines().filter_map(|line| {
         let line = line.split_once("=>").map_or(line, |(_, path)| path).trim();

@@ -58,10 +58,10 @@ pub(super) fn write(image: &Image, file: &Path) -> Result<()> {
     }))?;
     let mut descriptor = manifest.descriptor("manifest.v1+json");
     descriptor["platform"] = json!({"architecture": architecture(), "os": "linux"});
-    // containerd stores the image under the first name. The specification defines the second annotation (annotations.md).
+    // containerd stores the image under the first name. The specification defines the second
+    // annotation (annotations.md).
     let tag = image.reference.rsplit(':').next().unwrap_or_default();
-    descriptor["annotations"] =
-        json!({"io.containerd.image.name": image.reference, "org.opencontainers.image.ref.name": tag});
+    descriptor["annotations"] = json!({"io.containerd.image.name": image.reference, "org.opencontainers.image.ref.name": tag});
     let index = json!({"schemaVersion": 2, "manifests": [descriptor]});
 
     let mut archive = Builder::new(BufWriter::new(File::create(file)?));
@@ -80,7 +80,8 @@ fn layer(image: &Image) -> Result<Vec<u8>> {
     let mut made: BTreeSet<PathBuf> = BTreeSet::new();
 
     for (path, entry) in &image.entries {
-        let mut above: Vec<_> = path.ancestors().skip(1).filter(|above| !above.as_os_str().is_empty()).collect();
+        let mut above: Vec<_> =
+            path.ancestors().skip(1).filter(|above| !above.as_os_str().is_empty()).collect();
         above.reverse();
         for directory in above {
             if made.insert(directory.to_owned()) && !image.entries.contains_key(directory) {
@@ -90,11 +91,14 @@ fn layer(image: &Image) -> Result<Vec<u8>> {
 
         match entry {
             Entry::Copy { source, mode } => {
-                let bytes = fs::read(source).with_context(|| format!("reading {}", source.display()))?;
+                let bytes =
+                    fs::read(source).with_context(|| format!("reading {}", source.display()))?;
                 append(&mut archive, path, &bytes, *mode)?;
             }
             Entry::Bytes { bytes, mode } => append(&mut archive, path, bytes, *mode)?,
-            Entry::Link { target } => special(&mut archive, path, EntryType::Symlink, Some(target), 0o777)?,
+            Entry::Link { target } => {
+                special(&mut archive, path, EntryType::Symlink, Some(target), 0o777)?
+            }
             Entry::Directory { mode } => {
                 made.insert(path.clone());
                 special(&mut archive, path, EntryType::Directory, None, *mode)?;
@@ -105,7 +109,12 @@ fn layer(image: &Image) -> Result<Vec<u8>> {
     Ok(archive.into_inner()?)
 }
 
-fn append<W: std::io::Write>(archive: &mut Builder<W>, path: &Path, bytes: &[u8], mode: u32) -> Result<()> {
+fn append<W: std::io::Write>(
+    archive: &mut Builder<W>,
+    path: &Path,
+    bytes: &[u8],
+    mode: u32,
+) -> Result<()> {
     let mut header = header(EntryType::Regular, mode);
     header.set_size(u64::try_from(bytes.len())?);
     Ok(archive.append_data(&mut header, path, bytes)?)
@@ -126,7 +135,8 @@ fn special<W: std::io::Write>(
     }
 }
 
-/// Returns a header with owner root and time zero, so that the same files always give the same image.
+/// Returns a header with owner root and time zero, so that the same files always give the same
+/// image.
 fn header(kind: EntryType, mode: u32) -> Header {
     let mut header = Header::new_gnu();
     header.set_entry_type(kind);
@@ -157,7 +167,8 @@ mod tests {
     fn blob_names_match_their_digests() {
         let directory = tempfile::tempdir().unwrap();
         let (first, second) = (directory.path().join("1.tar"), directory.path().join("2.tar"));
-        let image = Image::with_files("verbund.de/x:1", [ImageFile::text("/a/b", "text", 0o644)]).unwrap();
+        let image =
+            Image::with_files("verbund.de/x:1", [ImageFile::text("/a/b", "text", 0o644)]).unwrap();
 
         write(&image, &first).unwrap();
         write(&image, &second).unwrap();

@@ -1,4 +1,5 @@
-//! The operator CloudNativePG, and images for it, for PostgreSQL, and for an application that writes rows.
+//! The operator CloudNativePG, and images for it, for PostgreSQL, and for an application that
+//! writes rows.
 
 use std::fs;
 use std::path::Path;
@@ -34,15 +35,16 @@ pub(super) const USER: u32 = 26;
 const PROBE: &str = "{apiVersion: postgresql.cnpg.io/v1, kind: Cluster, metadata: {name: probe, namespace: default}, \
                      spec: {instances: 1, storage: {size: 1Gi}}}";
 
-/// Returns the name of the image with Debian's PostgreSQL. CloudNativePG reads the version from its tag. Fails unless
-/// `.ci/postgres` has unpacked the packages.
+/// Returns the name of the image with Debian's PostgreSQL. CloudNativePG reads the version from its
+/// tag. Fails unless `.ci/postgres` has unpacked the packages.
 pub fn postgres_image() -> Result<String> {
     Ok(format!("verbund.de/testbed/postgresql:{}", version(&addition("programs")?)?))
 }
 
 impl Site {
-    /// Installs CloudNativePG from the manifests of its release, loads [`postgres_image`] and [`WEB_IMAGE`], and waits until the
-    /// operator answers. Call [`Site::start_services`] first. Databases also need [`Site::offer_volumes`].
+    /// Installs CloudNativePG from the manifests of its release, loads [`postgres_image`] and
+    /// [`WEB_IMAGE`], and waits until the operator answers. Call [`Site::start_services`] first.
+    /// Databases also need [`Site::offer_volumes`].
     pub async fn install_postgres(&self) -> Result<()> {
         self.install_operator(&addition("bin/manager")?, &addition("operator.yaml")?).await
     }
@@ -58,7 +60,11 @@ impl Site {
         fs::write(&probe, format!("---\n{PROBE}\n"))?;
         let probe = probe.display().to_string();
         let create = ["create", "--dry-run=server", "--filename", &probe];
-        until(&format!("the webhooks of CloudNativePG at {}", self.name()), || self.kubectl(&create)).await.map(drop)
+        until(&format!("the webhooks of CloudNativePG at {}", self.name()), || {
+            self.kubectl(&create)
+        })
+        .await
+        .map(drop)
     }
 }
 
@@ -66,7 +72,9 @@ impl Site {
 fn with_our_image(manifests: &str) -> Result<String> {
     let image = manifests.lines().find_map(|line| line.trim().strip_prefix("image: "));
     let image = image.context("the manifests of CloudNativePG do not name an image")?;
-    Ok(manifests.replace(image, OPERATOR_IMAGE).replace("imagePullPolicy: Always", "imagePullPolicy: Never"))
+    Ok(manifests
+        .replace(image, OPERATOR_IMAGE)
+        .replace("imagePullPolicy: Always", "imagePullPolicy: Never"))
 }
 
 fn operator(manager: &Path) -> Result<Image> {
@@ -83,7 +91,11 @@ pub(super) fn postgresql(reference: &str, mut files: Vec<ImageFile>) -> Result<I
     for path in programs.chain(LIBRARIES.iter().map(|name| format!("{home}/lib/{name}"))) {
         files.extend(ImageFile::unpacked_program(&root, &root.join(&path), &path)?);
     }
-    files.extend(PROGRAMS.map(|name| ImageFile::link(&format!("/{home}/bin/{name}"), &format!("/usr/bin/{name}"))));
+    files.extend(
+        PROGRAMS.map(|name| {
+            ImageFile::link(&format!("/{home}/bin/{name}"), &format!("/usr/bin/{name}"))
+        }),
+    );
     for path in ["usr/share/postgresql", "usr/share/zoneinfo/Etc"] {
         files.extend(ImageFile::folder(&root.join(path), path)?);
     }
@@ -106,7 +118,9 @@ mod tests {
     #[test]
     fn replaces_the_image_in_container_and_environment() {
         let manifests = "  value: example.org/operator:1\n  image: example.org/operator:1\n  imagePullPolicy: Always\n";
-        let wanted = format!("  value: {OPERATOR_IMAGE}\n  image: {OPERATOR_IMAGE}\n  imagePullPolicy: Never\n");
+        let wanted = format!(
+            "  value: {OPERATOR_IMAGE}\n  image: {OPERATOR_IMAGE}\n  imagePullPolicy: Never\n"
+        );
         assert_eq!(with_our_image(manifests).unwrap(), wanted);
     }
 }

@@ -15,8 +15,9 @@ const MANIFESTS: &str = include_str!("services.yaml");
 const PROTOCOLS: &str = "tcp 6 TCP\nudp 17 UDP\nsctp 132 SCTP\n";
 
 impl Site {
-    /// Starts kube-proxy and a name server, and waits until they run. They also start again after a power failure. Only pods that
-    /// are created afterwards use the name server. Fails unless `.ci/postgres` has built the programs.
+    /// Starts kube-proxy and a name server, and waits until they run. They also start again after a
+    /// power failure. Only pods that are created afterwards use the name server. Fails unless
+    /// `.ci/postgres` has built the programs.
     pub async fn start_services(&self) -> Result<()> {
         let (proxy, gates) = match self.layout.kubernetes() {
             Kubernetes::Newest => ("bin/kube-proxy-newest", ""),
@@ -26,24 +27,31 @@ impl Site {
         let name_server = self.layout.name_server().to_string();
         let configuration = self.layout.path("kubelet/config.yaml");
         if !fs::read_to_string(&configuration)?.contains("clusterDNS") {
-            writeln!(fs::OpenOptions::new().append(true).open(&configuration)?, "clusterDNS: [{name_server}]")?;
+            writeln!(
+                fs::OpenOptions::new().append(true).open(&configuration)?,
+                "clusterDNS: [{name_server}]"
+            )?;
             self.kill(Component::Kubelet)?;
             self.start(Component::Kubelet)?;
         }
-        let manifests = MANIFESTS.replace("$NAME_SERVER", &name_server).replace("$PODS", &self.layout.pods());
+        let manifests =
+            MANIFESTS.replace("$NAME_SERVER", &name_server).replace("$PODS", &self.layout.pods());
         self.apply(&manifests.replace("$NODE", self.name()).replace("$GATES", gates)).await?;
         self.rolled_out("kube-system", "daemonset/kube-proxy").await?;
         self.rolled_out("kube-system", "deployment/coredns").await
     }
 
-    /// Waits until the pods of a Deployment or DaemonSet are ready. If they are not, the error lists the namespace's events.
+    /// Waits until the pods of a Deployment or DaemonSet are ready. If they are not, the error
+    /// lists the namespace's events.
     pub(super) async fn rolled_out(&self, namespace: &str, object: &str) -> Result<()> {
-        let Err(error) =
-            self.kubectl(&["rollout", "status", object, "--namespace", namespace, "--timeout", "4m"]).await
+        let Err(error) = self
+            .kubectl(&["rollout", "status", object, "--namespace", namespace, "--timeout", "4m"])
+            .await
         else {
             return Ok(());
         };
-        let events = self.kubectl(&["get", "events", "--namespace", namespace]).await.unwrap_or_default();
+        let events =
+            self.kubectl(&["get", "events", "--namespace", namespace]).await.unwrap_or_default();
         Err(error.context(format!("{object} is not ready at {}\n{events}", self.name())))
     }
 }

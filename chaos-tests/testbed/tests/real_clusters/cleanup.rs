@@ -14,7 +14,11 @@ async fn sites_outlive_the_up_command() -> Result<()> {
     let testbed = |arguments: &[&str]| -> Result<String> {
         let mut command = Command::new(program());
         let output = command.arg("--directory").arg(directory.path()).args(arguments).output()?;
-        ensure!(output.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
+        ensure!(
+            output.status.success(),
+            "{arguments:?}: {}",
+            String::from_utf8_lossy(&output.stderr)
+        );
         Ok(String::from_utf8_lossy(&output.stdout).into_owned())
     };
     let said = testbed(&["up", "--sites", "1"])?;
@@ -27,7 +31,10 @@ async fn sites_outlive_the_up_command() -> Result<()> {
     ensure!(!remains.left()?.is_empty(), "VOID: the search finds no traces of a running testbed");
     drop((attached, site));
     let said = testbed(&["status"])?;
-    ensure!(said.contains("components that do not run: none"), "a component ended with the attached program: {said}");
+    ensure!(
+        said.contains("components that do not run: none"),
+        "a component ended with the attached program: {said}"
+    );
     testbed(&["down"])?;
     ensure!(remains.left()?.is_empty(), "left: {:#?}", remains.left()?);
     Ok(())
@@ -38,7 +45,8 @@ async fn next_run_cleans_up_after_a_crash() -> Result<()> {
     let Some(_turn) = turn("a crash").await? else { return Ok(()) };
     let (first, second) = (directory()?, directory()?);
     let mut command = Command::new(program());
-    let mut crashing = command.arg("--directory").arg(first.path()).args(["up", "--sites", "1"]).spawn()?;
+    let mut crashing =
+        command.arg("--directory").arg(first.path()).args(["up", "--sites", "1"]).spawn()?;
     let (remains, _) = until("the first processes of the site", || async {
         let testbed = Testbed::attach(first.path())?;
         let site = testbed.find("mitte")?;
@@ -52,7 +60,8 @@ async fn next_run_cleans_up_after_a_crash() -> Result<()> {
 
     let next = Testbed::new(second.path()).await?;
     let left = remains.left()?;
-    // The next run may have taken the slot of the first, with its bridge and files. Nothing else may be left.
+    // The next run may have taken the slot of the first, with its bridge and files. Nothing else
+    // may be left.
     let own = next.remains()?.left()?;
     let foreign: Vec<_> = left.iter().filter(|line| !own.contains(line)).collect();
     ensure!(foreign.is_empty(), "left: {foreign:#?}");
@@ -70,7 +79,9 @@ async fn spawned_process_ends_with_its_space() -> Result<()> {
     ensure!(testbed.space("a").await.is_err(), "a name was assigned twice");
 
     let mut command = Command::new("sh");
-    command.args(["-c", "echo $GREETING; busybox ip addr show eth0; sleep 600 & wait"]).env("GREETING", "good day");
+    command
+        .args(["-c", "echo $GREETING; busybox ip addr show eth0; sleep 600 & wait"])
+        .env("GREETING", "good day");
     let process = a.spawn("sleeper", &command)?;
     let address = format!("inet {}/24", a.address());
 
@@ -80,7 +91,11 @@ async fn spawned_process_ends_with_its_space() -> Result<()> {
         Ok(())
     })
     .await?;
-    ensure!(a.processes()?.contains(&process.id()) && a.processes()?.len() == 2, "{:?}", a.processes()?);
+    ensure!(
+        a.processes()?.contains(&process.id()) && a.processes()?.len() == 2,
+        "{:?}",
+        a.processes()?
+    );
     ensure!(b.processes()?.is_empty(), "the process runs in the wrong space");
 
     process.signal(Signal::STOP)?;

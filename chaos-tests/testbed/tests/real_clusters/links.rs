@@ -8,8 +8,8 @@ use verbund_testbed::{Site, Testbed};
 use crate::containers::{deployment, is_available};
 use crate::sockets::{LONG, Line, SHORT, arrived, datagrams, echo};
 
-/// A cut link does not carry data in either direction, not even on open connections. When it is repaired, it also delivers the
-/// waiting data.
+/// A cut link does not carry data in either direction, not even on open connections. When it is
+/// repaired, it also delivers the waiting data.
 pub async fn cut_and_mend(testbed: &Testbed, mitte: &Site, nord: &Site) -> Result<()> {
     let (at_mitte, at_nord) = (echo(mitte)?, echo(nord)?);
     let mut open = Line::open(mitte, at_nord, LONG)?;
@@ -19,7 +19,10 @@ pub async fn cut_and_mend(testbed: &Testbed, mitte: &Site, nord: &Site) -> Resul
 
     testbed.cut("mitte", "nord")?;
     ensure!(Line::open(mitte, at_nord, SHORT).is_err(), "a cut link carried a new connection");
-    ensure!(Line::open(nord, at_mitte, SHORT).is_err(), "a cut link carried a new connection the other way");
+    ensure!(
+        Line::open(nord, at_mitte, SHORT).is_err(),
+        "a cut link carried a new connection the other way"
+    );
     open.send(b'2')?;
     ensure!(open.receive(SHORT).is_err(), "a cut link carried an old connection");
     // Check out of band that the machine still reaches both.
@@ -38,7 +41,11 @@ pub async fn cut_and_mend(testbed: &Testbed, mitte: &Site, nord: &Site) -> Resul
 }
 
 /// Packets are lost in the chosen direction only, and in the chosen share.
-pub async fn lose_packets_in_one_direction(testbed: &Testbed, mitte: &Site, nord: &Site) -> Result<()> {
+pub async fn lose_packets_in_one_direction(
+    testbed: &Testbed,
+    mitte: &Site,
+    nord: &Site,
+) -> Result<()> {
     let (a, b) = (datagrams(mitte)?, datagrams(nord)?);
     ensure!(arrived(&a, &b, 20, LONG)? == 20, "an intact link must carry data");
     testbed.lose("mitte", "nord", 100.0)?;
@@ -46,14 +53,16 @@ pub async fn lose_packets_in_one_direction(testbed: &Testbed, mitte: &Site, nord
     ensure!(arrived(&b, &a, 20, LONG)? == 20, "the other direction must not lose packets");
     testbed.lose("mitte", "nord", 50.0)?;
     let half = arrived(&a, &b, 400, SHORT)?;
-    // Of 400 fair coins, fewer than 120 or more than 280 heads come up less than once in 10^15 times.
+    // Of 400 fair coins, fewer than 120 or more than 280 heads come up less than once in 10^15
+    // times.
     ensure!((120..=280).contains(&half), "of 400, {half} arrived");
     testbed.heal()?;
     ensure!(arrived(&a, &b, 20, LONG)? == 20, "a repaired link must carry data");
     Ok(())
 }
 
-/// A delayed link is slower for programs and pods. The proxy keeps the source address, and cuts affect it, too.
+/// A delayed link is slower for programs and pods. The proxy keeps the source address, and cuts
+/// affect it, too.
 pub async fn delay_connections(testbed: &Testbed, mitte: &Site, nord: &Site) -> Result<()> {
     let at_nord = echo(nord)?;
     let delay = Duration::from_millis(150);
@@ -64,8 +73,12 @@ pub async fn delay_connections(testbed: &Testbed, mitte: &Site, nord: &Site) -> 
         Ok(start.elapsed())
     };
     let mut fast = Line::open(mitte, at_nord, LONG)?;
-    let fastest = (0..10).map(|_| round_trip(&mut fast)).collect::<Result<Vec<_>>>()?.into_iter().min();
-    ensure!(fastest < Some(delay * 2), "without a delay, ten round trips took at least {fastest:?}");
+    let fastest =
+        (0..10).map(|_| round_trip(&mut fast)).collect::<Result<Vec<_>>>()?.into_iter().min();
+    ensure!(
+        fastest < Some(delay * 2),
+        "without a delay, ten round trips took at least {fastest:?}"
+    );
 
     testbed.delay("mitte", "nord", delay)?;
     let mut slow = Line::open(mitte, at_nord, LONG)?;

@@ -1,4 +1,5 @@
-//! Real sites on this machine. Most tests share one pair of sites, because starting takes longest. They need root.
+//! Real sites on this machine. Most tests share one pair of sites, because starting takes longest.
+//! They need root.
 
 mod cleanup;
 mod containers;
@@ -21,7 +22,8 @@ async fn turn(what: &str) -> Result<Option<MutexGuard<'static, ()>>> {
     if may_run(what)? { Ok(Some(TURN.lock().await)) } else { Ok(None) }
 }
 
-/// Creates a directory that is deleted on drop. Its path is short, because the path of a socket may have at most 107 bytes.
+/// Creates a directory that is deleted on drop. Its path is short, because the path of a socket may
+/// have at most 107 bytes.
 fn directory() -> Result<tempfile::TempDir> {
     Ok(tempfile::Builder::new().prefix("vtb").tempdir_in("/tmp")?)
 }
@@ -39,7 +41,9 @@ async fn two_sites_survive_faults_and_leave_no_traces() -> Result<()> {
     let testbed = Testbed::new(directory.path()).await?;
     let sites = testbed.sites(&["mitte", "nord"]).await?;
     println!("two sites ready after {:.1} s", start.elapsed().as_secs_f64());
-    let [mitte, nord] = sites.as_slice() else { anyhow::bail!("the testbed did not start two sites") };
+    let [mitte, nord] = sites.as_slice() else {
+        anyhow::bail!("the testbed did not start two sites")
+    };
 
     containers::have_separate_clusters(mitte, nord).await?;
     containers::run_a_deployment(mitte).await?;
@@ -52,7 +56,10 @@ async fn two_sites_survive_faults_and_leave_no_traces() -> Result<()> {
     faults::power_off_a_site(&testbed, mitte, nord).await?;
 
     let remains = testbed.remains()?;
-    anyhow::ensure!(remains.left()?.len() > 20, "VOID: the search finds no traces of a running testbed");
+    anyhow::ensure!(
+        remains.left()?.len() > 20,
+        "VOID: the search finds no traces of a running testbed"
+    );
     drop(sites);
     let start = Instant::now();
     testbed.stop().await?;

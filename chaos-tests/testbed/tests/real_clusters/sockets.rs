@@ -12,8 +12,8 @@ pub const SHORT: Duration = Duration::from_millis(700);
 /// How long to wait for data that must arrive.
 pub const LONG: Duration = Duration::from_secs(60);
 
-/// Listens in a space and echoes all data until the test ends. First sends each client the address from which it seems to
-/// connect.
+/// Listens in a space and echoes all data until the test ends. First sends each client the address
+/// from which it seems to connect.
 pub fn echo(space: &Space) -> Result<SocketAddr> {
     let address = space.address();
     let listener = space.within(move || TcpListener::bind((address, 0)))??;

@@ -7,7 +7,8 @@ use super::{Description, schema};
 use crate::problem::{PROBLEM_TYPE, ProblemKind};
 
 /// Headers of every answer that is read from the state.
-pub const MARKS: [&str; 4] = ["Verbund-Index", "Verbund-Directory", "Verbund-Consistency", "Verbund-Age-Ms"];
+pub const MARKS: [&str; 4] =
+    ["Verbund-Index", "Verbund-Directory", "Verbund-Consistency", "Verbund-Age-Ms"];
 
 /// A builder for one operation. [`Operation::end`] adds it to the description.
 #[must_use]
@@ -59,12 +60,18 @@ impl<'a> Operation<'a> {
 
     /// Accepts a user certificate without requiring one. Users get a more detailed answer.
     pub fn more_for_users(self) -> Self {
-        self.with("security", json!([{}, {"userCertificate": []}])).problems(&[ProblemKind::Unauthenticated])
+        self.with("security", json!([{}, {"userCertificate": []}]))
+            .problems(&[ProblemKind::Unauthenticated])
     }
 
     /// Adds the problems that occur when the state is read.
     pub fn reads(self) -> Self {
-        let problems = [ProblemKind::NoQuorum, ProblemKind::Starting, ProblemKind::Stopping, ProblemKind::Timeout];
+        let problems = [
+            ProblemKind::NoQuorum,
+            ProblemKind::Starting,
+            ProblemKind::Stopping,
+            ProblemKind::Timeout,
+        ];
         self.problems(&problems)
     }
 
@@ -76,8 +83,7 @@ impl<'a> Operation<'a> {
     /// Adds a path parameter.
     pub fn path<T: JsonSchema>(mut self, name: &str, description: &str) -> Self {
         let schema = Value::from(self.to.asked.subschema_for::<T>());
-        let parameter =
-            json!({"name": name, "in": "path", "required": true, "description": description, "schema": schema});
+        let parameter = json!({"name": name, "in": "path", "required": true, "description": description, "schema": schema});
         self.parameters.push(parameter);
         self
     }
@@ -90,7 +96,8 @@ impl<'a> Operation<'a> {
         for (name, mut schema) in fields {
             let required = required.as_array().is_some_and(|names| names.contains(&json!(name)));
             super::plain::parameter(&mut schema);
-            let description = schema.as_object_mut().and_then(|schema| schema.remove("description"));
+            let description =
+                schema.as_object_mut().and_then(|schema| schema.remove("description"));
             self.parameters.push(json!({
                 "name": name, "in": "query", "required": required, "description": description, "schema": schema,
             }));
@@ -106,7 +113,9 @@ impl<'a> Operation<'a> {
 
     /// Adds parameters that several operations share.
     pub fn common(mut self, names: &[&str]) -> Self {
-        self.parameters.extend(names.iter().map(|name| json!({"$ref": format!("#/components/parameters/{name}")})));
+        self.parameters.extend(
+            names.iter().map(|name| json!({"$ref": format!("#/components/parameters/{name}")})),
+        );
         self
     }
 
@@ -119,7 +128,10 @@ impl<'a> Operation<'a> {
 
     /// Adds a body of another media type. Several calls give the client a choice.
     pub fn body_as(mut self, media_type: &str, schema: Value) -> Self {
-        let body = self.whole.entry("requestBody").or_insert_with(|| json!({"required": true, "content": {}}));
+        let body = self
+            .whole
+            .entry("requestBody")
+            .or_insert_with(|| json!({"required": true, "content": {}}));
         body["content"][media_type] = json!({"schema": schema});
         self.problems(&[ProblemKind::UnsupportedMediaType])
     }
@@ -138,14 +150,20 @@ impl<'a> Operation<'a> {
         schema: Value,
         headers: &[&str],
     ) -> Self {
-        let answer = self.answers.entry(status.to_string()).or_insert_with(|| response(description, headers));
+        let answer = self
+            .answers
+            .entry(status.to_string())
+            .or_insert_with(|| response(description, headers));
         answer["content"][media_type] = json!({"schema": schema});
         self
     }
 
     /// Adds the answer 304 for callers that already have the current version.
     pub fn unless_known(mut self, headers: &[&str]) -> Self {
-        self.answers.insert("304".to_owned(), response("The caller already has the current version.", headers));
+        self.answers.insert(
+            "304".to_owned(),
+            response("The caller already has the current version.", headers),
+        );
         self.common(&["IfNoneMatch"])
     }
 
@@ -174,7 +192,8 @@ impl<'a> Operation<'a> {
 /// Returns an answer without a body. Every answer has the header `Verbund-Request`.
 fn response(description: &str, headers: &[&str]) -> Value {
     let named = headers.iter().chain(&["Verbund-Request"]);
-    let headers: Map<String, Value> =
-        named.map(|name| ((*name).to_owned(), json!({"$ref": format!("#/components/headers/{name}")}))).collect();
+    let headers: Map<String, Value> = named
+        .map(|name| ((*name).to_owned(), json!({"$ref": format!("#/components/headers/{name}")})))
+        .collect();
     json!({"description": description, "headers": headers})
 }

@@ -1,9 +1,10 @@
 //! Simplifies schemas so that code generators produce working types.
 //!
-//! Serde writes an enum as an object with one field, or as a word. `oneOf` describes that exactly, but most generators
-//! ignore it, or produce types that cannot be read back. So an enum of objects becomes one object of which exactly one
-//! field is present, and an enum of words becomes one `enum`. Nested objects get names of their own, so that generators
-//! need not invent any. No number exceeds its format.
+//! Serde writes an enum as an object with one field, or as a word. `oneOf` describes that exactly,
+//! but most generators ignore it, or produce types that cannot be read back. So an enum of objects
+//! becomes one object of which exactly one field is present, and an enum of words becomes one
+//! `enum`. Nested objects get names of their own, so that generators need not invent any. No number
+//! exceeds its format.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -50,7 +51,10 @@ impl Plain {
         }
         if let Some(Value::Object(patterns)) = fields.remove("patternProperties") {
             // This keyword restricts the keys of a map. Generators support only the values.
-            fields.insert("additionalProperties".to_owned(), patterns.into_values().next().unwrap_or_default());
+            fields.insert(
+                "additionalProperties".to_owned(),
+                patterns.into_values().next().unwrap_or_default(),
+            );
         }
         if fields.contains_key("properties") {
             fields.entry("additionalProperties").or_insert(json!(false));
@@ -81,8 +85,10 @@ impl Plain {
     /// Simplifies a schema within another one. An object with fields becomes a named schema.
     fn within(&mut self, name: &str, schema: &mut Value) {
         if schema["properties"].is_object() {
-            let description =
-                schema.as_object_mut().and_then(|fields| fields.remove("description")).unwrap_or_default();
+            let description = schema
+                .as_object_mut()
+                .and_then(|fields| fields.remove("description"))
+                .unwrap_or_default();
             self.add(name, schema.take());
             *schema = reference(name, &description);
         } else {
@@ -111,7 +117,12 @@ impl Plain {
         }
 
         if !told.is_empty() {
-            let whole = fields.get("description").and_then(Value::as_str).into_iter().map(str::to_owned).chain(told);
+            let whole = fields
+                .get("description")
+                .and_then(Value::as_str)
+                .into_iter()
+                .map(str::to_owned)
+                .chain(told);
             fields.insert("description".to_owned(), json!(whole.collect::<Vec<_>>().join(" ")));
             text(fields);
         }
@@ -124,7 +135,10 @@ impl Plain {
         match (is_empty(&enumeration, "enum"), object["properties"] == json!({})) {
             (false, false) => {
                 let named = format!("{name}With");
-                fields.insert("oneOf".to_owned(), json!([enumeration, reference(&named, &Value::Null)]));
+                fields.insert(
+                    "oneOf".to_owned(),
+                    json!([enumeration, reference(&named, &Value::Null)]),
+                );
                 self.add(&named, object);
             }
             (true, _) => fields.extend(object.as_object().cloned().unwrap_or_default()),
@@ -133,7 +147,8 @@ impl Plain {
     }
 }
 
-/// Simplifies the schema of a parameter. A parameter has no fields, and is missing where a field would be `null`.
+/// Simplifies the schema of a parameter. A parameter has no fields, and is missing where a field
+/// would be `null`.
 pub fn parameter(schema: &mut Value) {
     let Some(fields) = schema.as_object_mut() else { return };
     if let Some(Value::Array(types)) = fields.get("type") {
@@ -156,9 +171,14 @@ fn references(part: &Value) -> Vec<String> {
     match part {
         Value::Array(parts) => parts.iter().flat_map(references).collect(),
         Value::Object(fields) => {
-            let here =
-                fields.get("$ref").and_then(Value::as_str).and_then(|to| to.strip_prefix("#/components/schemas/"));
-            here.map(str::to_owned).into_iter().chain(fields.values().flat_map(references)).collect()
+            let here = fields
+                .get("$ref")
+                .and_then(Value::as_str)
+                .and_then(|to| to.strip_prefix("#/components/schemas/"));
+            here.map(str::to_owned)
+                .into_iter()
+                .chain(fields.values().flat_map(references))
+                .collect()
         }
         _ => Vec::new(),
     }
@@ -183,13 +203,18 @@ fn text(fields: &mut Map<String, Value>) {
         let line = line.replace("[`", "`").replace("`]", "`");
         // Every second part is code.
         let parts = line.split('`').enumerate();
-        let parts = parts.map(|(at, part)| if at % 2 == 1 { part.rsplit("::").next().unwrap_or(part) } else { part });
+        let parts =
+            parts.map(
+                |(at, part)| {
+                    if at % 2 == 1 { part.rsplit("::").next().unwrap_or(part) } else { part }
+                },
+            );
         *text = parts.collect::<Vec<_>>().join("`");
     }
 }
 
-/// Returns the constants for the words of an enum. Go makes them visible everywhere, so they start with the name of
-/// their type.
+/// Returns the constants for the words of an enum. Go makes them visible everywhere, so they start
+/// with the name of their type.
 fn constants(name: &str, words: &[Value]) -> Vec<String> {
     let shouted = |text: &str| {
         let mut out = String::new();
@@ -198,12 +223,20 @@ fn constants(name: &str, words: &[Value]) -> Vec<String> {
             if letter.is_ascii_uppercase() && before.is_ascii_lowercase() {
                 out.push('_');
             }
-            out.push(if letter.is_ascii_alphanumeric() { letter.to_ascii_uppercase() } else { '_' });
+            out.push(if letter.is_ascii_alphanumeric() {
+                letter.to_ascii_uppercase()
+            } else {
+                '_'
+            });
             before = letter;
         }
         out
     };
-    words.iter().filter_map(Value::as_str).map(|word| format!("{}_{}", shouted(name), shouted(word))).collect()
+    words
+        .iter()
+        .filter_map(Value::as_str)
+        .map(|word| format!("{}_{}", shouted(name), shouted(word)))
+        .collect()
 }
 
 /// Replaces the formats of integers by formats of the OpenAPI registry that are wide enough.
@@ -253,7 +286,9 @@ mod tests {
 
     #[test]
     fn descriptions_have_no_line_breaks_or_paths() {
-        let all = simplified(json!({"description": "Is a\n[`crate::One`], [`Two`](super::Two) or `a::b`: c::d."}));
+        let all = simplified(
+            json!({"description": "Is a\n[`crate::One`], [`Two`](super::Two) or `a::b`: c::d."}),
+        );
         assert_eq!(all["T"]["description"], "Is a `One`, `Two` or `b`: c::d.");
     }
 
@@ -267,19 +302,33 @@ mod tests {
 
     #[test]
     fn enum_of_objects_becomes_object_with_one_field() {
-        let inner = json!({"type": "object", "properties": {"n": {"type": "integer", "format": "uint32"}}});
-        let all = simplified(json!({"oneOf": [object("a", &inner), object("b", &json!({"$ref": "#/x"}))]}));
-        assert_eq!(all["T"]["properties"]["a"], json!({"$ref": "#/components/schemas/TA", "description": "D."}));
+        let inner =
+            json!({"type": "object", "properties": {"n": {"type": "integer", "format": "uint32"}}});
+        let all = simplified(
+            json!({"oneOf": [object("a", &inner), object("b", &json!({"$ref": "#/x"}))]}),
+        );
+        assert_eq!(
+            all["T"]["properties"]["a"],
+            json!({"$ref": "#/components/schemas/TA", "description": "D."})
+        );
         assert_eq!(all["T"]["properties"]["b"], json!({"$ref": "#/x", "description": "D."}));
-        assert_eq!((&all["T"]["minProperties"], &all["T"]["maxProperties"]), (&json!(1), &json!(1)));
-        assert_eq!(all["TA"]["properties"]["n"], json!({"type": "integer", "format": "int64", "maximum": u32::MAX}));
+        assert_eq!(
+            (&all["T"]["minProperties"], &all["T"]["maxProperties"]),
+            (&json!(1), &json!(1))
+        );
+        assert_eq!(
+            all["TA"]["properties"]["n"],
+            json!({"type": "integer", "format": "int64", "maximum": u32::MAX})
+        );
     }
 
     #[test]
     fn mixed_enum_gets_a_named_object() {
-        let all =
-            simplified(json!({"oneOf": [{"type": "string", "enum": ["a"]}, object("b", &json!({"type": "string"}))]}));
-        let choices = json!([{"type": "string", "enum": ["a"]}, {"$ref": "#/components/schemas/TWith"}]);
+        let all = simplified(
+            json!({"oneOf": [{"type": "string", "enum": ["a"]}, object("b", &json!({"type": "string"}))]}),
+        );
+        let choices =
+            json!([{"type": "string", "enum": ["a"]}, {"$ref": "#/components/schemas/TWith"}]);
         assert_eq!(all["T"]["oneOf"], choices);
         assert!(all["TWith"]["properties"]["b"].is_object());
     }

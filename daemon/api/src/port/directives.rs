@@ -8,7 +8,8 @@ use verbund_identity::{Directive, DirectiveError, SignedReceipt};
 use verbund_model::resource::{DirectiveAction, Millis, SignedDirective, SignedLogEnd};
 use verbund_model::{Hash, NodeId, OrgName, SiteName};
 
-/// A directive in force at the node that answers, with the receipts of all nodes that have confirmed it.
+/// A directive in force at the node that answers, with the receipts of all nodes that have
+/// confirmed it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(rename = "LiveDirective")]
@@ -25,9 +26,11 @@ pub struct DirectiveView {
     pub order: DirectiveAction,
     /// Whether the directive applies even if it costs the federation its quorum.
     pub accept_quorum_loss: bool,
-    /// Time at which the directive took effect at the node that answers, by its clock, in milliseconds since 1970.
+    /// Time at which the directive took effect at the node that answers, by its clock, in
+    /// milliseconds since 1970.
     pub heard: Millis,
-    /// Whether the log has recorded the directive, as far as the node that answers has applied the log.
+    /// Whether the log has recorded the directive, as far as the node that answers has applied the
+    /// log.
     pub recorded: bool,
     /// Receipts that the node that answers has received.
     pub receipts: Vec<SignedReceipt>,
@@ -82,8 +85,8 @@ pub struct Drawn<Impact> {
     pub impact: Impact,
 }
 
-/// The end of a node's log, and the members that this log contains. A directive for the recovery from a lost quorum is
-/// created from these.
+/// The end of a node's log, and the members that this log contains. A directive for the recovery
+/// from a lost quorum is created from these.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct LogEndView {
@@ -97,16 +100,20 @@ pub struct LogEndView {
     pub voters: Vec<BTreeSet<NodeId>>,
     /// The active nodes and their sites.
     pub nodes: Vec<Awaited>,
-    /// For each other node, the highest index for which this node has seen a head with its signature.
+    /// For each other node, the highest index for which this node has seen a head with its
+    /// signature.
     pub seen: Vec<SeenHead>,
     /// Number and hash of the last directive that the node has. `null` if it has none.
     pub last_directive: Option<(u64, Hash)>,
-    /// Whether the log was restored from a backup. Its node then cannot vote, and can only found the next generation.
+    /// Whether the log was restored from a backup. Its node then cannot vote, and can only found
+    /// the next generation.
     pub restored: bool,
 }
 
 /// The highest index for which a node has signed a head.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct SeenHead {
     /// Id of the node.

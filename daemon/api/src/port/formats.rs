@@ -28,14 +28,15 @@ pub struct NodeFormat {
 }
 
 impl Formats {
-    /// Returns the newest format that the next approval can switch on, with all formats before it. That is the newest
-    /// one that every node knows, or, if that is in force already, that any node knows. A federation at one of the
-    /// first formats takes only the next one.
+    /// Returns the newest format that the next approval can switch on, with all formats before it.
+    /// That is the newest one that every node knows, or, if that is in force already, that any node
+    /// knows. A federation at one of the first formats takes only the next one.
     #[must_use]
     pub fn next(&self) -> Option<u32> {
         let next = self.switched_on.checked_add(1)?;
         let newest = self.newest()?;
-        let shared = self.nodes.iter().map(|node| node.known).min().flatten().filter(|known| *known >= next);
+        let shared =
+            self.nodes.iter().map(|node| node.known).min().flatten().filter(|known| *known >= next);
         let wanted = shared.unwrap_or(newest);
         Some(if may_follow(self.switched_on, wanted) { wanted } else { next })
     }
@@ -43,7 +44,11 @@ impl Formats {
     /// Returns the newest format that any node knows, if it is not in force.
     #[must_use]
     pub fn newest(&self) -> Option<u32> {
-        self.nodes.iter().filter_map(|node| node.known).max().filter(|known| *known > self.switched_on)
+        self.nodes
+            .iter()
+            .filter_map(|node| node.known)
+            .max()
+            .filter(|known| *known > self.switched_on)
     }
 
     /// Returns the nodes that do not support a format, and would halt if it were enabled.
@@ -58,7 +63,11 @@ mod tests {
 
     /// Returns the next format if the nodes support these ones.
     fn next(switched_on: u32, known: &[Option<u32>]) -> Option<u32> {
-        let node = |known: &Option<u32>| NodeFormat { node: NodeId(1), site: "nord".parse().unwrap(), known: *known };
+        let node = |known: &Option<u32>| NodeFormat {
+            node: NodeId(1),
+            site: "nord".parse().unwrap(),
+            known: *known,
+        };
         Formats { switched_on, nodes: known.iter().map(node).collect() }.next()
     }
 
@@ -73,7 +82,11 @@ mod tests {
     fn later_formats_are_enabled_together() {
         assert_eq!(next(6, &[Some(8), Some(8)]), Some(8));
         assert_eq!(next(6, &[Some(8), Some(7)]), Some(7), "all nodes support format 7");
-        assert_eq!(next(6, &[Some(8), Some(6)]), Some(8), "format 8 waits for the update of the second node");
+        assert_eq!(
+            next(6, &[Some(8), Some(6)]),
+            Some(8),
+            "format 8 waits for the update of the second node"
+        );
         assert_eq!(next(6, &[Some(8), None]), Some(8));
     }
 

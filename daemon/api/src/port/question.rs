@@ -11,8 +11,8 @@ pub struct SignedQuestion {
     pub question: Question,
     /// The caller's proof. It is not verified yet: the site that answers does that.
     pub by: AskedBy,
-    /// The only cluster to ask. `None` for every cluster where the workload has a copy, or may have had one if the
-    /// question is about what a copy left behind.
+    /// The only cluster to ask. `None` for every cluster where the workload has a copy, or may have
+    /// had one if the question is about what a copy left behind.
     pub cluster: Option<ClusterName>,
 }
 
@@ -35,7 +35,8 @@ pub enum NoAnswer {
     NotConnected,
     /// The agent did not answer in time.
     Silent,
-    /// The cluster's agent, or every daemon of its site, runs an older release that does not know the question.
+    /// The cluster's agent, or every daemon of its site, runs an older release that does not know
+    /// the question.
     Older,
     /// The agent could not answer the question.
     Failed { reason: String },

@@ -1,13 +1,16 @@
-//! The placement at the end of a move. The plan of a move has only its first step, in which the standby has not moved yet.
+//! The placement at the end of a move. The plan of a move has only its first step, in which the
+//! standby has not moved yet.
 
 use verbund_machine::planner::{Request, plan};
 use verbund_machine::{DryRun, State};
 use verbund_model::resource::{Cause, CopyPhase, CopyRole, Millis};
 
-/// Number of steps after the first one: start the new copy, stop the old one, and place the standby.
+/// Number of steps after the first one: start the new copy, stop the old one, and place the
+/// standby.
 const STEPS: usize = 3;
 
-/// Continues a plan as if every copy started and stopped when it is told to. The hash stays that of the first step.
+/// Continues a plan as if every copy started and stopped when it is told to. The hash stays that of
+/// the first step.
 pub(super) fn settled(state: &State, mut dry: DryRun, now: Millis) -> DryRun {
     let mut inventory = state.inventory().clone();
     for _ in 0..STEPS {
@@ -16,7 +19,8 @@ pub(super) fn settled(state: &State, mut dry: DryRun, now: Millis) -> DryRun {
         placement.copies.iter_mut().for_each(|copy| copy.phase = CopyPhase::Ready);
         inventory.put_placement(&placement);
         let (workload, change) = (placement.workload, placement.change);
-        let request = Request { workload, cause: Cause::Released, now, target: None, change, held: false };
+        let request =
+            Request { workload, cause: Cause::Released, now, target: None, change, held: false };
         dry.plan = plan(&inventory, &request);
     }
     dry.plan.changed = true;

@@ -14,8 +14,8 @@ use verbund_model::{FederationId, Hash, KeyId, Phrase, Refusal};
 
 use super::{Drawn, Question, ReadState, SessionInfo, WantedExclusion};
 
-/// Maximum number of users' keys in an order, which limits the size of the directive. The other keys are distrusted once
-/// the log records it.
+/// Maximum number of users' keys in an order, which limits the size of the directive. The other
+/// keys are distrusted once the log records it.
 const MAX_USER_KEYS: usize = 1_000;
 
 /// A state of the state machine, as the API reads it.
@@ -25,7 +25,8 @@ pub struct StateReader<D> {
 }
 
 impl<D: Fn(&KeyId) -> bool> StateReader<D> {
-    /// `distrusts_key` returns true if a directive has revoked a key, which takes effect before the log records it.
+    /// `distrusts_key` returns true if a directive has revoked a key, which takes effect before the
+    /// log records it.
     pub fn new(state: Arc<State>, distrusts_key: D) -> Self {
         Self { state, distrusts_key }
     }
@@ -45,7 +46,10 @@ impl<D: Fn(&KeyId) -> bool + Send + Sync> ReadState for StateReader<D> {
     }
 
     fn directory(&self) -> u64 {
-        let (sites, nodes) = (self.state.sites().map(|site| site.version), self.state.nodes().map(|node| node.version));
+        let (sites, nodes) = (
+            self.state.sites().map(|site| site.version),
+            self.state.nodes().map(|node| node.version),
+        );
         sites.chain(nodes).max().unwrap_or(0)
     }
 
@@ -82,23 +86,32 @@ impl<D: Fn(&KeyId) -> bool + Send + Sync> ReadState for StateReader<D> {
             Question::Apply(workload) => to_raw_value(&self.state.plan_dry_run(workload, now)?),
             Question::Move { workload, cause, to, settled } => {
                 let dry = self.state.move_dry_run(workload, cause.clone(), to.clone(), now)?;
-                to_raw_value(&if *settled { super::settled::settled(&self.state, dry, now) } else { dry })
+                to_raw_value(&if *settled {
+                    super::settled::settled(&self.state, dry, now)
+                } else {
+                    dry
+                })
             }
             Question::Why(workload) => {
-                let missing = || Refusal::NotFound { what: Phrase::Resource(Kind::Workload, workload.to_string()) };
+                let missing = || Refusal::NotFound {
+                    what: Phrase::Resource(Kind::Workload, workload.to_string()),
+                };
                 to_raw_value(&self.state.why(workload, now).ok_or_else(missing)?)
             }
             Question::Capacity => to_raw_value(&self.state.capacity(now)),
             Question::Crypto(profile) => to_raw_value(&self.state.crypto_plan(profile)),
-            Question::Exclude(wanted, after) => to_raw_value(&exclusion(&self.state, wanted, *after, now)?),
+            Question::Exclude(wanted, after) => {
+                to_raw_value(&exclusion(&self.state, wanted, *after, now)?)
+            }
         };
         // Serialising an answer cannot fail.
         Ok(answer.unwrap_or_default())
     }
 }
 
-/// Returns the directive of an exclusion, and its effects. It follows the directive `after`, or a later one that the log
-/// has recorded. Fails if there is no such member, or if it is excluded already.
+/// Returns the directive of an exclusion, and its effects. It follows the directive `after`, or a
+/// later one that the log has recorded. Fails if there is no such member, or if it is excluded
+/// already.
 fn exclusion(
     state: &State,
     wanted: &WantedExclusion,
@@ -116,11 +129,17 @@ fn exclusion(
         }
         WantedExclusion::ExcludeOrganisation { organisation, reason, accept_quorum_loss } => {
             let refusal = if state.is_excluded_organisation(organisation) {
-                Refusal::Conflict { what: phrase::excluded_already(resource(Kind::Organisation, organisation)) }
+                Refusal::Conflict {
+                    what: phrase::excluded_already(resource(Kind::Organisation, organisation)),
+                }
             } else {
                 Refusal::NotFound { what: phrase::organisation_among_members(organisation) }
             };
-            (state.exclude_organisation_order(organisation, reason, MAX_USER_KEYS), refusal, *accept_quorum_loss)
+            (
+                state.exclude_organisation_order(organisation, reason, MAX_USER_KEYS),
+                refusal,
+                *accept_quorum_loss,
+            )
         }
     };
     let order: DirectiveAction = order.ok_or(refusal)?;
@@ -144,7 +163,10 @@ fn exclusion(
 
     // The reason may break the rules for directives.
     let checked = Directive::from_payload(&directive.to_payload());
-    checked.map_err(|error| Refusal::Invalid { field: "reason".to_owned(), reason: error.to_phrase() })?;
+    checked.map_err(|error| Refusal::Invalid {
+        field: "reason".to_owned(),
+        reason: error.to_phrase(),
+    })?;
     Ok(Drawn { directive, impact })
 }
 

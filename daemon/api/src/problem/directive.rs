@@ -10,15 +10,21 @@ use crate::port::TakeError;
 
 fn kind(error: &DirectiveError) -> ProblemKind {
     match error {
-        DirectiveError::TooLarge { .. } | DirectiveError::TooManySignatures { .. } => ProblemKind::TooLarge,
+        DirectiveError::TooLarge { .. } | DirectiveError::TooManySignatures { .. } => {
+            ProblemKind::TooLarge
+        }
         DirectiveError::Form { .. } | DirectiveError::Version { .. } => ProblemKind::Malformed,
-        DirectiveError::Rule { .. } | DirectiveError::NamesCoordinator { .. } => ProblemKind::Invalid,
+        DirectiveError::Rule { .. } | DirectiveError::NamesCoordinator { .. } => {
+            ProblemKind::Invalid
+        }
         DirectiveError::WrongFederation { .. } => ProblemKind::WrongFederation,
         DirectiveError::WrongGeneration { .. } => ProblemKind::WrongGeneration,
         DirectiveError::WrongSet { .. } => ProblemKind::Conflict,
         DirectiveError::ShorterSurvivor { .. } => ProblemKind::Conflict,
         DirectiveError::UnknownSigner { .. } => ProblemKind::UnknownKey,
-        DirectiveError::SignedTwice { .. } | DirectiveError::BadSignature { .. } => ProblemKind::BadSignature,
+        DirectiveError::SignedTwice { .. } | DirectiveError::BadSignature { .. } => {
+            ProblemKind::BadSignature
+        }
         DirectiveError::TooFew { .. } => ProblemKind::NotAuthorised,
     }
 }
@@ -30,9 +36,9 @@ impl From<TakeError> for Problem {
             TakeError::Ahead { found, known } => Self::with_detail(ProblemKind::Conflict, || {
                 t!("problem-directive-ahead", found = found.to_string(), known = known.to_string())
             }),
-            TakeError::NotRecovered { reason } => {
-                Self::with_detail(ProblemKind::Conflict, || t!("problem-recovery", reason = reason.as_str()))
-            }
+            TakeError::NotRecovered { reason } => Self::with_detail(ProblemKind::Conflict, || {
+                t!("problem-recovery", reason = reason.as_str())
+            }),
             TakeError::Failed { reason } => Self::with_detail(ProblemKind::Internal, || {
                 t!("problem-directive-not-stored", reason = reason.as_str())
             }),

@@ -1,4 +1,5 @@
-//! The types of problems in one table: stable names and status codes. Their titles are in `problem.ftl`.
+//! The types of problems in one table: stable names and status codes. Their titles are in
+//! `problem.ftl`.
 
 use http::StatusCode;
 use verbund_texts::{Lang, text_in};
@@ -53,7 +54,8 @@ problems! {
     TooManySessions, "too-many-sessions", TOO_MANY_REQUESTS;
     /// The number is older than the session's window.
     SequenceTooOld, "sequence-too-old", CONFLICT;
-    /// The number belongs to another statement (status as in draft-ietf-httpapi-idempotency-key-header, 2.7).
+    /// The number belongs to another statement (status as in
+    /// draft-ietf-httpapi-idempotency-key-header, 2.7).
     SequenceReused, "sequence-reused", UNPROCESSABLE_ENTITY;
     NotAuthorised, "not-authorised", FORBIDDEN;
     Suspended, "suspended", FORBIDDEN;

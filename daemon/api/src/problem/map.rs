@@ -13,9 +13,11 @@ use super::{PHRASES, Problem, ProblemKind};
 use crate::language::{both, size};
 use crate::port::{AuditError, IssueError, ReadError, SubmitError, WatchError, WatchInterrupted};
 
-/// Seconds after which a caller should try again while the federation elects a leader or a node starts.
+/// Seconds after which a caller should try again while the federation elects a leader or a node
+/// starts.
 const RETRY_SOON: HeaderValue = HeaderValue::from_static("1");
-/// The end of the year 9999 in milliseconds since 1970. A date in a header has only four digits for the year.
+/// The end of the year 9999 in milliseconds since 1970. A date in a header has only four digits for
+/// the year.
 const LAST_DATE: u64 = 253_402_300_799_000;
 
 impl From<&Refusal> for ProblemKind {
@@ -80,16 +82,19 @@ impl From<SubmitError> for Problem {
             SubmitError::NoLeader => retry_soon(ProblemKind::NoLeader, || t!("problem-no-leader")),
             // The same envelope, sent again, returns the outcome.
             SubmitError::OutcomeUnknown => {
-                retry_soon(ProblemKind::OutcomeUnknown, || t!("problem-outcome-unknown")).with("sendAgain", true)
+                retry_soon(ProblemKind::OutcomeUnknown, || t!("problem-outcome-unknown"))
+                    .with("sendAgain", true)
             }
-            SubmitError::LowDisk { free, low_water } => Self::with_detail(ProblemKind::LowDisk, || {
-                t!("problem-low-disk", free = size(free), needed = size(low_water))
-            })
-            .with("free", free)
-            .with("lowWater", low_water),
-            SubmitError::LeaderLowDisk { node } => {
-                Self::with_detail(ProblemKind::LowDisk, || t!("problem-leader-low-disk", node = node.to_string()))
+            SubmitError::LowDisk { free, low_water } => {
+                Self::with_detail(ProblemKind::LowDisk, || {
+                    t!("problem-low-disk", free = size(free), needed = size(low_water))
+                })
+                .with("free", free)
+                .with("lowWater", low_water)
             }
+            SubmitError::LeaderLowDisk { node } => Self::with_detail(ProblemKind::LowDisk, || {
+                t!("problem-leader-low-disk", node = node.to_string())
+            }),
             SubmitError::WritesStopped { alarm } => {
                 let detail = alarm.message.clone();
                 Self::new(ProblemKind::WritesStopped, detail).with("alarm", json!(alarm))
@@ -105,11 +110,13 @@ impl From<ReadError> for Problem {
     fn from(error: ReadError) -> Self {
         match error {
             ReadError::NoQuorum => retry_soon(ProblemKind::NoQuorum, || t!("problem-no-quorum")),
-            ReadError::DiskFull => Self::with_detail(ProblemKind::LowDisk, || t!("problem-disk-full")),
-            ReadError::Starting => retry_soon(ProblemKind::Starting, || t!("problem-starting")),
-            ReadError::Clocks { told } => {
-                retry_soon(ProblemKind::Starting, || t!("problem-clocks", reason = told.get(lang())))
+            ReadError::DiskFull => {
+                Self::with_detail(ProblemKind::LowDisk, || t!("problem-disk-full"))
             }
+            ReadError::Starting => retry_soon(ProblemKind::Starting, || t!("problem-starting")),
+            ReadError::Clocks { told } => retry_soon(ProblemKind::Starting, || {
+                t!("problem-clocks", reason = told.get(lang()))
+            }),
             ReadError::Stopping => Self::stopping(),
         }
     }
@@ -119,7 +126,8 @@ impl From<WatchError> for Problem {
     fn from(error: WatchError) -> Self {
         match error {
             WatchError::Gone { oldest } => {
-                Self::with_detail(ProblemKind::Gone, || t!("problem-gone", oldest = oldest)).with("oldest", oldest)
+                Self::with_detail(ProblemKind::Gone, || t!("problem-gone", oldest = oldest))
+                    .with("oldest", oldest)
             }
             WatchError::Stopping => Self::stopping(),
         }
@@ -129,7 +137,9 @@ impl From<WatchError> for Problem {
 impl From<WatchInterrupted> for Problem {
     fn from(error: WatchInterrupted) -> Self {
         match error {
-            WatchInterrupted::Lagged => Self::with_detail(ProblemKind::Lagged, || t!("problem-lagged")),
+            WatchInterrupted::Lagged => {
+                Self::with_detail(ProblemKind::Lagged, || t!("problem-lagged"))
+            }
             WatchInterrupted::Stopping => Self::stopping(),
         }
     }
@@ -138,11 +148,13 @@ impl From<WatchInterrupted> for Problem {
 impl From<AuditError> for Problem {
     fn from(error: AuditError) -> Self {
         match error {
-            AuditError::NotHeld { oldest, newest } => Self::with_detail(ProblemKind::RangeNotHeld, || {
-                t!("problem-range-not-held", oldest = oldest, newest = newest)
-            })
-            .with("oldest", oldest)
-            .with("newest", newest),
+            AuditError::NotHeld { oldest, newest } => {
+                Self::with_detail(ProblemKind::RangeNotHeld, || {
+                    t!("problem-range-not-held", oldest = oldest, newest = newest)
+                })
+                .with("oldest", oldest)
+                .with("newest", newest)
+            }
             AuditError::NotVouched { wanted, first: Some(first) } => {
                 Self::with_detail(ProblemKind::RangeNotHeld, || {
                     t!("problem-range-not-confirmed", wanted = wanted.to_string(), first = first)
@@ -151,11 +163,13 @@ impl From<AuditError> for Problem {
             }
             // This passes by itself, so the caller may try again.
             AuditError::NotVouched { wanted, first: None } => {
-                retry_soon(ProblemKind::Starting, || t!("problem-nothing-confirmed", wanted = wanted.to_string()))
+                retry_soon(ProblemKind::Starting, || {
+                    t!("problem-nothing-confirmed", wanted = wanted.to_string())
+                })
             }
-            AuditError::Failed { reason } => {
-                Self::with_detail(ProblemKind::Internal, || t!("problem-archive", reason = reason.as_str()))
-            }
+            AuditError::Failed { reason } => Self::with_detail(ProblemKind::Internal, || {
+                t!("problem-archive", reason = reason.as_str())
+            }),
         }
     }
 }
@@ -163,12 +177,12 @@ impl From<AuditError> for Problem {
 impl From<IssueError> for Problem {
     fn from(error: IssueError) -> Self {
         match error {
-            IssueError::Csr { reason } => {
-                Self::with_detail(ProblemKind::CsrRefused, || t!("problem-csr", reason = reason.as_str()))
-            }
-            IssueError::Unavailable { reason } => {
-                retry_soon(ProblemKind::CaUnavailable, || t!("problem-ca", reason = reason.get(lang())))
-            }
+            IssueError::Csr { reason } => Self::with_detail(ProblemKind::CsrRefused, || {
+                t!("problem-csr", reason = reason.as_str())
+            }),
+            IssueError::Unavailable { reason } => retry_soon(ProblemKind::CaUnavailable, || {
+                t!("problem-ca", reason = reason.get(lang()))
+            }),
         }
     }
 }
@@ -227,7 +241,10 @@ mod tests {
             Refusal::TooManySessions { limit: 1, first_end: 2 },
             Refusal::SequenceTooOld { sequence: 1, oldest: 2 },
             Refusal::SequenceReused { sequence: 1 },
-            Refusal::NotAuthorised { author: Phrase::Text("a".into()), needed: Phrase::Text("n".into()) },
+            Refusal::NotAuthorised {
+                author: Phrase::Text("a".into()),
+                needed: Phrase::Text("n".into()),
+            },
             Refusal::Suspended { what: Phrase::Text("w".into()) },
             Refusal::VersionMismatch { what: Phrase::Text("w".into()), expected: 1, found: 2 },
             Refusal::AlreadyExists { what: Phrase::Text("w".into()), version: 1 },
@@ -272,7 +289,9 @@ mod tests {
     #[test]
     fn refusal_phrases_survive_transmission() {
         let what = Phrase::Resource(Kind::Site, "nord".to_owned());
-        let sent = serde_json::to_vec(&Problem::from(Refusal::NotFound { what }).document(Lang::De, "i")).unwrap();
+        let sent =
+            serde_json::to_vec(&Problem::from(Refusal::NotFound { what }).document(Lang::De, "i"))
+                .unwrap();
         let read: ProblemDocument = serde_json::from_slice(&sent).unwrap();
         let Some(Refusal::NotFound { what }) = read.with_phrases().refusal else { panic!() };
         assert!(what.is_of(Kind::Site), "{what:?}");
@@ -280,7 +299,8 @@ mod tests {
 
     #[test]
     fn too_many_sessions_sets_retry_after() {
-        let problem = Problem::from(Refusal::TooManySessions { limit: 16, first_end: 1_795_363_471_000 });
+        let problem =
+            Problem::from(Refusal::TooManySessions { limit: 16, first_end: 1_795_363_471_000 });
         let response = problem.render(Lang::En, "i");
         assert_eq!(response.headers()[RETRY_AFTER], "Sun, 22 Nov 2026 16:04:31 GMT");
     }
@@ -288,7 +308,8 @@ mod tests {
     #[test]
     fn refusals_match_their_schema() {
         let document: serde_json::Value = serde_json::from_str(crate::openapi()).unwrap();
-        let schema = json!({"$ref": "#/components/schemas/Refusal", "components": document["components"]});
+        let schema =
+            json!({"$ref": "#/components/schemas/Refusal", "components": document["components"]});
         let validator = jsonschema::draft202012::new(&schema).unwrap();
         let mut seen = std::collections::BTreeSet::new();
         for refusal in all() {
@@ -296,7 +317,8 @@ mod tests {
             assert!(validator.is_valid(&value), "{value}");
             seen.extend(value.as_object().unwrap().keys().cloned());
         }
-        let described = document["components"]["schemas"]["Refusal"]["properties"].as_object().unwrap().keys();
+        let described =
+            document["components"]["schemas"]["Refusal"]["properties"].as_object().unwrap().keys();
         assert_eq!(seen, described.cloned().collect());
     }
 }

@@ -1,9 +1,9 @@
-//! `/v1/workloads/{name}/logs`, `/events`, `/data` and `/dry-run`: questions about a workload that are answered where
-//! it runs.
+//! `/v1/workloads/{name}/logs`, `/events`, `/data` and `/dry-run`: questions about a workload that
+//! are answered where it runs.
 //!
-//! The agents of the clusters where the workload has a copy answer, for `/data` also those where it had one. For
-//! `/dry-run`, a cluster's API server tries the workload before it is applied. The answers are the customer's data, so
-//! they are passed on and stored nowhere.
+//! The agents of the clusters where the workload has a copy answer, for `/data` also those where it
+//! had one. For `/dry-run`, a cluster's API server tries the workload before it is applied. The
+//! answers are the customer's data, so they are passed on and stored nowhere.
 
 use std::sync::Arc;
 
@@ -16,7 +16,8 @@ use http::HeaderMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use verbund_agent_core::{
-    AgentAnswer, Clearing, ClusterEvent, LogLine, LogQuery, Question, ServerDryRun, TriedObject, WorkloadData,
+    AgentAnswer, Clearing, ClusterEvent, LogLine, LogQuery, Question, ServerDryRun, TriedObject,
+    WorkloadData,
 };
 use verbund_identity::AskedBy;
 use verbund_identity::envelope::MAX_PAYLOAD;
@@ -187,7 +188,8 @@ pub async fn data<F: Federation>(
 pub struct ClearQuery {
     /// Name of the cluster.
     cluster: ClusterName,
-    /// Last epoch of the workload, as in its placement. The request becomes void when the workload gets the next epoch.
+    /// Last epoch of the workload, as in its placement. The request becomes void when the workload
+    /// gets the next epoch.
     epoch: u64,
 }
 
@@ -260,10 +262,13 @@ pub async fn dry_run<F: Federation>(
 ) -> Result<Response, Problem> {
     reader_name(&caller)?;
     let (name, cluster) = (workload_name(path)?, query(parsed)?.cluster);
-    let workload: Workload = json(&headers, body, MAX_PAYLOAD, service.settings.body_timeout).await?;
+    let workload: Workload =
+        json(&headers, body, MAX_PAYLOAD, service.settings.body_timeout).await?;
     if workload.name != name {
         let (found, wanted) = (workload.name.as_str(), name.as_str());
-        return Err(malformed_because(|| t!("problem-malformed-workload", found = found, wanted = wanted)));
+        return Err(malformed_because(|| {
+            t!("problem-malformed-workload", found = found, wanted = wanted)
+        }));
     }
 
     let question = Question::DryRun(Box::new(ServerDryRun { cluster: cluster.clone(), workload }));
@@ -298,8 +303,9 @@ fn of_data(found: AgentAnswer) -> Option<Vec<WorkloadData>> {
 }
 
 fn proof(headers: &HeaderMap) -> Result<AskedBy, Problem> {
-    let wrong =
-        |detail: fn() -> String| Problem::with_detail(ProblemKind::BadHeader, detail).with("header", "Verbund-Asked");
+    let wrong = |detail: fn() -> String| {
+        Problem::with_detail(ProblemKind::BadHeader, detail).with("header", "Verbund-Asked")
+    };
     let value = headers.get(VERBUND_ASKED).ok_or_else(|| wrong(|| t!("problem-not-signed")))?;
     read_asked(value.as_bytes()).ok_or_else(|| wrong(|| t!("problem-unreadable-proof")))
 }
@@ -317,14 +323,21 @@ async fn answer<F: Federation, T: Serialize>(
     // A stale read is enough: agents can answer without a quorum.
     let reading = service.read_for(caller, Consistency::Stale).await?;
     let marks = reading.headers();
-    if !question.is_about_new() && reading.view.state.get(Kind::Workload, workload.as_str()).is_none() {
-        return Err(Problem::from(Refusal::NotFound { what: Phrase::Resource(Kind::Workload, workload.to_string()) })
-            .headers(&marks));
+    if !question.is_about_new()
+        && reading.view.state.get(Kind::Workload, workload.as_str()).is_none()
+    {
+        return Err(Problem::from(Refusal::NotFound {
+            what: Phrase::Resource(Kind::Workload, workload.to_string()),
+        })
+        .headers(&marks));
     }
     drop(reading);
 
     let signed = SignedQuestion { question, by, cluster };
-    let copies = service.in_time(service.federation.ask_agents(signed)).await.ok_or_else(Problem::timeout)?;
+    let copies = service
+        .in_time(service.federation.ask_agents(signed))
+        .await
+        .ok_or_else(Problem::timeout)?;
     let copies = copies.map_err(|refusal| Problem::from(refusal).headers(&marks))?;
     if let Some(refusal) = refused_everywhere(&copies) {
         return Err(Problem::from(refusal).headers(&marks));
@@ -344,13 +357,18 @@ fn refused_everywhere(copies: &[CopyAnswer]) -> Option<Refusal> {
     refusals?.into_iter().next()
 }
 
-fn shown<T>(copy: CopyAnswer, language: Lang, take: &impl Fn(AgentAnswer) -> Option<Vec<T>>) -> CopyFound<T> {
+fn shown<T>(
+    copy: CopyAnswer,
+    language: Lang,
+    take: &impl Fn(AgentAnswer) -> Option<Vec<T>>,
+) -> CopyFound<T> {
     let CopyAnswer { cluster, site, role, answer } = copy;
     let odd = || NoAnswer::Failed { reason: "the answer is for another question".to_owned() };
     let (found, failed) = match answer.and_then(|found| take(found).ok_or_else(odd)) {
         Ok(found) => (Some(found), None),
         Err(why) => {
-            let (reason, detail) = within(language, || explained(why, cluster.as_str(), site.as_str()));
+            let (reason, detail) =
+                within(language, || explained(why, cluster.as_str(), site.as_str()));
             (None, Some(CopyFailed { reason: reason.to_owned(), detail }))
         }
     };
@@ -360,11 +378,17 @@ fn shown<T>(copy: CopyAnswer, language: Lang, take: &impl Fn(AgentAnswer) -> Opt
 /// Returns the name of a reason for programs, and its text in the current language.
 fn explained(why: NoAnswer, cluster: &str, site: &str) -> (&'static str, String) {
     match why {
-        NoAnswer::Refused(refusal) => ("refused", Problem::from(refusal).detail().get(lang()).to_owned()),
-        NoAnswer::NotConnected => ("notConnected", t!("problem-agent-not-connected", cluster = cluster, site = site)),
+        NoAnswer::Refused(refusal) => {
+            ("refused", Problem::from(refusal).detail().get(lang()).to_owned())
+        }
+        NoAnswer::NotConnected => {
+            ("notConnected", t!("problem-agent-not-connected", cluster = cluster, site = site))
+        }
         NoAnswer::Silent => ("silent", t!("problem-agent-silent", cluster = cluster)),
         NoAnswer::Older => ("older", t!("problem-agent-older", cluster = cluster, site = site)),
-        NoAnswer::Failed { reason } => ("failed", t!("problem-agent-failed", cluster = cluster, reason = reason)),
+        NoAnswer::Failed { reason } => {
+            ("failed", t!("problem-agent-failed", cluster = cluster, reason = reason))
+        }
         NoAnswer::Unreachable { reason } => {
             ("unreachable", t!("problem-site-unreachable", site = site, reason = reason))
         }

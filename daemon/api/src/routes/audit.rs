@@ -25,31 +25,44 @@ use crate::wire::AUDIT_TYPE;
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ExportQuery {
-    /// First log index of the export. Without it, the export begins with the first entry that the node has.
+    /// First log index of the export. Without it, the export begins with the first entry that the
+    /// node has.
     from: Option<u64>,
-    /// Last log index of the export. Without it, the export ends with the newest entry that the node can export.
+    /// Last log index of the export. Without it, the export ends with the newest entry that the
+    /// node can export.
     to: Option<u64>,
     /// Whether the node adds a signed manifest at the end. This makes the export a backup.
     #[serde(default)]
     manifest: bool,
-    /// Index up to which the caller has verified the audit log. The export then contains only later entries, and cannot
-    /// be verified on its own. Requires `chain`.
+    /// Index up to which the caller has verified the audit log. The export then contains only later
+    /// entries, and cannot be verified on its own. Requires `chain`.
     after: Option<u64>,
     /// Hash of the audit log at the index `after`, from the head that the caller has verified.
     chain: Option<Hash>,
 }
 
 pub fn describe(to: &mut Description) {
-    to.get("/v1/audit/export", "exportAudit", "audit", "Exports a part of the audit log, for verbund audit verify.")
-        .for_users()
-        .reads()
-        .query::<ExportQuery>()
-        .problems(&[ProblemKind::Internal, ProblemKind::RangeNotHeld, ProblemKind::TooManyStreams])
-        .answers_as((200, "The export. An incomplete body is not a valid export."), AUDIT_TYPE, json!({}), &[])
-        .end();
+    to.get(
+        "/v1/audit/export",
+        "exportAudit",
+        "audit",
+        "Exports a part of the audit log, for verbund audit verify.",
+    )
+    .for_users()
+    .reads()
+    .query::<ExportQuery>()
+    .problems(&[ProblemKind::Internal, ProblemKind::RangeNotHeld, ProblemKind::TooManyStreams])
+    .answers_as(
+        (200, "The export. An incomplete body is not a valid export."),
+        AUDIT_TYPE,
+        json!({}),
+        &[],
+    )
+    .end();
 }
 
-/// Streams the export. After an error, the body ends early, so that clients notice the missing part.
+/// Streams the export. After an error, the body ends early, so that clients notice the missing
+/// part.
 pub async fn export<F: Federation>(
     State(service): State<Arc<Service<F>>>,
     caller: Caller,
@@ -86,6 +99,9 @@ pub async fn export<F: Federation>(
         let _held = &place;
         chunk
     });
-    let headers = [(CONTENT_TYPE, AUDIT_TYPE), (CONTENT_DISPOSITION, "attachment; filename=\"verbund-audit.export\"")];
+    let headers = [
+        (CONTENT_TYPE, AUDIT_TYPE),
+        (CONTENT_DISPOSITION, "attachment; filename=\"verbund-audit.export\""),
+    ];
     Ok((headers, Body::from_stream(guarded)).into_response())
 }

@@ -1,4 +1,5 @@
-//! `POST /v1/certificates`: issues a certificate for read access, for a request signed with a registered key.
+//! `POST /v1/certificates`: issues a certificate for read access, for a request signed with a
+//! registered key.
 
 use std::sync::Arc;
 
@@ -51,12 +52,16 @@ pub async fn issue<F: Federation>(
     headers: HeaderMap,
     body: Body,
 ) -> Result<Response, Problem> {
-    let request: LoginRequest = json(&headers, body, MAX_BODY, service.settings.body_timeout).await?;
+    let request: LoginRequest =
+        json(&headers, body, MAX_BODY, service.settings.body_timeout).await?;
     let _place = service.gate.login()?;
     // A stale read is enough: a site without a quorum must not lock its own users out.
     let reading = service.read(Consistency::Stale).await?;
     let order = check(&*service.federation, &*reading.view.state, request)?;
-    let issued = service.in_time(service.federation.issue_certificate(order)).await.ok_or_else(Problem::timeout)??;
+    let issued = service
+        .in_time(service.federation.issue_certificate(order))
+        .await
+        .ok_or_else(Problem::timeout)??;
     Ok((StatusCode::CREATED, Json(issued)).into_response())
 }
 
@@ -85,7 +90,8 @@ fn check<F: Federation>(
     if key.revoked {
         return Err(Refusal::KeyRevoked { key: request.key }.into());
     }
-    let (Some(common_name), Some(name)) = (common_name(&key.owner), login_name(&request.key)) else {
+    let (Some(common_name), Some(name)) = (common_name(&key.owner), login_name(&request.key))
+    else {
         let author = Phrase::Resource(Kind::Key, request.key.to_string());
         let needed = phrase::user_or_coordinator();
         return Err(Refusal::NotAuthorised { author, needed }.into());

@@ -1,8 +1,8 @@
-//! `/v1/directives/impact` and `/v1/directives/live`: the effects of an exclusion before it is signed, and the
-//! directives in force at this site, whether or not the log has recorded them.
+//! `/v1/directives/impact` and `/v1/directives/live`: the effects of an exclusion before it is
+//! signed, and the directives in force at this site, whether or not the log has recorded them.
 //!
-//! Submitting a directive needs neither a login nor a quorum, because the directive is signed. The same holds for
-//! reading the end of the site's log. Reading directives needs a user certificate.
+//! Submitting a directive needs neither a login nor a quorum, because the directive is signed. The
+//! same holds for reading the end of the site's log. Reading directives needs a user certificate.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -28,12 +28,15 @@ use crate::caller::Caller;
 use crate::description::{Description, MARKS};
 use crate::gate::StreamPlace;
 use crate::layer::Instance;
-use crate::port::{Consistency, DirectiveView, Drawn, Federation, LogEndView, Question, WantedExclusion};
+use crate::port::{
+    Consistency, DirectiveView, Drawn, Federation, LogEndView, Question, WantedExclusion,
+};
 use crate::problem::{Problem, ProblemKind};
 use crate::routes::planning::{FreshQuery, answer};
 use crate::service::{Service, check_reader, reader_name};
 
-/// Maximum size of a signed directive in bytes: base64 takes four for three, and each signature has field names.
+/// Maximum size of a signed directive in bytes: base64 takes four for three, and each signature has
+/// field names.
 const MAX_FILE: usize = 2 * MAX_DIRECTIVE + MAX_SIGNATURES * 512;
 
 /// Maximum size of a requested exclusion in bytes: a name and a reason.
@@ -67,8 +70,8 @@ pub fn describe_submit(to: &mut Description) {
     .end();
 }
 
-/// Submits a directive. When this answers, the directive is in effect at this node. Submitting it again changes nothing
-/// and returns the receipts so far.
+/// Submits a directive. When this answers, the directive is in effect at this node. Submitting it
+/// again changes nothing and returns the receipts so far.
 pub async fn submit<F: Federation>(
     State(service): State<Arc<Service<F>>>,
     headers: HeaderMap,
@@ -76,9 +79,13 @@ pub async fn submit<F: Federation>(
 ) -> Result<Response, Problem> {
     expect_type(&headers, &["application/json"])?;
     let bytes = collect(body, MAX_FILE, service.settings.body_timeout).await?;
-    // Anybody may submit, and checking signatures is costly: limit how many checks run at the same time.
+    // Anybody may submit, and checking signatures is costly: limit how many checks run at the same
+    // time.
     let _place = service.gate.login()?;
-    let taken = service.in_time(service.federation.take_directive(bytes)).await.ok_or_else(Problem::timeout)??;
+    let taken = service
+        .in_time(service.federation.take_directive(bytes))
+        .await
+        .ok_or_else(Problem::timeout)??;
     Ok(Json(taken).into_response())
 }
 
@@ -98,14 +105,19 @@ pub fn describe_log_end(to: &mut Description) {
     .end();
 }
 
-/// Returns the signed end of this site's whole log. This needs no login, because it is used where there is no quorum,
-/// and perhaps no site that knows the caller.
-pub async fn log_end<F: Federation>(State(service): State<Arc<Service<F>>>) -> Result<Response, Problem> {
-    // Anybody may ask, and each answer is signed with the node's key: limit how many run at the same time.
+/// Returns the signed end of this site's whole log. This needs no login, because it is used where
+/// there is no quorum, and perhaps no site that knows the caller.
+pub async fn log_end<F: Federation>(
+    State(service): State<Arc<Service<F>>>,
+) -> Result<Response, Problem> {
+    // Anybody may ask, and each answer is signed with the node's key: limit how many run at the
+    // same time.
     let _place = service.gate.login()?;
     let end = service.in_time(service.federation.log_end()).await.ok_or_else(Problem::timeout)?;
     let end = end.map_err(|reason| {
-        Problem::with_detail(ProblemKind::Internal, || t!("problem-log-end", reason = reason.as_str()))
+        Problem::with_detail(ProblemKind::Internal, || {
+            t!("problem-log-end", reason = reason.as_str())
+        })
     })?;
     Ok(Json(end).into_response())
 }
@@ -126,7 +138,8 @@ pub fn describe_impact(to: &mut Description) {
     .end();
 }
 
-/// Returns the effects of excluding a site or an organisation, and the payload of the directive, ready to be signed.
+/// Returns the effects of excluding a site or an organisation, and the payload of the directive,
+/// ready to be signed.
 pub async fn impact<F: Federation>(
     State(service): State<Arc<Service<F>>>,
     caller: Caller,
@@ -136,7 +149,8 @@ pub async fn impact<F: Federation>(
 ) -> Result<Response, Problem> {
     reader_name(&caller)?;
     let fresh = query(parsed)?.consistency;
-    let wanted: WantedExclusion = json(&headers, body, MAX_WANTED, service.settings.body_timeout).await?;
+    let wanted: WantedExclusion =
+        json(&headers, body, MAX_WANTED, service.settings.body_timeout).await?;
     let after = service.federation.directives().pop().map(|last| (last.number, last.hash));
     answer(&service, &caller, fresh, Question::Exclude(Box::new(wanted), after)).await
 }
@@ -155,7 +169,10 @@ pub fn describe_list(to: &mut Description) {
 }
 
 /// Returns all directives that this site holds, ordered by number.
-pub async fn list<F: Federation>(State(service): State<Arc<Service<F>>>, caller: Caller) -> Result<Response, Problem> {
+pub async fn list<F: Federation>(
+    State(service): State<Arc<Service<F>>>,
+    caller: Caller,
+) -> Result<Response, Problem> {
     let marks = service.read_for(&caller, Consistency::Stale).await?.headers();
     Ok((marks, Json(service.federation.directives())).into_response())
 }
@@ -233,7 +250,10 @@ pub async fn watch<F: Federation>(
         async move {
             let mut live = live?;
             match live.next().await {
-                Ok(changed) => Some((changed.iter().map(|view| message("directive", view)).collect(), Some(live))),
+                Ok(changed) => Some((
+                    changed.iter().map(|view| message("directive", view)).collect(),
+                    Some(live),
+                )),
                 Err(problem) => {
                     let document = problem.document(language, &instance.0);
                     Some((vec![message("problem", &document)], None))
@@ -242,7 +262,8 @@ pub async fn watch<F: Federation>(
         }
     });
 
-    let messages = messages.flat_map(|messages: Vec<Message>| stream::iter(messages)).map(Ok::<_, Infallible>);
+    let messages =
+        messages.flat_map(|messages: Vec<Message>| stream::iter(messages)).map(Ok::<_, Infallible>);
     Ok((marks, Sse::new(messages).keep_alive(keep_alive)).into_response())
 }
 
@@ -266,7 +287,8 @@ impl<F: Federation> Live<F> {
         tokio::select! {
             () = self.service.settings.shutdown.cancelled() => return Err(Problem::stopping()),
             changed = self.changes.next() => changed.ok_or_else(Problem::stopping)?,
-            // Whether the log has recorded a directive changes without an event, and a reader's key may be revoked.
+            // Whether the log has recorded a directive changes without an event, and a reader's key
+            // may be revoked.
             () = tokio::time::sleep(self.service.settings.recheck_every) => {}
         }
         if let Ok(reading) = self.service.read(Consistency::Stale).await {

@@ -22,7 +22,8 @@ use crate::problem::{Problem, ProblemKind};
 use crate::service::{Service, VERBUND_INDEX};
 use crate::wire::ENVELOPE_TYPE;
 
-/// Maximum size of an envelope in JSON, in bytes: base64 takes four for three, and the field names some more.
+/// Maximum size of an envelope in JSON, in bytes: base64 takes four for three, and the field names
+/// some more.
 const MAX_JSON: usize = MAX_ENVELOPE / 3 * 4 + 4096;
 
 pub fn describe(to: &mut Description) {
@@ -86,7 +87,8 @@ pub async fn submit<F: Federation>(
 ) -> Result<Response, Problem> {
     let (envelope, bytes) = receive(&service, &headers, body).await?;
     if restates(&headers) {
-        let statement = Statement::from_payload(&envelope.payload).map_err(|e| malformed(&e.to_string()))?;
+        let statement =
+            Statement::from_payload(&envelope.payload).map_err(|e| malformed(&e.to_string()))?;
         check_restated(&headers, &statement)?;
     }
     let submitted = service.in_time(service.federation.submit(bytes)).await;
@@ -105,7 +107,8 @@ async fn receive<F: Federation>(
         return Ok((parse(&bytes)?, bytes));
     }
     let json = collect(body, MAX_JSON, timeout).await?;
-    let envelope: Envelope = serde_json::from_slice(&json).map_err(|e| malformed(&e.to_string()))?;
+    let envelope: Envelope =
+        serde_json::from_slice(&json).map_err(|e| malformed(&e.to_string()))?;
     let bytes = envelope.to_bytes();
     if bytes.len() > MAX_ENVELOPE {
         return Err(too_large(MAX_ENVELOPE));
@@ -126,7 +129,9 @@ fn answer(submitted: Submitted) -> Result<Response, Problem> {
     let accepted = match &submitted.outcome {
         Outcome::Accepted(accepted) => accepted,
         Outcome::Refused(refusal) => {
-            return Err(Problem::from(refusal.clone()).at(submitted.index).header(VERBUND_INDEX, index));
+            return Err(Problem::from(refusal.clone())
+                .at(submitted.index)
+                .header(VERBUND_INDEX, index));
         }
     };
 
@@ -139,7 +144,9 @@ fn answer(submitted: Submitted) -> Result<Response, Problem> {
         }
         // Nothing was changed yet: further approvals are required.
         Accepted::Waiting { .. } => StatusCode::ACCEPTED,
-        Accepted::SessionOpened { .. } | Accepted::Admitted { .. } | Accepted::Proven { .. } => StatusCode::OK,
+        Accepted::SessionOpened { .. } | Accepted::Admitted { .. } | Accepted::Proven { .. } => {
+            StatusCode::OK
+        }
     };
     Ok((status, headers, Json(submitted)).into_response())
 }

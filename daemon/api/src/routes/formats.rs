@@ -31,6 +31,7 @@ pub async fn formats<F: Federation>(
 ) -> Result<Response, Problem> {
     reader_name(&caller)?;
     let marks = service.read_for(&caller, Consistency::Stale).await?.headers();
-    let formats = service.in_time(service.federation.formats()).await.ok_or_else(Problem::timeout)?;
+    let formats =
+        service.in_time(service.federation.formats()).await.ok_or_else(Problem::timeout)?;
     Ok((marks, Json(formats)).into_response())
 }

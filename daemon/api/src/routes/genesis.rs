@@ -1,4 +1,5 @@
-//! `/v1/genesis`: the genesis document, byte for byte, so that anybody can compute the federation's id.
+//! `/v1/genesis`: the genesis document, byte for byte, so that anybody can compute the federation's
+//! id.
 
 use std::sync::Arc;
 
@@ -15,11 +16,16 @@ use crate::problem::Problem;
 use crate::service::Service;
 
 pub fn describe(to: &mut Description) {
-    to.get("/v1/genesis", "getGenesis", "operation", "Returns the genesis document, byte for byte.")
-        .reads()
-        .unless_known(&["ETag"])
-        .answers::<Genesis>(200, "The document. Its SHA-256 hash is the federation's id.", &["ETag"])
-        .end();
+    to.get(
+        "/v1/genesis",
+        "getGenesis",
+        "operation",
+        "Returns the genesis document, byte for byte.",
+    )
+    .reads()
+    .unless_known(&["ETag"])
+    .answers::<Genesis>(200, "The document. Its SHA-256 hash is the federation's id.", &["ETag"])
+    .end();
 }
 
 /// Returns the document. It never changes, so any state will do.

@@ -22,14 +22,22 @@ pub async fn live() -> &'static str {
 }
 
 pub fn describe_ready(to: &mut Description) {
-    to.get("/readyz", "getReady", "operation", "Checks whether the node answers reads, at least stale ones.")
-        .reads()
-        .answers_as((200, "Yes."), "text/plain", ok(), &[])
-        .end();
+    to.get(
+        "/readyz",
+        "getReady",
+        "operation",
+        "Checks whether the node answers reads, at least stale ones.",
+    )
+    .reads()
+    .answers_as((200, "Yes."), "text/plain", ok(), &[])
+    .end();
 }
 
-/// Succeeds if the node answers reads, even if only stale ones. A site without a quorum stays ready.
-pub async fn ready<F: Federation>(State(service): State<Arc<Service<F>>>) -> Result<&'static str, Problem> {
+/// Succeeds if the node answers reads, even if only stale ones. A site without a quorum stays
+/// ready.
+pub async fn ready<F: Federation>(
+    State(service): State<Arc<Service<F>>>,
+) -> Result<&'static str, Problem> {
     service.read(Consistency::Stale).await?;
     Ok("ok\n")
 }

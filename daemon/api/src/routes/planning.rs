@@ -1,4 +1,5 @@
-//! `/v1/plan`, `/v1/why/{workload}`, `/v1/capacity`, `/v1/crypto/plan`: questions to the planner, which change nothing.
+//! `/v1/plan`, `/v1/why/{workload}`, `/v1/capacity`, `/v1/crypto/plan`: questions to the planner,
+//! which change nothing.
 
 use std::sync::Arc;
 
@@ -44,10 +45,11 @@ pub struct MoveQuery {
     workload: WorkloadName,
     /// Kind of move.
     cause: Move,
-    /// Name of the target cluster. Required for `relocate`. For other moves, Verbund chooses a cluster if it is
-    /// missing.
+    /// Name of the target cluster. Required for `relocate`. For other moves, Verbund chooses a
+    /// cluster if it is missing.
     to: Option<ClusterName>,
-    /// Whether to return the placement at the end of the move, with its new standby, instead of the first step.
+    /// Whether to return the placement at the end of the move, with its new standby, instead of the
+    /// first step.
     #[serde(default)]
     settled: bool,
     /// Required freshness of the state.
@@ -119,18 +121,24 @@ pub async fn apply<F: Federation>(
 ) -> Result<Response, Problem> {
     crate::service::reader_name(&caller)?;
     let fresh = query(parsed)?.consistency;
-    let workload: Workload = json(&headers, body, MAX_PAYLOAD, service.settings.body_timeout).await?;
+    let workload: Workload =
+        json(&headers, body, MAX_PAYLOAD, service.settings.body_timeout).await?;
     answer(&service, &caller, fresh, Question::Apply(Box::new(workload))).await
 }
 
 pub fn describe_moved(to: &mut Description) {
-    to.get("/v1/plan", "planMove", "placement", "Returns what would happen if a workload were moved. Changes nothing.")
-        .for_users()
-        .reads()
-        .query::<MoveQuery>()
-        .problems(&[ProblemKind::Conflict, ProblemKind::NotFound])
-        .answers::<DryRun>(200, "The plan.", &MARKS)
-        .end();
+    to.get(
+        "/v1/plan",
+        "planMove",
+        "placement",
+        "Returns what would happen if a workload were moved. Changes nothing.",
+    )
+    .for_users()
+    .reads()
+    .query::<MoveQuery>()
+    .problems(&[ProblemKind::Conflict, ProblemKind::NotFound])
+    .answers::<DryRun>(200, "The plan.", &MARKS)
+    .end();
 }
 
 /// Returns what would happen if a workload were moved.
@@ -141,7 +149,13 @@ pub async fn moved<F: Federation>(
 ) -> Result<Response, Problem> {
     crate::service::reader_name(&caller)?;
     let MoveQuery { workload, cause, to, settled, consistency } = query(parsed)?;
-    answer(&service, &caller, consistency, Question::Move { workload, cause: cause.into(), to, settled }).await
+    answer(
+        &service,
+        &caller,
+        consistency,
+        Question::Move { workload, cause: cause.into(), to, settled },
+    )
+    .await
 }
 
 pub fn describe_why(to: &mut Description) {
@@ -212,7 +226,8 @@ pub fn describe_crypto(to: &mut Description) {
     .end();
 }
 
-/// Returns the effects of a change to the crypto profile in the body, and which nodes and keys do not support it.
+/// Returns the effects of a change to the crypto profile in the body, and which nodes and keys do
+/// not support it.
 pub async fn crypto<F: Federation>(
     State(service): State<Arc<Service<F>>>,
     caller: Caller,
@@ -222,7 +237,8 @@ pub async fn crypto<F: Federation>(
 ) -> Result<Response, Problem> {
     crate::service::reader_name(&caller)?;
     let fresh = query(parsed)?.consistency;
-    let profile: CryptoProfile = json(&headers, body, MAX_PROFILE, service.settings.body_timeout).await?;
+    let profile: CryptoProfile =
+        json(&headers, body, MAX_PROFILE, service.settings.body_timeout).await?;
     answer(&service, &caller, fresh, Question::Crypto(Box::new(profile))).await
 }
 

@@ -1,7 +1,7 @@
 //! `/v1/{kind}` and `/v1/{kind}/{name}`: the resources.
 //!
-//! In the description, each kind also has a list and a single resource with types of their own. Only the routes for all
-//! kinds can select fields.
+//! In the description, each kind also has a list and a single resource with types of their own.
+//! Only the routes for all kinds can select fields.
 
 use std::sync::Arc;
 
@@ -44,13 +44,14 @@ pub struct ListQuery {
     /// Start of the page. Use the value of `metadata.continue` from the previous page.
     #[serde(rename = "continue")]
     next: Option<String>,
-    /// Returns only resources whose fields match all conditions. A condition is `path=value` or `path!=value`; commas
-    /// separate several, such as `spec.organisation=dataport,status.standing=active`. A page can then have fewer
-    /// resources than `limit`, or none. More pages follow as long as the answer contains `metadata.continue`.
+    /// Returns only resources whose fields match all conditions. A condition is `path=value` or
+    /// `path!=value`; commas separate several, such as
+    /// `spec.organisation=dataport,status.standing=active`. A page can then have fewer resources than `limit`,
+    /// or none. More pages follow as long as the answer contains `metadata.continue`.
     #[serde(rename = "fieldSelector")]
     selector: Option<String>,
-    /// Comma-separated paths below `metadata`, `spec` or `status`, such as `spec.land`. The answer contains only these
-    /// fields and those that identify the resource.
+    /// Comma-separated paths below `metadata`, `spec` or `status`, such as `spec.land`. The answer
+    /// contains only these fields and those that identify the resource.
     fields: Option<String>,
     /// Required freshness of the answer.
     #[serde(default)]
@@ -61,8 +62,8 @@ pub struct ListQuery {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct GetQuery {
-    /// Comma-separated paths below `metadata`, `spec` or `status`, such as `spec.land`. The answer contains only these
-    /// fields and those that identify the resource.
+    /// Comma-separated paths below `metadata`, `spec` or `status`, such as `spec.land`. The answer
+    /// contains only these fields and those that identify the resource.
     fields: Option<String>,
     /// Required freshness of the answer.
     #[serde(default)]
@@ -73,14 +74,18 @@ pub fn describe(to: &mut Description) {
     describe_any(to);
     let kinds = Value::from(Kind::json_schema(&mut to.answered));
     for kind in Kind::ALL {
-        let of_kind = kinds["oneOf"].as_array().into_iter().flatten().find(|choice| choice["const"] == kind.as_str());
+        let of_kind = kinds["oneOf"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .find(|choice| choice["const"] == kind.as_str());
         let description = of_kind.map(|choice| choice["description"].clone()).unwrap_or_default();
         describe_kind(to, *kind, &description);
     }
 }
 
-/// Returns the name of a kind's schema. Many languages have a built-in type `Exception`. `Zone` is the zone of a cluster,
-/// `Order` that of a directive, and `Statement` what an author signs.
+/// Returns the name of a kind's schema. Many languages have a built-in type `Exception`. `Zone` is
+/// the zone of a cluster, `Order` that of a directive, and `Statement` what an author signs.
 fn schema_name(kind: Kind) -> String {
     let is_taken = matches!(kind, Kind::Exception | Kind::Zone | Kind::Order | Kind::Statement);
     if is_taken { format!("{kind}Resource") } else { kind.to_string() }
@@ -93,7 +98,8 @@ fn pascal(plural: &str) -> String {
 }
 
 fn describe_kind(to: &mut Description, kind: Kind, description: &Value) {
-    let verbund_machine::Schemas { spec, status } = verbund_machine::schemas(kind, &mut to.answered);
+    let verbund_machine::Schemas { spec, status } =
+        verbund_machine::schemas(kind, &mut to.answered);
     let metadata = to.answer::<Metadata>();
     let (name, list) = (schema_name(kind), format!("{}List", schema_name(kind)));
     // `SiteStatus` and `ClusterSpec` are names of other types.
@@ -103,7 +109,9 @@ fn describe_kind(to: &mut Description, kind: Kind, description: &Value) {
             to.schemas.insert(status_name.clone(), status.into());
             schema(&status_name)
         }
-        None => json!({"type": ["object", "null"], "description": "`null`: this resource has no status."}),
+        None => {
+            json!({"type": ["object", "null"], "description": "`null`: this resource has no status."})
+        }
     };
     to.schemas.insert(spec_name.clone(), spec.into());
     to.schemas.insert(
@@ -305,7 +313,12 @@ pub async fn get<F: Federation>(
     };
 
     let tag = etag(resource.metadata.resource_version);
-    Ok(tagged(&headers, tag, marks, Json(selected(whole(&resource), fields.as_ref())).into_response()))
+    Ok(tagged(
+        &headers,
+        tag,
+        marks,
+        Json(selected(whole(&resource), fields.as_ref())).into_response(),
+    ))
 }
 
 fn not_found(kind: Kind, name: &str) -> Problem {
@@ -329,8 +342,10 @@ fn selected(whole: Value, fields: Option<&Fields>) -> Value {
 fn kind(plural: &str) -> Result<Kind, Problem> {
     let all: Vec<&str> = Kind::ALL.iter().map(|k| k.plural()).collect();
     Kind::ALL.iter().find(|k| k.plural() == plural).copied().ok_or_else(|| {
-        Problem::with_detail(ProblemKind::NoSuchPath, || t!("problem-unknown-kind", kinds = all.join(", ")))
-            .with("kinds", all.clone())
+        Problem::with_detail(ProblemKind::NoSuchPath, || {
+            t!("problem-unknown-kind", kinds = all.join(", "))
+        })
+        .with("kinds", all.clone())
     })
 }
 
@@ -357,7 +372,8 @@ fn selector(asked: Option<&str>) -> Result<Option<Selector>, Problem> {
 }
 
 fn after(token: &str, kind: Kind) -> Result<String, Problem> {
-    Continue::after(token, kind).ok_or_else(|| bad_query("continue", || t!("problem-query-continue")))
+    Continue::after(token, kind)
+        .ok_or_else(|| bad_query("continue", || t!("problem-query-continue")))
 }
 
 fn bad_path(_: PathRejection) -> Problem {

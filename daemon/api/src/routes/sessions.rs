@@ -30,8 +30,8 @@ pub struct SessionQuery {
     consistency: Consistency,
 }
 
-/// The `Accept` header of commands of the first release. They reject answers with unknown fields, and `now` was added
-/// later.
+/// The `Accept` header of commands of the first release. They reject answers with unknown fields,
+/// and `now` was added later.
 const FIRST_COMMANDS: &str = "application/json, */*;q=0.1";
 
 pub fn describe(to: &mut Description) {
@@ -60,7 +60,8 @@ pub async fn session<F: Federation>(
 ) -> Result<Response, Problem> {
     crate::service::reader_name(&caller)?;
     let key = path.ok().and_then(|Path(text)| text.parse::<KeyId>().ok());
-    let key = key.ok_or_else(|| Problem::with_detail(ProblemKind::Malformed, || t!("problem-key-id")))?;
+    let key =
+        key.ok_or_else(|| Problem::with_detail(ProblemKind::Malformed, || t!("problem-key-id")))?;
 
     let reading = service.read_for(&caller, query(parsed)?.consistency).await?;
     let (state, marks) = (&reading.view.state, reading.headers());
@@ -73,7 +74,10 @@ pub async fn session<F: Federation>(
         federation: state.federation(),
         generation: state.generation(),
         time: state.time(),
-        now: headers.get(ACCEPT).is_none_or(|accepted| accepted != FIRST_COMMANDS).then(|| service.federation.now()),
+        now: headers
+            .get(ACCEPT)
+            .is_none_or(|accepted| accepted != FIRST_COMMANDS)
+            .then(|| service.federation.now()),
         key,
         session: state.session(&key),
     };

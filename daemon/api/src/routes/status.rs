@@ -1,4 +1,5 @@
-//! `/v1/status`: the whole status for users. Everybody else learns only which federation and site this is.
+//! `/v1/status`: the whole status for users. Everybody else learns only which federation and site
+//! this is.
 
 use std::sync::Arc;
 
@@ -26,12 +27,21 @@ pub struct StatusQuery {
 }
 
 pub fn describe(to: &mut Description) {
-    to.get("/v1/status", "getStatus", "operation", "Returns the status of the federation and of this node.")
-        .more_for_users()
-        .query::<StatusQuery>()
-        .problems(&[ProblemKind::Stopping, ProblemKind::Timeout])
-        .answers::<Status>(200, "The status; callers without a user certificate get only a part of it.", &[])
-        .end();
+    to.get(
+        "/v1/status",
+        "getStatus",
+        "operation",
+        "Returns the status of the federation and of this node.",
+    )
+    .more_for_users()
+    .query::<StatusQuery>()
+    .problems(&[ProblemKind::Stopping, ProblemKind::Timeout])
+    .answers::<Status>(
+        200,
+        "The status; callers without a user certificate get only a part of it.",
+        &[],
+    )
+    .end();
 }
 
 pub async fn status<F: Federation>(
@@ -44,8 +54,8 @@ pub async fn status<F: Federation>(
         Caller::Anonymous | Caller::Other(_) => false,
         Caller::User(_) => match service.read_for(&caller, Consistency::Stale).await {
             Ok(_) => true,
-            // Without a state, no key can be looked up. The certificate alone is enough then, so that a node that waits
-            // for its admission can be asked why.
+            // Without a state, no key can be looked up. The certificate alone is enough then, so
+            // that a node that waits for its admission can be asked why.
             Err(problem) if problem.kind() == ProblemKind::Starting => true,
             Err(problem) => return Err(problem),
         },

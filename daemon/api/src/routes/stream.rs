@@ -1,8 +1,9 @@
 //! `POST /v1/envelopes/stream`: many changes in one request, for programs.
 //!
-//! The request consists of frames with envelopes in binary form. The answer consists of frames with a [`StreamResult`]
-//! each, in the order of completion. Over HTTP/2, both directions run at the same time. If the daemon stops reading
-//! before the body ends, the last result contains the reason and the ordinal of the first envelope that was not read.
+//! The request consists of frames with envelopes in binary form. The answer consists of frames with
+//! a [`StreamResult`] each, in the order of completion. Over HTTP/2, both directions run at the
+//! same time. If the daemon stops reading before the body ends, the last result contains the reason
+//! and the ordinal of the first envelope that was not read.
 
 use std::sync::Arc;
 use std::task::Poll;
@@ -70,7 +71,16 @@ pub async fn submit_stream<F: Federation>(
     let (sender, receiver) = mpsc::channel(CHUNKS);
     let settings = &service.settings;
     let reader = FrameReader::new(body, MAX_ENVELOPE, settings.body_timeout, settings.idle_timeout);
-    let pump = Pump { service, language, form, reader, sender, pending: FuturesUnordered::new(), next: 0, open: true };
+    let pump = Pump {
+        service,
+        language,
+        form,
+        reader,
+        sender,
+        pending: FuturesUnordered::new(),
+        next: 0,
+        open: true,
+    };
     tokio::spawn(async move {
         pump.run().await;
         drop(place);
@@ -114,7 +124,8 @@ impl Form {
     }
 }
 
-/// Carries envelopes to the federation and results back to the client, with limits in both directions.
+/// Carries envelopes to the federation and results back to the client, with limits in both
+/// directions.
 struct Pump<F> {
     service: Arc<Service<F>>,
     language: Lang,
@@ -149,16 +160,21 @@ impl<F: Federation> Pump<F> {
         }
     }
 
-    async fn take(&mut self, frame: Result<Option<Bytes>, Problem>) -> Result<(), mpsc::error::SendError<Bytes>> {
+    async fn take(
+        &mut self,
+        frame: Result<Option<Bytes>, Problem>,
+    ) -> Result<(), mpsc::error::SendError<Bytes>> {
         match frame {
             Ok(None) => self.open = false,
             Ok(Some(envelope)) => {
-                let (service, language, ordinal) = (Arc::clone(&self.service), self.language, self.next);
+                let (service, language, ordinal) =
+                    (Arc::clone(&self.service), self.language, self.next);
                 self.next += 1;
-                let mut submission = async move { submit(&service, envelope, ordinal, language).await }.boxed();
+                let mut submission =
+                    async move { submit(&service, envelope, ordinal, language).await }.boxed();
 
-                // Poll it here and not when its turn comes, so that envelopes enter the log in the order in which they
-                // arrived.
+                // Poll it here and not when its turn comes, so that envelopes enter the log in the
+                // order in which they arrived.
                 match futures::poll!(&mut submission) {
                     Poll::Ready(result) => return self.send(result).await,
                     Poll::Pending => self.pending.push(submission),
@@ -185,13 +201,20 @@ impl<F: Federation> Pump<F> {
     }
 }
 
-async fn submit<F: Federation>(service: &Service<F>, envelope: Bytes, ordinal: u64, language: Lang) -> StreamResult {
+async fn submit<F: Federation>(
+    service: &Service<F>,
+    envelope: Bytes,
+    ordinal: u64,
+    language: Lang,
+) -> StreamResult {
     if let Err(problem) = super::envelopes::parse(&envelope) {
         return failed(ordinal, &problem, language);
     }
     let answer = service.in_time(service.federation.submit(envelope)).await;
     match answer.unwrap_or(Err(SubmitError::OutcomeUnknown)) {
-        Ok(Submitted { index, outcome }) => StreamResult { ordinal, answer: StreamAnswer::Outcome { index, outcome } },
+        Ok(Submitted { index, outcome }) => {
+            StreamResult { ordinal, answer: StreamAnswer::Outcome { index, outcome } }
+        }
         Err(error) => failed(ordinal, &Problem::from(error), language),
     }
 }

@@ -1,7 +1,9 @@
-//! `/v1/watch`: streams changes as they happen, as server-sent events (WHATWG HTML, 9.2), ordered and resumable.
+//! `/v1/watch`: streams changes as they happen, as server-sent events (WHATWG HTML, 9.2), ordered
+//! and resumable.
 //!
-//! Without a position, the state comes first: a `resource` for each resource, then a `bookmark`. After that follows
-//! each `change`, whose id is its position, and from time to time a `bookmark`. A `problem` ends the stream.
+//! Without a position, the state comes first: a `resource` for each resource, then a `bookmark`.
+//! After that follows each `change`, whose id is its position, and from time to time a `bookmark`.
+//! A `problem` ends the stream.
 
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -39,11 +41,11 @@ const PAGE: usize = 256;
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct WatchQuery {
-    /// Comma-separated plural names of kinds, such as `sites,catalogue`. Without it, the watch covers all kinds
-    /// but absences of nodes.
+    /// Comma-separated plural names of kinds, such as `sites,catalogue`. Without it, the watch
+    /// covers all kinds but absences of nodes.
     kinds: Option<String>,
-    /// Position after which the watch begins: an index, `index.part`, or `now`. Without it, the watch begins with a
-    /// snapshot of the whole state.
+    /// Position after which the watch begins: an index, `index.part`, or `now`. Without it, the
+    /// watch begins with a snapshot of the whole state.
     #[schemars(regex(pattern = r"^(now|[0-9]+(\.[0-9]+)?)$"))]
     from: Option<String>,
     /// Required freshness of the state with which the watch begins.
@@ -63,14 +65,19 @@ pub fn describe(to: &mut Description) {
     let events = "Server-sent events. First each `resource` (data: WholeResource) and a `bookmark`, unless a position \
         was given; then `change` (data: Event, id: index.part) and `bookmark` (data: Bookmark, id: index). A `problem` \
         (data: Problem) ends the stream.";
-    to.get("/v1/watch", "watch", "resources", "Streams changes as they happen, in order, without gaps or repeats.")
-        .for_users()
-        .reads()
-        .query::<WatchQuery>()
-        .common(&["LastEventId"])
-        .problems(&[ProblemKind::BadHeader, ProblemKind::Gone, ProblemKind::TooManyStreams])
-        .answers_as((200, events), "text/event-stream", json!({"type": "string"}), &MARKS)
-        .end();
+    to.get(
+        "/v1/watch",
+        "watch",
+        "resources",
+        "Streams changes as they happen, in order, without gaps or repeats.",
+    )
+    .for_users()
+    .reads()
+    .query::<WatchQuery>()
+    .common(&["LastEventId"])
+    .problems(&[ProblemKind::BadHeader, ProblemKind::Gone, ProblemKind::TooManyStreams])
+    .answers_as((200, events), "text/event-stream", json!({"type": "string"}), &MARKS)
+    .end();
 }
 
 pub async fn watch<F: Federation>(
@@ -92,21 +99,27 @@ pub async fn watch<F: Federation>(
         Begin::Snapshot | Begin::Now => Position::behind_entry(index),
         Begin::After(position) => position,
     };
-    // After a linearizable read, a higher index cannot be from our log. After a stale read, this node may just be
-    // behind.
+    // After a linearizable read, a higher index cannot be from our log. After a stale read, this
+    // node may just be behind.
     let ahead = position.index > index && asked.consistency == Consistency::Linearizable;
     let from = position.first_wanted().filter(|_| !ahead).ok_or_else(|| ahead_of_log(index))?;
 
     let place = service.gate.stream(&caller)?;
-    let changes = service.in_time(service.federation.watch(from, &kinds)).await.ok_or_else(Problem::timeout)??;
+    let changes = service
+        .in_time(service.federation.watch(from, &kinds))
+        .await
+        .ok_or_else(Problem::timeout)??;
     let head = match begin {
-        Begin::Snapshot => snapshot(Arc::clone(&reading.view.state), kinds).chain(bookmark_once(index, true)).boxed(),
+        Begin::Snapshot => snapshot(Arc::clone(&reading.view.state), kinds)
+            .chain(bookmark_once(index, true))
+            .boxed(),
         Begin::Now => bookmark_once(index, false).boxed(),
         Begin::After(_) => stream::empty().boxed(),
     };
 
     let keep_alive = KeepAlive::new().interval(service.settings.keep_alive);
-    let live = Live::new(service, reader, language, instance, changes, position, place).into_stream();
+    let live =
+        Live::new(service, reader, language, instance, changes, position, place).into_stream();
     let messages = head.chain(live).map(Ok::<_, Infallible>);
     Ok((reading.headers(), Sse::new(messages).keep_alive(keep_alive)).into_response())
 }
@@ -124,12 +137,13 @@ fn kinds(asked: Option<&str>) -> Result<Vec<Kind>, Problem> {
     Ok(found)
 }
 
-/// Returns where the watch starts. `Last-Event-ID` takes precedence over `from`, because a browser that reconnects
-/// sends its first URL again.
+/// Returns where the watch starts. `Last-Event-ID` takes precedence over `from`, because a browser
+/// that reconnects sends its first URL again.
 fn begin(from: Option<&str>, headers: &HeaderMap) -> Result<Begin, Problem> {
     if let Some(id) = headers.get("last-event-id").filter(|v| !v.is_empty()) {
         let position = id.to_str().ok().and_then(Position::parse);
-        let invalid = || Problem::with_detail(ProblemKind::BadHeader, || t!("problem-last-event-id"));
+        let invalid =
+            || Problem::with_detail(ProblemKind::BadHeader, || t!("problem-last-event-id"));
         return position.map(Begin::After).ok_or_else(invalid);
     }
     match from {
@@ -200,7 +214,17 @@ impl<F: Federation> Live<F> {
         let every = service.settings.recheck_every.max(std::time::Duration::from_millis(1));
         let mut recheck = tokio::time::interval_at(Instant::now() + every, every);
         recheck.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        Self { service, reader, language, instance, changes, position, last_bookmark: None, recheck, _place: place }
+        Self {
+            service,
+            reader,
+            language,
+            instance,
+            changes,
+            position,
+            last_bookmark: None,
+            recheck,
+            _place: place,
+        }
     }
 
     fn into_stream(self) -> impl Stream<Item = Message> + Send {
@@ -232,8 +256,8 @@ impl<F: Federation> Live<F> {
         }
     }
 
-    /// Fails if the caller's key was revoked, which ends the stream. A node that cannot read at the moment does not end
-    /// it.
+    /// Fails if the caller's key was revoked, which ends the stream. A node that cannot read at the
+    /// moment does not end it.
     async fn check(&mut self) -> Result<(), Problem> {
         match self.service.read(Consistency::Stale).await {
             Ok(reading) => check_reader(&self.reader, &*reading.view.state),
@@ -241,8 +265,8 @@ impl<F: Federation> Live<F> {
         }
     }
 
-    /// Returns the message for an item. `None` if the caller already has it, or if it is a bookmark too soon after the
-    /// last one.
+    /// Returns the message for an item. `None` if the caller already has it, or if it is a bookmark
+    /// too soon after the last one.
     fn show(&mut self, item: WatchItem) -> Option<Message> {
         match item {
             WatchItem::Event(event) => {
@@ -256,7 +280,9 @@ impl<F: Federation> Live<F> {
             }
             WatchItem::Progress(index) => {
                 let position = Position::behind_entry(index);
-                let soon = self.last_bookmark.is_some_and(|at| at.elapsed() < self.service.settings.bookmark_every);
+                let soon = self
+                    .last_bookmark
+                    .is_some_and(|at| at.elapsed() < self.service.settings.bookmark_every);
                 if soon || position <= self.position {
                     return None;
                 }

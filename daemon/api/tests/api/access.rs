@@ -55,7 +55,10 @@ async fn only_users_get_the_full_status() {
         assert_eq!(fields, ["federation", "now", "site"]);
     }
     let full = client.get("/v1/status?delays=true").await;
-    assert_eq!(serde_json::from_slice::<verbund_api::Status>(&full.body).unwrap(), crate::memory::status());
+    assert_eq!(
+        serde_json::from_slice::<verbund_api::Status>(&full.body).unwrap(),
+        crate::memory::status()
+    );
     let full = client.get("/v1/status").await;
     assert!(
         !String::from_utf8_lossy(&full.body).contains("delay"),
@@ -89,9 +92,17 @@ async fn unregistered_and_revoked_keys_are_unauthenticated() {
 async fn certificate_name_must_match_a_key() {
     let client = Client::new();
     let digits = client.user.key_id().to_string();
-    let names = [&digits[..39], "u", "z", &"0".repeat(40), &"f".repeat(40), &format!("{}-", &digits[..38])[..38]];
+    let names = [
+        &digits[..39],
+        "u",
+        "z",
+        &"0".repeat(40),
+        &"f".repeat(40),
+        &format!("{}-", &digits[..38])[..38],
+    ];
     for name in names {
-        let caller = Caller::from_certificate(format!("spiffe://nord.dvc/user/{name}").parse().ok());
+        let caller =
+            Caller::from_certificate(format!("spiffe://nord.dvc/user/{name}").parse().ok());
         client.get_as(caller, "/v1/sites", &[]).await.problem("unauthenticated");
     }
 }

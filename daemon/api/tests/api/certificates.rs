@@ -48,7 +48,9 @@ async fn coordinator_gets_a_certificate_without_quorum() {
 #[tokio::test]
 async fn nodes_and_invitations_get_no_certificate() {
     let client = Client::new();
-    for (seed, owner) in [(20, KeyOwner::Node { node: NodeId::mint(0, 1) }), (21, KeyOwner::Invitation)] {
+    for (seed, owner) in
+        [(20, KeyOwner::Node { node: NodeId::mint(0, 1) }), (21, KeyOwner::Invitation)]
+    {
         let person = Person::new(seed);
         client.memory.register(&person, owner);
         send(&client, &person.login(START, "CSR")).await.problem("not-authorised");
@@ -64,15 +66,22 @@ async fn forged_and_outdated_requests_are_refused() {
     send(&client, &stranger.login(START, "CSR")).await.problem("unknown-key");
     let forged = LoginRequest { key: client.user.key_id(), ..stranger.login(START, "CSR") };
     send(&client, &forged).await.problem("bad-signature");
-    send(&client, &LoginRequest { csr: "other".into(), ..good.clone() }).await.problem("bad-signature");
+    send(&client, &LoginRequest { csr: "other".into(), ..good.clone() })
+        .await
+        .problem("bad-signature");
     send(&client, &LoginRequest { time: START + 1, ..good.clone() }).await.problem("bad-signature");
-    send(&client, &LoginRequest { signature: vec![], ..good.clone() }).await.problem("bad-signature");
+    send(&client, &LoginRequest { signature: vec![], ..good.clone() })
+        .await
+        .problem("bad-signature");
     let elsewhere = LoginRequest { federation: FederationId::default(), ..good.clone() };
     send(&client, &elsewhere).await.problem("wrong-federation");
 
-    for (time, fresh) in
-        [(START - 300_000, true), (START + 300_000, true), (START - 300_001, false), (START + 300_001, false)]
-    {
+    for (time, fresh) in [
+        (START - 300_000, true),
+        (START + 300_000, true),
+        (START - 300_001, false),
+        (START + 300_001, false),
+    ] {
         let answer = send(&client, &client.user.login(time, "CSR")).await;
         if fresh {
             assert_eq!(answer.status, 201);

@@ -39,8 +39,8 @@ impl Answer {
     /// Returns the problem. Panics if it has another name or is incomplete.
     #[track_caller]
     pub fn problem(&self, name: &str) -> ProblemDocument {
-        let problem: ProblemDocument =
-            serde_json::from_slice(&self.body).unwrap_or_else(|e| panic!("{e}: {} {:?}", self.status, self.body));
+        let problem: ProblemDocument = serde_json::from_slice(&self.body)
+            .unwrap_or_else(|e| panic!("{e}: {} {:?}", self.status, self.body));
         assert_eq!(problem.kind, format!("urn:verbund:problem:{name}"), "{problem:?}");
         assert_eq!(problem.status, self.status.as_u16());
         assert_eq!(self.header("content-type"), Some("application/problem+json"));
@@ -89,12 +89,23 @@ impl Client {
         self.get_as(self.user.caller(), path, headers).await
     }
 
-    pub async fn post(&self, path: &str, headers: &[(&str, &str)], body: impl Into<Body>) -> Answer {
+    pub async fn post(
+        &self,
+        path: &str,
+        headers: &[(&str, &str)],
+        body: impl Into<Body>,
+    ) -> Answer {
         self.ask(request(Method::POST, path, Caller::Anonymous, headers, body.into())).await
     }
 }
 
-pub fn request(method: Method, path: &str, caller: Caller, headers: &[(&str, &str)], body: Body) -> Request<Body> {
+pub fn request(
+    method: Method,
+    path: &str,
+    caller: Caller,
+    headers: &[(&str, &str)],
+    body: Body,
+) -> Request<Body> {
     let mut request = Request::builder().method(method).uri(path);
     for (name, value) in headers {
         request = request.header(*name, *value);

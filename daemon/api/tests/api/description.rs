@@ -19,12 +19,16 @@ use crate::schemas::{DOCUMENT, of_any_kind, resolve, template, validator};
 fn operations() -> Vec<(&'static str, &'static str, &'static Value)> {
     let paths = DOCUMENT["paths"].as_object().unwrap();
     let all = paths.iter().flat_map(|(path, item)| {
-        item.as_object().unwrap().iter().map(move |(method, operation)| (path.as_str(), method.as_str(), operation))
+        item.as_object()
+            .unwrap()
+            .iter()
+            .map(move |(method, operation)| (path.as_str(), method.as_str(), operation))
     });
     all.collect()
 }
 
-/// Returns all operations except those of single kinds. `machine.rs` has resources of every kind and tests them.
+/// Returns all operations except those of single kinds. `machine.rs` has resources of every kind
+/// and tests them.
 fn apart_from_kinds() -> Vec<(&'static str, &'static str, &'static Value)> {
     operations().into_iter().filter(|(path, ..)| of_any_kind(path).is_none()).collect()
 }
@@ -51,11 +55,17 @@ fn references_resolve_and_components_are_used() {
     for section in ["schemas", "parameters", "headers", "responses"] {
         for name in DOCUMENT["components"][section].as_object().unwrap().keys() {
             let streamed = ["Event", "Bookmark", "StreamResult"].contains(&name.as_str());
-            assert!(streamed || used.contains(&format!("#/components/{section}/{name}")), "{name} is unused");
+            assert!(
+                streamed || used.contains(&format!("#/components/{section}/{name}")),
+                "{name} is unused"
+            );
         }
     }
     let schemas = DOCUMENT["components"]["schemas"].as_object().unwrap();
-    let all: Vec<Value> = schemas.keys().map(|name| json!({"$ref": format!("#/components/schemas/{name}")})).collect();
+    let all: Vec<Value> = schemas
+        .keys()
+        .map(|name| json!({"$ref": format!("#/components/schemas/{name}")}))
+        .collect();
     validator(&json!({"allOf": all}));
 }
 
@@ -64,12 +74,20 @@ fn operations_have_id_security_and_path_parameters() {
     let mut ids = BTreeSet::new();
     for (path, method, operation) in operations() {
         assert!(ids.insert(operation["operationId"].as_str().unwrap()), "{path}");
-        assert!(operation["security"].is_array() && operation["summary"].is_string(), "{method} {path}");
+        assert!(
+            operation["security"].is_array() && operation["summary"].is_string(),
+            "{method} {path}"
+        );
         assert_eq!(operation["requestBody"].is_object(), method == "post");
-        let parameters: Vec<&Value> = operation["parameters"].as_array().unwrap().iter().map(resolve).collect();
-        let named: BTreeSet<&str> =
-            parameters.iter().filter(|p| p["in"] == "path").map(|p| p["name"].as_str().unwrap()).collect();
-        let wanted: BTreeSet<&str> = path.split('/').filter_map(|p| p.strip_prefix('{')?.strip_suffix('}')).collect();
+        let parameters: Vec<&Value> =
+            operation["parameters"].as_array().unwrap().iter().map(resolve).collect();
+        let named: BTreeSet<&str> = parameters
+            .iter()
+            .filter(|p| p["in"] == "path")
+            .map(|p| p["name"].as_str().unwrap())
+            .collect();
+        let wanted: BTreeSet<&str> =
+            path.split('/').filter_map(|p| p.strip_prefix('{')?.strip_suffix('}')).collect();
         assert_eq!(named, wanted, "{path}");
         for (status, response) in operation["responses"].as_object().unwrap() {
             assert!(resolve(response)["description"].is_string(), "{path} {status}");
@@ -83,7 +101,8 @@ fn enumerations_match_the_code() {
         value.as_array().unwrap().iter().map(|v| v.as_str().unwrap().to_owned()).collect()
     };
     let schemas = &DOCUMENT["components"]["schemas"];
-    let problems = ProblemKind::ALL.iter().map(|k| format!("urn:verbund:problem:{}", k.name())).collect();
+    let problems =
+        ProblemKind::ALL.iter().map(|k| format!("urn:verbund:problem:{}", k.name())).collect();
     assert_eq!(strings(&schemas["Problem"]["properties"]["type"]["enum"]), problems);
     let plurals = Kind::ALL.iter().map(|k| k.plural().to_owned()).collect();
     assert_eq!(strings(&DOCUMENT["components"]["parameters"]["Kind"]["schema"]["enum"]), plurals);
@@ -93,11 +112,14 @@ fn enumerations_match_the_code() {
 
 #[test]
 fn problems_are_described_under_their_status() {
-    let statuses: BTreeMap<&str, u16> = ProblemKind::ALL.iter().map(|k| (k.name(), k.status().as_u16())).collect();
+    let statuses: BTreeMap<&str, u16> =
+        ProblemKind::ALL.iter().map(|k| (k.name(), k.status().as_u16())).collect();
     let mut described = BTreeSet::new();
     for (path, _, operation) in operations() {
         for (status, response) in operation["responses"].as_object().unwrap() {
-            let Some(names) = resolve(response)["description"].as_str().unwrap().strip_prefix("Problem: ") else {
+            let Some(names) =
+                resolve(response)["description"].as_str().unwrap().strip_prefix("Problem: ")
+            else {
                 continue;
             };
             for name in names.trim_end_matches('.').split(", ") {
@@ -119,7 +141,10 @@ fn every_route_of_the_router_is_described() {
     assert_eq!(routes, apart_from_kinds().iter().map(|(path, ..)| *path).collect());
     for kind in Kind::ALL {
         let path = format!("/v1/{}", kind.plural());
-        assert!(DOCUMENT["paths"][&path].is_object() && DOCUMENT["paths"][path + "/{name}"].is_object(), "{kind}");
+        assert!(
+            DOCUMENT["paths"][&path].is_object() && DOCUMENT["paths"][path + "/{name}"].is_object(),
+            "{kind}"
+        );
     }
     assert_eq!(template("/v1/watch"), Some("/v1/watch"));
     assert_eq!(template("/v1/sites/nord"), Some("/v1/sites/{name}"));
@@ -132,7 +157,9 @@ type Example = (Method, String, Vec<(&'static str, &'static str)>, Vec<u8>);
 fn examples(client: &Client) -> BTreeMap<&'static str, Example> {
     let envelope = client.user.entry(1, "dns", None);
     let get = |path: &str| (Method::GET, path.to_owned(), vec![], vec![]);
-    let post = |path: &str, media, body| (Method::POST, path.to_owned(), vec![("content-type", media)], body);
+    let post = |path: &str, media, body| {
+        (Method::POST, path.to_owned(), vec![("content-type", media)], body)
+    };
     let events = Question::Events("kfz".parse().unwrap());
     let asked = |path: &str| {
         let proof: &'static str = write_asked(&client.user.asked(&events)).leak();
@@ -141,9 +168,11 @@ fn examples(client: &Client) -> BTreeMap<&'static str, Example> {
 
     let (_, path, headers, body) = asked("/v1/workloads/kfz/data?cluster=nord-a&epoch=1");
     let clear = (Method::DELETE, path, headers, body);
-    let (_, path, mut headers, _) = asked(&format!("/v1/workloads/{}/dry-run?cluster=nord-a", crate::memory::WORKLOAD));
+    let (_, path, mut headers, _) =
+        asked(&format!("/v1/workloads/{}/dry-run?cluster=nord-a", crate::memory::WORKLOAD));
     headers.push(("content-type", "application/json"));
-    let dry_run = (Method::POST, path, headers, serde_json::to_vec(&crate::memory::workload()).unwrap());
+    let dry_run =
+        (Method::POST, path, headers, serde_json::to_vec(&crate::memory::workload()).unwrap());
     let login = serde_json::to_vec(&client.user.login(START, "CSR")).unwrap();
     let profile = serde_json::to_vec(&verbund_model::resource::CryptoProfile::default()).unwrap();
 
@@ -162,16 +191,29 @@ fn examples(client: &Client) -> BTreeMap<&'static str, Example> {
         ("listResources", get("/v1/sites?limit=1&consistency=stale")),
         ("getResource", get("/v1/sites/nord?fields=spec.land")),
         ("planMove", get("/v1/plan?workload=kfz&cause=relocate&to=nord-a")),
-        ("planWorkload", post("/v1/plan", "application/json", serde_json::to_vec(&crate::memory::workload()).unwrap())),
+        (
+            "planWorkload",
+            post(
+                "/v1/plan",
+                "application/json",
+                serde_json::to_vec(&crate::memory::workload()).unwrap(),
+            ),
+        ),
         ("getReasons", get("/v1/why/kfz")),
         ("getLogs", asked("/v1/workloads/kfz/logs?tail=5")),
         ("getEvents", asked("/v1/workloads/kfz/events")),
         ("getData", asked("/v1/workloads/kfz/data")),
         ("clearData", clear),
         ("dryRunWorkload", dry_run),
-        ("drawDirective", post("/v1/directives/impact", "application/json", crate::directives::wanted())),
+        (
+            "drawDirective",
+            post("/v1/directives/impact", "application/json", crate::directives::wanted()),
+        ),
         ("getLogEnd", get("/v1/directives/log-end")),
-        ("submitDirective", post("/v1/directives/live", "application/json", crate::directives::bytes(1))),
+        (
+            "submitDirective",
+            post("/v1/directives/live", "application/json", crate::directives::bytes(1)),
+        ),
         ("listLiveDirectives", get("/v1/directives/live")),
         ("watchLiveDirectives", get("/v1/directives/live/watch")),
         ("getLiveDirective", get("/v1/directives/live/9")),
@@ -198,7 +240,8 @@ async fn every_operation_succeeds_as_described() {
     let mut examples = examples(&client);
     for (path, method, operation) in apart_from_kinds() {
         let id = operation["operationId"].as_str().unwrap();
-        let (sent, uri, headers, body) = examples.remove(id).unwrap_or_else(|| panic!("no example of {id}"));
+        let (sent, uri, headers, body) =
+            examples.remove(id).unwrap_or_else(|| panic!("no example of {id}"));
         assert_eq!(sent.as_str().to_ascii_lowercase(), method);
         let described = template(uri.split('?').next().unwrap()).unwrap();
         assert_eq!(of_any_kind(described).unwrap_or(described), path);
@@ -214,7 +257,8 @@ async fn every_operation_succeeds_as_described() {
 
         let answer = client.ask(request).await;
         assert!(answer.status.is_success(), "{id}: {} {:?}", answer.status, answer.body);
-        let promised = operation["responses"][answer.status.as_str()]["headers"].as_object().unwrap();
+        let promised =
+            operation["responses"][answer.status.as_str()]["headers"].as_object().unwrap();
         for header in promised.keys().filter(|h| *h != "Verbund-Age-Ms") {
             assert!(answer.headers.contains_key(header.as_str()), "{id} promises {header}");
         }
@@ -223,7 +267,8 @@ async fn every_operation_succeeds_as_described() {
     assert!(examples.is_empty(), "{:?}", examples.keys());
 }
 
-/// Guarded operations refuse anonymous callers, and open ones do not. Only the described methods exist.
+/// Guarded operations refuse anonymous callers, and open ones do not. Only the described methods
+/// exist.
 #[tokio::test]
 async fn security_and_methods_are_as_described() {
     let client = Client::new();
@@ -239,7 +284,8 @@ async fn security_and_methods_are_as_described() {
         assert_eq!(answer.status == 401, guarded, "{id}");
 
         for other in [Method::GET, Method::POST, Method::PUT, Method::PATCH, Method::DELETE] {
-            let described = DOCUMENT["paths"][path][other.as_str().to_ascii_lowercase()].is_object();
+            let described =
+                DOCUMENT["paths"][path][other.as_str().to_ascii_lowercase()].is_object();
             let refused = if described {
                 continue;
             } else {

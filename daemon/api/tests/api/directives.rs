@@ -40,12 +40,17 @@ fn directive(number: u64, predecessor: Hash) -> Directive {
 fn signed(number: u64) -> SignedDirective {
     let predecessor = if number == 1 { federation_id().0 } else { Hash([9; 32]) };
     let signature = DirectiveSignature { key: KeyId(Hash([1; 32])), signature: Der(vec![1; 96]) };
-    SignedDirective { payload: Der(directive(number, predecessor).to_payload()), signatures: vec![signature] }
+    SignedDirective {
+        payload: Der(directive(number, predecessor).to_payload()),
+        signatures: vec![signature],
+    }
 }
 
 /// Returns the end of a site's log.
 pub fn log_end() -> LogEndView {
-    let DirectiveAction::Recover(recovery) = crate::model::recovery() else { panic!("the order is not a recovery") };
+    let DirectiveAction::Recover(recovery) = crate::model::recovery() else {
+        panic!("the order is not a recovery")
+    };
     LogEndView {
         signed: recovery.ends[0].clone(),
         coordinator_set_version: 1,
@@ -112,7 +117,8 @@ pub fn drawn(after: Option<(u64, Hash)>) -> Value {
         "workload": "kfz", "organisation": "o", "from": ["ost-a"], "active": true, "to": ["nord-a"], "waiting": null,
         "fits": true, "protection": "data",
     });
-    let quorum = json!({"now": [1, 2, 3], "left": [1, 2], "needed": 2, "survives": true, "after": [1]});
+    let quorum =
+        json!({"now": [1, 2, 3], "left": [1, 2], "needed": 2, "survives": true, "after": [1]});
     json!({
         "directive": directive(number + 1, predecessor),
         "impact": {
@@ -149,8 +155,14 @@ async fn refused_directive_returns_its_problem() {
         (TakeError::Invalid(DirectiveError::TooFew { have: 1, need: 2 }), "not-authorised"),
         (TakeError::Invalid(DirectiveError::BadSignature { key }), "bad-signature"),
         (TakeError::Invalid(DirectiveError::UnknownSigner { key }), "unknown-key"),
-        (TakeError::Invalid(DirectiveError::WrongFederation { found: federation_id() }), "wrong-federation"),
-        (TakeError::Invalid(DirectiveError::WrongGeneration { found: 1, current: 0 }), "wrong-generation"),
+        (
+            TakeError::Invalid(DirectiveError::WrongFederation { found: federation_id() }),
+            "wrong-federation",
+        ),
+        (
+            TakeError::Invalid(DirectiveError::WrongGeneration { found: 1, current: 0 }),
+            "wrong-generation",
+        ),
         (TakeError::Invalid(DirectiveError::WrongSet { found: 1, current: 2 }), "conflict"),
         (TakeError::Invalid(DirectiveError::NamesCoordinator { key }), "invalid"),
         (TakeError::NotRecovered { reason: "the log has moved".to_owned() }, "conflict"),
@@ -172,7 +184,8 @@ async fn users_can_read_directives() {
     assert_eq!(client.get("/v1/directives/live").await.json().as_array().unwrap().len(), 2);
     let one = client.get("/v1/directives/live/12").await.json();
     assert_eq!(one["number"], 12);
-    let by_hash = client.get(&format!("/v1/directives/live/{}", one["hash"].as_str().unwrap())).await;
+    let by_hash =
+        client.get(&format!("/v1/directives/live/{}", one["hash"].as_str().unwrap())).await;
     assert_eq!(by_hash.json(), one);
     client.get("/v1/directives/live/3").await.problem("not-found");
     for path in ["/v1/directives/live", "/v1/directives/live/12", "/v1/directives/live/watch"] {
@@ -190,17 +203,22 @@ async fn exclusion_follows_the_last_directive() {
     assert_eq!(draw(wanted()).await.json()["directive"]["number"], 1);
     client.memory.directives.send_replace(vec![held(1), held(4)]);
     let drawn = draw(wanted()).await.json();
-    assert_eq!((&drawn["directive"]["number"], &drawn["directive"]["predecessor"]), (&json!(5), &json!(held(4).hash)));
+    assert_eq!(
+        (&drawn["directive"]["number"], &drawn["directive"]["predecessor"]),
+        (&json!(5), &json!(held(4).hash))
+    );
     let other = String::from_utf8(wanted()).unwrap().replace("nord", "none");
     draw(other.into_bytes()).await.problem("not-found");
     draw(b"{}".to_vec()).await.problem("malformed");
 }
 
 async fn next(body: &mut BodyDataStream) -> Value {
-    let chunk = tokio::time::timeout(Duration::from_secs(30), body.next()).await.unwrap().unwrap().unwrap();
+    let chunk =
+        tokio::time::timeout(Duration::from_secs(30), body.next()).await.unwrap().unwrap().unwrap();
     let text = std::str::from_utf8(&chunk).unwrap();
     assert!(text.starts_with("event: directive\n"), "{text}");
-    serde_json::from_str(text.lines().find_map(|line| line.strip_prefix("data: ")).unwrap()).unwrap()
+    serde_json::from_str(text.lines().find_map(|line| line.strip_prefix("data: ")).unwrap())
+        .unwrap()
 }
 
 #[tokio::test]
@@ -208,7 +226,8 @@ async fn watch_sends_all_directives_then_changes() {
     let client = Client::new();
     client.memory.directives.send_replace(vec![held(1)]);
     let path = "/v1/directives/live/watch";
-    let answer = client.send(request(Method::GET, path, client.user.caller(), &[], Body::empty())).await;
+    let answer =
+        client.send(request(Method::GET, path, client.user.caller(), &[], Body::empty())).await;
     assert_eq!(answer.status(), 200);
     let mut body = answer.into_body().into_data_stream();
     assert_eq!(next(&mut body).await["number"], 1);

@@ -1,4 +1,5 @@
-//! Single envelopes: outcomes, refusals, headers that repeat parts of the envelope, sizes, and repeated submission.
+//! Single envelopes: outcomes, refusals, headers that repeat parts of the envelope, sizes, and
+//! repeated submission.
 
 use std::sync::atomic::Ordering;
 
@@ -57,7 +58,10 @@ async fn pending_approval_returns_202() {
     let approve = client.user.statement(1, None, Command::Approve { subject: Hash([1; 32]) });
     let waiting = binary(&client, &client.user.envelope(&approve), &[]).await;
     assert_eq!(waiting.status, 202);
-    assert!(matches!(submitted(&waiting).outcome, Outcome::Accepted(Accepted::Waiting { have: 1, need: 2, .. })));
+    assert!(matches!(
+        submitted(&waiting).outcome,
+        Outcome::Accepted(Accepted::Waiting { have: 1, need: 2, .. })
+    ));
 }
 
 #[tokio::test]
@@ -89,7 +93,11 @@ async fn problems_contain_the_structured_refusal() {
     let (problem, got) = refusal(&answer, "version-mismatch");
     assert_eq!(answer.status, 412);
     assert!(matches!(got, Refusal::VersionMismatch { expected: 9, found: 2, .. }));
-    assert_eq!((problem.index, answer.header("verbund-index")), (Some(3), Some("3")), "the envelope reached the log");
+    assert_eq!(
+        (problem.index, answer.header("verbund-index")),
+        (Some(3), Some("3")),
+        "the envelope reached the log"
+    );
     assert_eq!(problem.title, "Inzwischen geändert");
     assert!(problem.detail.contains("neu lesen und neu entscheiden"));
 
@@ -99,7 +107,11 @@ async fn problems_contain_the_structured_refusal() {
 
     let unknown = json(&client, &Person::new(9).entry(1, "dns", None), &[]).await;
     let (problem, _) = refusal(&unknown, "unknown-key");
-    assert_eq!((unknown.status.as_u16(), problem.index), (403, None), "the envelope did not reach the log");
+    assert_eq!(
+        (unknown.status.as_u16(), problem.index),
+        (403, None),
+        "the envelope did not reach the log"
+    );
 
     let mut forged = client.user.entry(4, "dns", None);
     forged.payload = client.user.statement(4, None, apply("ntp")).to_payload();
@@ -122,9 +134,10 @@ async fn headers_must_match_the_envelope() {
         ("if-match", "*", "precondition-mismatch"),
         ("if-none-match", "\"1\"", "precondition-mismatch"),
     ] {
-        for answer in
-            [json(&client, &envelope, &[(header, value)]).await, binary(&client, &envelope, &[(header, value)]).await]
-        {
+        for answer in [
+            json(&client, &envelope, &[(header, value)]).await,
+            binary(&client, &envelope, &[(header, value)]).await,
+        ] {
             assert_eq!(answer.status, 400, "{header}: {value}");
             answer.problem(name);
         }
@@ -135,7 +148,10 @@ async fn headers_must_match_the_envelope() {
     assert_eq!(json(&client, &envelope, &agreeing).await.status, 200);
 
     let update = client.user.entry(2, "dns", Some(Precondition::Version(2)));
-    assert_eq!(binary(&client, &update, &[("if-match", "\"2\""), ("idempotency-key", "1.2")]).await.status, 200);
+    assert_eq!(
+        binary(&client, &update, &[("if-match", "\"2\""), ("idempotency-key", "1.2")]).await.status,
+        200
+    );
 }
 
 #[tokio::test]
@@ -154,14 +170,19 @@ async fn malformed_envelopes_are_refused() {
     let good = serde_json::to_string(&client.user.entry(1, "dns", None)).unwrap();
     let more = good.replacen('{', "{\"more\":1,", 1);
     let twice = good.replacen('{', "{\"payload\":\"\",", 1);
-    for body in ["", "{}", "[", "null", &more, &twice, &good[..good.len() - 1], &format!("{good}x")] {
+    for body in ["", "{}", "[", "null", &more, &twice, &good[..good.len() - 1], &format!("{good}x")]
+    {
         client.post("/v1/envelopes", &[json], body.to_owned()).await.problem("malformed");
     }
     let bytes = client.user.entry(1, "dns", None).to_bytes();
-    for body in [vec![], vec![255; 20], bytes[..bytes.len() - 1].to_vec(), [&bytes[..], &[0]].concat()] {
+    for body in
+        [vec![], vec![255; 20], bytes[..bytes.len() - 1].to_vec(), [&bytes[..], &[0]].concat()]
+    {
         client.post("/v1/envelopes", &[binary], body).await.problem("malformed");
     }
-    for headers in [&[][..], &[("content-type", "text/plain")], &[json, ("content-encoding", "gzip")]] {
+    for headers in
+        [&[][..], &[("content-type", "text/plain")], &[json, ("content-encoding", "gzip")]]
+    {
         client.post("/v1/envelopes", headers, good.clone()).await.problem("unsupported-media-type");
     }
     assert_eq!(client.memory.submitted.load(Ordering::Relaxed), 0);
@@ -189,10 +210,18 @@ async fn envelopes_over_the_limit_are_refused() {
             assert_eq!(answer.status, if fits { 400 } else { 413 });
         }
     }
-    assert_eq!(client.memory.submitted.load(Ordering::Relaxed), 2, "envelopes within the limit are submitted");
+    assert_eq!(
+        client.memory.submitted.load(Ordering::Relaxed),
+        2,
+        "envelopes within the limit are submitted"
+    );
     let endless = futures::stream::repeat_with(|| Ok::<_, std::io::Error>(vec![b' '; 65536]));
     let answer = client
-        .post("/v1/envelopes", &[("content-type", "application/json")], axum::body::Body::from_stream(endless))
+        .post(
+            "/v1/envelopes",
+            &[("content-type", "application/json")],
+            axum::body::Body::from_stream(endless),
+        )
         .await;
     answer.problem("too-large");
 }
@@ -231,10 +260,23 @@ async fn each_submit_error_has_its_status() {
         (SubmitError::WritesStopped { alarm: alarm.clone() }, 503, "writes-stopped", false),
         (SubmitError::Busy, 503, "busy", true),
         (SubmitError::Stopping, 503, "stopping", true),
-        (SubmitError::Refused(Refusal::Suspended { what: Phrase::Text("o".into()) }), 403, "suspended", false),
-        (SubmitError::Refused(Refusal::TooManySessions { limit: 16, first_end: 1 }), 429, "too-many-sessions", true),
         (
-            SubmitError::Refused(Refusal::Invalid { field: "f".into(), reason: Phrase::Text("r".into()) }),
+            SubmitError::Refused(Refusal::Suspended { what: Phrase::Text("o".into()) }),
+            403,
+            "suspended",
+            false,
+        ),
+        (
+            SubmitError::Refused(Refusal::TooManySessions { limit: 16, first_end: 1 }),
+            429,
+            "too-many-sessions",
+            true,
+        ),
+        (
+            SubmitError::Refused(Refusal::Invalid {
+                field: "f".into(),
+                reason: Phrase::Text("r".into()),
+            }),
             422,
             "invalid",
             false,
@@ -252,7 +294,10 @@ async fn each_submit_error_has_its_status() {
                 assert!(problem.detail.contains("Send the same envelope again"));
             }
             SubmitError::LowDisk { .. } => {
-                assert_eq!((&problem.more["free"], &problem.more["lowWater"]), (&json!(1), &json!(2)))
+                assert_eq!(
+                    (&problem.more["free"], &problem.more["lowWater"]),
+                    (&json!(1), &json!(2))
+                )
             }
             SubmitError::WritesStopped { .. } => {
                 assert_eq!(problem.detail, "Two voters differ.");
@@ -276,7 +321,10 @@ async fn missing_body_times_out() {
     let never = futures::stream::pending::<Result<Vec<u8>, std::io::Error>>();
     let body = axum::body::Body::from_stream(never);
     let begun = tokio::time::Instant::now();
-    client.post("/v1/envelopes", &[("content-type", "application/json")], body).await.problem("body-timeout");
+    client
+        .post("/v1/envelopes", &[("content-type", "application/json")], body)
+        .await
+        .problem("body-timeout");
     assert_eq!(begun.elapsed().as_secs(), 15);
 }
 
@@ -285,5 +333,8 @@ async fn incomplete_body_is_malformed() {
     let client = Client::new();
     let broken = futures::stream::iter([Ok(vec![b'{']), Err(std::io::Error::other("reset"))]);
     let body = axum::body::Body::from_stream(broken);
-    client.post("/v1/envelopes", &[("content-type", "application/json")], body).await.problem("malformed");
+    client
+        .post("/v1/envelopes", &[("content-type", "application/json")], body)
+        .await
+        .problem("malformed");
 }

@@ -1,5 +1,5 @@
-//! Runs the API over the real state machine: one node without a log. Every answer is checked strictly against the
-//! description.
+//! Runs the API over the real state machine: one node without a log. Every answer is checked
+//! strictly against the description.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -12,13 +12,15 @@ use http::Method;
 use http_body_util::BodyExt as _;
 use serde_json::{Value, json};
 use verbund_api::port::{
-    AuditError, CertificateOrder, Consistency, CopyAnswer, DirectiveView, ExportRange, Federation, Formats, IssueError,
-    IssuedCertificate, LogEndView, NodeFormat, ReadError, SignedQuestion, StateReader, SubmitError, Submitted,
-    TakeError, View, WatchError, WatchItem, WatchResult,
+    AuditError, CertificateOrder, Consistency, CopyAnswer, DirectiveView, ExportRange, Federation,
+    Formats, IssueError, IssuedCertificate, LogEndView, NodeFormat, ReadError, SignedQuestion,
+    StateReader, SubmitError, Submitted, TakeError, View, WatchError, WatchItem, WatchResult,
 };
 use verbund_api::wire::{ENVELOPE_TYPE, SessionDocument};
 use verbund_api::{Caller, Localised, Settings, Status};
-use verbund_identity::{Envelope, Precondition, PureVerifier, SignatureVerifier, Statement, sha256};
+use verbund_identity::{
+    Envelope, Precondition, PureVerifier, SignatureVerifier, Statement, sha256,
+};
 use verbund_machine::{Entry, LogEntry, LogId, State};
 use verbund_model::resource::{Action, LicenceVeto, Millis, ReportedFinding, UserRole};
 use verbund_model::view::{Event, Kind};
@@ -40,33 +42,53 @@ impl Federation for Node {
         let mut state = self.state.lock().unwrap();
         let index = state.applied().index + 1;
         let entry = Entry { stamp: START + index, envelope: envelope.to_vec() }.to_bytes();
-        let applied = state.apply(LogId { term: 1, node: 1, index }, LogEntry::Command(&entry), &PureVerifier);
+        let applied = state.apply(
+            LogId { term: 1, node: 1, index },
+            LogEntry::Command(&entry),
+            &PureVerifier,
+        );
         self.events.lock().unwrap().extend(applied.events.iter().map(|e| e.render()));
         Ok(Submitted { index, outcome: applied.outcome.unwrap() })
     }
 
     async fn read(&self, _: Consistency) -> Result<View, ReadError> {
         let state = Arc::new(self.state.lock().unwrap().clone());
-        Ok(View { state: Arc::new(StateReader::new(state, |_: &KeyId| false)), age: Duration::ZERO })
+        Ok(View {
+            state: Arc::new(StateReader::new(state, |_: &KeyId| false)),
+            age: Duration::ZERO,
+        })
     }
 
     async fn status(&self) -> Status {
         crate::memory::status()
     }
 
-    async fn watch(&self, from: u64, kinds: &[Kind]) -> Result<BoxStream<'static, WatchResult>, WatchError> {
+    async fn watch(
+        &self,
+        from: u64,
+        kinds: &[Kind],
+    ) -> Result<BoxStream<'static, WatchResult>, WatchError> {
         let events = self.events.lock().unwrap().clone();
-        let wanted = events.into_iter().filter(|e| e.index >= from && kinds.contains(&e.resource.kind));
+        let wanted =
+            events.into_iter().filter(|e| e.index >= from && kinds.contains(&e.resource.kind));
         let items: Vec<WatchResult> = wanted.map(|e| Ok(WatchItem::Event(Box::new(e)))).collect();
         Ok(stream::iter(items).boxed())
     }
 
-    async fn audit_export(&self, _: ExportRange) -> Result<BoxStream<'static, std::io::Result<Bytes>>, AuditError> {
+    async fn audit_export(
+        &self,
+        _: ExportRange,
+    ) -> Result<BoxStream<'static, std::io::Result<Bytes>>, AuditError> {
         Err(AuditError::NotHeld { oldest: 0, newest: 0 })
     }
 
-    async fn issue_certificate(&self, _: CertificateOrder) -> Result<IssuedCertificate, IssueError> {
-        Err(IssueError::Unavailable { reason: Localised::new("hier ist keine CA", "this node has no CA") })
+    async fn issue_certificate(
+        &self,
+        _: CertificateOrder,
+    ) -> Result<IssuedCertificate, IssueError> {
+        Err(IssueError::Unavailable {
+            reason: Localised::new("hier ist keine CA", "this node has no CA"),
+        })
     }
 
     async fn ask_agents(&self, _: SignedQuestion) -> Result<Vec<CopyAnswer>, Refusal> {
@@ -74,7 +96,11 @@ impl Federation for Node {
     }
 
     async fn formats(&self) -> Formats {
-        let node = |site: &str, known| NodeFormat { node: "0.1".parse().unwrap(), site: site.parse().unwrap(), known };
+        let node = |site: &str, known| NodeFormat {
+            node: "0.1".parse().unwrap(),
+            site: site.parse().unwrap(),
+            known,
+        };
         Formats { switched_on: 1, nodes: vec![node("nord", Some(2)), node("sued", None)] }
     }
 
@@ -116,7 +142,8 @@ impl Real {
         let admin = Person::new(7);
         let coordinators = [(); 2].map(|()| verbund_samples::Person::new(Algorithm::P384).unwrap());
         let keys = coordinators.iter().map(verbund_samples::Person::public).collect();
-        let mut genesis = Site::new("nord", "o", START).unwrap().genesis(START, keys, admin.public()).unwrap();
+        let mut genesis =
+            Site::new("nord", "o", START).unwrap().genesis(START, keys, admin.public()).unwrap();
         genesis.organisation.administrator = "u".parse().unwrap();
         genesis.site.node_key = Person::new(8).public();
         let bytes = genesis.to_bytes();
@@ -126,12 +153,21 @@ impl Real {
         Self { router, id: FederationId(sha256(&bytes)), admin, coordinators }
     }
 
-    async fn ask(&self, method: Method, path: &str, headers: &[(&str, &str)], body: Vec<u8>) -> Answer {
+    async fn ask(
+        &self,
+        method: Method,
+        path: &str,
+        headers: &[(&str, &str)],
+        body: Vec<u8>,
+    ) -> Answer {
         let request = request(method.clone(), path, self.admin.caller(), headers, Body::from(body));
         let response = tower::ServiceExt::oneshot(self.router.clone(), request).await.unwrap();
         let (parts, body) = response.into_parts();
-        let answer =
-            Answer { status: parts.status, headers: parts.headers, body: body.collect().await.unwrap().to_bytes() };
+        let answer = Answer {
+            status: parts.status,
+            headers: parts.headers,
+            body: body.collect().await.unwrap().to_bytes(),
+        };
         check_answer(&method, path, &answer);
         answer
     }
@@ -149,8 +185,14 @@ impl Real {
         self.ask(Method::POST, "/v1/envelopes", &headers, envelope.to_bytes()).await
     }
 
-    async fn as_admin(&self, sequence: u64, precondition: Option<Precondition>, command: Command) -> Answer {
-        let statement = Statement { precondition, ..self.statement(self.admin.key_id(), sequence, command) };
+    async fn as_admin(
+        &self,
+        sequence: u64,
+        precondition: Option<Precondition>,
+        command: Command,
+    ) -> Answer {
+        let statement =
+            Statement { precondition, ..self.statement(self.admin.key_id(), sequence, command) };
         self.send(&self.admin.envelope(&statement), &[]).await
     }
 
@@ -161,7 +203,8 @@ impl Real {
     }
 }
 
-/// Creates some of everything: sessions, a role, an entry, an invitation, and a proposal that two coordinators approve.
+/// Creates some of everything: sessions, a role, an entry, an invitation, and a proposal that two
+/// coordinators approve.
 async fn fill(real: &Real) {
     let bind = |role| Command::BindRole {
         organisation: "o".parse().unwrap(),
@@ -173,7 +216,9 @@ async fn fill(real: &Real) {
     let open = Command::OpenSession {};
     assert_eq!(real.as_admin(0, None, open.clone()).await.status, 200);
 
-    for role in [UserRole::CloudServiceAnbieter, UserRole::Plattformbetreiber, UserRole::Softwarebetreiber] {
+    for role in
+        [UserRole::CloudServiceAnbieter, UserRole::Plattformbetreiber, UserRole::Softwarebetreiber]
+    {
         let mut bind = bind(role);
         if let Command::BindRole { sites, .. } = &mut bind
             && role != UserRole::Plattformbetreiber
@@ -198,11 +243,17 @@ async fn fill(real: &Real) {
     };
     assert_eq!(real.as_coordinator(0, 1, invite).await.status, 200);
 
-    let action =
-        Action::SetPolicy { name: "p".parse().unwrap(), document: Document::from_value(&json!({"a": 1})).unwrap() };
+    let action = Action::SetPolicy {
+        name: "p".parse().unwrap(),
+        document: Document::from_value(&json!({"a": 1})).unwrap(),
+    };
     let waiting = real.as_coordinator(0, 2, Command::Propose { action }).await;
     assert_eq!(waiting.status, 202, "{:?}", waiting.body);
-    let subject = waiting.json()["outcome"]["accepted"]["waiting"]["subject"].as_str().unwrap().parse().unwrap();
+    let subject = waiting.json()["outcome"]["accepted"]["waiting"]["subject"]
+        .as_str()
+        .unwrap()
+        .parse()
+        .unwrap();
     assert_eq!(real.as_coordinator(1, 1, Command::Approve { subject }).await.status, 200);
 
     for (sequence, command) in (30..).zip(placing()) {
@@ -211,8 +262,8 @@ async fn fill(real: &Real) {
     }
 }
 
-/// Returns commands that create a cluster with evidence and a workload that cannot be placed, and reports of users
-/// about them.
+/// Returns commands that create a cluster with evidence and a workload that cannot be placed, and
+/// reports of users about them.
 fn placing() -> Vec<Command> {
     fn name<T: std::str::FromStr<Err: std::fmt::Debug>>(text: &str) -> T {
         text.parse().unwrap()
@@ -244,7 +295,11 @@ fn placing() -> Vec<Command> {
             emergency: Some("no other time".into()),
         },
         Command::SetLicenceVeto {
-            veto: LicenceVeto { site: name("nord"), workload: name("kfz"), reason: "too dear".into() },
+            veto: LicenceVeto {
+                site: name("nord"),
+                workload: name("kfz"),
+                reason: "too dear".into(),
+            },
         },
         Command::RequestException {
             name: name("near"),
@@ -261,7 +316,11 @@ fn placing() -> Vec<Command> {
                 sealed: None,
             },
         },
-        Command::OpenChange { name: name("std"), workload: name("kfz"), description: "moves by itself".into() },
+        Command::OpenChange {
+            name: name("std"),
+            workload: name("kfz"),
+            description: "moves by itself".into(),
+        },
     ]
 }
 
@@ -288,7 +347,11 @@ async fn planner_answers_match_the_description() {
     assert_eq!(same["plan"]["placement"]["waiting"], "notPlaceable");
     workload["spec"]["requirements"]["kinds"] = json!([]);
     let first = plan(&workload).await.json();
-    assert_eq!(first["hash"], plan(&workload).await.json()["hash"], "planning does not change the state");
+    assert_eq!(
+        first["hash"],
+        plan(&workload).await.json()["hash"],
+        "planning does not change the state"
+    );
     workload["spec"]["requirements"]["sites"] = json!(["nowhere"]);
     plan(&workload).await.problem("invalid");
     workload["spec"]["mode"] = json!("twice");
@@ -312,18 +375,37 @@ async fn resources_match_the_description() {
         let page = real.get(&format!("/v1/{}", kind.plural())).await.json();
         let items = page["items"].as_array().unwrap();
 
-        // Only nodes, agents, customers, several coordinators or sealing clients create these kinds. `model.rs` has
-        // examples of them.
+        // Only nodes, agents, customers, several coordinators or sealing clients create these
+        // kinds. `model.rs` has examples of them.
         let of_nodes = [Kind::Lease, Kind::Presence, Kind::Verdict, Kind::Incident];
         let of_crypto = [Kind::CryptoProfile, Kind::CryptoAbility];
-        let others = [Kind::Admission, Kind::Consent, Kind::Directive, Kind::Secret, Kind::Appointment, Kind::Contact];
+        let others = [
+            Kind::Admission,
+            Kind::Consent,
+            Kind::Directive,
+            Kind::Secret,
+            Kind::Appointment,
+            Kind::Contact,
+        ];
         let none = [
             &of_nodes[..],
             &others,
             &of_crypto,
             &[Kind::EvidenceReview, Kind::Task, Kind::Suspension, Kind::CoordinatorName],
-            &[Kind::Replication, Kind::Zone, Kind::ClusterAddresses, Kind::SealingKey, Kind::SealedSignature],
-            &[Kind::OrganisationKey, Kind::CatalogueVersion, Kind::Order, Kind::Statement, Kind::NodeAbsence],
+            &[
+                Kind::Replication,
+                Kind::Zone,
+                Kind::ClusterAddresses,
+                Kind::SealingKey,
+                Kind::SealedSignature,
+            ],
+            &[
+                Kind::OrganisationKey,
+                Kind::CatalogueVersion,
+                Kind::Order,
+                Kind::Statement,
+                Kind::NodeAbsence,
+            ],
             &[Kind::DatabaseCheck],
         ]
         .concat();
@@ -337,7 +419,10 @@ async fn resources_match_the_description() {
             let name = item["metadata"]["name"].as_str().unwrap();
             let one = real.get(&format!("/v1/{}/{name}", kind.plural())).await;
             assert_eq!(one.json(), *item);
-            assert_eq!(one.header("etag").unwrap().trim_matches('"'), item["metadata"]["resourceVersion"].to_string());
+            assert_eq!(
+                one.header("etag").unwrap().trim_matches('"'),
+                item["metadata"]["resourceVersion"].to_string()
+            );
         }
     }
 
@@ -349,7 +434,11 @@ async fn session_document_contains_the_values_for_signing() {
     let real = Real::new();
     let path = format!("/v1/sessions/{}", real.admin.key_id());
     let document = real.get(&path).await.json();
-    assert_eq!(document["now"], json!(START), "`now` is the node's clock, not the time of the last entry");
+    assert_eq!(
+        document["now"],
+        json!(START),
+        "`now` is the node's clock, not the time of the last entry"
+    );
 
     // Commands of the first release do not know this field, and reject unknown ones.
     let headers = [("accept", "application/json, */*;q=0.1")];
@@ -358,7 +447,8 @@ async fn session_document_contains_the_values_for_signing() {
     let first: Value = serde_json::from_slice(&first.collect().await.unwrap().to_bytes()).unwrap();
     assert!(first["now"].is_null() && first["time"].is_u64());
 
-    let read = async || serde_json::from_slice::<SessionDocument>(&real.get(&path).await.body).unwrap();
+    let read =
+        async || serde_json::from_slice::<SessionDocument>(&real.get(&path).await.body).unwrap();
     assert_eq!((read().await.federation, read().await.session), (real.id, None));
 
     real.as_admin(0, None, Command::OpenSession {}).await;
@@ -373,10 +463,19 @@ async fn session_document_contains_the_values_for_signing() {
 async fn preconditions_are_enforced() {
     let real = Real::new();
     fill(&real).await;
-    let version: u64 = real.get("/v1/catalogue/dns").await.header("etag").unwrap().trim_matches('"').parse().unwrap();
+    let version: u64 = real
+        .get("/v1/catalogue/dns")
+        .await
+        .header("etag")
+        .unwrap()
+        .trim_matches('"')
+        .parse()
+        .unwrap();
 
     real.as_admin(21, Some(Precondition::Absent), apply("dns")).await.problem("already-exists");
-    real.as_admin(22, Some(Precondition::Version(version + 1)), apply("dns")).await.problem("version-mismatch");
+    real.as_admin(22, Some(Precondition::Version(version + 1)), apply("dns"))
+        .await
+        .problem("version-mismatch");
 
     let update = Command::ApplyCatalogueEntry {
         name: "dns".parse().unwrap(),
@@ -408,10 +507,15 @@ async fn watch_events_match_the_description() {
     let events: Vec<Value> = text
         .split("\n\n")
         .filter(|block| block.contains("event: change"))
-        .map(|block| serde_json::from_str(block.lines().find_map(|l| l.strip_prefix("data: ")).unwrap()).unwrap())
+        .map(|block| {
+            serde_json::from_str(block.lines().find_map(|l| l.strip_prefix("data: ")).unwrap())
+                .unwrap()
+        })
         .collect();
-    let places: Vec<(u64, u64)> =
-        events.iter().map(|e| (e["index"].as_u64().unwrap(), e["part"].as_u64().unwrap())).collect();
+    let places: Vec<(u64, u64)> = events
+        .iter()
+        .map(|e| (e["index"].as_u64().unwrap(), e["part"].as_u64().unwrap()))
+        .collect();
     assert!(places.is_sorted_by(|a, b| a < b) && places.len() >= 7, "{places:?}");
     events.iter().for_each(|event| assert_valid(&named("Event"), event));
 
@@ -427,7 +531,8 @@ async fn revoked_key_ends_read_access() {
     real.as_admin(0, None, Command::OpenSession {}).await;
     let (organisation, other): (OrgName, _) = ("o".parse().unwrap(), Person::new(30));
     let user: UserId = "second".parse().unwrap();
-    let create = Command::CreateUser { organisation: organisation.clone(), user, key: other.public() };
+    let create =
+        Command::CreateUser { organisation: organisation.clone(), user, key: other.public() };
     let list = async |caller: Caller| {
         let request = request(Method::GET, "/v1/sites", caller, &[], Body::empty());
         tower::ServiceExt::oneshot(real.router.clone(), request).await.unwrap().status().as_u16()

@@ -1,5 +1,5 @@
-//! A federation in memory with a small catalogue, signed envelopes, sessions and a watch. It only imitates the answers
-//! of the real state machine, and can be made to fail.
+//! A federation in memory with a small catalogue, signed envelopes, sessions and a watch. It only
+//! imitates the answers of the real state machine, and can be made to fail.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -15,10 +15,14 @@ use tokio::sync::watch;
 use verbund_api::port::*;
 use verbund_api::status::*;
 use verbund_identity::directive::from_file;
-use verbund_identity::{Envelope, Precondition, PureVerifier, SignatureVerifier, Statement, sha256};
+use verbund_identity::{
+    Envelope, Precondition, PureVerifier, SignatureVerifier, Statement, sha256,
+};
 use verbund_model::resource::{CoordinatorLife, CryptoProfile, KeyOwner, Millis, RegisteredKey};
 use verbund_model::view::{API_VERSION, Change, Event, Kind, Metadata, Resource};
-use verbund_model::{Accepted, Command, FederationId, Hash, KeyId, NodeId, Outcome, Phrase, Refusal};
+use verbund_model::{
+    Accepted, Command, FederationId, Hash, KeyId, NodeId, Outcome, Phrase, Refusal,
+};
 
 use crate::people::Person;
 
@@ -59,7 +63,9 @@ impl ReadState for State {
     }
     fn list(&self, kind: Kind, after: Option<&str>, limit: usize) -> Vec<Resource> {
         let all = self.objects.range((kind, after.unwrap_or_default().to_owned())..);
-        let of_kind = all.take_while(|((k, _), _)| *k == kind).filter(|((_, name), _)| Some(name.as_str()) != after);
+        let of_kind = all
+            .take_while(|((k, _), _)| *k == kind)
+            .filter(|((_, name), _)| Some(name.as_str()) != after);
         of_kind.take(limit).map(|(_, resource)| resource.clone()).collect()
     }
     fn key(&self, id: &KeyId) -> Option<RegisteredKey> {
@@ -88,26 +94,32 @@ impl ReadState for State {
                 "workload": WORKLOAD, "epoch": 1, "copies": [copy], "waiting": null, "target": null, "cause": "applied",
                 "home": null, "change": "dry-run",
             });
-            let plan = json!({"placement": placement, "changed": true, "report": report(json!([]))});
+            let plan =
+                json!({"placement": placement, "changed": true, "report": report(json!([]))});
             json!({"index": self.index, "plan": plan, "hash": "ab".repeat(32), "closed": null})
         };
 
-        let missing = || Refusal::NotFound { what: Phrase::Text("a workload in memory".to_owned()) };
+        let missing =
+            || Refusal::NotFound { what: Phrase::Text("a workload in memory".to_owned()) };
         let answer = match question {
             Question::Apply(_) => plan(),
             Question::Move { workload, .. } if workload.as_str() == WORKLOAD => plan(),
             Question::Why(workload) if workload.as_str() == WORKLOAD => {
                 let reason = json!({"zone": {"found": "external", "wanted": "internal"}});
-                let tried = json!([{"rule": "zone", "standard": "DVS-012-R02", "reasons": [reason]}]);
-                let cluster =
-                    json!({"cluster": "nord-a", "site": "nord", "holds": null, "tried": tried, "score": null});
+                let tried =
+                    json!([{"rule": "zone", "standard": "DVS-012-R02", "reasons": [reason]}]);
+                let cluster = json!({"cluster": "nord-a", "site": "nord", "holds": null, "tried": tried, "score": null});
                 report(json!([cluster]))
             }
             Question::Exclude(wanted, after) => match &**wanted {
                 WantedExclusion::ExcludeSite { site, .. } if site.as_str() == "nord" => {
                     crate::directives::drawn(*after)
                 }
-                _ => return Err(Refusal::NotFound { what: Phrase::Text("a site in memory".to_owned()) }),
+                _ => {
+                    return Err(Refusal::NotFound {
+                        what: Phrase::Text("a site in memory".to_owned()),
+                    });
+                }
             },
             Question::Move { .. } | Question::Why(_) => return Err(missing()),
             Question::Crypto(profile) => json!({
@@ -196,7 +208,8 @@ impl Memory {
     }
 
     pub fn register(&self, person: &Person, owner: KeyOwner) {
-        let key = RegisteredKey { id: person.key_id(), key: person.public(), owner, revoked: false };
+        let key =
+            RegisteredKey { id: person.key_id(), key: person.public(), owner, revoked: false };
         self.state().keys.insert(key.id, key.clone());
         let spec = json!({"key": key.key, "owner": key.owner});
         self.put(Kind::Key, &key.id.to_string(), spec, json!({"revoked": false}));
@@ -255,7 +268,9 @@ impl Memory {
             .map_err(|e| Refusal::Malformed { reason: Phrase::Text(e.to_string()) })?;
         let mut state = self.state();
         let key = state.keys.get(&envelope.key).ok_or(Refusal::UnknownKey { key: envelope.key })?;
-        let signed = envelope.signed().ok_or(Refusal::NotEnabled { what: Phrase::Text("passkeys".into()) })?;
+        let signed = envelope
+            .signed()
+            .ok_or(Refusal::NotEnabled { what: Phrase::Text("passkeys".into()) })?;
         if !PureVerifier.verify(&key.key, &signed.message, signed.signature) {
             return Err(Refusal::BadSignature { key: envelope.key }.into());
         }
@@ -290,7 +305,10 @@ impl Memory {
     }
 }
 
-fn carry_out(state: &mut State, statement: &Statement) -> Result<(Accepted, Option<Event>), Refusal> {
+fn carry_out(
+    state: &mut State,
+    statement: &Statement,
+) -> Result<(Accepted, Option<Event>), Refusal> {
     let version = state.index;
 
     match &statement.command {
@@ -300,7 +318,9 @@ fn carry_out(state: &mut State, statement: &Statement) -> Result<(Accepted, Opti
             state.sessions.insert(statement.key, info);
             Ok((Accepted::SessionOpened { until }, None))
         }
-        Command::Approve { subject } => Ok((Accepted::Waiting { subject: *subject, have: 1, need: 2 }, None)),
+        Command::Approve { subject } => {
+            Ok((Accepted::Waiting { subject: *subject, have: 1, need: 2 }, None))
+        }
         Command::ApplyCatalogueEntry { name, organisation, schema_version, document } => {
             check(state, name.as_str(), statement.precondition)?;
             let spec = json!({"organisation": organisation, "schemaVersion": schema_version, "document": document});
@@ -311,7 +331,10 @@ fn carry_out(state: &mut State, statement: &Statement) -> Result<(Accepted, Opti
             check(state, name.as_str(), statement.precondition)?;
             let what = format!("catalogue entry {name}");
             let slot = (Kind::CatalogueEntry, name.to_string());
-            let resource = state.objects.remove(&slot).ok_or(Refusal::NotFound { what: Phrase::Text(what) })?;
+            let resource = state
+                .objects
+                .remove(&slot)
+                .ok_or(Refusal::NotFound { what: Phrase::Text(what) })?;
             let event = Event { index: version, part: 0, change: Change::Deleted, resource };
             Ok((Accepted::Changed { version }, Some(event)))
         }
@@ -400,8 +423,8 @@ impl Federation for Port {
         if let Some(error) = self.0.faults.lock().unwrap().submit.clone() {
             return Err(error);
         }
-        let envelope =
-            Envelope::from_bytes(&envelope).map_err(|e| Refusal::Malformed { reason: Phrase::Text(e.to_string()) })?;
+        let envelope = Envelope::from_bytes(&envelope)
+            .map_err(|e| Refusal::Malformed { reason: Phrase::Text(e.to_string()) })?;
         let submitted = self.0.apply(&envelope);
         // Delay every other answer, so that answers overtake one another.
         if submitted.as_ref().is_ok_and(|s| s.index % 2 == 0) {
@@ -424,7 +447,11 @@ impl Federation for Port {
         status()
     }
 
-    async fn watch(&self, from: u64, kinds: &[Kind]) -> Result<BoxStream<'static, WatchResult>, WatchError> {
+    async fn watch(
+        &self,
+        from: u64,
+        kinds: &[Kind],
+    ) -> Result<BoxStream<'static, WatchResult>, WatchError> {
         if let Some(error) = self.0.faults.lock().unwrap().watch {
             return Err(error);
         }
@@ -460,7 +487,10 @@ impl Federation for Port {
         Ok(stream::iter(chunks).boxed())
     }
 
-    async fn issue_certificate(&self, order: CertificateOrder) -> Result<IssuedCertificate, IssueError> {
+    async fn issue_certificate(
+        &self,
+        order: CertificateOrder,
+    ) -> Result<IssuedCertificate, IssueError> {
         self.0.hang().await;
         if let Some(error) = self.0.faults.lock().unwrap().issue.clone() {
             return Err(error);
@@ -471,7 +501,11 @@ impl Federation for Port {
     }
 
     async fn formats(&self) -> Formats {
-        let node = |site: &str, known| NodeFormat { node: "0.1".parse().unwrap(), site: site.parse().unwrap(), known };
+        let node = |site: &str, known| NodeFormat {
+            node: "0.1".parse().unwrap(),
+            site: site.parse().unwrap(),
+            known,
+        };
         Formats { switched_on: 1, nodes: vec![node("nord", Some(2)), node("sued", None)] }
     }
 
@@ -501,8 +535,10 @@ impl Federation for Port {
     fn watch_directives(&self) -> BoxStream<'static, ()> {
         let mut changed = self.0.directives.subscribe();
         changed.mark_changed();
-        stream::unfold(changed, |mut changed| async move { changed.changed().await.ok().map(|()| ((), changed)) })
-            .boxed()
+        stream::unfold(changed, |mut changed| async move {
+            changed.changed().await.ok().map(|()| ((), changed))
+        })
+        .boxed()
     }
 
     async fn ask_agents(&self, asked: SignedQuestion) -> Result<Vec<CopyAnswer>, Refusal> {
@@ -510,10 +546,14 @@ impl Federation for Port {
         let cluster = asked.cluster.clone();
         self.0.asked.lock().unwrap().push(asked);
         let said = self.0.agent_answers.lock().unwrap().clone();
-        let said: Vec<CopyAnswer> =
-            said.into_iter().filter(|copy| cluster.as_ref().is_none_or(|wanted| *wanted == copy.cluster)).collect();
+        let said: Vec<CopyAnswer> = said
+            .into_iter()
+            .filter(|copy| cluster.as_ref().is_none_or(|wanted| *wanted == copy.cluster))
+            .collect();
         match cluster.filter(|_| said.is_empty()) {
-            Some(cluster) => Err(Refusal::NotFound { what: Phrase::Text(format!("a copy at the cluster {cluster}")) }),
+            Some(cluster) => Err(Refusal::NotFound {
+                what: Phrase::Text(format!("a copy at the cluster {cluster}")),
+            }),
             None => Ok(said),
         }
     }
@@ -535,10 +575,19 @@ pub fn status() -> Status {
         subject: None,
         message: verbund_api::Localised::new("Der Speicher füllt sich.", "The disk is filling up."),
     };
-    let life = CoordinatorLife { key: KeyId::default(), proven: START, expires: START + 1, leaves: START + 2 };
+    let life = CoordinatorLife {
+        key: KeyId::default(),
+        proven: START,
+        expires: START + 1,
+        leaves: START + 2,
+    };
 
     Status {
-        federation: FederationRef { id: federation_id(), name: "dvc".parse().unwrap(), generation: 0 },
+        federation: FederationRef {
+            id: federation_id(),
+            name: "dvc".parse().unwrap(),
+            generation: 0,
+        },
         site: "nord".parse().unwrap(),
         node: Some(node),
         version: "0.1.0".into(),

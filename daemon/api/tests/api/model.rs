@@ -17,7 +17,8 @@ use crate::ordering;
 use crate::people::{Person, apply};
 use crate::schemas::{DOCUMENT, assert_resource, assert_valid, named};
 
-/// Validates one value of each variant against the schema of an enum, and checks that the schema has no other variants.
+/// Validates one value of each variant against the schema of an enum, and checks that the schema
+/// has no other variants.
 fn each_variant(schema: &str, values: &[impl Serialize]) {
     let validator = named(schema);
     let mut seen = BTreeSet::new();
@@ -72,11 +73,22 @@ fn actions() -> Vec<Action> {
         Action::SetCoordinators { keys: vec![p384()], threshold: 1 },
         Action::SwitchOn { format: 2 },
         Action::SetTimings { timings: Timings::default() },
-        Action::SetCryptoProfile { profile: CryptoProfile::default(), leave_behind: [NodeId::mint(1, 2)].into() },
-        Action::ReplaceAnchor { site: name("s"), certificate: der(), voucher: vouchers().remove(0) },
+        Action::SetCryptoProfile {
+            profile: CryptoProfile::default(),
+            leave_behind: [NodeId::mint(1, 2)].into(),
+        },
+        Action::ReplaceAnchor {
+            site: name("s"),
+            certificate: der(),
+            voucher: vouchers().remove(0),
+        },
         Action::IssueDirective { directive: directive() },
         Action::HandOverWorkload { workload: name("w"), organisation: name("o") },
-        Action::AppointAdministrator { organisation: name("o"), user: name("u"), key: Person::new(1).public() },
+        Action::AppointAdministrator {
+            organisation: name("o"),
+            user: name("u"),
+            key: Person::new(1).public(),
+        },
     ]
 }
 
@@ -85,7 +97,8 @@ fn vouchers() -> Vec<Voucher> {
 }
 
 fn crypto_ability() -> CryptoAbility {
-    let (groups, suites) = (Group::ALL.iter().copied().collect(), Suite::ALL.iter().copied().collect());
+    let (groups, suites) =
+        (Group::ALL.iter().copied().collect(), Suite::ALL.iter().copied().collect());
     CryptoAbility { node: NodeId::mint(1, 2), groups, suites }
 }
 
@@ -174,7 +187,11 @@ fn signed() -> SignedFinding {
 
 fn placing_commands() -> Vec<Command> {
     let (workload, cluster): (WorkloadName, ClusterName) = (name("w"), name("c"));
-    let report = CopyReport { workload: workload.clone(), epoch: 1, phase: CopyPhase::Failed { reason: "r".into() } };
+    let report = CopyReport {
+        workload: workload.clone(),
+        epoch: 1,
+        phase: CopyPhase::Failed { reason: "r".into() },
+    };
 
     vec![
         Command::SetSiteFacts { site: name("s"), facts: facts() },
@@ -222,8 +239,16 @@ fn placing_commands() -> Vec<Command> {
             recipients: sealed().recipients,
         },
         Command::DeleteSecret { workload: workload.clone(), name: name("db") },
-        Command::Failover { workload: workload.clone(), to: Some(cluster.clone()), accept_loss: true },
-        Command::Relocate { workload: workload.clone(), to: cluster.clone(), emergency: Some("e".into()) },
+        Command::Failover {
+            workload: workload.clone(),
+            to: Some(cluster.clone()),
+            accept_loss: true,
+        },
+        Command::Relocate {
+            workload: workload.clone(),
+            to: cluster.clone(),
+            emergency: Some("e".into()),
+        },
         Command::Failback { workload: workload.clone(), emergency: None },
         Command::StartDrill { workload: workload.clone(), emergency: None },
         Command::RequestException {
@@ -234,11 +259,19 @@ fn placing_commands() -> Vec<Command> {
             until: 1,
         },
         Command::ApproveException { name: name("x") },
-        Command::OpenChange { name: name("t"), workload: workload.clone(), description: "d".into() },
+        Command::OpenChange {
+            name: name("t"),
+            workload: workload.clone(),
+            description: "d".into(),
+        },
         Command::CloseChange { name: name("t"), review: "r".into() },
         Command::CloseIncident { name: name("i") },
         Command::GiveConsent {
-            consent: Consent { customer: name("k"), workload: workload.clone(), sites: [name("s")].into() },
+            consent: Consent {
+                customer: name("k"),
+                workload: workload.clone(),
+                sites: [name("s")].into(),
+            },
         },
         Command::WithdrawConsent { workload: workload.clone() },
         Command::SubmitVerdict { finding: findings().remove(0), statements: vec![signed()] },
@@ -294,8 +327,18 @@ pub fn recovery() -> Order {
             signature: Der(vec![1; 64]),
         }],
         absent: vec![
-            AbsentNode { node: NodeId::mint(0, 2), site: name("t"), absence: Absence::Destroyed, seen: Some(9) },
-            AbsentNode { node: NodeId::mint(0, 3), site: name("u"), absence: Absence::ForkRiskAccepted, seen: None },
+            AbsentNode {
+                node: NodeId::mint(0, 2),
+                site: name("t"),
+                absence: Absence::Destroyed,
+                seen: Some(9),
+            },
+            AbsentNode {
+                node: NodeId::mint(0, 3),
+                site: name("u"),
+                absence: Absence::ForkRiskAccepted,
+                seen: None,
+            },
         ],
         reason: "r".into(),
     })
@@ -303,12 +346,23 @@ pub fn recovery() -> Order {
 
 fn suspension() -> Suspension {
     let (organisations, sites) = ([name("o")].into(), [name("s")].into());
-    Suspension { name: name("s"), organisations, sites, reason: "r".into(), until: Some(1_790_000_000_000) }
+    Suspension {
+        name: name("s"),
+        organisations,
+        sites,
+        reason: "r".into(),
+        until: Some(1_790_000_000_000),
+    }
 }
 
 fn coordinator_name() -> CoordinatorName {
     let organisation = Some(name("o"));
-    CoordinatorName { key: KeyId::default(), display_name: "n".into(), organisation, contact: String::new() }
+    CoordinatorName {
+        key: KeyId::default(),
+        display_name: "n".into(),
+        organisation,
+        contact: String::new(),
+    }
 }
 
 fn zone() -> DnsZone {
@@ -327,7 +381,15 @@ fn sealed_signature() -> SealedSignature {
     let (hash, signer) = (Hash([1; 32]), KeyId::default());
     let recipients = [(signer, Recipient { key: sealing_key().key, sealed: Der(vec![1]) })].into();
     let ciphertext = Der(vec![1]);
-    SealedSignature { name: hash, draft: hash, signer, number: 1, coordinator_set_version: 1, ciphertext, recipients }
+    SealedSignature {
+        name: hash,
+        draft: hash,
+        signer,
+        number: 1,
+        coordinator_set_version: 1,
+        ciphertext,
+        recipients,
+    }
 }
 
 const fn absence() -> NodeAbsence {
@@ -358,9 +420,16 @@ fn database_reports() -> Vec<DatabaseReport> {
         DatabaseReport::Measured(Measurement::Lag { lineage: 1, lag: Lag::Since(1) }),
         DatabaseReport::Measured(Measurement::Lag { lineage: 1, lag: Lag::Unknown }),
         DatabaseReport::Measured(Measurement::Stuck { round: 1, end: WAL_END }),
-        DatabaseReport::Measured(Measurement::Compared { round: 1, standby: WAL_END, primary: WAL_END }),
+        DatabaseReport::Measured(Measurement::Compared {
+            round: 1,
+            standby: WAL_END,
+            primary: WAL_END,
+        }),
         DatabaseReport::Measured(Measurement::Upgrading { round: 1 }),
-        DatabaseReport::Measured(Measurement::Settings { skips_standby: true, has_own_wal_size: false }),
+        DatabaseReport::Measured(Measurement::Settings {
+            skips_standby: true,
+            has_own_wal_size: false,
+        }),
     ]
 }
 
@@ -376,7 +445,14 @@ fn database_check() -> DatabaseCheck {
 
 fn task() -> Task {
     let (organisation, done) = (Some(name("o")), Some("d".into()));
-    Task { name: name("t"), organisation, summary: "s".into(), due: 1_790_000_000_000, directive: Some(1), done }
+    Task {
+        name: name("t"),
+        organisation,
+        summary: "s".into(),
+        due: 1_790_000_000_000,
+        directive: Some(1),
+        done,
+    }
 }
 
 fn commands() -> Vec<Command> {
@@ -416,8 +492,17 @@ fn commands() -> Vec<Command> {
         Command::Apply { resource: WrittenResource::NodeAbsence(absence()) },
         Command::Order { name: name("w"), step: ordering::steps().remove(0) },
         Command::CloseMonth {},
-        Command::ReportDatabase { cluster: name("c"), workload: name("w"), report: database_reports().remove(0) },
-        Command::OpenIncident { name: name("i"), workload: name("w"), reason: "r".into(), customer: Some(name("o")) },
+        Command::ReportDatabase {
+            cluster: name("c"),
+            workload: name("w"),
+            report: database_reports().remove(0),
+        },
+        Command::OpenIncident {
+            name: name("i"),
+            workload: name("w"),
+            reason: "r".into(),
+            customer: Some(name("o")),
+        },
         Command::Invite { key: key.clone(), site: name("s"), organisation: name("o"), expires: 1 },
         Command::RevokeInvitation { invitation: KeyId::default() },
         Command::RefuseAdmission { request: Hash([7; 32]), reason: "r".into() },
@@ -447,9 +532,17 @@ fn commands() -> Vec<Command> {
             administrator: user.clone(),
             administrator_key: key.clone(),
         },
-        Command::CreateUser { organisation: organisation.clone(), user: user.clone(), key: key.clone() },
+        Command::CreateUser {
+            organisation: organisation.clone(),
+            user: user.clone(),
+            key: key.clone(),
+        },
         Command::DeleteUser { organisation: organisation.clone(), user: user.clone() },
-        Command::AddUserKey { organisation: organisation.clone(), user: user.clone(), key: key.clone() },
+        Command::AddUserKey {
+            organisation: organisation.clone(),
+            user: user.clone(),
+            key: key.clone(),
+        },
         Command::RevokeUserKey { organisation: organisation.clone(), key: KeyId::default() },
         Command::BindRole {
             organisation: organisation.clone(),
@@ -460,17 +553,44 @@ fn commands() -> Vec<Command> {
         Command::UnbindRole { organisation, user, role: UserRole::Softwarebetreiber },
         Command::Leave { organisation: name("o"), site: None, step: LeaveStep::Begin },
         Command::Leave { organisation: name("o"), site: Some(name("s")), step: LeaveStep::Finish },
-        Command::RequestAdmission { request: admission_request(), proofs: Proofs { node: der(), issuing: der() } },
+        Command::RequestAdmission {
+            request: admission_request(),
+            proofs: Proofs { node: der(), issuing: der() },
+        },
         Command::UpdateSite { site: name("s"), land: name("DE-BY") },
-        Command::RotateAuthority { site: name("s"), step: AuthorityStep::Prepare { certificate: der(), proof: der() } },
-        Command::RotateAuthority { site: name("s"), step: AuthorityStep::Activate { key: KeyId::default() } },
-        Command::RotateAuthority { site: name("s"), step: AuthorityStep::Taint { key: KeyId::default() } },
-        Command::RotateAuthority { site: name("s"), step: AuthorityStep::Revoke { key: KeyId::default() } },
-        Command::RotateAuthority { site: name("s"), step: AuthorityStep::Withdraw { key: KeyId::default() } },
-        Command::RotateAuthority { site: name("s"), step: AuthorityStep::DropRoot { key: KeyId::default() } },
+        Command::RotateAuthority {
+            site: name("s"),
+            step: AuthorityStep::Prepare { certificate: der(), proof: der() },
+        },
+        Command::RotateAuthority {
+            site: name("s"),
+            step: AuthorityStep::Activate { key: KeyId::default() },
+        },
+        Command::RotateAuthority {
+            site: name("s"),
+            step: AuthorityStep::Taint { key: KeyId::default() },
+        },
+        Command::RotateAuthority {
+            site: name("s"),
+            step: AuthorityStep::Revoke { key: KeyId::default() },
+        },
+        Command::RotateAuthority {
+            site: name("s"),
+            step: AuthorityStep::Withdraw { key: KeyId::default() },
+        },
+        Command::RotateAuthority {
+            site: name("s"),
+            step: AuthorityStep::DropRoot { key: KeyId::default() },
+        },
         Command::ReplaceSealingKey { site: name("s"), key: p384() },
         Command::ConfirmAnchor { site: name("s"), anchor: KeyId::default() },
-        Command::AddNode { site: name("s"), key, addresses: vec![], issuing_proof: der(), node_proof: der() },
+        Command::AddNode {
+            site: name("s"),
+            key,
+            addresses: vec![],
+            issuing_proof: der(),
+            node_proof: der(),
+        },
         Command::UpdateNode { node: NodeId::mint(0, 1), addresses: vec![name("localhost:1")] },
         Command::RemoveNode { node: NodeId::mint(0, 1) },
         apply("dns"),
@@ -488,7 +608,8 @@ fn commands_and_actions_match_their_schemas() {
     each_variant("VotersFinding", &findings());
 }
 
-/// Every reason of the planner can be read as a [`verbund_machine::planner::Reason`] and matches the description.
+/// Every reason of the planner can be read as a [`verbund_machine::planner::Reason`] and matches
+/// the description.
 #[test]
 fn planner_reasons_match_their_schema() {
     use verbund_machine::planner::{Reason, Rule};
@@ -527,7 +648,8 @@ fn planner_reasons_match_their_schema() {
         json!({"distance": {"other": "s", "found": 99, "wanted": 200, "exception": true}}),
     ];
 
-    let described = DOCUMENT["components"]["schemas"]["ReasonWith"]["properties"].as_object().unwrap();
+    let described =
+        DOCUMENT["components"]["schemas"]["ReasonWith"]["properties"].as_object().unwrap();
     assert_eq!(all.len(), described.len() + 1, "one reason is a string without fields");
 
     let mut rules = BTreeSet::new();
@@ -538,7 +660,8 @@ fn planner_reasons_match_their_schema() {
         assert_eq!(serde_json::to_value(&reason).unwrap(), value);
     }
 
-    let strings = |values: &[Rule]| -> Vec<Value> { values.iter().map(|rule| json!(rule)).collect() };
+    let strings =
+        |values: &[Rule]| -> Vec<Value> { values.iter().map(|rule| json!(rule)).collect() };
     let described = DOCUMENT["components"]["schemas"]["Rule"]["enum"].as_array().unwrap();
     assert_eq!(*described, strings(Rule::ALL));
     assert!(rules.len() > 20);
@@ -566,8 +689,12 @@ fn placement_resources_match_their_schemas() {
         json!("window"),
         json!({"return": {"until": 1}}),
     ];
-    let phases =
-        [json!("pending"), json!({"starting": {"reason": "r"}}), json!("ready"), json!({"failed": {"reason": "r"}})];
+    let phases = [
+        json!("pending"),
+        json!({"starting": {"reason": "r"}}),
+        json!("ready"),
+        json!({"failed": {"reason": "r"}}),
+    ];
 
     let placements = waits.iter().cycle().zip(phases.iter().cycle()).zip([
         json!("applied"),
@@ -579,9 +706,12 @@ fn placement_resources_match_their_schemas() {
         json!("excluded"),
     ]);
     let mut objects: Vec<Object> = placements
-        .map(|((waiting, phase), cause)| Object::Placement(held(placement(waiting.clone(), phase.clone(), cause))))
+        .map(|((waiting, phase), cause)| {
+            Object::Placement(held(placement(waiting.clone(), phase.clone(), cause)))
+        })
         .collect();
-    let verdict = |finding| Verdict { index: 1, finding, by: vec![signed()], remaining: vec![name("w")] };
+    let verdict =
+        |finding| Verdict { index: 1, finding, by: vec![signed()], remaining: vec![name("w")] };
     objects.extend(findings().into_iter().map(|finding| Object::Verdict(held(verdict(finding)))));
     let (workload, organisation): (WorkloadName, OrgName) = (name("w"), name("o"));
 
@@ -635,8 +765,16 @@ fn placement_resources_match_their_schemas() {
             until: 1_790_000_000_000,
             approvals: [KeyId::default()].into(),
         })),
-        Object::Consent(held(Consent { customer: name("k"), workload: workload.clone(), sites: BTreeSet::new() })),
-        Object::LicenceVeto(held(LicenceVeto { site: name("s"), workload: workload.clone(), reason: "r".into() })),
+        Object::Consent(held(Consent {
+            customer: name("k"),
+            workload: workload.clone(),
+            sites: BTreeSet::new(),
+        })),
+        Object::LicenceVeto(held(LicenceVeto {
+            site: name("s"),
+            workload: workload.clone(),
+            reason: "r".into(),
+        })),
         Object::Secret(held(SealedSecret {
             workload,
             name: name("db"),
@@ -661,18 +799,30 @@ fn placement_resources_match_their_schemas() {
 #[test]
 fn statements_match_their_schema() {
     let person = Person::new(1);
-    let preconditions = [None, Some(Precondition::Absent), Some(Precondition::Exists), Some(Precondition::Version(7))];
+    let preconditions = [
+        None,
+        Some(Precondition::Absent),
+        Some(Precondition::Exists),
+        Some(Precondition::Version(7)),
+    ];
     for precondition in preconditions {
         let statement: Statement = person.statement(3, precondition, apply("dns"));
-        assert_valid(&named("Statement"), &serde_json::from_slice(&statement.to_payload()).unwrap());
-        assert_valid(&named("Envelope"), &serde_json::to_value(person.envelope(&statement)).unwrap());
+        assert_valid(
+            &named("Statement"),
+            &serde_json::from_slice(&statement.to_payload()).unwrap(),
+        );
+        assert_valid(
+            &named("Envelope"),
+            &serde_json::to_value(person.envelope(&statement)).unwrap(),
+        );
     }
     assert!(!named("Precondition").is_valid(&json!("never")));
 }
 
 #[test]
 fn authentication_matches_its_schema() {
-    let (signature, proof) = (vec![1; 64], BatchProof { index: 0, size: 2, path: vec![Hash([1; 32])] });
+    let (signature, proof) =
+        (vec![1; 64], BatchProof { index: 0, size: 2, path: vec![Hash([1; 32])] });
     each_variant(
         "Authentication",
         &[
@@ -700,8 +850,14 @@ fn outcomes_and_results_match_their_schemas() {
     let outcome = Outcome::Accepted(accepted[0].clone());
     each_variant("Outcome", &[outcome.clone(), Outcome::Refused(refusal.clone())]);
 
-    let failed = |refusal| StreamAnswer::Failed { problem: "p".into(), status: 403, detail: "d".into(), refusal };
-    let answers = [StreamAnswer::Outcome { index: 1, outcome }, failed(Some(refusal)), failed(None)];
+    let failed = |refusal| StreamAnswer::Failed {
+        problem: "p".into(),
+        status: 403,
+        detail: "d".into(),
+        refusal,
+    };
+    let answers =
+        [StreamAnswer::Outcome { index: 1, outcome }, failed(Some(refusal)), failed(None)];
     each_variant("StreamAnswer", &answers);
     let result = StreamResult { ordinal: 0, answer: answers[0].clone() };
     assert_valid(&named("StreamResult"), &serde_json::to_value(&result).unwrap());
@@ -772,11 +928,23 @@ fn resources_that_new_federations_lack_match_their_schemas() {
         stopped: false,
         effective,
     };
-    objects.extend([None, Some(1_790_000_000_000)].map(|effective| Object::Appointment(held(appointment(effective)))));
+    objects.extend(
+        [None, Some(1_790_000_000_000)]
+            .map(|effective| Object::Appointment(held(appointment(effective)))),
+    );
 
-    objects.push(Object::Contact(held(Contact { organisation: name("o"), contact: "o@example.org".into() })));
+    objects.push(Object::Contact(held(Contact {
+        organisation: name("o"),
+        contact: "o@example.org".into(),
+    })));
     let (evidence, reason, by) = (name("e"), "r".to_owned(), KeyId::default());
-    objects.push(Object::EvidenceReview(held(EvidenceReview { evidence, version: 1, accepted: false, reason, by })));
+    objects.push(Object::EvidenceReview(held(EvidenceReview {
+        evidence,
+        version: 1,
+        accepted: false,
+        reason,
+        by,
+    })));
     objects.push(Object::Task(held(task())));
     objects.push(Object::Suspension(held(suspension())));
     objects.push(Object::CoordinatorName(held(coordinator_name())));
@@ -792,7 +960,9 @@ fn resources_that_new_federations_lack_match_their_schemas() {
     objects.push(Object::NodeAbsence(held(absence())));
     objects.push(Object::Statement(held(ordering::statement())));
     let beside = [None, Some(Hash([3; 32])), None];
-    objects.extend(orders().into_iter().zip(beside).map(|both| Object::Directive(held(recorded(both)))));
+    objects.extend(
+        orders().into_iter().zip(beside).map(|both| Object::Directive(held(recorded(both)))),
+    );
 
     for object in objects {
         assert_resource(&serde_json::to_value(object.render()).unwrap());
@@ -807,7 +977,8 @@ fn steps_of_orders_match_their_schema() {
 #[test]
 fn crypto_plans_match_their_schema() {
     use verbund_model::crypto::{CryptoPlan, Obstacle, RetiringKey, Straggler};
-    let (default, field, text) = (CryptoProfile::default(), ProfileField::Groups, || "x".to_owned());
+    let (default, field, text) =
+        (CryptoProfile::default(), ProfileField::Groups, || "x".to_owned());
     let ability = crypto_ability();
 
     let obstacles = vec![
@@ -829,8 +1000,12 @@ fn crypto_plans_match_their_schema() {
     ];
 
     for downwards in reasons {
-        let straggler =
-            Straggler { node: NodeId::mint(0, 2), site: name("s"), voter: true, obstacles: obstacles.clone() };
+        let straggler = Straggler {
+            node: NodeId::mint(0, 2),
+            site: name("s"),
+            voter: true,
+            obstacles: obstacles.clone(),
+        };
         let owner = KeyOwner::Node { node: NodeId::mint(0, 2) };
         let plan = CryptoPlan {
             from: default.clone(),
@@ -838,7 +1013,11 @@ fn crypto_plans_match_their_schema() {
             downwards,
             stragglers: vec![straggler],
             quorum: false,
-            retiring: vec![RetiringKey { key: KeyId::default(), owner, algorithm: Algorithm::P256 }],
+            retiring: vec![RetiringKey {
+                key: KeyId::default(),
+                owner,
+                algorithm: Algorithm::P256,
+            }],
         };
         assert_valid(&named("CryptoPlan"), &serde_json::to_value(plan).unwrap());
     }

@@ -22,7 +22,8 @@ pub fn organisation_key() -> OrganisationKey {
 }
 
 pub fn catalogue_version() -> CatalogueVersion {
-    from_value(json!({"entry": "e", "version": "17.1", "organisation": "o", "document": {}})).unwrap()
+    from_value(json!({"entry": "e", "version": "17.1", "organisation": "o", "document": {}}))
+        .unwrap()
 }
 
 pub fn steps() -> Vec<OrderStep> {

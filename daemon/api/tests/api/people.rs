@@ -7,7 +7,8 @@ use verbund_api::wire::question_bytes;
 use verbund_identity::envelope::{STATEMENT_TYPE, pae};
 use verbund_identity::login::login_name;
 use verbund_identity::{
-    AskedBy, Authentication, Envelope, LoginRequest, Precondition, SpiffeId, Statement, Subject, key_id, normalise,
+    AskedBy, Authentication, Envelope, LoginRequest, Precondition, SpiffeId, Statement, Subject,
+    key_id, normalise,
 };
 use verbund_model::resource::KeyOwner;
 use verbund_model::{Algorithm, Command, Document, KeyId, PublicKey};
@@ -49,35 +50,57 @@ impl Person {
         }))
     }
 
-    pub fn statement(&self, sequence: u64, precondition: Option<Precondition>, command: Command) -> Statement {
+    pub fn statement(
+        &self,
+        sequence: u64,
+        precondition: Option<Precondition>,
+        command: Command,
+    ) -> Statement {
         Statement {
             precondition,
-            ..Statement::new((federation_id(), 0), self.key_id(), (1, sequence), START + 600_000, command)
+            ..Statement::new(
+                (federation_id(), 0),
+                self.key_id(),
+                (1, sequence),
+                START + 600_000,
+                command,
+            )
         }
     }
 
     pub fn envelope(&self, statement: &Statement) -> Envelope {
         let payload = statement.to_payload();
         let signature = self.sign(&pae(STATEMENT_TYPE, &payload));
-        Envelope { payload, key: self.key_id(), authentication: Authentication::Direct { signature } }
+        Envelope {
+            payload,
+            key: self.key_id(),
+            authentication: Authentication::Direct { signature },
+        }
     }
 
     pub fn entry(&self, sequence: u64, name: &str, precondition: Option<Precondition>) -> Envelope {
         self.envelope(&self.statement(sequence, precondition, apply(name)))
     }
 
-    /// Returns the proof that this person asks a question. Its login is for the person's own key. No test checks that
-    /// login.
+    /// Returns the proof that this person asks a question. Its login is for the person's own key.
+    /// No test checks that login.
     pub fn asked(&self, question: &Question) -> AskedBy {
         let login = self.login(START, "CSR");
-        let message = AskedBy::message(&login.federation, &login.key, START, &question_bytes(question));
+        let message =
+            AskedBy::message(&login.federation, &login.key, START, &question_bytes(question));
         AskedBy { login, time: START, signature: self.sign(&message) }
     }
 
     pub fn login(&self, time: u64, csr: &str) -> LoginRequest {
         let message = LoginRequest::message(&federation_id(), &self.key_id(), time, csr);
         let signature = self.sign(&message);
-        LoginRequest { federation: federation_id(), key: self.key_id(), time, csr: csr.into(), signature }
+        LoginRequest {
+            federation: federation_id(),
+            key: self.key_id(),
+            time,
+            csr: csr.into(),
+            signature,
+        }
     }
 }
 

@@ -1,5 +1,5 @@
-//! Checks that the description still has every operation, parameter, answer and field of the first release. Programs
-//! rely on them.
+//! Checks that the description still has every operation, parameter, answer and field of the first
+//! release. Programs rely on them.
 
 use std::collections::BTreeMap;
 
@@ -7,19 +7,29 @@ use serde_json::{Map, Value, json};
 
 use crate::schemas::{DOCUMENT, resolve};
 
-/// Lists the parameters (and whether they are required), bodies and answers of each operation, and the fields of each
-/// kind. A possible value of a field is listed as `=value`.
+/// Lists the parameters (and whether they are required), bodies and answers of each operation, and
+/// the fields of each kind. A possible value of a field is listed as `=value`.
 const PROMISED: &str = include_str!("promised.json");
 
-/// Returns all fields that values of a schema may have, each with its own fields. The fields of list elements and
-/// alternatives are merged in.
+/// Returns all fields that values of a schema may have, each with its own fields. The fields of
+/// list elements and alternatives are merged in.
 fn fields(schema: &'static Value) -> Value {
     let schema = resolve(schema);
     let mut all = Map::new();
-    let words = schema["enum"].as_array().into_iter().flatten().chain([&schema["const"]]).filter_map(Value::as_str);
+    let words = schema["enum"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .chain([&schema["const"]])
+        .filter_map(Value::as_str);
     all.extend(words.map(|word| (format!("={word}"), json!({}))));
-    let within = ["items", "contentSchema"].iter().map(|key| &schema[key]).filter(|schema| schema.is_object());
-    let choices = ["oneOf", "anyOf", "prefixItems"].iter().flat_map(|key| schema[key].as_array().into_iter().flatten());
+    let within = ["items", "contentSchema"]
+        .iter()
+        .map(|key| &schema[key])
+        .filter(|schema| schema.is_object());
+    let choices = ["oneOf", "anyOf", "prefixItems"]
+        .iter()
+        .flat_map(|key| schema[key].as_array().into_iter().flatten());
     for part in within.chain(choices) {
         merge(&mut all, &fields(part));
     }
@@ -69,16 +79,31 @@ fn first_release_api_is_still_described() {
             .unwrap()
             .iter()
             .map(resolve)
-            .map(|p| (format!("{} {}", p["in"].as_str().unwrap(), p["name"].as_str().unwrap()), p["required"] == true))
+            .map(|p| {
+                (
+                    format!("{} {}", p["in"].as_str().unwrap(), p["name"].as_str().unwrap()),
+                    p["required"] == true,
+                )
+            })
             .collect();
-        let before: BTreeMap<String, bool> = serde_json::from_value(operation["parameters"].clone()).unwrap();
+        let before: BTreeMap<String, bool> =
+            serde_json::from_value(operation["parameters"].clone()).unwrap();
         for (parameter, required) in &parameters {
-            assert!(!required || before.get(parameter) == Some(&true), "{name} demands {parameter}");
+            assert!(
+                !required || before.get(parameter) == Some(&true),
+                "{name} demands {parameter}"
+            );
         }
-        gone.extend(before.keys().filter(|p| !parameters.contains_key(*p)).map(|p| format!("{name}: {p}")));
+        gone.extend(
+            before.keys().filter(|p| !parameters.contains_key(*p)).map(|p| format!("{name}: {p}")),
+        );
 
         if operation["body"].is_object() {
-            gone.extend(missing(&operation["body"], &contents(&now["requestBody"]), &format!("{name} body")));
+            gone.extend(missing(
+                &operation["body"],
+                &contents(&now["requestBody"]),
+                &format!("{name} body"),
+            ));
         }
 
         for (status, answer) in operation["answers"].as_object().unwrap() {
@@ -88,16 +113,25 @@ fn first_release_api_is_still_described() {
                 assert!(now["headers"][header.as_str().unwrap()].is_object(), "{name}: {header}");
             }
             if answer["content"].is_object() {
-                gone.extend(missing(&answer["content"], &contents(now), &format!("{name} {status}")));
+                gone.extend(missing(
+                    &answer["content"],
+                    &contents(now),
+                    &format!("{name} {status}"),
+                ));
             }
         }
     }
 
     for (plural, kind) in promised["kinds"].as_object().unwrap() {
-        let answer = &DOCUMENT["paths"][format!("/v1/{plural}/{{name}}")]["get"]["responses"]["200"];
+        let answer =
+            &DOCUMENT["paths"][format!("/v1/{plural}/{{name}}")]["get"]["responses"]["200"];
         gone.extend(missing(kind, &contents(answer)["application/json"], plural));
     }
-    gone.extend(missing(&promised["problem"], &fields(&DOCUMENT["components"]["schemas"]["Problem"]), "Problem"));
+    gone.extend(missing(
+        &promised["problem"],
+        &fields(&DOCUMENT["components"]["schemas"]["Problem"]),
+        "Problem",
+    ));
 
     assert!(gone.is_empty(), "{}", gone.join("\n"));
 }

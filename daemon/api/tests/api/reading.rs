@@ -26,7 +26,10 @@ async fn resource_has_version_and_freshness_headers() {
     let resource: Resource = serde_json::from_slice(&answer.body).unwrap();
     assert_eq!((resource.kind, resource.metadata.resource_version), (Kind::Site, version));
     assert_eq!(answer.header("etag"), Some("\"2\""));
-    assert_eq!((answer.header("verbund-index"), answer.header("verbund-directory")), (Some("3"), Some("3")));
+    assert_eq!(
+        (answer.header("verbund-index"), answer.header("verbund-directory")),
+        (Some("3"), Some("3"))
+    );
     assert_eq!(answer.header("verbund-consistency"), Some("linearizable"));
     assert_eq!(answer.header("verbund-age-ms"), None);
     let stale = client.get("/v1/sites/nord?consistency=stale").await;
@@ -43,7 +46,11 @@ async fn missing_resources_are_not_found() {
     let client = Client::new();
     let answer = client.get("/v1/sites/nord").await;
     answer.problem("not-found");
-    assert_eq!(answer.header("verbund-index"), Some("1"), "the answer contains the index of the state");
+    assert_eq!(
+        answer.header("verbund-index"),
+        Some("1"),
+        "the answer contains the index of the state"
+    );
     client.get("/v1/nodes/not-a-node-id").await.problem("not-found");
     client.get(&format!("/v1/sites/{}", "x".repeat(4000))).await.problem("not-found");
 }
@@ -140,7 +147,10 @@ async fn fields_parameter_selects_fields() {
     let wanted = json!({"apiVersion": "verbund.de/v1", "kind": "Site", "metadata": {"name": "nord", "resourceVersion": 2},
         "spec": {"land": "DE-NI"}});
     assert_eq!(client.get("/v1/sites/nord?fields=spec.land").await.json(), wanted);
-    assert_eq!(client.get("/v1/sites?fields=spec.land,spec.none").await.json()["items"], json!([wanted]));
+    assert_eq!(
+        client.get("/v1/sites?fields=spec.land,spec.none").await.json()["items"],
+        json!([wanted])
+    );
 }
 
 #[tokio::test]
@@ -158,7 +168,15 @@ async fn invalid_query_names_its_parameter() {
         assert_eq!(problem.more["parameter"], parameter, "{query}");
     }
 
-    for query in ["limit=-1", "limit=x", "limit=1&limit=2", "consistency=strong", "what=1", "consistency=", "limit="] {
+    for query in [
+        "limit=-1",
+        "limit=x",
+        "limit=1&limit=2",
+        "consistency=strong",
+        "what=1",
+        "consistency=",
+        "limit=",
+    ] {
         client.get(&format!("/v1/sites?{query}")).await.problem("bad-query");
     }
 
@@ -190,11 +208,19 @@ async fn lists_are_filtered_by_fields() {
     let client = Client::new();
     for number in 0..25 {
         let land = if number % 5 == 0 { "DE-HH" } else { "DE-NI" };
-        client.memory.put(Kind::Policy, &format!("p{number:02}"), json!({"document": {"land": land}}), json!(null));
+        client.memory.put(
+            Kind::Policy,
+            &format!("p{number:02}"),
+            json!({"document": {"land": land}}),
+            json!(null),
+        );
     }
     let path = "/v1/policies?fieldSelector=spec.document.land=DE-HH";
     let all = list(&client.get(path).await);
-    assert_eq!((names(&all), all.metadata.next.clone()), (vec!["p00", "p05", "p10", "p15", "p20"], None));
+    assert_eq!(
+        (names(&all), all.metadata.next.clone()),
+        (vec!["p00", "p05", "p10", "p15", "p20"], None)
+    );
     let first = list(&client.get(&format!("{path}&limit=2&fields=metadata.name")).await);
     assert_eq!(names(&first), ["p00", "p05"]);
     let next = first.metadata.next.clone().unwrap();

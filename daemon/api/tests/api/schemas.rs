@@ -10,25 +10,28 @@ use verbund_model::view::Kind;
 
 use crate::client::Answer;
 
-pub static DOCUMENT: LazyLock<Value> = LazyLock::new(|| serde_json::from_str(verbund_api::openapi()).unwrap());
+pub static DOCUMENT: LazyLock<Value> =
+    LazyLock::new(|| serde_json::from_str(verbund_api::openapi()).unwrap());
 
 /// Follows a `$ref`, or returns the value itself.
 pub fn resolve(value: &'static Value) -> &'static Value {
     match value["$ref"].as_str() {
-        Some(reference) => {
-            DOCUMENT.pointer(reference.strip_prefix('#').unwrap()).unwrap_or_else(|| panic!("{reference}"))
-        }
+        Some(reference) => DOCUMENT
+            .pointer(reference.strip_prefix('#').unwrap())
+            .unwrap_or_else(|| panic!("{reference}")),
         None => value,
     }
 }
 
-/// Returns a validator for a schema within the description (JSON Schema 2020-12, the default dialect of OpenAPI 3.1).
+/// Returns a validator for a schema within the description (JSON Schema 2020-12, the default
+/// dialect of OpenAPI 3.1).
 pub fn validator(schema: &Value) -> Arc<Validator> {
     static BUILT: LazyLock<Mutex<HashMap<String, Arc<Validator>>>> = LazyLock::new(Mutex::default);
     let mut built = BUILT.lock().unwrap();
     let build = || {
         let root = json!({"allOf": [schema], "components": DOCUMENT["components"]});
-        let options = jsonschema::options().with_draft(Draft::Draft202012).should_validate_formats(true);
+        let options =
+            jsonschema::options().with_draft(Draft::Draft202012).should_validate_formats(true);
         Arc::new(options.build(&root).unwrap_or_else(|e| panic!("{schema}: {e}")))
     };
     Arc::clone(built.entry(schema.to_string()).or_insert_with(build))
@@ -55,7 +58,8 @@ pub fn assert_resource(value: &Value) {
 
 #[track_caller]
 pub fn assert_valid(validator: &Validator, value: &Value) {
-    let errors: Vec<String> = validator.iter_errors(value).map(|e| format!("{} at {}", e, e.instance_path())).collect();
+    let errors: Vec<String> =
+        validator.iter_errors(value).map(|e| format!("{} at {}", e, e.instance_path())).collect();
     assert!(errors.is_empty(), "{value:#}\n{}", errors.join("\n"));
 }
 
@@ -65,14 +69,17 @@ pub fn template(path: &str) -> Option<&'static str> {
     let fits = |template: &&String| {
         let wanted: Vec<&str> = template.split('/').collect();
         wanted.len() == parts.len()
-            && wanted.iter().zip(&parts).all(|(w, p)| w == p || (w.starts_with('{') && !p.is_empty()))
+            && wanted
+                .iter()
+                .zip(&parts)
+                .all(|(w, p)| w == p || (w.starts_with('{') && !p.is_empty()))
     };
     let paths = DOCUMENT["paths"].as_object().unwrap();
     paths.keys().filter(fits).min_by_key(|t| t.matches('{').count()).map(String::as_str)
 }
 
-/// Checks that the description allows an answer's status, media type, body and headers. Whole resources must match two
-/// operations: that of their kind and that of all kinds.
+/// Checks that the description allows an answer's status, media type, body and headers. Whole
+/// resources must match two operations: that of their kind and that of all kinds.
 #[track_caller]
 pub fn check_answer(method: &Method, uri: &str, answer: &Answer) {
     let (path, query) = uri.split_once('?').unwrap_or((uri, ""));
@@ -101,15 +108,28 @@ fn check_operation(method: &Method, template: &str, answer: &Answer) {
     let item: &'static Value = &DOCUMENT["paths"][template];
     let operation = &item[method.as_str().to_ascii_lowercase()];
     if !operation.is_object() {
-        assert!(*method == Method::HEAD || answer.status == 405, "{method} {template}: {}", answer.status);
+        assert!(
+            *method == Method::HEAD || answer.status == 405,
+            "{method} {template}: {}",
+            answer.status
+        );
         return;
     }
 
-    let what = format!("{method} {template}: {} {:?}", answer.status, String::from_utf8_lossy(&answer.body));
+    let what = format!(
+        "{method} {template}: {} {:?}",
+        answer.status,
+        String::from_utf8_lossy(&answer.body)
+    );
     let response = resolve(&operation["responses"][answer.status.as_str()]);
     assert!(response.is_object(), "not described: {what}");
-    for name in answer.headers.keys().filter(|n| n.as_str().starts_with("verbund-") || *n == "etag") {
-        let described = response["headers"].as_object().unwrap().keys().any(|d| d.eq_ignore_ascii_case(name.as_str()));
+    for name in answer.headers.keys().filter(|n| n.as_str().starts_with("verbund-") || *n == "etag")
+    {
+        let described = response["headers"]
+            .as_object()
+            .unwrap()
+            .keys()
+            .any(|d| d.eq_ignore_ascii_case(name.as_str()));
         assert!(described || answer.status.as_u16() >= 400, "header {name} not described: {what}");
     }
 
@@ -118,7 +138,9 @@ fn check_operation(method: &Method, template: &str, answer: &Answer) {
         return;
     };
     let media_type = answer.header("content-type").unwrap().split(';').next().unwrap();
-    let schema = &content.get(media_type).unwrap_or_else(|| panic!("{media_type} not described: {what}"))["schema"];
+    let schema = &content
+        .get(media_type)
+        .unwrap_or_else(|| panic!("{media_type} not described: {what}"))["schema"];
 
     if media_type.ends_with("/json") || media_type.ends_with("problem+json") {
         assert_valid(&validator(schema), &answer.json());
@@ -126,7 +148,8 @@ fn check_operation(method: &Method, template: &str, answer: &Answer) {
     if media_type.ends_with("problem+json") {
         let name = answer.json()["type"].as_str().unwrap().rsplit(':').next().unwrap().to_owned();
         let description = response["description"].as_str().unwrap();
-        let names: Vec<&str> = description.trim_start_matches("Problem: ").trim_end_matches('.').split(", ").collect();
+        let names: Vec<&str> =
+            description.trim_start_matches("Problem: ").trim_end_matches('.').split(", ").collect();
         assert!(names.contains(&name.as_str()), "problem {name} not described: {what}");
     }
 }
@@ -135,8 +158,13 @@ fn check_operation(method: &Method, template: &str, answer: &Answer) {
 #[test]
 fn undescribed_answers_fail_the_check() {
     let answer = |status: u16, media_type: &str, body: &str| {
-        let headers = [(http::header::CONTENT_TYPE, media_type.parse().unwrap())].into_iter().collect();
-        Answer { status: http::StatusCode::from_u16(status).unwrap(), headers, body: body.to_owned().into() }
+        let headers =
+            [(http::header::CONTENT_TYPE, media_type.parse().unwrap())].into_iter().collect();
+        Answer {
+            status: http::StatusCode::from_u16(status).unwrap(),
+            headers,
+            body: body.to_owned().into(),
+        }
     };
     let problem = |name: &str| {
         let document = json!({"type": format!("urn:verbund:problem:{name}"), "title": "t", "status": 404, "detail": "d", "instance": "urn:x"});
@@ -144,7 +172,8 @@ fn undescribed_answers_fail_the_check() {
     };
 
     let passes = |answer: Answer| {
-        std::panic::catch_unwind(move || check_answer(&Method::GET, "/v1/sites/nord", &answer)).is_ok()
+        std::panic::catch_unwind(move || check_answer(&Method::GET, "/v1/sites/nord", &answer))
+            .is_ok()
     };
 
     assert!(passes(problem("not-found")));

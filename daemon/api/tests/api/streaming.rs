@@ -16,7 +16,9 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use verbund_api::port::SubmitError;
-use verbund_api::wire::{ENVELOPES_TYPE, RESULTS_JSON_TYPE, RESULTS_TYPE, StreamAnswer, StreamResult};
+use verbund_api::wire::{
+    ENVELOPES_TYPE, RESULTS_JSON_TYPE, RESULTS_TYPE, StreamAnswer, StreamResult,
+};
 use verbund_api::{Caller, Settings};
 use verbund_identity::envelope::MAX_ENVELOPE;
 use verbund_model::{Accepted, Outcome};
@@ -60,7 +62,10 @@ fn failure(result: &StreamResult) -> (u64, &str, u16) {
 
 fn accepted(result: &StreamResult) -> (u64, u64) {
     match &result.answer {
-        StreamAnswer::Outcome { index, outcome: Outcome::Accepted(Accepted::Changed { version }) } => {
+        StreamAnswer::Outcome {
+            index,
+            outcome: Outcome::Accepted(Accepted::Changed { version }),
+        } => {
             assert_eq!(index, version);
             (result.ordinal, *index)
         }
@@ -89,13 +94,19 @@ async fn serve(client: &Client) -> std::net::SocketAddr {
 }
 
 /// Sends one HTTP/2 request whose body is written while its answer is read.
-async fn open(address: std::net::SocketAddr) -> (mpsc::Sender<Bytes>, hyper::Response<hyper::body::Incoming>) {
+async fn open(
+    address: std::net::SocketAddr,
+) -> (mpsc::Sender<Bytes>, hyper::Response<hyper::body::Incoming>) {
     let socket = TcpStream::connect(address).await.unwrap();
     let (mut sender, connection) =
-        hyper::client::conn::http2::handshake(TokioExecutor::new(), TokioIo::new(socket)).await.unwrap();
+        hyper::client::conn::http2::handshake(TokioExecutor::new(), TokioIo::new(socket))
+            .await
+            .unwrap();
     tokio::spawn(connection);
     let (chunks, receiver) = mpsc::channel::<Bytes>(4);
-    let body = StreamBody::new(ReceiverStream::new(receiver).map(|chunk| Ok::<_, Infallible>(Frame::data(chunk))));
+    let body = StreamBody::new(
+        ReceiverStream::new(receiver).map(|chunk| Ok::<_, Infallible>(Frame::data(chunk))),
+    );
     let uri = format!("http://{address}{PATH}");
     let request = Request::post(uri).header("content-type", ENVELOPES_TYPE).body(body).unwrap();
     (chunks, sender.send_request(request).await.unwrap())
@@ -142,7 +153,13 @@ async fn an_empty_stream_has_no_results() {
 async fn each_envelope_gets_its_own_result() {
     let client = Client::new();
     let stranger = frame(&Person::new(9).entry(1, "dns", None).to_bytes());
-    let frames = [envelope(&client, 1, "dns"), frame(b"junk"), stranger, envelope(&client, 1, "ntp"), frame(b"")];
+    let frames = [
+        envelope(&client, 1, "dns"),
+        frame(b"junk"),
+        stranger,
+        envelope(&client, 1, "ntp"),
+        frame(b""),
+    ];
     let mut results = send(&client, &frames).await;
     results.sort_by_key(|r| r.ordinal);
     assert_eq!(accepted(&results[0]), (0, 2));
@@ -156,7 +173,11 @@ async fn each_envelope_gets_its_own_result() {
 #[tokio::test]
 async fn json_results_use_the_callers_language() {
     let client = Client::new();
-    let headers = [("content-type", ENVELOPES_TYPE), ("accept", RESULTS_JSON_TYPE), ("accept-language", "de")];
+    let headers = [
+        ("content-type", ENVELOPES_TYPE),
+        ("accept", RESULTS_JSON_TYPE),
+        ("accept-language", "de"),
+    ];
     let stranger = frame(&Person::new(9).entry(1, "dns", None).to_bytes());
     let answer = client.post(PATH, &headers, stranger).await;
     assert_eq!(answer.header("content-type"), Some(RESULTS_JSON_TYPE));
@@ -171,9 +192,10 @@ async fn json_results_use_the_callers_language() {
 async fn federation_errors_are_reported_per_envelope() {
     let client = Client::new();
     let frames = [envelope(&client, 1, "dns"), envelope(&client, 2, "ntp")];
-    for (error, name, status) in
-        [(SubmitError::NoLeader, "no-leader", 503), (SubmitError::OutcomeUnknown, "outcome-unknown", 504)]
-    {
+    for (error, name, status) in [
+        (SubmitError::NoLeader, "no-leader", 503),
+        (SubmitError::OutcomeUnknown, "outcome-unknown", 504),
+    ] {
         client.memory.faults.lock().unwrap().submit = Some(error);
         let results = send(&client, &frames).await;
         assert_eq!(results.iter().map(|r| failure(r).1).collect::<Vec<_>>(), [name; 2]);
@@ -186,7 +208,11 @@ async fn invalid_frame_ends_the_stream_after_complete_ones() {
     let client = Client::new();
     for (n, bad, name) in [
         (1, Bytes::from_static(&[0, 0, 0, 9, 1]), "malformed"),
-        (2, Bytes::from(u32::try_from(MAX_ENVELOPE + 1).unwrap().to_be_bytes().to_vec()), "too-large"),
+        (
+            2,
+            Bytes::from(u32::try_from(MAX_ENVELOPE + 1).unwrap().to_be_bytes().to_vec()),
+            "too-large",
+        ),
         (3, Bytes::from_static(&[255; 4]), "too-large"),
     ] {
         let mut results = send(&client, &[envelope(&client, n, "dns"), bad]).await;
@@ -219,7 +245,11 @@ async fn envelopes_in_flight_are_limited() {
     let first = body.next().await.unwrap().unwrap();
     assert!(results(&first).iter().all(|r| failure(r).1 == "outcome-unknown"));
     tokio::time::sleep(Duration::from_secs(20)).await;
-    assert_eq!(client.memory.submitted.load(Ordering::Relaxed), 6, "waiting envelopes take the free places");
+    assert_eq!(
+        client.memory.submitted.load(Ordering::Relaxed),
+        6,
+        "waiting envelopes take the free places"
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -258,7 +288,9 @@ async fn concurrent_guest_streams_are_limited() {
     let headers = [("content-type", ENVELOPES_TYPE)];
     client.post(PATH, &headers, "").await.problem("too-many-streams");
     // Control: users have a limit of their own.
-    let mine = client.ask(request(Method::POST, PATH, client.user.caller(), &headers, Body::empty())).await;
+    let mine = client
+        .ask(request(Method::POST, PATH, client.user.caller(), &headers, Body::empty()))
+        .await;
     assert_eq!(mine.status, 200);
     // The client stops reading results, but its request stays open.
     drop(body);
@@ -272,6 +304,9 @@ async fn concurrent_guest_streams_are_limited() {
 #[tokio::test]
 async fn other_media_types_are_refused() {
     let client = Client::new();
-    client.post(PATH, &[("content-type", "application/json")], "{}").await.problem("unsupported-media-type");
+    client
+        .post(PATH, &[("content-type", "application/json")], "{}")
+        .await
+        .problem("unsupported-media-type");
     client.post(PATH, &[], "").await.problem("unsupported-media-type");
 }

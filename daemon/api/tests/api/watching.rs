@@ -1,4 +1,5 @@
-//! Watches: snapshot and stream, resuming without gaps or repeats, limits, and reasons why a watch ends.
+//! Watches: snapshot and stream, resuming without gaps or repeats, limits, and reasons why a watch
+//! ends.
 
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -30,11 +31,17 @@ struct Watch {
 
 impl Watch {
     async fn open(client: &Client, path: &str, headers: &[(&str, &str)]) -> Self {
-        let answer = client.send(request(Method::GET, path, client.user.caller(), headers, Body::empty())).await;
+        let answer = client
+            .send(request(Method::GET, path, client.user.caller(), headers, Body::empty()))
+            .await;
         assert_eq!(answer.status(), 200);
         assert_eq!(answer.headers()["content-type"], "text/event-stream");
         assert_eq!(answer.headers()["cache-control"], "no-store");
-        assert_eq!(answer.headers()["x-accel-buffering"], "no", "a buffering proxy would delay events");
+        assert_eq!(
+            answer.headers()["x-accel-buffering"],
+            "no",
+            "a buffering proxy would delay events"
+        );
         Self { body: answer.into_body().into_data_stream(), text: String::new() }
     }
 
@@ -65,7 +72,9 @@ impl Watch {
 }
 
 fn parse(block: &str) -> Option<Message> {
-    let field = |name: &str| block.lines().find_map(|l| l.strip_prefix(name)?.strip_prefix(": ").map(str::to_owned));
+    let field = |name: &str| {
+        block.lines().find_map(|l| l.strip_prefix(name)?.strip_prefix(": ").map(str::to_owned))
+    };
     let data = field("data")?;
     let id = field("id");
 
@@ -172,7 +181,8 @@ async fn resumed_watch_has_no_gaps_or_repeats() {
     let ids: Vec<&str> = wanted.iter().map(|w| &w[..3]).collect();
 
     for (stop, id) in ids.iter().enumerate() {
-        let mut watch = Watch::open(&client, "/v1/watch?from=0&kinds=sites", &[("last-event-id", id)]).await;
+        let mut watch =
+            Watch::open(&client, "/v1/watch?from=0&kinds=sites", &[("last-event-id", id)]).await;
         for want in &wanted[stop + 1..] {
             let (id, name) = want.split_once(' ').unwrap();
             assert_eq!(watch.next().await, Some(change(id, name)), "resumed behind {}", ids[stop]);
@@ -194,7 +204,11 @@ async fn resumed_watch_has_no_gaps_or_repeats() {
     }
 
     let mut whole = Watch::open(&client, "/v1/watch?from=3&kinds=sites", &[]).await;
-    assert_eq!(whole.next().await, Some(change("4.0", "e")), "a position without a part is behind the whole entry");
+    assert_eq!(
+        whole.next().await,
+        Some(change("4.0", "e")),
+        "a position without a part is behind the whole entry"
+    );
     let mut part = Watch::open(&client, "/v1/watch?from=3.1&kinds=sites", &[]).await;
     assert_eq!(part.next().await, Some(change("3.2", "d")));
 }
@@ -236,15 +250,22 @@ async fn invalid_positions_and_kinds_are_refused() {
 #[tokio::test]
 async fn stale_watch_may_start_ahead_of_the_node() {
     let client = Client::new();
-    let mut watch = Watch::open(&client, "/v1/watch?consistency=stale&from=2&kinds=sites", &[]).await;
+    let mut watch =
+        Watch::open(&client, "/v1/watch?consistency=stale&from=2&kinds=sites", &[]).await;
     client.memory.site("a");
     client.memory.site("b");
-    assert_eq!(watch.next().await, Some(change("3.0", "b")), "the client has entry 2 from another node");
+    assert_eq!(
+        watch.next().await,
+        Some(change("3.0", "b")),
+        "the client has entry 2 from another node"
+    );
 }
 
 #[tokio::test]
 async fn interrupted_watch_ends_with_a_problem() {
-    for (reason, name) in [(WatchInterrupted::Lagged, "lagged"), (WatchInterrupted::Stopping, "stopping")] {
+    for (reason, name) in
+        [(WatchInterrupted::Lagged, "lagged"), (WatchInterrupted::Stopping, "stopping")]
+    {
         let client = Client::new();
         let mut watch = Watch::open(&client, "/v1/watch?from=1", &[]).await;
         *client.memory.interrupt.lock().unwrap() = Some(reason);
@@ -284,7 +305,9 @@ async fn revoked_key_ends_its_watches() {
 #[tokio::test(start_paused = true)]
 async fn quiet_watch_sends_keep_alive_comments() {
     let client = Client::new();
-    let answer = client.send(request(Method::GET, "/v1/watch?from=1", client.user.caller(), &[], Body::empty())).await;
+    let answer = client
+        .send(request(Method::GET, "/v1/watch?from=1", client.user.caller(), &[], Body::empty()))
+        .await;
     let mut body = answer.into_body().into_data_stream();
     let begun = tokio::time::Instant::now();
     assert_eq!(body.next().await.unwrap().unwrap(), ":\n\n");
@@ -297,7 +320,8 @@ async fn frequent_bookmarks_are_suppressed() {
     let mut watch = Watch::open(&client, "/v1/watch?kinds=policies&from=1", &[]).await;
     client.memory.site("a");
     assert_eq!(watch.next().await, Some(bookmark("2", false)));
-    // The first two changes come within five seconds of the last bookmark and cause none. The third one does.
+    // The first two changes come within five seconds of the last bookmark and cause none. The third
+    // one does.
     for _ in 0..2 {
         client.memory.site("a");
         let quiet = tokio::time::timeout(Duration::from_secs(2), watch.next()).await;
@@ -314,7 +338,10 @@ async fn watches_are_limited_per_user() {
     let first = Watch::open(&client, "/v1/watch", &[]).await;
     let _second = Watch::open(&client, "/v1/watch", &[]).await;
     let answer = client.get("/v1/watch").await;
-    assert_eq!((answer.status.as_u16(), &answer.problem("too-many-streams").more["limit"]), (429, &Value::from(2)));
+    assert_eq!(
+        (answer.status.as_u16(), &answer.problem("too-many-streams").more["limit"]),
+        (429, &Value::from(2))
+    );
     assert_eq!(answer.header("retry-after"), Some("1"));
     drop(first);
     let _third = Watch::open(&client, "/v1/watch", &[]).await;

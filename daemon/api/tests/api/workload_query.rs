@@ -1,10 +1,12 @@
-//! Questions about a workload. They reach the agents with their proof. The client gets the answers, or the reason why
-//! an answer is missing.
+//! Questions about a workload. They reach the agents with their proof. The client gets the answers,
+//! or the reason why an answer is missing.
 
 use axum::body::Body;
 use http::Method;
 use serde_json::{Value, json};
-use verbund_agent_core::{AgentAnswer, Clearing, ClusterEvent, DataObject, LogLine, LogQuery, Question, WorkloadData};
+use verbund_agent_core::{
+    AgentAnswer, Clearing, ClusterEvent, DataObject, LogLine, LogQuery, Question, WorkloadData,
+};
 use verbund_api::port::{CopyAnswer, NoAnswer};
 use verbund_api::wire::{question_bytes, write_asked};
 use verbund_identity::{PureVerifier, SignatureVerifier as _};
@@ -22,7 +24,12 @@ fn client() -> Client {
 
 fn copy(cluster: &str, role: CopyRole, answer: Result<AgentAnswer, NoAnswer>) -> CopyAnswer {
     let site = cluster.split('-').next().unwrap();
-    CopyAnswer { cluster: cluster.parse().unwrap(), site: site.parse().unwrap(), role: Some(role), answer }
+    CopyAnswer {
+        cluster: cluster.parse().unwrap(),
+        site: site.parse().unwrap(),
+        role: Some(role),
+        answer,
+    }
 }
 
 fn line(text: &str, time: Option<u64>) -> LogLine {
@@ -61,7 +68,8 @@ async fn agents_receive_the_question_with_its_proof() {
     };
     let question = Question::Logs(query);
     let proof = client.user.asked(&question);
-    let path = "/v1/workloads/kfz/logs?pod=web-1&container=main&tail=7&since=1790000000000&previous=true";
+    let path =
+        "/v1/workloads/kfz/logs?pod=web-1&container=main&tail=7&since=1790000000000&previous=true";
     let headers = [("verbund-asked", &*write_asked(&proof)), ("accept-language", "de")];
 
     let answer = client.get_with(path, &headers).await;
@@ -72,9 +80,17 @@ async fn agents_receive_the_question_with_its_proof() {
         said["copies"][0]["found"][0],
         json!({"pod": "web-1", "container": "main", "time": 1_790_000_000_001_u64, "text": "GET /"})
     );
-    assert_eq!((&said["copies"][0]["failed"], &said["copies"][1]["found"]), (&Value::Null, &Value::Null));
+    assert_eq!(
+        (&said["copies"][0]["failed"], &said["copies"][1]["found"]),
+        (&Value::Null, &Value::Null)
+    );
     assert_eq!(said["copies"][1]["failed"]["reason"], "notConnected");
-    assert!(said["copies"][1]["failed"]["detail"].as_str().unwrap().contains("mit keinem erreichbaren Knoten"));
+    assert!(
+        said["copies"][1]["failed"]["detail"]
+            .as_str()
+            .unwrap()
+            .contains("mit keinem erreichbaren Knoten")
+    );
 
     // The agents get exactly the question that was signed.
     let asked = client.memory.asked.lock().unwrap().pop().unwrap();
@@ -122,21 +138,30 @@ async fn leftover_data_is_listed_and_deleted() {
         created: None,
     };
     let data = WorkloadData { epoch: 3, closed: None, removing: None, objects: vec![object] };
-    let gone = CopyAnswer { role: None, ..copy("nord-a", CopyRole::Active, Ok(AgentAnswer::Data(vec![data]))) };
+    let gone = CopyAnswer {
+        role: None,
+        ..copy("nord-a", CopyRole::Active, Ok(AgentAnswer::Data(vec![data])))
+    };
     *client.memory.agent_answers.lock().unwrap() =
         vec![gone, copy("sued-a", CopyRole::Active, Ok(AgentAnswer::Data(Vec::new())))];
 
     let said = ask(&client, "/v1/workloads/kfz/data", "en").await.json();
-    assert_eq!((&said["copies"][0]["role"], &said["copies"][1]["found"]), (&Value::Null, &json!([])));
+    assert_eq!(
+        (&said["copies"][0]["role"], &said["copies"][1]["found"]),
+        (&Value::Null, &json!([]))
+    );
     assert_eq!(said["copies"][0]["found"][0]["objects"][0]["size"], "1Gi");
 
     // A deletion must name both the cluster and the epoch.
-    let clearing = Clearing { workload: "kfz".parse().unwrap(), cluster: "nord-a".parse().unwrap(), epoch: 4 };
+    let clearing =
+        Clearing { workload: "kfz".parse().unwrap(), cluster: "nord-a".parse().unwrap(), epoch: 4 };
     let question = Question::Clear(clearing);
     let proof = write_asked(&client.user.asked(&question));
     let delete = async |path: &str| {
         let headers = [("verbund-asked", &*proof)];
-        client.ask(request(Method::DELETE, path, client.user.caller(), &headers, Body::empty())).await
+        client
+            .ask(request(Method::DELETE, path, client.user.caller(), &headers, Body::empty()))
+            .await
     };
 
     assert_eq!(delete("/v1/workloads/kfz/data?cluster=nord-a&epoch=4").await.status, 200);
@@ -145,7 +170,15 @@ async fn leftover_data_is_listed_and_deleted() {
 
     delete("/v1/workloads/kfz/data?cluster=nord-a").await.problem("bad-query");
     delete("/v1/workloads/kfz/data?epoch=4").await.problem("bad-query");
-    assert!(client.memory.asked.lock().unwrap().iter().all(|asked| !matches!(asked.question, Question::Clear(_))));
+    assert!(
+        client
+            .memory
+            .asked
+            .lock()
+            .unwrap()
+            .iter()
+            .all(|asked| !matches!(asked.question, Question::Clear(_)))
+    );
 }
 
 #[tokio::test]
@@ -189,17 +222,32 @@ async fn invalid_questions_never_reach_the_agents() {
     let client = client();
     client.get("/v1/workloads/kfz/logs").await.problem("bad-header");
     for garbled in ["", "e30", "!", "eyJsb2dpbiI6MX0"] {
-        client.get_with("/v1/workloads/kfz/logs", &[("verbund-asked", garbled)]).await.problem("bad-header");
+        client
+            .get_with("/v1/workloads/kfz/logs", &[("verbund-asked", garbled)])
+            .await
+            .problem("bad-header");
     }
     let huge = "A".repeat(30_000);
-    client.get_with("/v1/workloads/kfz/logs", &[("verbund-asked", &huge)]).await.problem("bad-header");
+    client
+        .get_with("/v1/workloads/kfz/logs", &[("verbund-asked", &huge)])
+        .await
+        .problem("bad-header");
 
-    for bad in
-        ["tail=10001", "tail=-1", "pod=", "since=now", "previous=1", "follow=true", "cluster=Nord!", "tail=1&tail=2"]
-    {
+    for bad in [
+        "tail=10001",
+        "tail=-1",
+        "pod=",
+        "since=now",
+        "previous=1",
+        "follow=true",
+        "cluster=Nord!",
+        "tail=1&tail=2",
+    ] {
         ask(&client, &format!("/v1/workloads/kfz/logs?{bad}"), "en").await.problem("bad-query");
     }
-    ask(&client, &format!("/v1/workloads/kfz/logs?pod={}", "p".repeat(254)), "en").await.problem("bad-query");
+    ask(&client, &format!("/v1/workloads/kfz/logs?pod={}", "p".repeat(254)), "en")
+        .await
+        .problem("bad-query");
     ask(&client, "/v1/workloads/kfz/events?tail=5", "en").await.problem("bad-query");
 
     ask(&client, "/v1/workloads/Kfz!/logs", "en").await.problem("malformed");

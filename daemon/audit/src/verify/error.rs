@@ -101,7 +101,8 @@ pub enum Bad {
 }
 
 impl Bad {
-    /// Returns the index of the first wrong record, as far as it is known. Returns `None` if no record is wrong.
+    /// Returns the index of the first wrong record, as far as it is known. Returns `None` if no
+    /// record is wrong.
     #[must_use]
     pub fn first_record(&self) -> Option<u64> {
         match self {

@@ -17,7 +17,8 @@ fn any() -> Options {
     Options::default()
 }
 
-/// Returns the frames of an export: kind, start, end, and the index of the last record up to and including the frame.
+/// Returns the frames of an export: kind, start, end, and the index of the last record up to and
+/// including the frame.
 fn frames(export: &[u8]) -> Vec<(u8, usize, usize, u64)> {
     let (mut at, mut index, mut all) = (MAGIC.len(), 0, Vec::new());
     while at < export.len() {
@@ -44,7 +45,11 @@ fn resealed(frames: &[&[u8]]) -> Vec<u8> {
 fn valid_export_is_accepted() {
     let world = World::shared();
     let export = world.export();
-    let report = check(&export, Options { federation: Some(world.federation), at_least: Some(world.last()) }).unwrap();
+    let report = check(
+        &export,
+        Options { federation: Some(world.federation), at_least: Some(world.last()) },
+    )
+    .unwrap();
     assert_eq!((report.federation, report.head), (world.federation, world.state.head()));
     assert_eq!(report.records, world.last());
     assert_eq!(report.anchored, Anchored::Genesis);
@@ -60,7 +65,10 @@ fn wrong_federation_and_missing_end_are_reported() {
     let other = Options { federation: Some(FederationId::default()), at_least: None };
     assert!(matches!(check(&export, other), Err(Bad::Federation { .. })));
     let later = Options { federation: None, at_least: Some(world.last() + 1) };
-    assert_eq!(check(&export, later), Err(Bad::TooShort { ends: world.last(), wanted: world.last() + 1 }));
+    assert_eq!(
+        check(&export, later),
+        Err(Bad::TooShort { ends: world.last(), wanted: world.last() + 1 })
+    );
 }
 
 #[test]
@@ -69,17 +77,21 @@ fn other_files_are_not_exports() {
     assert_eq!(check(b"", any()), Err(Bad::NoExport));
 }
 
-/// Returns an export of the first eight records, signed by two of two sites. It is small enough to change each of its
-/// bytes.
+/// Returns an export of the first eight records, signed by two of two sites. It is small enough to
+/// change each of its bytes.
 fn small(world: &World) -> Vec<u8> {
     let export = world.export();
-    let kept: Vec<(usize, usize)> =
-        frames(&export).iter().filter(|f| f.0 != END && f.3 <= 8).map(|(_, begin, end, _)| (*begin, *end)).collect();
+    let kept: Vec<(usize, usize)> = frames(&export)
+        .iter()
+        .filter(|f| f.0 != END && f.3 <= 8)
+        .map(|(_, begin, end, _)| (*begin, *end))
+        .collect();
     let kept: Vec<&[u8]> = kept.iter().map(|(begin, end)| &export[*begin..*end]).collect();
     resealed(&kept)
 }
 
-/// Returns true if an error points at the changed frame. `index` is that of the last record up to the frame.
+/// Returns true if an error points at the changed frame. `index` is that of the last record up to
+/// the frame.
 fn points_at(bad: &Bad, kind: u8, index: u64) -> bool {
     match kind {
         GENESIS => {
@@ -92,10 +104,15 @@ fn points_at(bad: &Bad, kind: u8, index: u64) -> bool {
                         | Bad::Cut { after: None }
                 )
         }
-        // The first record may have index 0 or 1. If its index is unknown, the error must not call entry 0 valid.
+        // The first record may have index 0 or 1. If its index is unknown, the error must not call
+        // entry 0 valid.
         RECORD if index == 1 => {
-            matches!(bad, Bad::End { after: None } | Bad::Head { index: 0, .. } | Bad::Record { index: 1, .. })
-                || bad.first_record() == Some(0)
+            matches!(
+                bad,
+                Bad::End { after: None }
+                    | Bad::Head { index: 0, .. }
+                    | Bad::Record { index: 1, .. }
+            ) || bad.first_record() == Some(0)
         }
         RECORD => {
             bad.first_record() == Some(index)
@@ -141,18 +158,31 @@ fn every_changed_byte_is_located() {
     }
 
     let all = frames(&export);
-    assert_eq!(all.last().map(|f| (f.0, f.2)), Some((END, export.len())), "every byte is in a frame");
+    assert_eq!(
+        all.last().map(|f| (f.0, f.2)),
+        Some((END, export.len())),
+        "every byte is in a frame"
+    );
     let kinds: BTreeSet<u8> = all.iter().map(|f| f.0).collect();
     assert_eq!(kinds, BTreeSet::from([GENESIS, RECORD, HEAD, END]));
 
     for (kind, begin, end, index) in all {
         for other in 1..=u8::MAX {
             let bad = flip(begin, other);
-            assert!(points_at(&bad, kind, index), "a frame {} behind {index} as kind {}: {bad}", kind, kind ^ other);
+            assert!(
+                points_at(&bad, kind, index),
+                "a frame {} behind {index} as kind {}: {bad}",
+                kind,
+                kind ^ other
+            );
         }
         for at in begin + 1..end {
             let bad = flip(at, 0x01);
-            assert!(points_at(&bad, kind, index), "byte {at} of a frame {} behind {index}: {bad}", char::from(kind));
+            assert!(
+                points_at(&bad, kind, index),
+                "byte {at} of a frame {} behind {index}: {bad}",
+                char::from(kind)
+            );
         }
     }
 }
@@ -171,7 +201,10 @@ fn missing_record_is_reported() {
         let bad = check(&resealed(&kept), any()).unwrap_err();
         // A head after the missing record now follows the record before it.
         let head = matches!(&bad, Bad::Head { index, .. } if *index == dropped - 1);
-        assert!(head || bad == Bad::Missing { wanted: dropped, found: dropped + 1 }, "{dropped}: {bad}");
+        assert!(
+            head || bad == Bad::Missing { wanted: dropped, found: dropped + 1 },
+            "{dropped}: {bad}"
+        );
     }
 }
 
@@ -214,9 +247,13 @@ fn truncated_export_is_reported() {
             let bad = check(&cut, Options { at_least: Some(world.last()), ..any() }).unwrap_err();
             assert_eq!(bad, Bad::TooShort { ends: length, wanted: world.last() });
         } else {
-            let from = signed.iter().rev().find(|index| **index < length).map_or(1, |index| index + 1);
+            let from =
+                signed.iter().rev().find(|index| **index < length).map_or(1, |index| index + 1);
             let bad = check(&cut, any()).unwrap_err();
-            assert!(matches!(&bad, Bad::Unsigned { from: f, to, .. } if (*f, *to) == (from, length)), "{bad}");
+            assert!(
+                matches!(&bad, Bad::Unsigned { from: f, to, .. } if (*f, *to) == (from, length)),
+                "{bad}"
+            );
         }
     }
 }
@@ -234,7 +271,13 @@ fn history_rewritten_by_one_site_has_no_majority() {
         let signature = key.sign(&SignedHead::message(&world.federation, 0, &head, *node)).unwrap();
         heads.insert(
             *index,
-            vec![SignedHead { federation: world.federation, generation: 0, head, node: *node, signature }],
+            vec![SignedHead {
+                federation: world.federation,
+                generation: 0,
+                head,
+                node: *node,
+                signature,
+            }],
         );
     }
 
@@ -243,7 +286,13 @@ fn history_rewritten_by_one_site_has_no_majority() {
     let signature = key.sign(&SignedHead::message(&world.federation, 0, &end, *node)).unwrap();
     heads.insert(
         end.index,
-        vec![SignedHead { federation: world.federation, generation: 0, head: end, node: *node, signature }],
+        vec![SignedHead {
+            federation: world.federation,
+            generation: 0,
+            head: end,
+            node: *node,
+            signature,
+        }],
     );
 
     let bad = check(&world.export_of(&forged, &heads), any()).unwrap_err();
@@ -261,7 +310,8 @@ fn repeated_head_counts_once() {
     let export = world.export();
     let all = frames(&export);
     let last = world.last();
-    let of_last: Vec<&(u8, usize, usize, u64)> = all.iter().filter(|f| f.0 == HEAD && f.3 == last).collect();
+    let of_last: Vec<&(u8, usize, usize, u64)> =
+        all.iter().filter(|f| f.0 == HEAD && f.3 == last).collect();
     let mut kept: Vec<&[u8]> = all
         .iter()
         .filter(|(kind, _, _, index)| *kind != END && !(*kind == HEAD && *index == last))
@@ -276,7 +326,8 @@ fn repeated_head_counts_once() {
 fn export_from_a_snapshot_is_anchored_at_its_head() {
     let world = World::shared();
     let (head, state) = world.later.clone();
-    let mut writer = ExportWriter::from_snapshot(Vec::new(), &world.genesis, &head, state.records()).unwrap();
+    let mut writer =
+        ExportWriter::from_snapshot(Vec::new(), &world.genesis, &head, state.records()).unwrap();
     world.write_from(&mut writer, head.index + 1);
     let export = writer.finish().unwrap();
     let report = check(&export, any()).unwrap();
@@ -286,7 +337,8 @@ fn export_from_a_snapshot_is_anchored_at_its_head() {
     // The snapshot must match the head.
     let mut other = head;
     other.index += 1;
-    let mut writer = ExportWriter::from_snapshot(Vec::new(), &world.genesis, &other, state.records()).unwrap();
+    let mut writer =
+        ExportWriter::from_snapshot(Vec::new(), &world.genesis, &other, state.records()).unwrap();
     world.write_from(&mut writer, head.index + 1);
     assert!(matches!(check(&writer.finish().unwrap(), any()), Err(Bad::Start { .. })));
 }
@@ -328,13 +380,18 @@ fn manifest_is_valid_only_for_its_backup() {
     let whole = backup_up_to(world, 12);
     let manifest = check(&whole, any()).unwrap().manifest.unwrap();
     assert_eq!((manifest.node, manifest.head.index), (world.nodes[0].0, 12));
-    assert_eq!(check(&world.export(), any()).unwrap().manifest, None, "an export without a manifest is not a backup");
+    assert_eq!(
+        check(&world.export(), any()).unwrap().manifest,
+        None,
+        "an export without a manifest is not a backup"
+    );
 
     let parts = |backup: &[u8]| -> Vec<Vec<u8>> {
         let all = frames(backup).into_iter().filter(|frame| frame.0 != END);
         all.map(|(_, begin, end, _)| backup[begin..end].to_vec()).collect()
     };
-    let assembled = |parts: &[Vec<u8>]| resealed(&parts.iter().map(Vec::as_slice).collect::<Vec<_>>());
+    let assembled =
+        |parts: &[Vec<u8>]| resealed(&parts.iter().map(Vec::as_slice).collect::<Vec<_>>());
     let mut changed = parts(&whole);
     let last = changed.len() - 1;
     assert_eq!(assembled(&changed), whole, "control: the unchanged parts form the same backup");
@@ -374,12 +431,16 @@ fn continuation_is_valid_only_after_its_predecessor() {
     let head = before.0.head;
     let more = behind(world, head.index, head.chain);
     let mut seen = Vec::new();
-    let together =
-        verify_behind(more.as_slice(), before.clone(), &Memory, &mut |_, record| seen.push(record.at.index)).unwrap();
+    let together = verify_behind(more.as_slice(), before.clone(), &Memory, &mut |_, record| {
+        seen.push(record.at.index)
+    })
+    .unwrap();
     assert_eq!((&together.0, together.1.head()), (&whole.0, world.state.head()));
     assert_eq!(seen, (head.index + 1..=world.last()).collect::<Vec<_>>());
 
-    let on = |export: &[u8], known: &(Report, State)| verify_behind(export, known.clone(), &Memory, &mut |_, _| {});
+    let on = |export: &[u8], known: &(Report, State)| {
+        verify_behind(export, known.clone(), &Memory, &mut |_, _| {})
+    };
     // It is invalid on its own, and after another index.
     assert!(matches!(check(&more, any()), Err(Bad::Missing { wanted: 0, .. })));
     assert!(matches!(on(&more, &whole), Err(Bad::Missing { .. })));
@@ -391,7 +452,10 @@ fn continuation_is_valid_only_after_its_predecessor() {
         .for_each(|record| drop(writer.record(record).unwrap()));
     world.heads[&world.last()].iter().for_each(|head| writer.head(head).unwrap());
     assert!(on(&writer.finish().unwrap(), &before).is_err());
-    assert!(matches!(on(&behind(world, head.index, Hash([1; 32])), &before), Err(Bad::Record { .. })));
+    assert!(matches!(
+        on(&behind(world, head.index, Hash([1; 32])), &before),
+        Err(Bad::Record { .. })
+    ));
     // A majority at the end is missing.
     let mut writer = ExportWriter::behind(Vec::new(), &world.genesis, head.chain).unwrap();
     writer.record(&world.history.records[usize::try_from(head.index).unwrap()]).unwrap();

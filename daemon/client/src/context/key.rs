@@ -46,7 +46,9 @@ impl FromStr for KeyReference {
     fn from_str(text: &str) -> Result<Self, KeyReferenceError> {
         match text.split_once(':') {
             Some(("file", path)) if path.starts_with('/') => Ok(Self::File(path.into())),
-            Some(("file", path)) if !path.is_empty() => Err(KeyReferenceError::Relative { got: path.to_owned() }),
+            Some(("file", path)) if !path.is_empty() => {
+                Err(KeyReferenceError::Relative { got: path.to_owned() })
+            }
             Some(("pkcs11", rest)) if !rest.is_empty() => named(text).map(Self::Pkcs11),
             _ => Err(KeyReferenceError::Form { got: text.chars().take(80).collect() }),
         }
@@ -57,7 +59,10 @@ impl FromStr for KeyReference {
 fn named(text: &str) -> Result<TokenUri, KeyReferenceError> {
     let uri: TokenUri = text.parse().map_err(|source| KeyReferenceError::Pkcs11 { source })?;
     if uri.object.is_none() && uri.id.is_none() {
-        let source = TokenUriError::Value { name: "object", why: "a key is needed, and only a token is named" };
+        let source = TokenUriError::Value {
+            name: "object",
+            why: "a key is needed, and only a token is named",
+        };
         return Err(KeyReferenceError::Pkcs11 { source });
     }
     Ok(uri)

@@ -1,9 +1,10 @@
-//! The other sites of a federation, as reported by the pinned site. They are asked when the pinned site does not
-//! answer.
+//! The other sites of a federation, as reported by the pinned site. They are asked when the pinned
+//! site does not answer.
 //!
-//! Trust anchors come only from a linearizable read at the site that the user pinned, never from a site that was itself
-//! learned. They expire after a week, so that excluded sites are no longer asked after that time. Before the first such
-//! read, pins of other sites that the user entered are used as well.
+//! Trust anchors come only from a linearizable read at the site that the user pinned, never from a
+//! site that was itself learned. They expire after a week, so that excluded sites are no longer
+//! asked after that time. Before the first such read, pins of other sites that the user entered are
+//! used as well.
 
 use std::collections::BTreeSet;
 
@@ -28,7 +29,8 @@ pub struct Learned {
     /// When they were read, in milliseconds since 1970 by the local clock.
     pub time: Millis,
     pub sites: Vec<OtherSite>,
-    /// The number of coordinators that must agree. It is needed for signing when no site can be reached.
+    /// The number of coordinators that must agree. It is needed for signing when no site can be
+    /// reached.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub needed: Option<Needed>,
 }
@@ -72,8 +74,8 @@ impl Learned {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Alternative {
     pub name: SiteName,
-    /// The trust domain to which its nodes must belong. `None` if the user entered the pin. Then only the pin is
-    /// checked.
+    /// The trust domain to which its nodes must belong. `None` if the user entered the pin. Then
+    /// only the pin is checked.
     pub trust_domain: Option<TrustDomain>,
     /// Pins of its trust anchors.
     pub pins: BTreeSet<Hash>,
@@ -92,10 +94,12 @@ impl Context {
             pins: site.pins.clone(),
             addresses: self.addresses_of(&site.trust_domain.site, &site.addresses),
         });
-        // Pins that the user entered are used while there is no valid list of sites. A site that was not in the last
-        // list stays excluded, even after that list has expired.
+        // Pins that the user entered are used while there is no valid list of sites. A site that
+        // was not in the last list stays excluded, even after that list has expired.
         let gone = |name: &SiteName| {
-            self.learned.as_ref().is_some_and(|all| all.sites.iter().all(|site| site.trust_domain.site != *name))
+            self.learned
+                .as_ref()
+                .is_some_and(|all| all.sites.iter().all(|site| site.trust_domain.site != *name))
         };
         let said = self.other_pins.iter().filter(|(name, _)| counts.is_none() && !gone(name));
         let said = said.map(|(name, pin)| Alternative {
@@ -107,8 +111,8 @@ impl Context {
         learned.chain(said).filter(|site| !site.addresses.is_empty()).collect()
     }
 
-    /// Returns the sites for which the user entered an address, but which cannot be asked at `now`, because their pin
-    /// is not known.
+    /// Returns the sites for which the user entered an address, but which cannot be asked at `now`,
+    /// because their pin is not known.
     #[must_use]
     pub fn unknown_others(&self, now: Millis) -> BTreeSet<&str> {
         let known = self.other_sites(now);
@@ -128,8 +132,8 @@ impl Context {
         all
     }
 
-    /// Stores the sites that were learned through the context `through`, if this context is still the same and does not
-    /// contain newer ones.
+    /// Stores the sites that were learned through the context `through`, if this context is still
+    /// the same and does not contain newer ones.
     pub fn learn(&mut self, through: &Self, learned: Learned) {
         let same = (self.federation, self.pin) == (through.federation, through.pin);
         if same && self.learned.as_ref().is_none_or(|known| known.index <= learned.index) {
@@ -143,11 +147,16 @@ mod text {
     use serde::{Deserialize as _, Deserializer, Serializer, de};
     use verbund_identity::TrustDomain;
 
-    pub fn serialize<S: Serializer>(domain: &TrustDomain, serializer: S) -> Result<S::Ok, S::Error> {
+    pub fn serialize<S: Serializer>(
+        domain: &TrustDomain,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
         serializer.collect_str(domain)
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<TrustDomain, D::Error> {
+    pub fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<TrustDomain, D::Error> {
         String::deserialize(deserializer)?.parse().map_err(de::Error::custom)
     }
 }
@@ -164,7 +173,12 @@ mod tests {
             pins: [Hash([3; 32])].into(),
             addresses: addresses.iter().map(|text| text.parse().unwrap()).collect(),
         };
-        Learned { index, time, sites: vec![site("sued", &["api=10.0.0.2:7101"]), site("west", &[])], needed: None }
+        Learned {
+            index,
+            time,
+            sites: vec![site("sued", &["api=10.0.0.2:7101"]), site("west", &[])],
+            needed: None,
+        }
     }
 
     fn context() -> Context {
@@ -185,7 +199,11 @@ mod tests {
         assert!(context.other_sites(0).is_empty());
         context.learn(&context.clone(), learned(5, 1_000));
         let names = |context: &Context, now| -> Vec<String> {
-            context.other_sites(now).iter().map(|site| site.trust_domain.as_ref().unwrap().to_string()).collect()
+            context
+                .other_sites(now)
+                .iter()
+                .map(|site| site.trust_domain.as_ref().unwrap().to_string())
+                .collect()
         };
         assert_eq!(names(&context, 1_000), ["sued.dvc"]);
         context.others.push("west=10.0.0.3:7101".parse().unwrap());
@@ -198,25 +216,32 @@ mod tests {
     #[test]
     fn duplicate_addresses_are_merged() {
         let mut context = context();
-        context.others = ["sued=10.0.0.2:7101", "sued=10.0.0.9:7101"].map(|text| text.parse().unwrap()).into();
+        context.others =
+            ["sued=10.0.0.2:7101", "sued=10.0.0.9:7101"].map(|text| text.parse().unwrap()).into();
         context.learn(&context.clone(), learned(5, 1_000));
         let sites = context.other_sites(1_000);
-        let addresses: Vec<String> = sites[0].addresses.iter().map(|address| address.authority()).collect();
+        let addresses: Vec<String> =
+            sites[0].addresses.iter().map(|address| address.authority()).collect();
         assert_eq!(addresses, ["10.0.0.2:7101", "10.0.0.9:7101"]);
     }
 
     #[test]
     fn entered_pin_counts_until_sites_are_learned() {
         let mut context = context();
-        context.others = ["sued=10.0.0.2:7101", "ost=10.0.0.4:7101"].map(|text| text.parse().unwrap()).into();
+        context.others =
+            ["sued=10.0.0.2:7101", "ost=10.0.0.4:7101"].map(|text| text.parse().unwrap()).into();
         assert!(context.other_sites(0).is_empty());
         assert_eq!(context.unknown_others(0), ["ost", "sued"].into());
-        context.other_pins = ["sued", "ost"].map(|name| (name.parse().unwrap(), Hash([7; 32]))).into();
+        context.other_pins =
+            ["sued", "ost"].map(|name| (name.parse().unwrap(), Hash([7; 32]))).into();
         let pins = |context: &Context, now| -> Vec<(String, Hash)> {
             let sites = context.other_sites(now);
             sites.iter().map(|site| (site.name.to_string(), *site.pins.first().unwrap())).collect()
         };
-        assert_eq!(pins(&context, 0), [("ost".to_owned(), Hash([7; 32])), ("sued".to_owned(), Hash([7; 32]))]);
+        assert_eq!(
+            pins(&context, 0),
+            [("ost".to_owned(), Hash([7; 32])), ("sued".to_owned(), Hash([7; 32]))]
+        );
         assert!(context.unknown_others(0).is_empty());
         // The pinned site does not list ost, and has another anchor for sued.
         context.learn(&context.clone(), learned(5, 1_000));

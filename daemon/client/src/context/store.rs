@@ -60,7 +60,9 @@ impl Contexts {
     /// Reads the file. A missing file has no contexts.
     pub fn read(path: &Path) -> Result<Self, ContextError> {
         let error = |source| ContextError::File { path: path.to_owned(), source };
-        let Some(text) = files::read_text(path, MAX_FILE).map_err(error)? else { return Ok(Self::default()) };
+        let Some(text) = files::read_text(path, MAX_FILE).map_err(error)? else {
+            return Ok(Self::default());
+        };
         let options = serde_saphyr::options! {
             budget: serde_saphyr::budget! { max_depth: 16, max_nodes: 16_384, max_documents: 1, max_anchors: 0, max_aliases: 0 },
             with_snippet: false,
@@ -71,8 +73,8 @@ impl Contexts {
         })
     }
 
-    /// Changes the file under a lock, so that other processes of this user cannot change it at the same time. Fails if
-    /// `change` fails, or if the file cannot be read or written.
+    /// Changes the file under a lock, so that other processes of this user cannot change it at the
+    /// same time. Fails if `change` fails, or if the file cannot be read or written.
     pub fn change<T>(
         path: &Path,
         change: impl FnOnce(&mut Self) -> Result<T, ContextError>,
@@ -81,13 +83,14 @@ impl Contexts {
         let _lock = files::lock(&path.with_extension("lock")).map_err(error)?;
         let mut contexts = Self::read(path)?;
         let result = change(&mut contexts)?;
-        let text = serde_saphyr::to_string(&contexts).map_err(|e| error(io::Error::other(e.to_string())))?;
+        let text = serde_saphyr::to_string(&contexts)
+            .map_err(|e| error(io::Error::other(e.to_string())))?;
         files::replace(path, text.as_bytes()).map_err(error)?;
         Ok(result)
     }
 
-    /// Adds a context. The first one becomes the current one. Fails if the name is not allowed, or is taken and
-    /// `replace` is false.
+    /// Adds a context. The first one becomes the current one. Fails if the name is not allowed, or
+    /// is taken and `replace` is false.
     pub fn add(&mut self, name: &str, context: Context, replace: bool) -> Result<(), ContextError> {
         Self::check_name(name)?;
         if self.contexts.contains_key(name) && !replace {
@@ -110,9 +113,14 @@ impl Contexts {
     /// Returns the context with this name, or the current one. Fails if there is none.
     pub fn choose(&self, name: Option<&str>) -> Result<(&str, &Context), ContextError> {
         let name = name.or(self.current.as_deref()).ok_or(ContextError::NoneChosen)?;
-        let unknown =
-            || ContextError::Unknown { name: name.to_owned(), known: self.contexts.keys().cloned().collect() };
-        self.contexts.get_key_value(name).map(|(name, context)| (name.as_str(), context)).ok_or_else(unknown)
+        let unknown = || ContextError::Unknown {
+            name: name.to_owned(),
+            known: self.contexts.keys().cloned().collect(),
+        };
+        self.contexts
+            .get_key_value(name)
+            .map(|(name, context)| (name.as_str(), context))
+            .ok_or_else(unknown)
     }
 
     /// Makes a context the current one. Fails if there is no such context.

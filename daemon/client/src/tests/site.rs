@@ -19,10 +19,12 @@ use time::OffsetDateTime;
 use verbund_api::port::{IssuedCertificate, Submitted};
 use verbund_api::wire::{ListMetadata, ResourceList, SessionDocument};
 use verbund_api::{Caller, Problem, ProblemKind};
-use verbund_identity::{CaCertificate, Envelope, LoginRequest, SpiffeId, Statement, Subject, TrustDomain, login};
+use verbund_identity::{
+    CaCertificate, Envelope, LoginRequest, SpiffeId, Statement, Subject, TrustDomain, login,
+};
 use verbund_keys::{
-    InitOptions, KdfParameters, KeyFile, KeyLabel, LeafRequest, Passphrase, PassphraseSource, ProvenKey, Signer as _,
-    SiteKeys,
+    InitOptions, KdfParameters, KeyFile, KeyLabel, LeafRequest, Passphrase, PassphraseSource,
+    ProvenKey, Signer as _, SiteKeys,
 };
 use verbund_model::resource::{API_NETWORK, Address, Der};
 use verbund_model::view::{Kind, Metadata, Resource};
@@ -83,14 +85,19 @@ impl Site {
 
     pub async fn named(name: &str) -> Self {
         let directory = tempfile::tempdir().unwrap();
-        let trust_domain = TrustDomain { site: name.parse().unwrap(), federation: "dvc".parse().unwrap() };
+        let trust_domain =
+            TrustDomain { site: name.parse().unwrap(), federation: "dvc".parse().unwrap() };
         let passphrase = Passphrase::new("test").unwrap();
         let options = InitOptions { kdf: KDF, ..InitOptions::default() };
         let path = directory.path().join("keys");
-        SiteKeys::init(&path, &trust_domain, &passphrase, &options, OffsetDateTime::now_utc()).unwrap();
+        SiteKeys::init(&path, &trust_domain, &passphrase, &options, OffsetDateTime::now_utc())
+            .unwrap();
         let keys = SiteKeys::open(&path, &passphrase).unwrap();
         let key_file = directory.path().join("anna.key");
-        let author = KeyFile::create(&key_file, KeyLabel::User, &passphrase, KDF).unwrap().public_key().clone();
+        let author = KeyFile::create(&key_file, KeyLabel::User, &passphrase, KDF)
+            .unwrap()
+            .public_key()
+            .clone();
         let secret = directory.path().join("passphrase");
         std::fs::write(&secret, "test\n").unwrap();
         std::fs::set_permissions(&secret, std::fs::Permissions::from_mode(0o600)).unwrap();
@@ -147,7 +154,11 @@ impl Site {
 
     /// Returns the envelopes that the client has stored because their outcome is unknown.
     pub fn pending(&self) -> Vec<PathBuf> {
-        std::fs::read_dir(self.paths().pending()).into_iter().flatten().map(|entry| entry.unwrap().path()).collect()
+        std::fs::read_dir(self.paths().pending())
+            .into_iter()
+            .flatten()
+            .map(|entry| entry.unwrap().path())
+            .collect()
     }
 
     pub fn context(&self) -> Context {
@@ -166,7 +177,8 @@ impl Site {
     /// Returns this site in the form in which another site lists it.
     pub fn as_other(&self) -> OtherSite {
         let context = self.context();
-        let addresses = context.addresses.into_iter().map(|a| Address { network: API_NETWORK.to_owned(), ..a });
+        let addresses =
+            context.addresses.into_iter().map(|a| Address { network: API_NETWORK.to_owned(), ..a });
         let trust_domain = self.shared.keys.trust_domain().clone();
         OtherSite { trust_domain, pins: [context.pin].into(), addresses: addresses.collect() }
     }
@@ -199,7 +211,12 @@ impl Site {
             "anchors": [Der(keys.anchor_certificate().der().to_vec())],
             "issuingKey": keys.ca().signer().public_key(), "sealingKey": keys.sealing_key().public_key(),
         });
-        resource(Kind::Site, keys.trust_domain().site.as_str(), site, serde_json::json!({ "standing": "active" }))
+        resource(
+            Kind::Site,
+            keys.trust_domain().site.as_str(),
+            site,
+            serde_json::json!({ "standing": "active" }),
+        )
     }
 
     /// Returns the client's file with contexts.
@@ -219,9 +236,19 @@ impl Site {
         self.client_of(self.context(), deadline, passphrase)
     }
 
-    pub fn client_of(&self, context: Context, deadline: Duration, passphrase: PassphraseSource) -> Client {
+    pub fn client_of(
+        &self,
+        context: Context,
+        deadline: Duration,
+        passphrase: PassphraseSource,
+    ) -> Client {
         let consistency = verbund_api::port::Consistency::Linearizable;
-        Client::new("test", context, self.paths(), Settings { passphrase, deadline: Some(deadline), consistency })
+        Client::new(
+            "test",
+            context,
+            self.paths(),
+            Settings { passphrase, deadline: Some(deadline), consistency },
+        )
     }
 }
 
@@ -232,7 +259,10 @@ async fn acceptor(keys: &SiteKeys, trust_domain: &TrustDomain) -> Acceptor {
     let trust = Trust::new(Bundle { sequence: 1, domains, ..Bundle::default() });
     let now = OffsetDateTime::now_utc();
     let subject = Subject::Node(NodeId::mint(0, 1));
-    let issued = keys.ca().issue_identity(subject, Vec::new(), Vec::new(), Duration::from_secs(3600), now).unwrap();
+    let issued = keys
+        .ca()
+        .issue_identity(subject, Vec::new(), Vec::new(), Duration::from_secs(3600), now)
+        .unwrap();
     let chain = issued.chain.iter().map(|c| CertificateDer::from(c.der().to_vec())).collect();
     let key = PrivatePkcs8KeyDer::from(issued.key.to_pkcs8().unwrap().to_vec());
     let identity = LiveIdentity::from_pkcs8(chain, CertificateDer::from(anchor), key).unwrap();
@@ -261,10 +291,14 @@ fn router(shared: Arc<Shared>) -> Router {
         .with_state(shared)
 }
 
-async fn certificates(State(shared): State<Arc<Shared>>, Json(request): Json<LoginRequest>) -> Response {
+async fn certificates(
+    State(shared): State<Arc<Shared>>,
+    Json(request): Json<LoginRequest>,
+) -> Response {
     shared.logins.fetch_add(1, Ordering::SeqCst);
     let name = login::login_name(&request.key).unwrap();
-    let id = SpiffeId { trust_domain: shared.keys.trust_domain().clone(), subject: Subject::User(name) };
+    let id =
+        SpiffeId { trust_domain: shared.keys.trust_domain().clone(), subject: Subject::User(name) };
     let leaf = LeafRequest {
         spiffe_id: id.clone(),
         key: ProvenKey::from_csr(request.csr.as_bytes()).unwrap(),
@@ -282,7 +316,8 @@ async fn certificates(State(shared): State<Arc<Shared>>, Json(request): Json<Log
 fn refuse(shared: &Shared, caller: &Caller) -> Option<Response> {
     let forgotten = shared.forgetful.swap(false, Ordering::SeqCst);
     let known = matches!(caller, Caller::User(_)) && !forgotten;
-    (!known).then(|| problem(Problem::with_detail(ProblemKind::Unauthenticated, || "no".to_owned())))
+    (!known)
+        .then(|| problem(Problem::with_detail(ProblemKind::Unauthenticated, || "no".to_owned())))
 }
 
 fn problem(problem: Problem) -> Response {
@@ -298,7 +333,8 @@ async fn session(
         return refused;
     }
     let (federation, key) = (FEDERATION, key.parse().unwrap());
-    Json(SessionDocument { federation, generation: 0, time: 0, now: None, key, session: None }).into_response()
+    Json(SessionDocument { federation, generation: 0, time: 0, now: None, key, session: None })
+        .into_response()
 }
 
 async fn list(
@@ -322,7 +358,11 @@ async fn list(
     let limit = query.get("limit").map_or(PAGE, |limit| limit.parse().unwrap());
     // Use short pages, so that a few resources fill several.
     let page = if all.len() > 50 { limit } else { PAGE };
-    let items = all[from..].iter().take(page).map(|resource| serde_json::to_value(resource).unwrap()).collect();
+    let items = all[from..]
+        .iter()
+        .take(page)
+        .map(|resource| serde_json::to_value(resource).unwrap())
+        .collect();
     let next = (from + page < all.len()).then(|| (from + page).to_string());
     let directory = shared.directory.load(Ordering::SeqCst);
     let metadata = ListMetadata { index: directory.max(1), time: 1, next };
@@ -332,24 +372,32 @@ async fn list(
 }
 
 /// Returns a resource with version 1.
-pub fn resource(kind: Kind, name: &str, spec: serde_json::Value, status: serde_json::Value) -> Resource {
+pub fn resource(
+    kind: Kind,
+    name: &str,
+    spec: serde_json::Value,
+    status: serde_json::Value,
+) -> Resource {
     let at = "2026-11-22T16:04:31.000Z".to_owned();
-    let metadata = Metadata { name: name.to_owned(), resource_version: 1, created: at.clone(), changed: at };
+    let metadata =
+        Metadata { name: name.to_owned(), resource_version: 1, created: at.clone(), changed: at };
     Resource { api_version: "verbund.de/v1".to_owned(), kind, metadata, spec, status }
 }
 
 async fn envelopes(State(shared): State<Arc<Shared>>, body: axum::body::Bytes) -> Response {
     shared.seen.lock().unwrap().push(body.to_vec());
     let next = shared.script.lock().unwrap().pop_front();
-    let answer =
-        next.or_else(|| shared.rest.lock().unwrap().clone()).expect("an envelope that the script does not know");
+    let answer = next
+        .or_else(|| shared.rest.lock().unwrap().clone())
+        .expect("an envelope that the script does not know");
     let accepted = match answer {
         Answer::Done => Accepted::Changed { version: 9 },
         Answer::Session => open(&shared, &body),
         Answer::Refused(refusal) => return problem(Problem::from(refusal).at(7)),
         Answer::Problem(kind) => return problem(Problem::with_detail(kind, || "no".to_owned())),
         Answer::Break => {
-            let broken = futures::stream::iter([Err::<axum::body::Bytes, _>(std::io::Error::other("cut"))]);
+            let broken =
+                futures::stream::iter([Err::<axum::body::Bytes, _>(std::io::Error::other("cut"))]);
             return Body::from_stream(broken).into_response();
         }
     };

@@ -1,4 +1,5 @@
-//! TSIG keys as Knot's `keymgr -t` writes them. The first line alone, without `#`, is the format of `knsupdate -k`.
+//! TSIG keys as Knot's `keymgr -t` writes them. The first line alone, without `#`, is the format of
+//! `knsupdate -k`.
 //!
 //! ```text
 //! # hmac-sha256:verbund:…

@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use verbund_control::{Controller, LocalObservations, Port as _};
 use verbund_lease::Standing;
-use verbund_model::resource::{FailoverAuthority, FenceLevel, Millis, Mode, NodeAbsence, SignedFinding, VoterFinding};
+use verbund_model::resource::{
+    FailoverAuthority, FenceLevel, Millis, Mode, NodeAbsence, SignedFinding, VoterFinding,
+};
 use verbund_model::{Command, WrittenResource};
 
 use crate::leader::{Leader, Voters};
@@ -15,7 +17,8 @@ use crate::support::build::name;
 const AWAY: Millis = 600_000;
 const SILENT: Standing = Standing::Silent { since: 0 };
 
-/// Voters that confirm every finding. They see the status of `site-b`, and whether its agent asks for its lease.
+/// Voters that confirm every finding. They see the status of `site-b`, and whether its agent asks
+/// for its lease.
 struct Watchers(Mutex<(Standing, bool)>);
 
 impl Voters for Watchers {
@@ -45,9 +48,10 @@ impl Scene {
             until: scenario.federation.clock + AWAY,
             accept_quorum_loss: false,
         };
-        scenario
-            .federation
-            .act(&scenario.chefs[1].clone(), Command::Apply { resource: WrittenResource::NodeAbsence(absence) });
+        scenario.federation.act(
+            &scenario.chefs[1].clone(),
+            Command::Apply { resource: WrittenResource::NodeAbsence(absence) },
+        );
 
         let leader = Leader::new(scenario, Watchers(Mutex::new((Standing::Reachable, true))));
         Self { controller: Controller::new(Arc::clone(&leader)), leader }
@@ -94,7 +98,8 @@ async fn stopping_copy_ends_the_lease_of_an_absent_site() {
     let mut scene = Scene::new();
     {
         let scenario = &mut *scene.leader.node.0.lock().unwrap();
-        let mut spec = spec(Mode::Exclusive { fence: FenceLevel::Guard }, FailoverAuthority::Automatic, None);
+        let mut spec =
+            spec(Mode::Exclusive { fence: FenceLevel::Guard }, FailoverAuthority::Automatic, None);
         spec.requirements.sites = [name("site-b")].into();
         scenario.federation.act(&scenario.ada(), apply("w", spec));
     }

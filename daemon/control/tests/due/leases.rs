@@ -1,4 +1,5 @@
-//! The leader closes or replaces a lease generation that voters refuse, while the agent keeps asking.
+//! The leader closes or replaces a lease generation that voters refuse, while the agent keeps
+//! asking.
 
 use std::sync::Arc;
 
@@ -17,7 +18,8 @@ impl Voters for Refusals {
     fn observe(&self, observations: &mut LocalObservations) {
         let expiry = Expiry { generation: Generation(1), refused: true, wait: 0 };
         let report = ExpiryReport { age: 0, expiries: [(name("c-site-b"), expiry)].into() };
-        observations.reports = self.0.iter().map(|refusal| (refusal.node, report.clone())).collect();
+        observations.reports =
+            self.0.iter().map(|refusal| (refusal.node, report.clone())).collect();
     }
 
     fn confirm(&self, _: &VoterFinding, _: &Scenario) -> Vec<SignedFinding> {
@@ -25,12 +27,16 @@ impl Voters for Refusals {
     }
 }
 
-/// Runs one round, and returns the lease's generation and whether it is open. Each refusal is given by its voter, and by the number
-/// of entries by which its membership is outdated.
+/// Runs one round, and returns the lease's generation and whether it is open. Each refusal is given
+/// by its voter, and by the number of entries by which its membership is outdated.
 async fn after_a_round(scenario: Scenario, refusals: &[(usize, u64)]) -> (u64, bool) {
     let in_force = scenario.membership();
     let sign = |&(voter, behind): &(usize, u64)| {
-        scenario.signed(&ended("c-site-b", 1), voter, MembershipId { index: in_force.index - behind, ..in_force })
+        scenario.signed(
+            &ended("c-site-b", 1),
+            voter,
+            MembershipId { index: in_force.index - behind, ..in_force },
+        )
     };
     let refusals = Refusals(refusals.iter().map(sign).collect());
     let leader = Leader::new(scenario, refusals);

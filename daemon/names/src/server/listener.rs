@@ -56,7 +56,12 @@ pub struct Counters {
 }
 
 impl Counters {
-    fn respond(&self, directory: &impl Directory, packet: &[u8], transport: Transport) -> Option<Vec<u8>> {
+    fn respond(
+        &self,
+        directory: &impl Directory,
+        packet: &[u8],
+        transport: Transport,
+    ) -> Option<Vec<u8>> {
         let (response, code) = respond(directory, packet, transport)?;
         self.responses.fetch_add(1, Ordering::Relaxed);
         self.failures.fetch_add(u64::from(code == ResponseCode::ServFail), Ordering::Relaxed);
@@ -94,7 +99,8 @@ pub async fn serve_udp<D: Directory>(
     }
 }
 
-/// Answers requests until it is dropped, which also closes all connections. Calls `directory` for each request.
+/// Answers requests until it is dropped, which also closes all connections. Calls `directory` for
+/// each request.
 pub async fn serve_tcp<D: Directory + 'static>(
     listener: TcpListener,
     directory: impl Fn() -> D + Clone + Send + 'static,
@@ -102,7 +108,11 @@ pub async fn serve_tcp<D: Directory + 'static>(
     counters: Arc<Counters>,
 ) {
     let Limits { connections, connections_per_source, .. } = limits;
-    let gate = Gate::new(verbund_tls::Limits { connections, connections_per_source, ..verbund_tls::Limits::default() });
+    let gate = Gate::new(verbund_tls::Limits {
+        connections,
+        connections_per_source,
+        ..verbund_tls::Limits::default()
+    });
     let mut open = JoinSet::new();
 
     loop {
@@ -140,7 +150,8 @@ async fn serve_connection<D: Directory>(
     stream.set_nodelay(true)?;
     for _ in 0..limits.requests_per_connection {
         let deadline = tokio::time::Instant::now() + limits.idle;
-        let packet = tokio::time::timeout_at(deadline, read_message(&mut stream, MAX_REQUEST)).await??;
+        let packet =
+            tokio::time::timeout_at(deadline, read_message(&mut stream, MAX_REQUEST)).await??;
         let Some(response) = counters.respond(&directory(), &packet, Transport::Tcp) else { break };
         tokio::time::timeout_at(deadline, write_message(&mut stream, &response)).await??;
     }

@@ -1,5 +1,5 @@
-//! Limits full UDP responses per source network. The source of a UDP packet can be forged, so that larger responses flood
-//! somebody else.
+//! Limits full UDP responses per source network. The source of a UDP packet can be forged, so that
+//! larger responses flood somebody else.
 
 use std::hash::{BuildHasher as _, RandomState};
 use std::net::IpAddr;
@@ -19,7 +19,12 @@ pub struct RateLimit {
 impl RateLimit {
     #[must_use]
     pub fn new(per_second: u32, now: Instant) -> Self {
-        Self { per_second, hasher: RandomState::new(), window_start: now, counts: vec![0; COUNTERS] }
+        Self {
+            per_second,
+            hasher: RandomState::new(),
+            window_start: now,
+            counts: vec![0; COUNTERS],
+        }
     }
 
     /// Counts a request. Returns false if the /24 or /56 network of `source` is above its rate.

@@ -21,7 +21,8 @@ pub struct RequestEdns {
     pub dnssec_ok: bool,
 }
 
-/// Parses everything after the header. Returns `None` if it is malformed, or does not have exactly one question.
+/// Parses everything after the header. Returns `None` if it is malformed, or does not have exactly
+/// one question.
 pub fn parse(header: &Header, decoder: &mut BinDecoder<'_>) -> Option<Request> {
     let counts = &header.counts;
     let first_additional = usize::from(counts.answers) + usize::from(counts.authorities);

@@ -57,11 +57,17 @@ impl Records {
     /// Returns the addresses that somebody added to those of Verbund.
     pub(super) fn added_by_others(&self) -> BTreeSet<IpAddr> {
         let owned = self.owned();
-        // Without own addresses, these may come from a wildcard. The prerequisites of the update find real ones.
-        self.addresses.keys().filter(|address| !owned.is_empty() && !owned.contains(*address)).copied().collect()
+        // Without own addresses, these may come from a wildcard. The prerequisites of the update
+        // find real ones.
+        self.addresses
+            .keys()
+            .filter(|address| !owned.is_empty() && !owned.contains(*address))
+            .copied()
+            .collect()
     }
 
-    /// Returns what a sender with the state `stamp` must do. Without `entry`, the name is to be removed.
+    /// Returns what a sender with the state `stamp` must do. Without `entry`, the name is to be
+    /// removed.
     #[must_use]
     pub fn plan(&self, stamp: &Stamp, entry: Option<&Entry>) -> Plan {
         let written = match self.marker() {
@@ -74,12 +80,15 @@ impl Records {
             (Some((theirs, _)), Some(_)) if theirs.federation != stamp.federation => Plan::Foreign,
             (Some((theirs, _)), None) if theirs.federation != stamp.federation => Plan::Keep,
             (Some((theirs, _)), _) if theirs.position() > stamp.position() => Plan::Newer(theirs),
-            (Some((_, epoch)), None) if !owned.is_empty() => self.change(stamp, epoch, &BTreeSet::new(), 0),
+            (Some((_, epoch)), None) if !owned.is_empty() => {
+                self.change(stamp, epoch, &BTreeSet::new(), 0)
+            }
             (_, None) => Plan::Keep,
             (_, Some(entry)) => {
                 let wanted = &entry.addresses - &self.added_by_others();
-                let is_recent =
-                    written.is_some_and(|(theirs, _)| theirs.position() >= (stamp.generation, entry.changed));
+                let is_recent = written.is_some_and(|(theirs, _)| {
+                    theirs.position() >= (stamp.generation, entry.changed)
+                });
                 let is_there = |address: &IpAddr| self.addresses.get(address) == Some(&entry.ttl);
                 if is_recent && owned == wanted && wanted.iter().all(is_there) {
                     return Plan::Keep;
@@ -90,7 +99,8 @@ impl Records {
     }
 
     fn change(&self, stamp: &Stamp, epoch: u64, wanted: &BTreeSet<IpAddr>, ttl: u32) -> Plan {
-        let (host, marker, owned) = (wire::name(&self.host), Marker::name(&self.host), self.owned());
+        let (host, marker, owned) =
+            (wire::name(&self.host), Marker::name(&self.host), self.owned());
         // A marker has room for a thousand addresses, and a name has far fewer.
         let Some(text) = Marker::record(stamp, epoch, wanted) else { return Plan::Keep };
 
@@ -106,8 +116,10 @@ impl Records {
             prerequisites.extend([absent(&host, RecordType::A), absent(&host, RecordType::AAAA)]);
         }
 
-        let address = |address: &IpAddr, ttl| Record::from_rdata(host.clone(), ttl, address_data(*address));
-        let mut updates: Vec<Record> = owned.iter().map(|old| in_class(address(old, 0), DNSClass::NONE)).collect();
+        let address =
+            |address: &IpAddr, ttl| Record::from_rdata(host.clone(), ttl, address_data(*address));
+        let mut updates: Vec<Record> =
+            owned.iter().map(|old| in_class(address(old, 0), DNSClass::NONE)).collect();
         updates.extend(wanted.iter().map(|new| address(new, ttl)));
         updates.push(in_class(Record::update0(marker.clone(), 0, RecordType::TXT), DNSClass::ANY));
         updates.push(Record::from_rdata(marker, ttl, RData::TXT(text)));
@@ -120,7 +132,8 @@ fn absent(name: &Name, kind: RecordType) -> Record {
     in_class(Record::update0(name.clone(), 0, kind), DNSClass::NONE)
 }
 
-/// In the update section, class NONE deletes one record, and class ANY deletes all of a type (RFC 2136, 2.5).
+/// In the update section, class NONE deletes one record, and class ANY deletes all of a type (RFC
+/// 2136, 2.5).
 fn in_class(mut record: Record, class: DNSClass) -> Record {
     record.dns_class = class;
     record

@@ -34,19 +34,26 @@ pub enum Fault {
 impl Fault {
     /// Returns true if other names would fail in the same way.
     pub(super) const fn affects_all(&self) -> bool {
-        matches!(self, Self::Connection(_) | Self::Timeout | Self::Key | Self::Clock | Self::Unverified)
+        matches!(
+            self,
+            Self::Connection(_) | Self::Timeout | Self::Key | Self::Clock | Self::Unverified
+        )
     }
 
     /// Returns the cause and the remedy, in the current language.
     #[must_use]
     pub fn explain(&self) -> String {
         match self {
-            Self::Connection(reason) => t!("notice-name-connection", reason = reason.get(verbund_texts::lang())),
+            Self::Connection(reason) => {
+                t!("notice-name-connection", reason = reason.get(verbund_texts::lang()))
+            }
             Self::Timeout => t!("notice-name-timeout"),
             Self::Key => t!("notice-name-key"),
             Self::Clock => t!("notice-name-clock"),
             Self::Unverified => t!("notice-name-unverified"),
-            Self::NotAuthoritative(host) => t!("notice-name-not-authoritative", host = host.as_str()),
+            Self::NotAuthoritative(host) => {
+                t!("notice-name-not-authoritative", host = host.as_str())
+            }
             Self::Refused(host, code) => {
                 t!("notice-name-refused", host = host.as_str(), code = code_name(*code))
             }

@@ -34,7 +34,9 @@ impl Marker {
             return Some(Self::Adopt);
         }
         // Unknown fields are ignored, so that a later release can add some.
-        let field = |name: &str| first.split(' ').find_map(|field| field.strip_prefix(name)?.strip_prefix('='));
+        let field = |name: &str| {
+            first.split(' ').find_map(|field| field.strip_prefix(name)?.strip_prefix('='))
+        };
         let stamp = Stamp {
             federation: field("federation")?.parse().ok()?,
             generation: field("generation")?.parse().ok()?,
@@ -47,7 +49,8 @@ impl Marker {
     /// Returns the record of [`Self::Written`].
     pub fn record(stamp: &Stamp, epoch: u64, addresses: &BTreeSet<IpAddr>) -> Option<TXT> {
         let Stamp { federation, generation, index } = stamp;
-        let first = format!("federation={federation} generation={generation} index={index} epoch={epoch}");
+        let first =
+            format!("federation={federation} generation={generation} index={index} epoch={epoch}");
         let strings = std::iter::once(first).chain(addresses.iter().map(IpAddr::to_string));
         TXT::try_new(strings.map(String::into_bytes)).ok()
     }

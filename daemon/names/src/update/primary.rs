@@ -1,4 +1,5 @@
-//! A TCP connection to the primary name server of a zone. Every request is signed, and every response is verified.
+//! A TCP connection to the primary name server of a zone. Every request is signed, and every
+//! response is verified.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -30,22 +31,29 @@ pub struct Primary {
 
 impl Primary {
     /// Connects to the first address of `server` that answers.
-    pub async fn connect(server: impl ToSocketAddrs, zone: &HostName, key: &UpdateKey) -> Result<Self, Fault> {
+    pub async fn connect(
+        server: impl ToSocketAddrs,
+        zone: &HostName,
+        key: &UpdateKey,
+    ) -> Result<Self, Fault> {
         let algorithm = match key.algorithm {
             UpdateAlgorithm::HmacSha256 => TsigAlgorithm::HmacSha256,
             UpdateAlgorithm::HmacSha384 => TsigAlgorithm::HmacSha384,
             UpdateAlgorithm::HmacSha512 => TsigAlgorithm::HmacSha512,
         };
-        let signer = TSigner::new(key.secret().to_vec(), algorithm, wire::dns_name(&key.name), FUDGE);
+        let signer =
+            TSigner::new(key.secret().to_vec(), algorithm, wire::dns_name(&key.name), FUDGE);
         let signer = signer.map_err(|_| Fault::Key)?;
 
-        let connect =
-            async { Ok::<_, Fault>(verbund_tls::connect_to_any(lookup_host(server).await?.collect()).await?) };
+        let connect = async {
+            Ok::<_, Fault>(verbund_tls::connect_to_any(lookup_host(server).await?.collect()).await?)
+        };
         let stream = timeout(TIMEOUT, connect).await??;
         Ok(Self { stream, zone: wire::name(zone), signer })
     }
 
-    /// Returns the marker and the addresses of `host`. Returns `None` if another sender changed them between the queries.
+    /// Returns the marker and the addresses of `host`. Returns `None` if another sender changed
+    /// them between the queries.
     pub async fn read(&mut self, host: &HostName) -> Result<Option<Records>, Fault> {
         let texts = self.marker_texts(host).await?;
         let mut addresses = BTreeMap::new();
@@ -76,12 +84,18 @@ impl Primary {
 
     async fn marker_texts(&mut self, host: &HostName) -> Result<Vec<TXT>, Fault> {
         let records = self.query(host, Marker::name(host), RecordType::TXT).await?;
-        let text = |record: Record| if let RData::TXT(text) = record.data { Some(text) } else { None };
+        let text =
+            |record: Record| if let RData::TXT(text) = record.data { Some(text) } else { None };
         Ok(records.into_iter().filter_map(text).collect())
     }
 
     /// Returns the records of `name`, without those behind an alias. Errors name `host`.
-    async fn query(&mut self, host: &HostName, name: Name, kind: RecordType) -> Result<Vec<Record>, Fault> {
+    async fn query(
+        &mut self,
+        host: &HostName,
+        name: Name,
+        kind: RecordType,
+    ) -> Result<Vec<Record>, Fault> {
         let mut query = Message::query();
         query.queries.push(Query::query(name.clone(), kind));
         let response = self.exchange(query).await?;
@@ -89,7 +103,9 @@ impl Primary {
             ResponseCode::NoError | ResponseCode::NXDomain if response.authoritative => {
                 Ok(response.answers.into_iter().filter(|record| record.name == name).collect())
             }
-            ResponseCode::NoError | ResponseCode::NXDomain => Err(Fault::NotAuthoritative(host.clone())),
+            ResponseCode::NoError | ResponseCode::NXDomain => {
+                Err(Fault::NotAuthoritative(host.clone()))
+            }
             code => Err(Fault::Refused(host.clone(), code)),
         }
     }
@@ -104,15 +120,19 @@ impl Primary {
         let response = Message::from_vec(&bytes).map_err(|_| Fault::Unverified)?;
 
         let signature = &response.signature().ok_or(Fault::Unverified)?.data;
-        // A server cannot sign that it lacks the key. So these errors only select the text of the failure.
+        // A server cannot sign that it lacks the key. So these errors only select the text of the
+        // failure.
         match signature.error {
             Some(TsigError::BadTime) => return Err(Fault::Clock),
             Some(_) => return Err(Fault::Key),
-            None if signature.time.abs_diff(now) > u64::from(signature.fudge) => return Err(Fault::Clock),
+            None if signature.time.abs_diff(now) > u64::from(signature.fudge) => {
+                return Err(Fault::Clock);
+            }
             None => {}
         }
 
-        // The response's signature covers that of the request, so an earlier response does not pass.
+        // The response's signature covers that of the request, so an earlier response does not
+        // pass.
         verifier.verify(&bytes).map_err(|_| Fault::Unverified)?;
         if response.message_type != MessageType::Response || response.id != request.id {
             return Err(Fault::Unverified);

@@ -1,4 +1,5 @@
-//! Keeps the names of one zone up to date on its server: sends changes, retries, and checks the records now and then.
+//! Keeps the names of one zone up to date on its server: sends changes, retries, and checks the
+//! records now and then.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -76,7 +77,8 @@ impl Publisher {
         Self { zone, server, key, names: BTreeMap::new() }
     }
 
-    /// Sets all names that the zone should have. Names that are no longer among them will be removed.
+    /// Sets all names that the zone should have. Names that are no longer among them will be
+    /// removed.
     pub fn want(&mut self, mut entries: BTreeMap<HostName, Entry>) {
         for (host, tracked) in &mut self.names {
             let entry = entries.remove(host);
@@ -87,7 +89,13 @@ impl Publisher {
                 tracked.fault = None;
             }
         }
-        let new = |entry| Tracked { entry: Some(entry), due: None, backoff: BACKOFF, fault: None, newer: None };
+        let new = |entry| Tracked {
+            entry: Some(entry),
+            due: None,
+            backoff: BACKOFF,
+            fault: None,
+            newer: None,
+        };
         self.names.extend(entries.into_iter().map(|(host, entry)| (host, new(entry))));
     }
 
@@ -109,11 +117,13 @@ impl Publisher {
         Some(Failure { names: 1 + faults.count(), fault })
     }
 
-    /// Updates or checks some of the names that are due. `stamp` is the state that [`Self::want`] got last. It must come from
-    /// a linearizable read after the previous round, so that it is at least as new as every marker seen in that round.
+    /// Updates or checks some of the names that are due. `stamp` is the state that [`Self::want`]
+    /// got last. It must come from a linearizable read after the previous round, so that it is at
+    /// least as new as every marker seen in that round.
     pub async fn round(&mut self, stamp: &Stamp, now: Instant) -> Sent {
         let due = self.names.iter().filter(|(_, tracked)| tracked.is_due(now));
-        let mut due: Vec<_> = due.map(|(host, tracked)| (tracked.due, host.clone(), tracked.entry.clone())).collect();
+        let mut due: Vec<_> =
+            due.map(|(host, tracked)| (tracked.due, host.clone(), tracked.entry.clone())).collect();
         due.sort_by_key(|(due, ..)| *due);
         let (mut sent, was_failing) = (Sent::default(), self.failure().is_some());
         if due.is_empty() {
@@ -190,8 +200,11 @@ async fn publish(
             Plan::Keep => {}
             Plan::Newer(marker) => return Ok(Outcome::Newer(marker)),
             Plan::Foreign => return Err(Fault::Foreign(host.clone())),
-            // The marker is the same as before, so the prerequisite did not fail because of another sender.
-            Plan::Send(change) if rejected.as_ref() == Some(&change) => return Err(Fault::Foreign(host.clone())),
+            // The marker is the same as before, so the prerequisite did not fail because of another
+            // sender.
+            Plan::Send(change) if rejected.as_ref() == Some(&change) => {
+                return Err(Fault::Foreign(host.clone()));
+            }
             Plan::Send(change) => match primary.send(change.clone()).await? {
                 ResponseCode::NoError => {
                     sent.accepted += 1;

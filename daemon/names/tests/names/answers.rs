@@ -6,12 +6,17 @@ use verbund_names::server::Limits;
 
 use crate::zones::{Server, Zones};
 
-const SOA: &str = "dvc.example. 1 IN SOA nord.ns.dvc.example. hostmaster.dvc.example. 812 86400 7200 3600000 1";
+const SOA: &str =
+    "dvc.example. 1 IN SOA nord.ns.dvc.example. hostmaster.dvc.example. 812 86400 7200 3600000 1";
 
 fn assert_negative(server: &Server, question: &str, status: &str) {
     let answer = server.dig(question);
     assert_eq!((answer.status(), answer.flags()), (status, "qr aa"), "{question}");
-    assert_eq!((answer.section("ANSWER"), answer.section("AUTHORITY")), (vec![], vec![SOA]), "{question}");
+    assert_eq!(
+        (answer.section("ANSWER"), answer.section("AUTHORITY")),
+        (vec![], vec![SOA]),
+        "{question}"
+    );
 }
 
 #[test]
@@ -26,7 +31,10 @@ fn name_has_its_addresses_and_ttl_over_udp_and_tcp() {
     }
     assert_eq!(
         server.dig("portal.land.dvc.example A").section("ANSWER"),
-        ["portal.land.dvc.example. 30 IN A 192.0.2.10", "portal.land.dvc.example. 30 IN A 192.0.2.20"]
+        [
+            "portal.land.dvc.example. 30 IN A 192.0.2.10",
+            "portal.land.dvc.example. 30 IN A 192.0.2.20"
+        ]
     );
 }
 
@@ -43,7 +51,10 @@ fn acme_challenge_leads_to_its_alias() {
     for kind in ["TXT", "CNAME"] {
         let answer = server.dig(&format!("_ACME-challenge.new.dvc.example {kind}"));
         assert_eq!((answer.status(), answer.flags()), ("NOERROR", "qr aa"));
-        assert_eq!(answer.section("ANSWER"), ["_ACME-challenge.new.dvc.example. 300 IN CNAME _new.acme.example."]);
+        assert_eq!(
+            answer.section("ANSWER"),
+            ["_ACME-challenge.new.dvc.example. 300 IN CNAME _new.acme.example."]
+        );
     }
 
     // NXDOMAIN for the name would also deny its challenge.
@@ -75,7 +86,9 @@ fn workload_cannot_take_the_name_of_a_server() {
 fn existing_name_without_the_type_gets_nodata() {
     let server = Server::example();
     let below = ["land.dvc.example A", "ns.dvc.example A", "dvc.example A"];
-    for question in ["fach.dvc.example MX", "fach.dvc.example NS", "portal.land.dvc.example AAAA"].iter().chain(&below)
+    for question in ["fach.dvc.example MX", "fach.dvc.example NS", "portal.land.dvc.example AAAA"]
+        .iter()
+        .chain(&below)
     {
         assert_negative(&server, question, "NOERROR");
     }
@@ -97,8 +110,14 @@ fn unknown_name_gets_nxdomain() {
 #[test]
 fn other_zones_and_classes_are_refused() {
     let server = Server::example();
-    let questions =
-        ["other.example A", "example NS", ". NS", "mydvc.example A", "fach.amt.example A", "dvc.example CH TXT"];
+    let questions = [
+        "other.example A",
+        "example NS",
+        ". NS",
+        "mydvc.example A",
+        "fach.amt.example A",
+        "dvc.example CH TXT",
+    ];
     for question in questions {
         let answer = server.dig(&format!("+recurse {question}"));
         assert_eq!((answer.status(), answer.flags()), ("REFUSED", "qr rd"), "{question}");
@@ -123,7 +142,11 @@ fn any_gets_one_small_record() {
 fn other_opcodes_are_not_implemented() {
     let server = Server::example();
     for opcode in ["update", "notify", "status", "15"] {
-        assert_eq!(server.dig(&format!("+opcode={opcode} dvc.example SOA")).status(), "NOTIMP", "{opcode}");
+        assert_eq!(
+            server.dig(&format!("+opcode={opcode} dvc.example SOA")).status(),
+            "NOTIMP",
+            "{opcode}"
+        );
     }
 }
 
@@ -136,7 +159,11 @@ fn request_without_a_question_gets_formerr() {
 fn edns_is_answered_only_if_asked() {
     let server = Server::example();
     let answer = server.dig("+dnssec +ednsopt=100 +ednsflags=0x40 fach.dvc.example");
-    assert!(answer.0.contains("; EDNS: version: 0, flags: do; udp: 1232\n;; QUESTION"), "{}", answer.0);
+    assert!(
+        answer.0.contains("; EDNS: version: 0, flags: do; udp: 1232\n;; QUESTION"),
+        "{}",
+        answer.0
+    );
     assert!(!server.dig("+noedns fach.dvc.example").0.contains("EDNS"));
 }
 
@@ -157,7 +184,11 @@ fn large_answer_is_truncated_and_complete_over_tcp() {
         ("+noignore huge.dvc.example", "qr aa", 60),
     ] {
         let answer = server.dig(&format!("{question} AAAA"));
-        assert_eq!((answer.flags(), answer.section("ANSWER").len()), (flags, records), "{question}");
+        assert_eq!(
+            (answer.flags(), answer.section("ANSWER").len()),
+            (flags, records),
+            "{question}"
+        );
     }
 }
 

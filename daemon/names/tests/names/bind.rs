@@ -25,7 +25,10 @@ pub struct Answer(pub String);
 
 impl Answer {
     fn between(&self, start: &str, end: char) -> &str {
-        let (_, rest) = self.0.split_once(start).unwrap_or_else(|| panic!("{start} is missing in:\n{}", self.0));
+        let (_, rest) = self
+            .0
+            .split_once(start)
+            .unwrap_or_else(|| panic!("{start} is missing in:\n{}", self.0));
         rest.split(end).next().unwrap()
     }
 
@@ -52,7 +55,11 @@ pub fn dig(port: u16, question: &str) -> Answer {
     let options = ["-r", "@127.0.0.1", "-p", &port, "+norecurse", "+timeout=30"];
     let output = command("dig").args(options).args(question.split(' ')).output().expect(MISSING);
     let text = String::from_utf8(output.stdout).unwrap();
-    Answer(text.lines().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ") + "\n").collect())
+    Answer(
+        text.lines()
+            .map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ") + "\n")
+            .collect(),
+    )
 }
 
 /// Returns the output of `tsig-keygen`.
@@ -72,13 +79,19 @@ pub fn key_of(text: &str) -> UpdateKey {
     read_update_keys(&[key_file(&tempfile::tempdir().unwrap(), text)]).unwrap().remove(0)
 }
 
-/// Returns a free port below the range for outgoing connections, so that it stays free while `named` is down.
+/// Returns a free port below the range for outgoing connections, so that it stays free while
+/// `named` is down.
 pub fn free_port() -> u16 {
     static NEXT: AtomicU32 = AtomicU32::new(0);
-    let next =
-        || 10_000 + std::process::id().wrapping_mul(97).wrapping_add(NEXT.fetch_add(1, Ordering::Relaxed)) % 22_000;
-    let is_free =
-        |port: &u16| TcpListener::bind(("127.0.0.1", *port)).is_ok() && UdpSocket::bind(("127.0.0.1", *port)).is_ok();
+    let next = || {
+        10_000
+            + std::process::id().wrapping_mul(97).wrapping_add(NEXT.fetch_add(1, Ordering::Relaxed))
+                % 22_000
+    };
+    let is_free = |port: &u16| {
+        TcpListener::bind(("127.0.0.1", *port)).is_ok()
+            && UdpSocket::bind(("127.0.0.1", *port)).is_ok()
+    };
     std::iter::repeat_with(|| u16::try_from(next()).unwrap()).find(is_free).unwrap()
 }
 
@@ -136,8 +149,9 @@ impl Named {
         );
         fs::write(directory.path().join("named.conf"), config).unwrap();
 
-        let zone =
-            format!("$TTL 3600\n@ SOA ns hostmaster 1 3600 600 86400 3600\n@ NS ns\nns A 127.0.0.1\n{records}\n");
+        let zone = format!(
+            "$TTL 3600\n@ SOA ns hostmaster 1 3600 600 86400 3600\n@ NS ns\nns A 127.0.0.1\n{records}\n"
+        );
         fs::write(directory.path().join("zone"), zone).unwrap();
         Self { port, key: key_of(&text), process: None, directory }
     }
@@ -147,9 +161,11 @@ impl Named {
         let mut named = command("named");
         named.args(["-g", "-4", "-n", "1", "-c"]).arg(self.directory.path().join("named.conf"));
         let process = self.process.insert(named.stderr(Stdio::piped()).spawn().expect(MISSING));
-        let (mut lines, mut log) = (BufReader::new(process.stderr.take().unwrap()).lines(), String::new());
+        let (mut lines, mut log) =
+            (BufReader::new(process.stderr.take().unwrap()).lines(), String::new());
         while !log.ends_with(" running\n") {
-            log += &(lines.next().unwrap_or_else(|| panic!("named has stopped:\n{log}")).unwrap() + "\n");
+            log += &(lines.next().unwrap_or_else(|| panic!("named has stopped:\n{log}")).unwrap()
+                + "\n");
         }
         std::thread::spawn(move || lines.count());
     }
@@ -178,7 +194,8 @@ impl Named {
         let mut nsupdate = command("nsupdate");
         nsupdate.args(["-v", "-k"]).arg(self.key_path());
         let mut process = nsupdate.stdin(Stdio::piped()).spawn().expect(MISSING);
-        let script = format!("server 127.0.0.1 {}\nzone amt.example\n{commands}\nsend\n", self.port);
+        let script =
+            format!("server 127.0.0.1 {}\nzone amt.example\n{commands}\nsend\n", self.port);
         process.stdin.take().unwrap().write_all(script.as_bytes()).unwrap();
         assert!(process.wait().unwrap().success(), "{script}");
     }

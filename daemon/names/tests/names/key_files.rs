@@ -21,29 +21,47 @@ fn file_may_contain_several_keys() {
     let directory = tempfile::tempdir().unwrap();
     let both = key_text("hmac-sha256", "one") + &key_text("hmac-sha512", "Two.Example.");
     let keys = read_update_keys(&[key_file(&directory, both)]).unwrap();
-    let found: Vec<_> = keys.iter().map(|key| (key.name.as_str(), key.algorithm, key.secret().len())).collect();
-    assert_eq!(found, [("one", UpdateAlgorithm::HmacSha256, 32), ("two.example", UpdateAlgorithm::HmacSha512, 64)]);
+    let found: Vec<_> =
+        keys.iter().map(|key| (key.name.as_str(), key.algorithm, key.secret().len())).collect();
+    assert_eq!(
+        found,
+        [
+            ("one", UpdateAlgorithm::HmacSha256, 32),
+            ("two.example", UpdateAlgorithm::HmacSha512, 64)
+        ]
+    );
 }
 
 #[test]
 fn edited_files_give_the_same_key() {
-    let utf_16: Vec<u8> = format!("\u{feff}{}", text()).encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let utf_16: Vec<u8> =
+        format!("\u{feff}{}", text()).encode_utf16().flat_map(u16::to_le_bytes).collect();
     let variants = [
         text().replace('\n', "\r\n").into_bytes(),
         format!("\u{feff}# one\n// two\n/* three;\n\"four */ {}", text()).into_bytes(),
-        format!("key verbund{{secret \"{} {}\";algorithm HMAC-SHA256;}};", &SECRET[..8], &SECRET[8..]).into_bytes(),
+        format!(
+            "key verbund{{secret \"{} {}\";algorithm HMAC-SHA256;}};",
+            &SECRET[..8],
+            &SECRET[8..]
+        )
+        .into_bytes(),
         [&b"# Schl\xfcssel\n"[..], text().as_bytes()].concat(),
         utf_16,
     ];
     for variant in variants {
         let keys = read_update_keys(&[key_file(&tempfile::tempdir().unwrap(), &variant)]).unwrap();
-        assert_eq!((keys[0].name.as_str(), keys[0].secret()), ("verbund", &b"0123456789abcdef"[..]));
+        assert_eq!(
+            (keys[0].name.as_str(), keys[0].secret()),
+            ("verbund", &b"0123456789abcdef"[..])
+        );
     }
 }
 
 /// Returns a key as `keymgr -t` prints it.
 fn of_knot() -> String {
-    format!("# hmac-sha256:verbund:{SECRET}\nkey:\n  - id: verbund\n    algorithm: hmac-sha256\n    secret: {SECRET}\n")
+    format!(
+        "# hmac-sha256:verbund:{SECRET}\nkey:\n  - id: verbund\n    algorithm: hmac-sha256\n    secret: {SECRET}\n"
+    )
 }
 
 #[test]
@@ -71,10 +89,16 @@ fn errors_name_the_cause_and_never_the_secret() {
         (of_knot().replace("algorithm: hmac-sha256", ""), "needs the algorithm"),
         (of_knot().replace("secret: ", ""), "cannot parse line 5"),
         (format!("hmac-sha256:{SECRET}"), "cannot parse line 1"),
-        (format!("Private-key-format: v1.3\nAlgorithm: 163 (HMAC_SHA256)\nKey: {SECRET}\n"), "hmac-sha256:NAME:SECRET"),
+        (
+            format!("Private-key-format: v1.3\nAlgorithm: 163 (HMAC_SHA256)\nKey: {SECRET}\n"),
+            "hmac-sha256:NAME:SECRET",
+        ),
     ] {
         let said = verbund_texts::within(verbund_texts::Lang::En, || error(&text));
-        assert!(said.contains(cause) && !said.to_lowercase().contains(&SECRET[..12].to_lowercase()), "{said}");
+        assert!(
+            said.contains(cause) && !said.to_lowercase().contains(&SECRET[..12].to_lowercase()),
+            "{said}"
+        );
     }
 }
 

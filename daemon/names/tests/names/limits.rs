@@ -24,7 +24,9 @@ fn connect(server: &Server) -> TcpStream {
 
 fn ask(stream: &mut TcpStream) -> io::Result<Message> {
     let request = query("fach.dvc.example.", RecordType::A).to_vec().unwrap();
-    stream.write_all(&[&u16::try_from(request.len()).unwrap().to_be_bytes(), request.as_slice()].concat())?;
+    stream.write_all(
+        &[&u16::try_from(request.len()).unwrap().to_be_bytes(), request.as_slice()].concat(),
+    )?;
     let mut length = [0; 2];
     stream.read_exact(&mut length)?;
     let mut response = vec![0; usize::from(u16::from_be_bytes(length))];
@@ -33,13 +35,16 @@ fn ask(stream: &mut TcpStream) -> io::Result<Message> {
 }
 
 fn is_closed(stream: &mut TcpStream) -> bool {
-    stream.read(&mut [0]).map_or_else(|error| error.kind() == io::ErrorKind::ConnectionReset, |length| length == 0)
+    stream
+        .read(&mut [0])
+        .map_or_else(|error| error.kind() == io::ErrorKind::ConnectionReset, |length| length == 0)
 }
 
 #[test]
 fn connection_above_a_limit_is_closed() {
     let base = without_timeout();
-    for limits in [Limits { connections: 2, ..base }, Limits { connections_per_source: 2, ..base }] {
+    for limits in [Limits { connections: 2, ..base }, Limits { connections_per_source: 2, ..base }]
+    {
         let server = Server::start(Zones::example(), limits);
         let mut open = [connect(&server), connect(&server)];
         assert!(open.iter_mut().all(|stream| ask(stream).is_ok()));
@@ -51,7 +56,10 @@ fn connection_above_a_limit_is_closed() {
 
 #[test]
 fn idle_connection_is_closed() {
-    let server = Server::start(Zones::example(), Limits { idle: Duration::from_millis(20), ..Limits::default() });
+    let server = Server::start(
+        Zones::example(),
+        Limits { idle: Duration::from_millis(20), ..Limits::default() },
+    );
     let (mut silent, mut incomplete) = (connect(&server), connect(&server));
     incomplete.write_all(&[0, 40, 1]).unwrap();
     assert!(is_closed(&mut silent) && is_closed(&mut incomplete));
@@ -59,7 +67,8 @@ fn idle_connection_is_closed() {
 
 #[test]
 fn connection_ends_after_its_last_request() {
-    let server = Server::start(Zones::example(), Limits { requests_per_connection: 3, ..without_timeout() });
+    let server =
+        Server::start(Zones::example(), Limits { requests_per_connection: 3, ..without_timeout() });
     let mut stream = connect(&server);
     assert!((0..3).all(|_| ask(&mut stream).unwrap().answers.len() == 1));
     assert!(is_closed(&mut stream));
@@ -85,7 +94,9 @@ fn source_above_its_rate_is_sent_to_tcp() {
 #[test]
 fn rate_counts_per_network_and_second() {
     let address = |text: &str| text.parse::<IpAddr>().unwrap();
-    for (one, neighbour) in [("192.0.2.1", "::ffff:192.0.2.200"), ("2001:db8:0:1::1", "2001:db8:0:ff::2")] {
+    for (one, neighbour) in
+        [("192.0.2.1", "::ffff:192.0.2.200"), ("2001:db8:0:1::1", "2001:db8:0:ff::2")]
+    {
         let start = Instant::now();
         let mut rate = RateLimit::new(2, start);
         assert!(rate.admits(address(one), start) && rate.admits(address(neighbour), start));

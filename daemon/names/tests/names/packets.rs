@@ -34,7 +34,8 @@ fn malformed_requests_get_formerr() {
     assert_eq!(code(&good), Some(ResponseCode::NoError));
     let mut second_opt = [&good[..], &good[good.len() - 11..]].concat();
     second_opt[11] = 2;
-    let pointer_to_itself = [&good[..12], &[0xc0, 12, 0, 1, 0, 1][..], &good[good.len() - 11..]].concat();
+    let pointer_to_itself =
+        [&good[..12], &[0xc0, 12, 0, 1, 0, 1][..], &good[good.len() - 11..]].concat();
     let trailing_byte = [&good[..], &[0][..]].concat();
     for packet in [second_opt, pointer_to_itself, trailing_byte, good[..good.len() - 1].to_vec()] {
         assert_eq!(code(&packet), Some(ResponseCode::FormErr), "{packet:?}");
@@ -63,7 +64,8 @@ fn damaged_packets_get_a_valid_small_response_or_none() {
         with_edns("dvc.example.", RecordType::NS),
         with_edns(&longest, RecordType::ANY),
     ];
-    let (zones, mut random, mut codes) = (Zones::example(), StdRng::seed_from_u64(53), BTreeSet::new());
+    let (zones, mut random, mut codes) =
+        (Zones::example(), StdRng::seed_from_u64(53), BTreeSet::new());
 
     for _ in 0..100_000 {
         let mut packet = samples[random.random_range(0..samples.len())].clone();
@@ -71,11 +73,16 @@ fn damaged_packets_get_a_valid_small_response_or_none() {
             damage(&mut packet, &mut random);
         }
 
-        for (transport, limit) in [(Transport::Udp, 1232), (Transport::UdpAboveRate, packet.len())] {
+        for (transport, limit) in [(Transport::Udp, 1232), (Transport::UdpAboveRate, packet.len())]
+        {
             let Some((bytes, code)) = respond(&zones, &packet, transport) else { continue };
-            let response = Message::from_vec(&bytes).unwrap_or_else(|error| panic!("{error}: {packet:?}"));
+            let response =
+                Message::from_vec(&bytes).unwrap_or_else(|error| panic!("{error}: {packet:?}"));
             assert!(bytes.len() <= limit && bytes[..2] == packet[..2], "{packet:?}");
-            assert!(response.message_type == MessageType::Response && !response.recursion_available, "{packet:?}");
+            assert!(
+                response.message_type == MessageType::Response && !response.recursion_available,
+                "{packet:?}"
+            );
             codes.insert(u16::from(code));
         }
     }

@@ -47,15 +47,23 @@ fn error_codes_are_named_as_dig_names_them() {
 #[test]
 fn referral_is_not_authoritative() {
     let named = Named::with("sub NS ns");
-    assert_eq!(probe(named.address().parse().unwrap(), "fach.sub.amt.example", false), Err(Miss::NotAuthoritative));
+    assert_eq!(
+        probe(named.address().parse().unwrap(), "fach.sub.amt.example", false),
+        Err(Miss::NotAuthoritative)
+    );
 }
 
 #[test]
 fn only_a_written_marker_counts() {
-    let written = format!("\"federation={} generation=1 index=8 epoch=7\" \"192.0.2.1\"", "ab".repeat(32));
-    let named = Named::with(&format!("_verbund.a TXT {written}\n_verbund.b TXT adopt\nc A 192.0.2.1"));
+    let written =
+        format!("\"federation={} generation=1 index=8 epoch=7\" \"192.0.2.1\"", "ab".repeat(32));
+    let named =
+        Named::with(&format!("_verbund.a TXT {written}\n_verbund.b TXT adopt\nc A 192.0.2.1"));
     let has_marker = |name| probe(named.address().parse().unwrap(), name, true).unwrap().has_marker;
-    assert_eq!(["a.amt.example", "b.amt.example", "c.amt.example"].map(has_marker), [true, false, false]);
+    assert_eq!(
+        ["a.amt.example", "b.amt.example", "c.amt.example"].map(has_marker),
+        [true, false, false]
+    );
 }
 
 #[test]
@@ -88,7 +96,15 @@ fn packets_that_do_not_answer_the_query_are_ignored() {
 #[test]
 fn special_addresses_are_not_server_addresses() {
     let is_server = |text: &str| is_server_address(text.parse().unwrap());
-    let special = ["0.0.0.0", "255.255.255.255", "224.0.0.1", "169.254.0.1", "::", "fe80::1", "::ffff:169.254.0.1"];
+    let special = [
+        "0.0.0.0",
+        "255.255.255.255",
+        "224.0.0.1",
+        "169.254.0.1",
+        "::",
+        "fe80::1",
+        "::ffff:169.254.0.1",
+    ];
     assert!(!special.into_iter().any(is_server));
     assert!(["192.0.2.53", "10.0.0.53", "127.0.0.1", "2001:db8::53"].into_iter().all(is_server));
 }

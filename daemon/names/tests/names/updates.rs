@@ -26,7 +26,8 @@ fn entry(epoch: u64, at: &[&str]) -> Entry {
     Entry { addresses: addresses(at), ttl: 2, epoch, changed: epoch * 10 }
 }
 
-/// A daemon that publishes one name. Its clock moves only between rounds, and then far enough for every retry and check.
+/// A daemon that publishes one name. Its clock moves only between rounds, and then far enough for
+/// every retry and check.
 struct Sender {
     publisher: Publisher,
     label: &'static str,
@@ -61,11 +62,19 @@ async fn name_follows_the_workload_with_each_algorithm() {
         let mut named = Named::prepare(free_port(), algorithm, "");
         named.start();
         let mut sender = Sender::new(&named, "fach");
-        assert_eq!(sender.publish(6, &[MITTE, "2001:db8::10"]).await, ACCEPTED, "{:?}", sender.fault());
+        assert_eq!(
+            sender.publish(6, &[MITTE, "2001:db8::10"]).await,
+            ACCEPTED,
+            "{:?}",
+            sender.fault()
+        );
         assert_eq!(named.addresses("fach"), ["2 A 192.0.2.10", "2 AAAA 2001:db8::10"]);
         assert_eq!(sender.publish(7, &[NORD]).await, ACCEPTED);
         assert_eq!(named.addresses("fach"), ["2 A 192.0.2.20"]);
-        let marker = format!(r#"2 TXT "federation={} generation=1 index=70 epoch=7" "{NORD}""#, stamp(7).federation);
+        let marker = format!(
+            r#"2 TXT "federation={} generation=1 index=70 epoch=7" "{NORD}""#,
+            stamp(7).federation
+        );
         assert_eq!(named.records("_verbund.fach", "TXT"), [marker]);
     }
 }
@@ -80,7 +89,9 @@ async fn silent_address_does_not_hide_the_next_one() {
     let listener = socket.listen(0).unwrap();
     let silent = listener.local_addr().unwrap();
     let mut queued = Vec::new();
-    while let Ok(stream) = tokio::time::timeout(Duration::from_millis(250), TcpStream::connect(silent)).await {
+    while let Ok(stream) =
+        tokio::time::timeout(Duration::from_millis(250), TcpStream::connect(silent)).await
+    {
         queued.push(stream.unwrap());
     }
 
@@ -103,7 +114,10 @@ async fn second_sender_finds_nothing_to_do() {
     let named = Named::with("");
     assert_eq!(Sender::new(&named, "fach").publish(6, &[MITTE]).await, ACCEPTED);
     let mut second = Sender::new(&named, "fach");
-    assert_eq!(second.round(Stamp { index: 65, ..stamp(6) }, Some(entry(6, &[MITTE]))).await, NOTHING);
+    assert_eq!(
+        second.round(Stamp { index: 65, ..stamp(6) }, Some(entry(6, &[MITTE]))).await,
+        NOTHING
+    );
     assert!(!second.publisher.is_due(second.now + Duration::from_secs(59)));
 }
 
@@ -115,7 +129,8 @@ async fn update_with_the_old_epoch_fails_with_nxrrset() {
         let named = Named::with("");
         let mut fast = Sender::new(&named, "fach");
         fast.publish(6, &[MITTE]).await;
-        let mut late = Primary::connect(&named.address(), &host("amt.example"), &named.key).await.unwrap();
+        let mut late =
+            Primary::connect(&named.address(), &host("amt.example"), &named.key).await.unwrap();
         let records = late.read(&host("fach.amt.example")).await.unwrap().unwrap();
         let Plan::Send(change) = records.plan(&stamp(7), Some(&entry(7, &["192.0.2.30"]))) else {
             panic!("{records:?}")
@@ -144,7 +159,10 @@ async fn next_generation_wins_with_a_lower_index() {
     let named = Named::with("");
     let mut sender = Sender::new(&named, "fach");
     sender.publish(8, &[MITTE]).await;
-    assert_eq!(sender.round(Stamp { generation: 2, ..stamp(3) }, Some(entry(3, &[NORD]))).await, ACCEPTED);
+    assert_eq!(
+        sender.round(Stamp { generation: 2, ..stamp(3) }, Some(entry(3, &[NORD]))).await,
+        ACCEPTED
+    );
     assert_eq!(Sender::new(&named, "fach").publish(9, &[MITTE]).await, NOTHING);
     assert_eq!(named.addresses("fach"), ["2 A 192.0.2.20"]);
 }
@@ -154,7 +172,10 @@ async fn marker_that_stays_ahead_is_reported() {
     let named = Named::with("");
     Sender::new(&named, "fach").publish(900, &[MITTE]).await;
     let mut sender = Sender::new(&named, "fach");
-    assert_eq!((sender.publish(7, &[NORD]).await, sender.publish(7, &[NORD]).await), (NOTHING, FAILED));
+    assert_eq!(
+        (sender.publish(7, &[NORD]).await, sender.publish(7, &[NORD]).await),
+        (NOTHING, FAILED)
+    );
     assert_eq!(sender.fault(), Some(Fault::Ahead(host("fach.amt.example"))));
 }
 
@@ -191,7 +212,11 @@ async fn foreign_records_are_neither_replaced_nor_removed() {
         let mut sender = Sender::new(&named, label);
         assert_eq!(sender.publish(6, &[MITTE]).await, FAILED, "{label}");
         assert_eq!(sender.fault(), Some(Fault::Foreign(host(&format!("{label}.amt.example")))));
-        assert_eq!((sender.round(stamp(7), None).await, sender.fault()), (NOTHING, None), "{label}");
+        assert_eq!(
+            (sender.round(stamp(7), None).await, sender.fault()),
+            (NOTHING, None),
+            "{label}"
+        );
     }
     assert_eq!(serial(), before);
     assert_eq!(Sender::new(&named, "free").publish(6, &[MITTE]).await, ACCEPTED);
@@ -240,7 +265,10 @@ async fn update_is_retried_until_the_server_runs() {
     let mut sender = Sender::new(&named, "fach");
     assert_eq!(sender.publish(6, &[MITTE]).await, FAILED);
     assert!(matches!(sender.fault(), Some(Fault::Connection(_))));
-    assert!(!sender.publisher.is_due(sender.now) && sender.publisher.is_due(sender.now + Duration::from_secs(1)));
+    assert!(
+        !sender.publisher.is_due(sender.now)
+            && sender.publisher.is_due(sender.now + Duration::from_secs(1))
+    );
     named.start();
     assert_eq!((sender.publish(6, &[MITTE]).await, sender.fault()), (ACCEPTED, None));
 }
@@ -249,9 +277,16 @@ async fn update_is_retried_until_the_server_runs() {
 async fn many_names_take_several_rounds() {
     let named = Named::with("");
     let (mut publisher, now) = (Sender::new(&named, "fach").publisher, Instant::now());
-    publisher.want((0..40).map(|number| (host(&format!("n{number}.amt.example")), entry(6, &[MITTE]))).collect());
+    publisher.want(
+        (0..40)
+            .map(|number| (host(&format!("n{number}.amt.example")), entry(6, &[MITTE])))
+            .collect(),
+    );
     assert_eq!(
-        (publisher.round(&stamp(6), now).await.accepted, publisher.round(&stamp(6), now).await.accepted),
+        (
+            publisher.round(&stamp(6), now).await.accepted,
+            publisher.round(&stamp(6), now).await.accepted
+        ),
         (32, 8)
     );
     assert!(!publisher.is_due(now));
@@ -262,8 +297,16 @@ async fn wrong_key_is_reported() {
     let named = Named::with("");
     for name in ["verbund", "unknown"] {
         let mut sender = Sender::new(&named, "fach");
-        sender.publisher = Publisher::new(host("amt.example"), named.address(), key_of(&key_text("hmac-sha256", name)));
-        assert_eq!((sender.publish(6, &[MITTE]).await, sender.fault()), (FAILED, Some(Fault::Key)), "{name}");
+        sender.publisher = Publisher::new(
+            host("amt.example"),
+            named.address(),
+            key_of(&key_text("hmac-sha256", name)),
+        );
+        assert_eq!(
+            (sender.publish(6, &[MITTE]).await, sender.fault()),
+            (FAILED, Some(Fault::Key)),
+            "{name}"
+        );
     }
 }
 
@@ -285,7 +328,10 @@ async fn read_message(stream: &mut TcpStream) -> Option<Vec<u8>> {
 }
 
 async fn write_message(stream: &mut TcpStream, message: &[u8]) {
-    stream.write_all(&[&u16::try_from(message.len()).unwrap().to_be_bytes(), message].concat()).await.unwrap();
+    stream
+        .write_all(&[&u16::try_from(message.len()).unwrap().to_be_bytes(), message].concat())
+        .await
+        .unwrap();
 }
 
 type Damage = fn(&mut Vec<u8>);
@@ -293,7 +339,8 @@ type Damage = fn(&mut Vec<u8>);
 /// Forwards one connection to `named`, and changes each response. Returns its own address.
 async fn relay(named: &Named, change: Damage) -> String {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let (address, mut server) = (listener.local_addr().unwrap(), TcpStream::connect(named.address()).await.unwrap());
+    let (address, mut server) =
+        (listener.local_addr().unwrap(), TcpStream::connect(named.address()).await.unwrap());
     tokio::spawn(async move {
         let (mut client, _) = listener.accept().await.unwrap();
         while let Some(request) = read_message(&mut client).await {
@@ -319,7 +366,8 @@ async fn changed_response_is_rejected() {
     ];
     for (change, fault) in cases {
         let mut sender = Sender::new(&named, "fach");
-        sender.publisher = Publisher::new(host("amt.example"), relay(&named, change).await, named.key.clone());
+        sender.publisher =
+            Publisher::new(host("amt.example"), relay(&named, change).await, named.key.clone());
         sender.publish(6, &[MITTE]).await;
         assert_eq!(sender.fault(), fault);
     }

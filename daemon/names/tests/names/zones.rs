@@ -41,20 +41,32 @@ impl Zones {
             name: host(name),
             organisations: BTreeSet::new(),
             network: Network::Internet,
-            servers: servers.iter().map(|(name, address)| (host(name), addresses(&[*address]))).collect(),
+            servers: servers
+                .iter()
+                .map(|(name, address)| (host(name), addresses(&[*address])))
+                .collect(),
             updates: None,
-            acme_aliases: [(host(&format!("new.{name}")), "_new.acme.example".parse().unwrap())].into(),
+            acme_aliases: [(host(&format!("new.{name}")), "_new.acme.example".parse().unwrap())]
+                .into(),
         };
         let zones = vec![
-            zone("dvc.example", &[("nord.ns.dvc.example", "192.0.2.53"), ("ns.sued.example", "198.51.100.53")]),
+            zone(
+                "dvc.example",
+                &[("nord.ns.dvc.example", "192.0.2.53"), ("ns.sued.example", "198.51.100.53")],
+            ),
             zone("amt.example", &[]),
         ];
 
         let target = |addresses, ttl, exclusive| Target { addresses, ttl, exclusive };
-        let many = |count: u16| (1..=count).map(|last| IpAddr::from([0x2001, 0xdb8, 0, 0, 0, 0, 0, last])).collect();
+        let many = |count: u16| {
+            (1..=count).map(|last| IpAddr::from([0x2001, 0xdb8, 0, 0, 0, 0, 0, last])).collect()
+        };
         let targets = [
             ("fach.dvc.example", target(addresses(&["192.0.2.10", "2001:db8::10"]), 2, true)),
-            ("portal.land.dvc.example", target(addresses(&["192.0.2.10", "192.0.2.20"]), 30, false)),
+            (
+                "portal.land.dvc.example",
+                target(addresses(&["192.0.2.10", "192.0.2.20"]), 30, false),
+            ),
             ("moving.dvc.example", target(BTreeSet::new(), 60, true)),
             ("large.dvc.example", target(many(30), 2, false)),
             ("huge.dvc.example", target(many(60), 2, false)),
@@ -105,7 +117,11 @@ impl Server {
     }
 
     pub fn start(zones: Zones, limits: Limits) -> Self {
-        let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build().unwrap();
+        let runtime = tokio::runtime::Builder::new_multi_thread()
+            .worker_threads(1)
+            .enable_all()
+            .build()
+            .unwrap();
         let (tcp, udp) = runtime.block_on(async {
             loop {
                 let tcp = TcpListener::bind("127.0.0.1:0").await.unwrap();

@@ -1,4 +1,5 @@
-//! Derives what the sentence about a record does not contain: its members, its reason, and whether it is routine.
+//! Derives what the sentence about a record does not contain: its members, its reason, and whether
+//! it is routine.
 
 use std::collections::BTreeSet;
 
@@ -37,7 +38,9 @@ pub fn members(state: &State, said: &Said<'_>) -> BTreeSet<String> {
 pub fn directive(state: &State, said: &Said<'_>) -> Option<SignedDirective> {
     let Said::Command(key, command) = said else { return said.directive().cloned() };
     match command.as_ref() {
-        Command::Propose { action: Action::IssueDirective { directive } } => Some(directive.clone()),
+        Command::Propose { action: Action::IssueDirective { directive } } => {
+            Some(directive.clone())
+        }
         Command::SignDirective { proposal, signature } => {
             let mut signed = drafted(&state.proposal(proposal)?.value)?.clone();
             signed.signatures.push(DirectiveSignature { key: *key, signature: signature.clone() });
@@ -67,7 +70,8 @@ struct Members<'a> {
 impl Members<'_> {
     fn of(&mut self, kind: &str, fields: &Value) {
         let Some(fields) = fields.as_object() else { return };
-        for (field, value) in fields.iter().filter(|(field, _)| !WRITTEN.contains(&field.as_str())) {
+        for (field, value) in fields.iter().filter(|(field, _)| !WRITTEN.contains(&field.as_str()))
+        {
             match value {
                 Value::String(text) if field == "name" => self.named(kind, text),
                 Value::String(text) => self.field(field, text),
@@ -75,7 +79,9 @@ impl Members<'_> {
                     all.iter().filter_map(Value::as_str).for_each(|site| self.site(site));
                 }
                 Value::Array(all) if field == "organisations" => {
-                    all.iter().filter_map(Value::as_str).for_each(|organisation| self.organisation(organisation));
+                    all.iter()
+                        .filter_map(Value::as_str)
+                        .for_each(|organisation| self.organisation(organisation));
                 }
                 Value::Number(_) if field == "node" || field == "lost" => {
                     let node = serde_json::from_value::<NodeId>(value.clone()).ok();
@@ -102,7 +108,8 @@ impl Members<'_> {
         }
     }
 
-    /// Adds the members behind a command's `name` field. The kind of command determines what the name refers to.
+    /// Adds the members behind a command's `name` field. The kind of command determines what the
+    /// name refers to.
     fn named(&mut self, kind: &str, name: &str) {
         match kind {
             _ if kind.ends_with("Organisation") => self.organisation(name),
@@ -120,20 +127,28 @@ impl Members<'_> {
             }
             "approveException" | "endException" => {
                 let exception = name.parse().ok().and_then(|name| self.state.exception(&name));
-                exception.into_iter().for_each(|exception| self.workload(exception.value.workload.as_str()));
+                exception
+                    .into_iter()
+                    .for_each(|exception| self.workload(exception.value.workload.as_str()));
             }
             "order" => {
                 let order = name.parse().ok().and_then(|name| self.state.order(&name));
-                let parties = order.into_iter().flat_map(|order| [&order.value.customer, &order.value.provider]);
+                let parties = order
+                    .into_iter()
+                    .flat_map(|order| [&order.value.customer, &order.value.provider]);
                 parties.for_each(|party| self.organisation(party.as_str()));
             }
             "closeChange" => {
                 let change = name.parse().ok().and_then(|name| self.state.change(&name));
-                change.into_iter().for_each(|change| self.organisation(change.value.organisation.as_str()));
+                change
+                    .into_iter()
+                    .for_each(|change| self.organisation(change.value.organisation.as_str()));
             }
             "closeIncident" => {
                 let incident = name.parse().ok().and_then(|name| self.state.incident(&name));
-                incident.into_iter().for_each(|incident| self.organisation(incident.value.organisation.as_str()));
+                incident
+                    .into_iter()
+                    .for_each(|incident| self.organisation(incident.value.organisation.as_str()));
             }
             "deleteFinding" => {
                 let finding = name.parse().ok().and_then(|name| self.state.finding(&name));
@@ -161,13 +176,17 @@ impl Members<'_> {
     }
 
     fn workload(&mut self, name: &str) {
-        if let Some(workload) = name.parse::<WorkloadName>().ok().and_then(|name| self.state.workload(&name)) {
+        if let Some(workload) =
+            name.parse::<WorkloadName>().ok().and_then(|name| self.state.workload(&name))
+        {
             self.organisation(workload.value.organisation.as_str());
         }
     }
 
     fn cluster(&mut self, name: &str) {
-        if let Some(cluster) = name.parse::<ClusterName>().ok().and_then(|name| self.state.cluster(&name)) {
+        if let Some(cluster) =
+            name.parse::<ClusterName>().ok().and_then(|name| self.state.cluster(&name))
+        {
             self.site(cluster.value.site.as_str());
         }
     }
@@ -180,7 +199,9 @@ impl Members<'_> {
     }
 
     fn admission(&mut self, hash: &str) {
-        if let Some(admission) = hash.parse::<Hash>().ok().and_then(|hash| self.state.admission(&hash)) {
+        if let Some(admission) =
+            hash.parse::<Hash>().ok().and_then(|hash| self.state.admission(&hash))
+        {
             let request = &admission.value.request;
             self.site(request.site.as_str());
             self.organisation(request.organisation.as_str());
@@ -202,7 +223,10 @@ pub fn reason(state: &State, said: &Said<'_>) -> Option<String> {
         | C::EndException { reason, .. }
         | C::OpenIncident { reason, .. }
         | C::Order {
-            step: OrderStep::Refuse { reason } | OrderStep::Fail { reason } | OrderStep::Terminate { reason },
+            step:
+                OrderStep::Refuse { reason }
+                | OrderStep::Fail { reason }
+                | OrderStep::Terminate { reason },
             ..
         }
         | C::ReviewEvidence { reason, .. } => Some(reason),
@@ -219,8 +243,8 @@ pub fn reason(state: &State, said: &Said<'_>) -> Option<String> {
     reason.filter(|reason| !reason.is_empty()).cloned()
 }
 
-/// Returns what was done, as the API names it. For a directive this is its order, for a proposal and its approvals the
-/// proposed action.
+/// Returns what was done, as the API names it. For a directive this is its order, for a proposal
+/// and its approvals the proposed action.
 #[must_use]
 pub fn act(state: &State, said: &Said<'_>, kind: &str) -> String {
     let variant = |value: serde_json::Result<Value>| match value {
@@ -247,8 +271,8 @@ pub fn act(state: &State, said: &Said<'_>, kind: &str) -> String {
     inner.unwrap_or_else(|| kind.to_owned())
 }
 
-/// Returns true for routine records: what daemons and agents write regularly, the sessions in which people write, and
-/// directives that another node has already recorded.
+/// Returns true for routine records: what daemons and agents write regularly, the sessions in which
+/// people write, and directives that another node has already recorded.
 #[must_use]
 pub fn is_routine(state: &State, said: &Said<'_>) -> bool {
     use Command as C;

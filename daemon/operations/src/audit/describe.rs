@@ -1,11 +1,16 @@
-//! Describes records in sentences: what was done, with whom and why. The author's name comes before the sentence.
+//! Describes records in sentences: what was done, with whom and why. The author's name comes before
+//! the sentence.
 
 use verbund_audit::Said;
 use verbund_identity::{Directive, key_id};
 use verbund_machine::State;
-use verbund_model::resource::{Action, DatabaseReport, KeyOwner, Measurement, SignedDirective, VoterFinding};
+use verbund_model::resource::{
+    Action, DatabaseReport, KeyOwner, Measurement, SignedDirective, VoterFinding,
+};
 use verbund_model::view::Kind;
-use verbund_model::{ClusterName, Command, Hash, KeyId, OrgName, UserId, WorkloadName, WrittenResource};
+use verbund_model::{
+    ClusterName, Command, Hash, KeyId, OrgName, UserId, WorkloadName, WrittenResource,
+};
 use verbund_texts::{listed, local, t, word};
 
 use crate::members::directive::act as ordered;
@@ -31,7 +36,9 @@ fn command_told(state: &State, command: &Command) -> String {
         C::OpenSession {} => t!("did-session"),
         C::Propose { action } => t!("did-propose", what = action_of(action)),
         C::Approve { subject } => t!("did-approve", what = subject_of(state, subject)),
-        C::SignDirective { proposal, .. } => t!("did-sign-directive", what = subject_of(state, proposal)),
+        C::SignDirective { proposal, .. } => {
+            t!("did-sign-directive", what = subject_of(state, proposal))
+        }
         C::DeclareLost { keys, site } => {
             let keys = listed(keys.iter().map(|key| key.0.short()));
             match site {
@@ -39,16 +46,26 @@ fn command_told(state: &State, command: &Command) -> String {
                 None => t!("did-declare-lost", keys = keys),
             }
         }
-        C::UpdateOrganisation { organisation, .. } => t!("did-update-org", name = organisation.to_string()),
+        C::UpdateOrganisation { organisation, .. } => {
+            t!("did-update-org", name = organisation.to_string())
+        }
         C::SetOrganisationRoles { organisation, roles } => {
-            t!("did-org-roles", name = organisation.to_string(), roles = listed(roles.iter().map(word)))
+            t!(
+                "did-org-roles",
+                name = organisation.to_string(),
+                roles = listed(roles.iter().map(word))
+            )
         }
         C::TakeWorkload { proposal } => t!("did-take-workload", what = subject_of(state, proposal)),
-        C::WithdrawApproval { proposal } => t!("did-withdraw-approval", what = subject_of(state, proposal)),
+        C::WithdrawApproval { proposal } => {
+            t!("did-withdraw-approval", what = subject_of(state, proposal))
+        }
         C::Invite { site, organisation, .. } => {
             t!("did-invite", site = site.to_string(), organisation = organisation.to_string())
         }
-        C::RevokeInvitation { invitation } => t!("did-revoke-invitation", invitation = invitation.0.short()),
+        C::RevokeInvitation { invitation } => {
+            t!("did-revoke-invitation", invitation = invitation.0.short())
+        }
         C::RefuseAdmission { request, reason } => {
             t!("did-refuse", what = subject_of(state, request), reason = reason.as_str())
         }
@@ -62,9 +79,15 @@ fn command_told(state: &State, command: &Command) -> String {
         C::ResumeOrganisation { name } => t!("did-resume-org", name = name.to_string()),
         C::SuspendSite { name } => t!("did-suspend-site", name = name.to_string()),
         C::ResumeSite { name } => t!("did-resume-site", name = name.to_string()),
-        C::CreateUser { organisation, user, .. } => t!("did-create-user", user = person(organisation, user)),
-        C::DeleteUser { organisation, user } => t!("did-delete-user", user = person(organisation, user)),
-        C::AddUserKey { organisation, user, .. } => t!("did-add-key", user = person(organisation, user)),
+        C::CreateUser { organisation, user, .. } => {
+            t!("did-create-user", user = person(organisation, user))
+        }
+        C::DeleteUser { organisation, user } => {
+            t!("did-delete-user", user = person(organisation, user))
+        }
+        C::AddUserKey { organisation, user, .. } => {
+            t!("did-add-key", user = person(organisation, user))
+        }
         C::RevokeUserKey { key, .. } => t!("did-revoke-key", owner = owner_of(state, key)),
         C::BindRole { organisation, user, role, .. } => {
             t!("did-bind-role", user = person(organisation, user), role = word(role))
@@ -77,8 +100,12 @@ fn command_told(state: &State, command: &Command) -> String {
             who = site.as_ref().map_or_else(|| organisation.to_string(), ToString::to_string),
             step = word(step)
         ),
-        C::RequestAdmission { request, .. } => t!("did-request-admission", site = request.site.to_string()),
-        C::UpdateSite { site, .. } | C::SetSiteFacts { site, .. } | C::SetSiteMaintenance { site, .. } => {
+        C::RequestAdmission { request, .. } => {
+            t!("did-request-admission", site = request.site.to_string())
+        }
+        C::UpdateSite { site, .. }
+        | C::SetSiteFacts { site, .. }
+        | C::SetSiteMaintenance { site, .. } => {
             t!("did-change-site", site = site.to_string())
         }
         C::RotateAuthority { site, .. } => t!("did-rotate-ca", site = site.to_string()),
@@ -88,14 +115,20 @@ fn command_told(state: &State, command: &Command) -> String {
         C::RemoveNode { node } => t!("did-remove-node", node = node.to_string()),
         C::ApplyCatalogueEntry { name, .. } => t!("did-apply-entry", name = name.to_string()),
         C::DeleteCatalogueEntry { name } => t!("did-delete-entry", name = name.to_string()),
-        C::SetOrganisationMaintenance { organisation, .. } => t!("did-org-windows", name = organisation.to_string()),
-        C::ApplyCluster { name, site, .. } => t!("did-apply-cluster", name = name.to_string(), site = site.to_string()),
+        C::SetOrganisationMaintenance { organisation, .. } => {
+            t!("did-org-windows", name = organisation.to_string())
+        }
+        C::ApplyCluster { name, site, .. } => {
+            t!("did-apply-cluster", name = name.to_string(), site = site.to_string())
+        }
         C::CordonCluster { name, cordoned: true } => t!("did-cordon", name = name.to_string()),
         C::CordonCluster { name, cordoned: false } => t!("did-uncordon", name = name.to_string()),
         C::RemoveCluster { name } => t!("did-remove-cluster", name = name.to_string()),
         C::ApplyEvidence { evidence } => t!("did-apply-evidence", name = evidence.name.to_string()),
         C::DeleteEvidence { name } => t!("did-delete-evidence", name = name.to_string()),
-        C::ReviewEvidence { name, accepted: true, .. } => t!("did-accept-evidence", name = name.to_string()),
+        C::ReviewEvidence { name, accepted: true, .. } => {
+            t!("did-accept-evidence", name = name.to_string())
+        }
         C::ReviewEvidence { name, accepted: false, reason } => {
             t!("did-reject-evidence", name = name.to_string(), reason = reason.as_str())
         }
@@ -111,16 +144,26 @@ fn command_told(state: &State, command: &Command) -> String {
         C::ConfirmFence { workload, cluster, .. } => {
             t!("did-fence", workload = workload.to_string(), cluster = cluster.to_string())
         }
-        C::ApplyWorkload { name, emergency: None, .. } => t!("did-apply-workload", name = name.to_string()),
+        C::ApplyWorkload { name, emergency: None, .. } => {
+            t!("did-apply-workload", name = name.to_string())
+        }
         C::ApplyWorkload { name, emergency: Some(reason), .. } => {
             t!("did-apply-workload-now", name = name.to_string(), reason = reason.as_str())
         }
         C::DeleteWorkload { name } => t!("did-delete-workload", name = name.to_string()),
-        C::ApplySecret { workload, name, .. } => t!("did-apply-secret", name = format!("{workload}.{name}")),
-        C::ResealSecret { workload, name, .. } => t!("did-reseal-secret", name = format!("{workload}.{name}")),
-        C::DeleteSecret { workload, name } => t!("did-delete-secret", name = format!("{workload}.{name}")),
+        C::ApplySecret { workload, name, .. } => {
+            t!("did-apply-secret", name = format!("{workload}.{name}"))
+        }
+        C::ResealSecret { workload, name, .. } => {
+            t!("did-reseal-secret", name = format!("{workload}.{name}"))
+        }
+        C::DeleteSecret { workload, name } => {
+            t!("did-delete-secret", name = format!("{workload}.{name}"))
+        }
         C::Failover { workload, .. } => t!("did-failover", workload = workload.to_string()),
-        C::Relocate { workload, to, .. } => t!("did-relocate", workload = workload.to_string(), to = to.to_string()),
+        C::Relocate { workload, to, .. } => {
+            t!("did-relocate", workload = workload.to_string(), to = to.to_string())
+        }
         C::Failback { workload, .. } => t!("did-failback", workload = workload.to_string()),
         C::StartDrill { workload, .. } => t!("did-drill", workload = workload.to_string()),
         C::RequestException { name, workload, reason, .. } => t!(
@@ -135,14 +178,22 @@ fn command_told(state: &State, command: &Command) -> String {
         }
         C::Apply { resource: WrittenResource::Task(task) } => match &task.done {
             Some(done) => t!("did-finish-task", name = task.name.to_string(), done = done.as_str()),
-            None => t!("did-set-task", name = task.name.to_string(), summary = task.summary.as_str()),
+            None => {
+                t!("did-set-task", name = task.name.to_string(), summary = task.summary.as_str())
+            }
         },
         C::Apply { resource: WrittenResource::Suspension(suspension) } => {
             let organisations = suspension.organisations.iter().map(ToString::to_string);
-            let members = listed(organisations.chain(suspension.sites.iter().map(ToString::to_string)));
+            let members =
+                listed(organisations.chain(suspension.sites.iter().map(ToString::to_string)));
             let reason = suspension.reason.as_str();
             match suspension.until {
-                Some(until) => t!("did-suspend-until", members = members, reason = reason, until = local(until)),
+                Some(until) => t!(
+                    "did-suspend-until",
+                    members = members,
+                    reason = reason,
+                    until = local(until)
+                ),
                 None => t!("did-suspend", members = members, reason = reason),
             }
         }
@@ -150,7 +201,11 @@ fn command_told(state: &State, command: &Command) -> String {
             t!("did-name-coordinator", name = named.display_name.as_str())
         }
         C::Apply { resource: WrittenResource::Zone(zone) } => {
-            t!("did-apply-zone", name = zone.name.to_string(), organisations = listed(&zone.organisations))
+            t!(
+                "did-apply-zone",
+                name = zone.name.to_string(),
+                organisations = listed(&zone.organisations)
+            )
         }
         C::Apply { resource: WrittenResource::ClusterAddresses(set) } => {
             let addresses = listed(set.addresses.values().flatten());
@@ -171,7 +226,9 @@ fn command_told(state: &State, command: &Command) -> String {
             t!("did-order", order = name.as_str(), step = crate::services::order::step_word(step))
         }
         C::CloseMonth {} => t!("did-close-month"),
-        C::Delete { kind: Kind::Suspension, name } => t!("did-end-suspension", name = name.as_str()),
+        C::Delete { kind: Kind::Suspension, name } => {
+            t!("did-end-suspension", name = name.as_str())
+        }
         C::Delete { kind, name } => t!("did-delete", what = format!("{}/{name}", kind.plural())),
         C::OpenChange { name, workload, .. } => {
             t!("did-open-change", name = name.to_string(), workload = workload.to_string())
@@ -182,9 +239,15 @@ fn command_told(state: &State, command: &Command) -> String {
         }
         C::CloseIncident { name } => t!("did-close-incident", name = name.to_string()),
         C::GiveConsent { consent } => {
-            t!("did-consent", workload = consent.workload.to_string(), customer = consent.customer.to_string())
+            t!(
+                "did-consent",
+                workload = consent.workload.to_string(),
+                customer = consent.customer.to_string()
+            )
         }
-        C::WithdrawConsent { workload } => t!("did-withdraw-consent", workload = workload.to_string()),
+        C::WithdrawConsent { workload } => {
+            t!("did-withdraw-consent", workload = workload.to_string())
+        }
         C::SubmitVerdict { finding: VoterFinding::Unreachable { site, .. }, .. } => {
             t!("did-lost", site = site.to_string())
         }
@@ -210,47 +273,81 @@ fn command_told(state: &State, command: &Command) -> String {
         C::AppointCoordinators { signatures, .. } => {
             t!("did-appoint", sites = listed(signatures.iter().map(|one| &one.site)))
         }
-        C::WithdrawAppointment { site, .. } => t!("did-withdraw-appointment", site = site.to_string()),
+        C::WithdrawAppointment { site, .. } => {
+            t!("did-withdraw-appointment", site = site.to_string())
+        }
         C::ObjectToAppointment { .. } => t!("did-object"),
         C::InstallCoordinators { .. } => t!("did-install"),
         C::ConfirmAnchor { site, .. } => t!("did-confirm-anchor", site = site.to_string()),
         C::ReportFinding { finding } => {
-            t!("did-report-finding", name = finding.name.to_string(), site = finding.site.to_string())
+            t!(
+                "did-report-finding",
+                name = finding.name.to_string(),
+                site = finding.site.to_string()
+            )
         }
         C::DeleteFinding { name } => t!("did-delete-finding", name = name.to_string()),
     }
 }
 
 /// Describes an agent's report about a database.
-fn database_told(cluster: &ClusterName, workload: &WorkloadName, report: &DatabaseReport) -> String {
+fn database_told(
+    cluster: &ClusterName,
+    workload: &WorkloadName,
+    report: &DatabaseReport,
+) -> String {
     let (workload, cluster) = (workload.to_string(), cluster.to_string());
     match report {
-        DatabaseReport::Serving { .. } => t!("did-database-serving", workload = workload, cluster = cluster),
+        DatabaseReport::Serving { .. } => {
+            t!("did-database-serving", workload = workload, cluster = cluster)
+        }
         DatabaseReport::Reachable { address } => {
-            t!("did-database-reachable", workload = workload, cluster = cluster, address = address.to_string())
+            t!(
+                "did-database-reachable",
+                workload = workload,
+                cluster = cluster,
+                address = address.to_string()
+            )
         }
         DatabaseReport::Standby { state, .. } => {
-            t!("did-database-standby", workload = workload, state = crate::workloads::database::state(*state))
+            t!(
+                "did-database-standby",
+                workload = workload,
+                state = crate::workloads::database::state(*state)
+            )
         }
         DatabaseReport::Measured(measurement) => match measurement {
-            Measurement::Lag { .. } => t!("did-database-lag", workload = workload, cluster = cluster),
-            Measurement::Stuck { .. } => t!("did-database-stuck", workload = workload, cluster = cluster),
-            Measurement::Compared { .. } => t!("did-database-compared", workload = workload, cluster = cluster),
+            Measurement::Lag { .. } => {
+                t!("did-database-lag", workload = workload, cluster = cluster)
+            }
+            Measurement::Stuck { .. } => {
+                t!("did-database-stuck", workload = workload, cluster = cluster)
+            }
+            Measurement::Compared { .. } => {
+                t!("did-database-compared", workload = workload, cluster = cluster)
+            }
             Measurement::Upgrading { .. } => t!("did-database-upgrading", workload = workload),
             Measurement::Settings { .. } => t!("did-database-settings", workload = workload),
         },
-        DatabaseReport::Demoted { .. } => t!("did-database-demoted", workload = workload, cluster = cluster),
-        DatabaseReport::Discarded { .. } => t!("did-database-discarded", workload = workload, cluster = cluster),
+        DatabaseReport::Demoted { .. } => {
+            t!("did-database-demoted", workload = workload, cluster = cluster)
+        }
+        DatabaseReport::Discarded { .. } => {
+            t!("did-database-discarded", workload = workload, cluster = cluster)
+        }
     }
 }
 
 /// Describes a directive that coordinators have signed.
 fn directed(state: &State, signed: &SignedDirective) -> String {
-    let Ok(directive) = Directive::from_payload(&signed.payload.0) else { return t!("did-unreadable") };
+    let Ok(directive) = Directive::from_payload(&signed.payload.0) else {
+        return t!("did-unreadable");
+    };
     let keys = &state.federation().value.coordinators.keys;
     let name = |key: &KeyId| {
         let said = state.coordinator_name(key).map(|named| named.value.display_name.clone());
-        let number = || keys.iter().position(|one| key_id(one) == *key).map(|at| (at + 1).to_string());
+        let number =
+            || keys.iter().position(|one| key_id(one) == *key).map(|at| (at + 1).to_string());
         said.or_else(number).unwrap_or_else(|| key.0.short())
     };
     let signers = listed(signed.signatures.iter().map(|one| name(&one.key)));
@@ -272,7 +369,9 @@ fn subject_of(state: &State, subject: &Hash) -> String {
             organisation = request.organisation.to_string()
         );
     }
-    state.proposal(subject).map_or_else(|| subject.short(), |proposal| action_of(&proposal.value.action))
+    state
+        .proposal(subject)
+        .map_or_else(|| subject.short(), |proposal| action_of(&proposal.value.action))
 }
 
 fn owner_of(state: &State, key: &KeyId) -> String {

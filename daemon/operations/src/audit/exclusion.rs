@@ -1,8 +1,9 @@
-//! An exclusion as the verified audit log shows it: who ordered it and why, what it did, and what became of the tasks
-//! that it left.
+//! An exclusion as the verified audit log shows it: who ordered it and why, what it did, and what
+//! became of the tasks that it left.
 //!
-//! No report of it is stored. The log is replayed: the state before the directive shows its impact, and each later state shows
-//! what is done. The entry before that state shows who did it. So everybody who has an export gets the same result.
+//! No report of it is stored. The log is replayed: the state before the directive shows its impact,
+//! and each later state shows what is done. The entry before that state shows who did it. So
+//! everybody who has an export gets the same result.
 
 use std::collections::BTreeSet;
 use std::io::Read;
@@ -12,7 +13,8 @@ use verbund_identity::{Directive, Head, SignatureVerifier, SignedReceipt};
 use verbund_machine::{AuditRecord, Impact, State};
 use verbund_model::resource::{Cause, ChangeKind, CopyRole, Millis, PlacedCopy, Waiting};
 use verbund_model::{
-    Accepted, ClusterName, FindingName, Hash, Outcome, SecretName, TaskName, TicketName, WorkloadName,
+    Accepted, ClusterName, FindingName, Hash, Outcome, SecretName, TaskName, TicketName,
+    WorkloadName,
 };
 use verbund_texts::{Lang, Localised};
 
@@ -93,8 +95,8 @@ pub struct WorkloadLocation {
     pub waiting: Option<Waiting>,
 }
 
-/// Reads an export and returns the first exclusion in it for which `wanted` holds, if there is one. Fails with the
-/// first error in the export.
+/// Reads an export and returns the first exclusion in it for which `wanted` holds, if there is one.
+/// Fails with the first error in the export.
 pub fn read(
     export: impl Read,
     options: &Options,
@@ -102,11 +104,26 @@ pub fn read(
     wanted: &dyn Fn(&Directive, &Hash) -> bool,
 ) -> Result<Option<Exclusion>, Bad> {
     let mut watcher = Watcher { wanted, found: None, last: None };
-    let (record, end) = verify_state(export, options, verifier, &mut |state, entry| watcher.visit(state, entry))?;
+    let (record, end) =
+        verify_state(export, options, verifier, &mut |state, entry| watcher.visit(state, entry))?;
     watcher.look(&end);
     let Some(found) = watcher.found else { return Ok(None) };
-    let ReplayedExclusion { directive, hash, signers, needed, at, impact, unchanged, matters, head } = found;
-    let locations = impact.workloads.iter().filter_map(|moved| WorkloadLocation::of(&end, &moved.workload)).collect();
+    let ReplayedExclusion {
+        directive,
+        hash,
+        signers,
+        needed,
+        at,
+        impact,
+        unchanged,
+        matters,
+        head,
+    } = found;
+    let locations = impact
+        .workloads
+        .iter()
+        .filter_map(|moved| WorkloadLocation::of(&end, &moved.workload))
+        .collect();
     // The watcher has seen the end state, so it has a head.
     let head = head.unwrap_or(record.head);
     Ok(Some(Exclusion {
@@ -134,7 +151,9 @@ impl Exclusion {
         let key = node.and_then(|node| self.end.key(&node.value.key));
         receipt.directive == self.hash
             && receipt.federation == self.record.federation
-            && key.is_some_and(|key| verifier.verify(&key.value.key, &receipt.message(), &signed.signature))
+            && key.is_some_and(|key| {
+                verifier.verify(&key.value.key, &receipt.message(), &signed.signature)
+            })
     }
 }
 
@@ -176,20 +195,24 @@ impl Watcher<'_> {
         let directive = Directive::from_payload(&signed.payload.0).ok()?;
         let hash = Directive::hash_of(&signed);
         // The directive may still need signatures, or a coordinator may have signed it twice.
-        let is_in_force = matches!(record.outcome, Some(Outcome::Accepted(Accepted::Changed { .. })));
+        let is_in_force =
+            matches!(record.outcome, Some(Outcome::Accepted(Accepted::Changed { .. })));
         let counts = is_in_force && state.directive(&hash).is_none();
         if !counts || directive.order.recovery().is_some() || !(self.wanted)(&directive, &hash) {
             return None;
         }
         let impact = state.impact(&directive.order, record.time);
-        let (nodes, sites) = (state.nodes().map(|node| &node.value), state.sites().map(|site| &site.value));
+        let (nodes, sites) =
+            (state.nodes().map(|node| &node.value), state.sites().map(|site| &site.value));
         let unchanged = Unchanged::of(&impact, nodes, sites, state.keys().map(|key| &key.value));
         let coordinators = &state.federation().value.coordinators;
         Some(ReplayedExclusion {
             signers: signed.signatures.iter().map(|one| Author::of(state, one.key)).collect(),
             needed: (coordinators.threshold, coordinators.keys.len()),
             at: record.time,
-            matters: What::left_by(state, &impact).map(|what| Matter { what, done: None }).collect(),
+            matters: What::left_by(state, &impact)
+                .map(|what| Matter { what, done: None })
+                .collect(),
             head: None,
             directive,
             hash,
@@ -210,7 +233,8 @@ impl Watcher<'_> {
         }
         for task in state.tasks().map(|task| &task.value) {
             let what = What::Task(task.name.clone(), task.summary.clone());
-            if task.directive == Some(found.directive.number) && found.matters.iter().all(|matter| matter.what != what)
+            if task.directive == Some(found.directive.number)
+                && found.matters.iter().all(|matter| matter.what != what)
             {
                 found.matters.push(Matter { what, done: None });
             }
@@ -226,9 +250,12 @@ impl Watcher<'_> {
 impl What {
     /// Returns the tasks that remain after an exclusion. `state` is the state before it.
     fn left_by<'a>(state: &'a State, impact: &'a Impact) -> impl Iterator<Item = Self> + 'a {
-        let known =
-            |secret: &(WorkloadName, SecretName)| impact.secrets.contains(&format!("{}.{}", secret.0, secret.1));
-        let secrets = state.secrets().map(|secret| (secret.value.workload.clone(), secret.value.name.clone()));
+        let known = |secret: &(WorkloadName, SecretName)| {
+            impact.secrets.contains(&format!("{}.{}", secret.0, secret.1))
+        };
+        let secrets = state
+            .secrets()
+            .map(|secret| (secret.value.workload.clone(), secret.value.name.clone()));
         let places = impact.workloads.iter().map(|moved| Self::Place(moved.workload.clone()));
         places
             .chain(secrets.filter(known).map(|(workload, name)| Self::Secret(workload, name)))
@@ -236,11 +263,14 @@ impl What {
             .chain(impact.orphaned.iter().cloned().map(Self::Orphan))
     }
 
-    /// Returns the emergency change that moved a workload away from the excluded members, until the workload moves again.
+    /// Returns the emergency change that moved a workload away from the excluded members, until the
+    /// workload moves again.
     fn change_of(state: &State, workload: &WorkloadName) -> Option<Self> {
         let placement = &state.placement(workload)?.value;
-        let change = state.change(&placement.change).filter(|_| placement.cause == Cause::Excluded)?;
-        (change.value.kind == ChangeKind::Emergency).then(|| Self::Change(change.value.name.clone(), workload.clone()))
+        let change =
+            state.change(&placement.change).filter(|_| placement.cause == Cause::Excluded)?;
+        (change.value.kind == ChangeKind::Emergency)
+            .then(|| Self::Change(change.value.name.clone(), workload.clone()))
     }
 
     fn is_open(&self, state: &State, impact: &Impact) -> bool {
@@ -252,7 +282,9 @@ impl What {
             Self::Finding(name) => state.finding(name).is_some(),
             Self::Orphan(name) => {
                 let workload = state.workload(name).map(|workload| &workload.value);
-                workload.is_some_and(|one| !one.deleting && impact.organisations.contains(&one.organisation))
+                workload.is_some_and(|one| {
+                    !one.deleting && impact.organisations.contains(&one.organisation)
+                })
             }
             Self::Place(name) => state.placement(name).is_some_and(|placement| {
                 // Workloads of later batches have not moved yet.
@@ -260,13 +292,14 @@ impl What {
                     let cluster = state.cluster(&copy.cluster);
                     cluster.is_some_and(|cluster| impact.sites.contains(&cluster.value.site))
                 };
-                let mut active = placement.value.copies.iter().filter(|copy| copy.role == CopyRole::Active);
+                let mut active =
+                    placement.value.copies.iter().filter(|copy| copy.role == CopyRole::Active);
                 placement.value.waiting.is_some() || active.any(is_there)
             }),
             // A task that was deleted or given another summary is no longer open.
-            Self::Task(name, summary) => {
-                state.task(name).is_some_and(|task| task.value.done.is_none() && task.value.summary == *summary)
-            }
+            Self::Task(name, summary) => state
+                .task(name)
+                .is_some_and(|task| task.value.done.is_none() && task.value.summary == *summary),
             Self::Change(name, _) => state.change(name).is_some_and(|change| !change.value.closed),
         }
     }

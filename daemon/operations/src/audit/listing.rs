@@ -1,5 +1,5 @@
-//! The audit log in readable form: who did what, with whom, when and why, and with what result. It contains values
-//! only, from which a table, a spreadsheet and a page are made.
+//! The audit log in readable form: who did what, with whom, when and why, and with what result. It
+//! contains values only, from which a table, a spreadsheet and a page are made.
 
 use std::collections::BTreeSet;
 use std::fs::File;
@@ -31,14 +31,15 @@ pub struct RecordFilter {
     pub from: Option<EntrySelector>,
     /// The last index or time, inclusive.
     pub to: Option<EntrySelector>,
-    /// The author or a signer: a user (also `organisation/user`), `coordinator`, a node's id, a cluster, or the
-    /// beginning of a key's id.
+    /// The author or a signer: a user (also `organisation/user`), `coordinator`, a node's id, a
+    /// cluster, or the beginning of a key's id.
     pub author: Option<String>,
     /// An organisation or a site that the entry concerns, or whose people made it.
     pub member: Option<String>,
     /// A part of the action's name in [`Recorded::act`].
     pub act: Option<String>,
-    /// Also includes what daemons and agents write regularly. If `author` names a machine, its entries are always included.
+    /// Also includes what daemons and agents write regularly. If `author` names a machine, its
+    /// entries are always included.
     pub machines: bool,
     /// Only these positions among the selected entries, counted from the newest.
     pub newest: Option<Range<usize>>,
@@ -85,8 +86,8 @@ pub struct Recorded {
     /// When it was recorded, in milliseconds since 1970.
     #[serde(skip)]
     pub at: Millis,
-    /// The action, as the API names it. For a directive this is its order, for a proposal and its approvals the
-    /// proposed action.
+    /// The action, as the API names it. For a directive this is its order, for a proposal and its
+    /// approvals the proposed action.
     #[serde(skip)]
     pub act: String,
     /// The organisations and sites that it concerns.
@@ -118,9 +119,15 @@ pub struct Author {
     pub display_name: Option<String>,
 }
 
-/// Returns the selected entries of a site's verified audit log, with sentences in `lang`. `cache` keeps what was read.
-/// The site is read again only if it has new entries and the selected period reaches them.
-pub async fn read(client: &Client, cache: &RecordCache, filter: &RecordFilter, lang: Lang) -> Result<Listing, Failure> {
+/// Returns the selected entries of a site's verified audit log, with sentences in `lang`. `cache`
+/// keeps what was read. The site is read again only if it has new entries and the selected period
+/// reaches them.
+pub async fn read(
+    client: &Client,
+    cache: &RecordCache,
+    filter: &RecordFilter,
+    lang: Lang,
+) -> Result<Listing, Failure> {
     Ok(cache.read(client, filter.to).await?.listing(filter, lang))
 }
 
@@ -141,17 +148,27 @@ pub(super) struct Listed {
 
 impl Listed {
     /// Reads and verifies an export. Fails with the first error in it.
-    pub(super) fn read(export: impl Read, options: &Options, verifier: &dyn SignatureVerifier) -> Result<Self, Bad> {
+    pub(super) fn read(
+        export: impl Read,
+        options: &Options,
+        verifier: &dyn SignatureVerifier,
+    ) -> Result<Self, Bad> {
         let mut entries = Vec::new();
-        let mut visit = |state: &State, record: &AuditRecord| entries.push(Recorded::of(state, record));
+        let mut visit =
+            |state: &State, record: &AuditRecord| entries.push(Recorded::of(state, record));
         let (report, state) = verify_state(export, options, verifier, &mut visit)?;
         Ok(Self { report, entries, state })
     }
 
     /// Adds the entries of an export that continues this one. Fails with the first error in it.
-    pub(super) fn and(self, export: impl Read, verifier: &dyn SignatureVerifier) -> Result<Self, Bad> {
+    pub(super) fn and(
+        self,
+        export: impl Read,
+        verifier: &dyn SignatureVerifier,
+    ) -> Result<Self, Bad> {
         let Self { report, mut entries, state } = self;
-        let mut visit = |state: &State, record: &AuditRecord| entries.push(Recorded::of(state, record));
+        let mut visit =
+            |state: &State, record: &AuditRecord| entries.push(Recorded::of(state, record));
         let (report, state) = verify_behind(export, (report, state), verifier, &mut visit)?;
         Ok(Self { report, entries, state })
     }
@@ -195,7 +212,8 @@ impl RecordFilter {
         };
         let by = |name: &String| entry.people().any(|author| author.is(name));
         let about = |name: &String| {
-            entry.members.contains(name) || entry.people().any(|author| author.organisation() == Some(name.as_str()))
+            entry.members.contains(name)
+                || entry.people().any(|author| author.organisation() == Some(name.as_str()))
         };
         let does = |part: &String| {
             let part = part.to_lowercase();
@@ -210,23 +228,30 @@ impl RecordFilter {
 
     /// Returns true if the filter names the machine that wrote the entry.
     fn names_machine_of(&self, entry: &Recorded) -> bool {
-        let machine = |author: &Author| matches!(author.owner, Some(KeyOwner::Node { .. } | KeyOwner::Agent { .. }));
+        let machine = |author: &Author| {
+            matches!(author.owner, Some(KeyOwner::Node { .. } | KeyOwner::Agent { .. }))
+        };
         self.author.is_some() && entry.author.as_ref().is_some_and(machine)
     }
 }
 
 impl Recorded {
-    /// Returns the entry for a record, and its sentence in both languages. `state` is the state before the record.
+    /// Returns the entry for a record, and its sentence in both languages. `state` is the state
+    /// before the record.
     pub(super) fn of(state: &State, record: &AuditRecord) -> (Self, Localised) {
         let said = Said::of(record);
         let Summary { kind, subject, key, refused } = Summary::new(&said, record);
-        let signatures = concerned::directive(state, &said).map(|signed| signed.signatures).unwrap_or_default();
+        let signatures =
+            concerned::directive(state, &said).map(|signed| signed.signatures).unwrap_or_default();
         let entry = Self {
             index: record.at.index,
             time: utc(record.time),
             author: key.map(|key| Author::of(state, key)),
             subject,
-            outcome: record.outcome.as_ref().map(|_| refused.unwrap_or_else(|| ACCEPTED.to_owned())),
+            outcome: record
+                .outcome
+                .as_ref()
+                .map(|_| refused.unwrap_or_else(|| ACCEPTED.to_owned())),
             signers: signatures.iter().map(|one| Author::of(state, one.key)).collect(),
             at: record.time,
             act: concerned::act(state, &said, &kind),
@@ -250,10 +275,16 @@ impl Recorded {
     pub fn came_of_it(&self) -> Option<String> {
         let title = |name: &str| {
             let known = ProblemKind::ALL.iter().find(|kind| kind.name() == name);
-            known.map_or_else(|| name.to_owned(), |kind| kind.title(verbund_texts::lang()).to_owned())
+            known.map_or_else(
+                || name.to_owned(),
+                |kind| kind.title(verbund_texts::lang()).to_owned(),
+            )
         };
         let outcome = self.outcome.as_ref()?;
-        Some(self.refused().map_or_else(|| t!("audit-accepted"), |_| t!("audit-refused", refusal = title(outcome))))
+        Some(self.refused().map_or_else(
+            || t!("audit-accepted"),
+            |_| t!("audit-refused", refusal = title(outcome)),
+        ))
     }
 
     /// Returns the author and the signers.
@@ -268,19 +299,25 @@ impl Author {
         let owner = state.key(&key).map(|held| held.value.owner.clone());
         let coordinators = &state.federation().value.coordinators.keys;
         let number = match owner {
-            Some(KeyOwner::Coordinator) => coordinators.iter().position(|one| key_id(one) == key).map(|at| at + 1),
+            Some(KeyOwner::Coordinator) => {
+                coordinators.iter().position(|one| key_id(one) == key).map(|at| at + 1)
+            }
             _ => None,
         };
-        let display_name = state.coordinator_name(&key).map(|named| named.value.display_name.clone());
+        let display_name =
+            state.coordinator_name(&key).map(|named| named.value.display_name.clone());
         Self { key, owner, number, display_name }
     }
 
-    /// Returns true if `name` means this author: a user, a node, a cluster, `coordinator`, or the beginning of the key's id.
+    /// Returns true if `name` means this author: a user, a node, a cluster, `coordinator`, or the
+    /// beginning of the key's id.
     fn is(&self, name: &str) -> bool {
         // At least four digits are required, because fewer could match a name by chance.
         let key = name.len() >= 4 && self.key.to_string().starts_with(name);
         key || match &self.owner {
-            Some(KeyOwner::Coordinator) => name == "coordinator" || self.display_name.as_deref() == Some(name),
+            Some(KeyOwner::Coordinator) => {
+                name == "coordinator" || self.display_name.as_deref() == Some(name)
+            }
             Some(KeyOwner::Invitation) => name == "invitation",
             Some(KeyOwner::User { organisation, user }) => {
                 name == user.to_string() || name == format!("{organisation}/{user}")
@@ -304,11 +341,15 @@ impl Author {
     pub fn shown(&self) -> String {
         let key = self.key.0.short();
         match (&self.owner, self.number) {
-            (Some(KeyOwner::Coordinator), number) => called(self.display_name.as_deref(), number, &self.key),
+            (Some(KeyOwner::Coordinator), number) => {
+                called(self.display_name.as_deref(), number, &self.key)
+            }
             (Some(KeyOwner::Invitation), _) => t!("audit-by-invitation", key = key),
             (Some(KeyOwner::User { organisation, user }), _) => format!("{organisation}/{user}"),
             (Some(KeyOwner::Node { node }), _) => t!("audit-by-node", node = node.to_string()),
-            (Some(KeyOwner::Agent { cluster }), _) => t!("audit-by-agent", cluster = cluster.to_string()),
+            (Some(KeyOwner::Agent { cluster }), _) => {
+                t!("audit-by-agent", cluster = cluster.to_string())
+            }
             (None, _) => t!("audit-by-unknown", key = key),
         }
     }

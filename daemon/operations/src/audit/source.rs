@@ -18,15 +18,22 @@ use verbund_texts::t;
 
 use super::listing::{EntrySelector, Listed};
 
-/// Writes the export up to the index `to`, or up to the newest entry, as it arrives. Fails if the transfer breaks off.
-pub async fn download(client: &Client, to: Option<u64>, manifest: bool, out: &mut impl Write) -> Result<(), Failure> {
+/// Writes the export up to the index `to`, or up to the newest entry, as it arrives. Fails if the
+/// transfer breaks off.
+pub async fn download(
+    client: &Client,
+    to: Option<u64>,
+    manifest: bool,
+    out: &mut impl Write,
+) -> Result<(), Failure> {
     copy(client.audit_export(to, manifest).await?, out).await
 }
 
 async fn copy(mut body: hyper::body::Incoming, out: &mut impl Write) -> Result<(), Failure> {
     while let Some(frame) = body.frame().await {
-        let broken =
-            |error: hyper::Error| Failure::new(t!("audit-broken", reason = verbund_client::failure::chain(&error)));
+        let broken = |error: hyper::Error| {
+            Failure::new(t!("audit-broken", reason = verbund_client::failure::chain(&error)))
+        };
         if let Ok(bytes) = frame.map_err(broken)?.into_data() {
             out.write_all(&bytes)?;
         }
@@ -34,10 +41,16 @@ async fn copy(mut body: hyper::body::Incoming, out: &mut impl Write) -> Result<(
     Ok(())
 }
 
-/// Writes a verified export to `out`, with or without the manifest of a backup. It is written to a temporary file
-/// beside `out` first, so an interrupted export leaves no partial file.
-pub async fn export(client: &Client, to: Option<u64>, manifest: bool, out: &Path) -> Result<Report, Failure> {
-    let parent = out.parent().filter(|p| !p.as_os_str().is_empty()).unwrap_or_else(|| Path::new("."));
+/// Writes a verified export to `out`, with or without the manifest of a backup. It is written to a
+/// temporary file beside `out` first, so an interrupted export leaves no partial file.
+pub async fn export(
+    client: &Client,
+    to: Option<u64>,
+    manifest: bool,
+    out: &Path,
+) -> Result<Report, Failure> {
+    let parent =
+        out.parent().filter(|p| !p.as_os_str().is_empty()).unwrap_or_else(|| Path::new("."));
     let (file, report) = verified(client, to, manifest, parent).await?;
     file.as_file().sync_all()?;
     if is_free(out) && out.exists() {
@@ -54,14 +67,20 @@ pub async fn verified(
     manifest: bool,
     directory: &Path,
 ) -> Result<(NamedTempFile, Report), Failure> {
-    let mut file = tempfile::Builder::new().prefix(".export-").tempfile_in(directory).map_err(|error| {
-        // The error's own text is in English and names the temporary file.
-        let reason = verbund_errors::io(&error.kind().into());
-        Failure::new(t!("file-unwritable", path = directory.display().to_string(), reason = reason))
-    })?;
+    let mut file =
+        tempfile::Builder::new().prefix(".export-").tempfile_in(directory).map_err(|error| {
+            // The error's own text is in English and names the temporary file.
+            let reason = verbund_errors::io(&error.kind().into());
+            Failure::new(t!(
+                "file-unwritable",
+                path = directory.display().to_string(),
+                reason = reason
+            ))
+        })?;
     download(client, to, manifest, &mut file).await?;
     let options = Options { federation: Some(client.context().federation), at_least: None };
-    let report = verify(BufReader::new(file.reopen()?), &options, &AwsVerifier).map_err(|bad| failure(&bad))?;
+    let report = verify(BufReader::new(file.reopen()?), &options, &AwsVerifier)
+        .map_err(|bad| failure(&bad))?;
     Ok((file, report))
 }
 
@@ -78,9 +97,14 @@ pub fn failure(bad: &Bad) -> Failure {
     let failure = Failure::new(bad.to_string()).exit_with(Exit::CheckFailed);
     match (bad.first_record(), bad) {
         (Some(index), _) => failure.remedy(t!("audit-first-bad", index = index)),
-        (None, Bad::Genesis { .. } | Bad::Start { .. } | Bad::Head { .. } | Bad::Manifest { .. } | Bad::End { .. }) => {
-            failure.remedy(t!("audit-damaged-remedy"))
-        }
+        (
+            None,
+            Bad::Genesis { .. }
+            | Bad::Start { .. }
+            | Bad::Head { .. }
+            | Bad::Manifest { .. }
+            | Bad::End { .. },
+        ) => failure.remedy(t!("audit-damaged-remedy")),
         (None, _) => failure,
     }
 }
@@ -90,12 +114,18 @@ pub fn failure(bad: &Bad) -> Failure {
 pub struct RecordCache(Mutex<Option<Arc<Listed>>>);
 
 impl RecordCache {
-    /// Returns the log up to a place in it, or all of it. If the cached part ends before that place, only the newer
-    /// entries are read and verified. Fails if the log cannot be read or verified.
-    pub(super) async fn read(&self, client: &Client, to: Option<EntrySelector>) -> Result<Arc<Listed>, Failure> {
+    /// Returns the log up to a place in it, or all of it. If the cached part ends before that
+    /// place, only the newer entries are read and verified. Fails if the log cannot be read or
+    /// verified.
+    pub(super) async fn read(
+        &self,
+        client: &Client,
+        to: Option<EntrySelector>,
+    ) -> Result<Arc<Listed>, Failure> {
         let mut cache = self.0.lock().await;
         if let Some(listed) = cache.as_ref()
-            && (to.is_some_and(|to| listed.reaches(to)) || client.status().await?.applied <= listed.report.head.index)
+            && (to.is_some_and(|to| listed.reaches(to))
+                || client.status().await?.applied <= listed.report.head.index)
         {
             return Ok(Arc::clone(listed));
         }
@@ -114,15 +144,17 @@ impl RecordCache {
     }
 }
 
-/// Extends the cached log by the entries written since. Returns `None` if nothing is cached, if the site runs an
-/// earlier release, or if its history differs, as after a recovery. The whole log must then be read.
+/// Extends the cached log by the entries written since. Returns `None` if nothing is cached, if the
+/// site runs an earlier release, or if its history differs, as after a recovery. The whole log must
+/// then be read.
 async fn continued(client: &Client, cache: &mut Option<Arc<Listed>>) -> Option<Arc<Listed>> {
     let head = cache.as_ref()?.report.head;
     let mut file = tempfile::tempfile().ok()?;
     copy(client.audit_export_after(&head).await.ok()?, &mut file).await.ok()?;
     file.rewind().ok()?;
     let listed = Arc::unwrap_or_clone(cache.take()?);
-    let read = tokio::task::spawn_blocking(move || listed.and(BufReader::new(file), &AwsVerifier)).await;
+    let read =
+        tokio::task::spawn_blocking(move || listed.and(BufReader::new(file), &AwsVerifier)).await;
     *cache = Some(Arc::new(read.ok()?.ok()?));
     cache.clone()
 }

@@ -15,9 +15,13 @@ pub trait Typed: DeserializeOwned + Send + Sync + 'static {}
 impl<T: DeserializeOwned + Send + Sync + 'static> Typed for T {}
 
 /// The source of such resources: a site that is asked, or what the user's page already knows.
-#[allow(async_fn_in_trait, reason = "callers name the source, so the compiler sees that its futures are Send")]
+#[allow(
+    async_fn_in_trait,
+    reason = "callers name the source, so the compiler sees that its futures are Send"
+)]
 pub trait Lists {
-    /// Returns all resources of a kind. They are shared, because a page has thousands of them and reads them for each visit.
+    /// Returns all resources of a kind. They are shared, because a page has thousands of them and
+    /// reads them for each visit.
     async fn all(&self, kind: Kind) -> Result<Vec<Arc<Resource>>, Failure>;
 
     /// Returns all resources of a kind as `T`, which must be the type of that kind.
@@ -25,7 +29,8 @@ pub trait Lists {
         self.all(kind).await?.iter().map(|one| from_resource(one).map(Arc::new)).collect()
     }
 
-    /// Returns the resources of a kind that `fits` accepts. A site sends only those that match `selector`.
+    /// Returns the resources of a kind that `fits` accepts. A site sends only those that match
+    /// `selector`.
     async fn selected<T: Typed>(
         &self,
         kind: Kind,
@@ -38,11 +43,14 @@ pub trait Lists {
     /// Returns the resource with this name as `T`, if there is one.
     async fn named<T: Typed>(&self, kind: Kind, name: &str) -> Result<Option<Arc<T>>, Failure> {
         let all = self.all(kind).await?;
-        all.iter().find(|one| one.metadata.name == name).map(|one| from_resource(one).map(Arc::new)).transpose()
+        all.iter()
+            .find(|one| one.metadata.name == name)
+            .map(|one| from_resource(one).map(Arc::new))
+            .transpose()
     }
 
-    /// Returns the result of `compute`, which reads only resources of these kinds and the present minute. A source may reuse
-    /// it for the same key until one of those changes.
+    /// Returns the result of `compute`, which reads only resources of these kinds and the present
+    /// minute. A source may reuse it for the same key until one of those changes.
     async fn remembered<T: Send + Sync + 'static>(
         &self,
         _key: String,
@@ -79,7 +87,8 @@ impl Lists for Client {
         selector: &str,
         fits: impl Fn(&T) -> bool,
     ) -> Result<Vec<Arc<T>>, Failure> {
-        let all: Result<Vec<T>, _> = self.list_selected(kind, selector).await?.iter().map(from_resource).collect();
+        let all: Result<Vec<T>, _> =
+            self.list_selected(kind, selector).await?.iter().map(from_resource).collect();
         Ok(all?.into_iter().filter(fits).map(Arc::new).collect())
     }
 

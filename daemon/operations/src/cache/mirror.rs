@@ -16,7 +16,8 @@ use verbund_model::view::{Change, Kind, Resource};
 use crate::cache::lists::{Lists, Typed};
 use crate::services::catalogue::Entry;
 
-/// How often to check that the watched site still answers, and how long to wait after a watch has failed.
+/// How often to check that the watched site still answers, and how long to wait after a watch has
+/// failed.
 const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 
 type Resources = BTreeMap<Kind, BTreeMap<String, CachedResource>>;
@@ -30,7 +31,8 @@ struct CachedResource {
 
 enum Stored {
     Tree(Arc<Resource>),
-    /// JSON text, which takes much less memory than a tree. Used for kinds with many thousands of resources.
+    /// JSON text, which takes much less memory than a tree. Used for kinds with many thousands of
+    /// resources.
     Text(Box<str>),
 }
 
@@ -46,7 +48,9 @@ impl CachedResource {
             _ => None,
         };
         match typed.and_then(|typed| Some((typed, serde_json::to_string(&resource).ok()?))) {
-            Some((typed, text)) => Self { stored: Stored::Text(text.as_str().into()), typed: Some(typed).into() },
+            Some((typed, text)) => {
+                Self { stored: Stored::Text(text.as_str().into()), typed: Some(typed).into() }
+            }
             None => Self { stored: Stored::Tree(Arc::new(resource)), typed: OnceLock::new() },
         }
     }
@@ -58,16 +62,23 @@ impl CachedResource {
         }
     }
 
-    /// Returns `None` if this program cannot parse the resource, for example because the federation runs a newer release.
+    /// Returns `None` if this program cannot parse the resource, for example because the federation
+    /// runs a newer release.
     fn typed<T: Typed>(&self) -> Option<Arc<T>> {
-        let read = || from_resource::<T>(&*self.resource()?).ok().map(|value| Arc::new(value) as Shared);
+        let read =
+            || from_resource::<T>(&*self.resource()?).ok().map(|value| Arc::new(value) as Shared);
         self.typed.get_or_init(read).clone()?.downcast().ok()
     }
 
     /// Parses the resource again if it could not be parsed, to return the reason.
     fn parsed<T: Typed>(&self) -> Result<Arc<T>, Failure> {
-        let again =
-            || from_resource(&*self.resource().ok_or_else(|| Failure::internal("a stored resource is not JSON"))?);
+        let again = || {
+            from_resource(
+                &*self
+                    .resource()
+                    .ok_or_else(|| Failure::internal("a stored resource is not JSON"))?,
+            )
+        };
         self.typed().map_or_else(|| again().map(Arc::new), Ok)
     }
 
@@ -76,7 +87,9 @@ impl CachedResource {
         let says = |text: &str| text.to_lowercase().contains(wanted);
         match &self.stored {
             Stored::Tree(one) => {
-                says(&one.metadata.name) || says(&one.spec.to_string()) || says(&one.status.to_string())
+                says(&one.metadata.name)
+                    || says(&one.spec.to_string())
+                    || says(&one.status.to_string())
             }
             Stored::Text(text) => says(text),
         }
@@ -90,8 +103,8 @@ struct Derived {
     value: Shared,
 }
 
-/// All readers of a kind must ask for the same type. Watch and readers must run on one thread: otherwise a derived result
-/// could outlive a change that arrives while it is computed.
+/// All readers of a kind must ask for the same type. Watch and readers must run on one thread:
+/// otherwise a derived result could outlive a change that arrives while it is computed.
 #[derive(Default)]
 pub struct Mirror {
     resources: RwLock<Resources>,
@@ -117,22 +130,33 @@ impl Mirror {
             Watched::Live => *self.resources.write() = std::mem::take(&mut self.arriving.lock()),
             Watched::Change(event) if event.change == Change::Deleted => {
                 let mut resources = self.resources.write();
-                resources.entry(event.resource.kind).or_default().remove(&event.resource.metadata.name);
+                resources
+                    .entry(event.resource.kind)
+                    .or_default()
+                    .remove(&event.resource.metadata.name);
             }
             Watched::Change(event) => put(&mut self.resources.write(), event.resource),
         }
     }
 
-    /// Keeps resources of these kinds up to date, through any site that answers. Calls `changed` with each changed resource,
-    /// and with `None` when all may have changed. Returns only if the watch fails.
-    pub async fn follow(&self, client: &Client, kinds: &[Kind], changed: impl Fn(Option<(Kind, String)>)) -> Failure {
+    /// Keeps resources of these kinds up to date, through any site that answers. Calls `changed`
+    /// with each changed resource, and with `None` when all may have changed. Returns only if the
+    /// watch fails.
+    pub async fn follow(
+        &self,
+        client: &Client,
+        kinds: &[Kind],
+        changed: impl Fn(Option<(Kind, String)>),
+    ) -> Failure {
         loop {
             self.begin_watch();
             let each = |item: Watched| {
                 let name = match &item {
                     Watched::Resource(_) => None,
                     Watched::Live => Some(None),
-                    Watched::Change(event) => Some(Some((event.resource.kind, event.resource.metadata.name.clone()))),
+                    Watched::Change(event) => {
+                        Some(Some((event.resource.kind, event.resource.metadata.name.clone())))
+                    }
                 };
                 self.see(item);
                 name.into_iter().for_each(&changed);
@@ -186,18 +210,25 @@ impl Mirror {
         self.resources.read().get(&kind)?.get(name)?.typed()
     }
 
-    /// Returns all resources of a kind that can be parsed as `T`, the type of the kind. Those of a newer release may be
-    /// left out.
+    /// Returns all resources of a kind that can be parsed as `T`, the type of the kind. Those of a
+    /// newer release may be left out.
     pub fn typed<T: Typed>(&self, kind: Kind) -> Vec<Arc<T>> {
         let resources = self.resources.read();
-        resources.get(&kind).into_iter().flat_map(BTreeMap::values).filter_map(CachedResource::typed).collect()
+        resources
+            .get(&kind)
+            .into_iter()
+            .flat_map(BTreeMap::values)
+            .filter_map(CachedResource::typed)
+            .collect()
     }
 
     /// Like [`Self::typed`], for the resources whose name begins with `prefix`.
     pub fn typed_below<T: Typed>(&self, kind: Kind, prefix: &str) -> Vec<Arc<T>> {
         let resources = self.resources.read();
         let from = resources.get(&kind).into_iter().flat_map(|all| all.range(prefix.to_owned()..));
-        from.take_while(|(name, _)| name.starts_with(prefix)).filter_map(|(_, kept)| kept.typed()).collect()
+        from.take_while(|(name, _)| name.starts_with(prefix))
+            .filter_map(|(_, kept)| kept.typed())
+            .collect()
     }
 
     /// Returns the names of a kind that `fits` accepts.
@@ -212,16 +243,20 @@ impl Mirror {
             .collect()
     }
 
-    /// Returns the names of the resources of a kind that contain a text, which must be in lower case.
+    /// Returns the names of the resources of a kind that contain a text, which must be in lower
+    /// case.
     pub fn mentioning(&self, kind: Kind, wanted: &str) -> Vec<String> {
         let resources = self.resources.read();
-        let found =
-            resources.get(&kind).into_iter().flatten().filter(|(_, kept)| wanted.is_empty() || kept.mentions(wanted));
+        let found = resources
+            .get(&kind)
+            .into_iter()
+            .flatten()
+            .filter(|(_, kept)| wanted.is_empty() || kept.mentions(wanted));
         found.map(|(name, _)| name.clone()).collect()
     }
 
-    /// Returns the result of `compute`, which reads only resources of these kinds and the present minute. It is reused for
-    /// the same key until one of those changes.
+    /// Returns the result of `compute`, which reads only resources of these kinds and the present
+    /// minute. It is reused for the same key until one of those changes.
     pub fn derived<T: Send + Sync + 'static>(
         &self,
         key: String,
@@ -244,14 +279,21 @@ impl Mirror {
         compute: impl FnOnce() -> T,
     ) -> Arc<T> {
         let (minute, value) = (now() / 60_000, Arc::new(compute()));
-        self.derived.lock().insert(key, Derived { kinds, minute, value: Arc::clone(&value) as Shared });
+        self.derived
+            .lock()
+            .insert(key, Derived { kinds, minute, value: Arc::clone(&value) as Shared });
         value
     }
 
     /// Returns all resources of a kind. That is slow for orders, statements and catalogue entries.
     pub fn every(&self, kind: Kind) -> Vec<Arc<Resource>> {
         let resources = self.resources.read();
-        resources.get(&kind).into_iter().flat_map(BTreeMap::values).filter_map(CachedResource::resource).collect()
+        resources
+            .get(&kind)
+            .into_iter()
+            .flat_map(BTreeMap::values)
+            .filter_map(CachedResource::resource)
+            .collect()
     }
 
     /// Returns all resources of a kind that belong to a workload.
@@ -279,7 +321,12 @@ impl Lists for Mirror {
 
     async fn all_typed<T: Typed>(&self, kind: Kind) -> Result<Vec<Arc<T>>, Failure> {
         let resources = self.resources.read();
-        resources.get(&kind).into_iter().flat_map(BTreeMap::values).map(CachedResource::parsed).collect()
+        resources
+            .get(&kind)
+            .into_iter()
+            .flat_map(BTreeMap::values)
+            .map(CachedResource::parsed)
+            .collect()
     }
 
     async fn remembered<T: Send + Sync + 'static>(
@@ -296,7 +343,12 @@ impl Lists for Mirror {
     }
 
     async fn named<T: Typed>(&self, kind: Kind, name: &str) -> Result<Option<Arc<T>>, Failure> {
-        self.resources.read().get(&kind).and_then(|all| all.get(name)).map(CachedResource::parsed).transpose()
+        self.resources
+            .read()
+            .get(&kind)
+            .and_then(|all| all.get(name))
+            .map(CachedResource::parsed)
+            .transpose()
     }
 }
 
@@ -323,7 +375,10 @@ mod tests {
     #[test]
     fn resource_that_is_stored_as_text_reads_back_whole() {
         let mirror = mirror();
-        assert!(matches!(mirror.resources.read()[&Kind::CatalogueEntry]["a"].stored, Stored::Text(_)));
+        assert!(matches!(
+            mirror.resources.read()[&Kind::CatalogueEntry]["a"].stored,
+            Stored::Text(_)
+        ));
         assert_eq!(*mirror.one(Kind::CatalogueEntry, "a").unwrap(), entry("Alt"));
         assert_eq!(mirror.mentioning(Kind::CatalogueEntry, "alt"), ["a"]);
     }
@@ -334,7 +389,9 @@ mod tests {
         let read = || mirror.typed::<Entry>(Kind::CatalogueEntry)[0].title.clone();
         let title = || mirror.derived("title".to_owned(), &[Kind::CatalogueEntry], read);
         assert_eq!(*title(), "Alt");
-        let event = from_value(json!({"index": 2, "part": 0, "change": "updated", "resource": entry("Neu")}));
+        let event = from_value(
+            json!({"index": 2, "part": 0, "change": "updated", "resource": entry("Neu")}),
+        );
         mirror.see(Watched::Change(event.unwrap()));
         assert_eq!(*title(), "Neu");
     }

@@ -1,4 +1,5 @@
-//! Turns documents into commands. An error names the path of the field, what was found and what is allowed.
+//! Turns documents into commands. An error names the path of the field, what was found and what is
+//! allowed.
 
 mod chart;
 mod dns;
@@ -20,11 +21,13 @@ use serde_json::{Map, Value, json};
 use verbund_agent_core::pods;
 use verbund_model::catalogue::OrderName;
 use verbund_model::resource::{
-    Cluster, ClusterSpec, Consent, Evidence, EvidenceKind, EvidenceSubject, FenceLevel, LicenceVeto, Millis, Mode,
-    SiteFacts, Timings, Workload, WorkloadSpec,
+    Cluster, ClusterSpec, Consent, Evidence, EvidenceKind, EvidenceSubject, FenceLevel,
+    LicenceVeto, Millis, Mode, SiteFacts, Timings, Workload, WorkloadSpec,
 };
 use verbund_model::view::Kind;
-use verbund_model::{Command, Document, Hash, OrgName, SiteName, TicketName, WorkloadName, WrittenResource};
+use verbund_model::{
+    Command, Document, Hash, OrgName, SiteName, TicketName, WorkloadName, WrittenResource,
+};
 use verbund_texts::t;
 
 use self::chart::Chart;
@@ -48,21 +51,27 @@ pub fn read<T: DeserializeOwned>(spec: Value) -> Result<T, String> {
     serde_path_to_error::deserialize(spec).map_err(|error| wrong("spec", &error))
 }
 
-/// Returns which field below `parent` is wrong, and why. If YAML read a text as another type, the error suggests
-/// quotes.
+/// Returns which field below `parent` is wrong, and why. If YAML read a text as another type, the
+/// error suggests quotes.
 pub fn wrong(parent: &str, error: &serde_path_to_error::Error<serde_json::Error>) -> String {
     let (path, reason) = (error.path().to_string(), error.inner().to_string());
-    let parts: Vec<&str> = [parent, &path].into_iter().filter(|part| !matches!(*part, "" | ".")).collect();
+    let parts: Vec<&str> =
+        [parent, &path].into_iter().filter(|part| !matches!(*part, "" | ".")).collect();
     let field = if parts.is_empty() { String::new() } else { format!("{}: ", parts.join(".")) };
-    let typed =
-        ["integer", "floating point", "boolean"].iter().any(|kind| reason.contains(&format!("invalid type: {kind}")));
-    let quotes = if typed && reason.contains("string") { t!("document-quotes") } else { String::new() };
+    let typed = ["integer", "floating point", "boolean"]
+        .iter()
+        .any(|kind| reason.contains(&format!("invalid type: {kind}")));
+    let quotes =
+        if typed && reason.contains("string") { t!("document-quotes") } else { String::new() };
     format!("{field}{}{quotes}", verbund_texts::form(&reason))
 }
 
 /// Parses the name in `metadata`.
-pub fn named<T: std::str::FromStr<Err: std::error::Error + 'static>>(name: &str) -> Result<T, String> {
-    name.parse().map_err(|error: T::Err| format!("metadata.name: {}", verbund_errors::chain(&error)))
+pub fn named<T: std::str::FromStr<Err: std::error::Error + 'static>>(
+    name: &str,
+) -> Result<T, String> {
+    name.parse()
+        .map_err(|error: T::Err| format!("metadata.name: {}", verbund_errors::chain(&error)))
 }
 
 /// Parses a time in RFC 3339, or in milliseconds since 1970.
@@ -85,16 +94,20 @@ pub struct Described {
 /// Fields of a workload's document besides those of [`WorkloadSpec`].
 const OWN_FIELDS: &[&str] = &["organisation", "customer", "manifestFiles", "chart"];
 
-/// Fails if a workload's document has an unknown field. This is checked before missing fields, because a mistyped field is both.
+/// Fails if a workload's document has an unknown field. This is checked before missing fields,
+/// because a mistyped field is both.
 fn check_fields(fields: &Map<String, Value>) -> Result<(), String> {
     let known = || OWN_FIELDS.iter().chain(values::fields::<WorkloadSpec>()).copied();
-    let Some(unknown) = fields.keys().find(|field| known().all(|known| known != field.as_str())) else {
+    let Some(unknown) = fields.keys().find(|field| known().all(|known| known != field.as_str()))
+    else {
         return Ok(());
     };
     let field = format!("spec.{unknown}");
     Err(match known().find(|known| values::is_similar(unknown, known)) {
         Some(near) => t!("document-unknown-near", field = field, near = near),
-        None => t!("document-unknown", field = field, allowed = known().collect::<Vec<_>>().join(", ")),
+        None => {
+            t!("document-unknown", field = field, allowed = known().collect::<Vec<_>>().join(", "))
+        }
     })
 }
 
@@ -102,14 +115,16 @@ fn check_fields(fields: &Map<String, Value>) -> Result<(), String> {
 pub fn workload(name: &str, mut spec: Value, origin: Origin<'_>) -> Result<Described, String> {
     let fields = spec.as_object_mut().ok_or_else(|| t!("document-object", field = "spec"))?;
     check_fields(fields)?;
-    // The log refuses these fields without a value, because earlier releases do. Templates often write them like that.
+    // The log refuses these fields without a value, because earlier releases do. Templates often
+    // write them like that.
     let is_empty = |value: &Value| value.is_null() || value.as_array().is_some_and(Vec::is_empty);
     fields.retain(|field, value| !(matches!(field.as_str(), "data" | "names") && is_empty(value)));
     let organisation = match fields.remove("organisation") {
         Some(value) => at("organisation", value)?,
         None => origin.organisation.cloned().ok_or_else(|| t!("apply-no-organisation"))?,
     };
-    let customer = fields.remove("customer").map(|value| at("customer", value)).transpose()?.flatten();
+    let customer =
+        fields.remove("customer").map(|value| at("customer", value)).transpose()?.flatten();
     let name: WorkloadName = named(name)?;
     let (files, chart) = (fields.remove("manifestFiles"), fields.remove("chart"));
     let mut volatile = Vec::new();
@@ -128,7 +143,8 @@ pub fn workload(name: &str, mut spec: Value, origin: Origin<'_>) -> Result<Descr
         volatile.resize(all.len(), Volatile::new());
         if let Some(chart) = chart {
             let chart: Chart = at("chart", chart)?;
-            let wanted = at("requirements", fields.get("requirements").cloned().unwrap_or_default())?;
+            let wanted =
+                at("requirements", fields.get("requirements").cloned().unwrap_or_default())?;
             let rendered = chart.render(name.as_str(), &wanted, origin.clusters, origin.directory);
             let (objects, new): (Vec<Value>, Vec<Volatile>) =
                 rendered.map_err(|reason| format!("spec.chart: {reason}"))?.into_iter().unzip();
@@ -193,9 +209,15 @@ struct ChangeFields {
     _organisation: Option<OrgName>,
 }
 
-/// Returns the change that makes a resource match its document, or `None` for kinds that are not read here. A cluster
-/// keeps its site and the key of its agent, which the caller adds ([`RequestedChange::Cluster`]).
-pub fn requested(kind: Kind, name: &str, spec: &Value, origin: Origin<'_>) -> Result<Option<RequestedChange>, String> {
+/// Returns the change that makes a resource match its document, or `None` for kinds that are not
+/// read here. A cluster keeps its site and the key of its agent, which the caller adds
+/// ([`RequestedChange::Cluster`]).
+pub fn requested(
+    kind: Kind,
+    name: &str,
+    spec: &Value,
+    origin: Origin<'_>,
+) -> Result<Option<RequestedChange>, String> {
     let spec = spec.clone();
     // The command first shows what will stop.
     if kind == Kind::NodeAbsence {
@@ -206,20 +228,27 @@ pub fn requested(kind: Kind, name: &str, spec: &Value, origin: Origin<'_>) -> Re
             .map(|resource| Some(RequestedChange::Commands(vec![Command::Apply { resource }])));
     }
     let command = match kind {
-        Kind::Workload => return workload(name, spec, origin).map(|w| Some(RequestedChange::Workload(Box::new(w)))),
+        Kind::Workload => {
+            return workload(name, spec, origin)
+                .map(|w| Some(RequestedChange::Workload(Box::new(w))));
+        }
         Kind::Order => {
             let order = RequestedChange::Order(named(name)?, Box::new(names::read("spec", &spec)?));
             return Ok(Some(order));
         }
         Kind::Cluster => return cluster(name, spec).map(Some),
-        Kind::Site => return site(name, spec).map(|commands| Some(RequestedChange::Commands(commands))),
+        Kind::Site => {
+            return site(name, spec).map(|commands| Some(RequestedChange::Commands(commands)));
+        }
         Kind::Organisation => {
-            return organisation(name, spec).map(|command| Some(RequestedChange::Commands(vec![command])));
+            return organisation(name, spec)
+                .map(|command| Some(RequestedChange::Commands(vec![command])));
         }
         Kind::Evidence => {
             let EvidenceFields { subject, kind, issuer, document, valid_until } = read(spec)?;
             let valid_until = time("spec.validUntil", &valid_until)?;
-            let evidence = Evidence { name: named(name)?, subject, kind, issuer, document, valid_until };
+            let evidence =
+                Evidence { name: named(name)?, subject, kind, issuer, document, valid_until };
             Command::ApplyEvidence { evidence }
         }
         Kind::Consent => {
@@ -239,7 +268,12 @@ pub fn requested(kind: Kind, name: &str, spec: &Value, origin: Origin<'_>) -> Re
             let veto: LicenceVeto = read(spec)?;
             let wanted = format!("{}.{}", veto.site, veto.workload);
             if name != wanted {
-                return Err(t!("document-other-name", field = "metadata.name", found = name, wanted = wanted));
+                return Err(t!(
+                    "document-other-name",
+                    field = "metadata.name",
+                    found = name,
+                    wanted = wanted
+                ));
             }
             Command::SetLicenceVeto { veto }
         }
@@ -257,8 +291,11 @@ pub fn requested(kind: Kind, name: &str, spec: &Value, origin: Origin<'_>) -> Re
             let action = verbund_model::resource::Action::SetTimings { timings: read.timings };
             Command::Propose { action }
         }
-        Kind::CryptoProfile => return Err(t!("apply-use", command = "verbund federation set-crypto")),
-        // A document would contain unencrypted values, or values that were sealed for one revision only.
+        Kind::CryptoProfile => {
+            return Err(t!("apply-use", command = "verbund federation set-crypto"));
+        }
+        // A document would contain unencrypted values, or values that were sealed for one revision
+        // only.
         Kind::Secret => return Err(t!("apply-use", command = "verbund secret set")),
         Kind::Finding => return Err(t!("apply-use", command = "verbund create finding")),
         Kind::Contact => return Err(t!("apply-use", command = "verbund update org")),
@@ -276,11 +313,19 @@ fn written(kind: Kind, name: &str, mut spec: Value) -> Result<WrittenResource, S
             *value = json!(time(&format!("spec.{field}"), value)?);
         }
     }
-    // Copies `metadata.name` into the spec, where the model expects it. A different value there is an error.
+    // Copies `metadata.name` into the spec, where the model expects it. A different value there is
+    // an error.
     let named_by = kind.named_by();
-    if let Some(found) = fields.insert(named_by.to_owned(), json!(name)).filter(|found| found != name) {
+    if let Some(found) =
+        fields.insert(named_by.to_owned(), json!(name)).filter(|found| found != name)
+    {
         let field = format!("spec.{named_by}");
-        return Err(t!("document-other-name", field = field, found = found.to_string(), wanted = name));
+        return Err(t!(
+            "document-other-name",
+            field = field,
+            found = found.to_string(),
+            wanted = name
+        ));
     }
 
     match kind {
@@ -292,7 +337,8 @@ fn written(kind: Kind, name: &str, mut spec: Value) -> Result<WrittenResource, S
     let mut variant = kind.as_str().to_owned();
     variant[..1].make_ascii_lowercase();
     serde_path_to_error::deserialize(json!({ variant.as_str(): spec })).map_err(|error| {
-        let reason = wrong("", &error).replacen(&format!("{variant}.{named_by}"), "metadata.name", 1);
+        let reason =
+            wrong("", &error).replacen(&format!("{variant}.{named_by}"), "metadata.name", 1);
         reason.replacen(&variant, "spec", 1)
     })
 }
@@ -327,28 +373,41 @@ fn cluster(name: &str, mut spec: Value) -> Result<RequestedChange, String> {
     Ok(RequestedChange::Cluster { site, spec: Box::new(read(spec)?) })
 }
 
-/// Reads an organisation. Only its windows and freezes can be changed this way. Other fields that `get` prints are ignored.
+/// Reads an organisation. Only its windows and freezes can be changed this way. Other fields that
+/// `get` prints are ignored.
 fn organisation(name: &str, mut spec: Value) -> Result<Command, String> {
     let organisation: OrgName = named(name)?;
     let fields = spec.as_object_mut().ok_or_else(|| t!("document-object", field = "spec"))?;
     let known = ["maintenance", "displayName", "roles", "parent"];
     if let Some(unknown) = fields.keys().find(|key| !known.contains(&key.as_str())) {
-        return Err(t!("document-unknown", field = format!("spec.{unknown}"), allowed = "maintenance"));
+        return Err(t!(
+            "document-unknown",
+            field = format!("spec.{unknown}"),
+            allowed = "maintenance"
+        ));
     }
-    let given = fields.remove("maintenance").ok_or_else(|| t!("apply-use", command = "verbund create org"))?;
+    let given = fields
+        .remove("maintenance")
+        .ok_or_else(|| t!("apply-use", command = "verbund create org"))?;
     Ok(Command::SetOrganisationMaintenance { organisation, maintenance: at("maintenance", given)? })
 }
 
-/// Reads a site. Its Land, facts, windows and freezes can be changed this way. Other fields that `get` prints are ignored.
+/// Reads a site. Its Land, facts, windows and freezes can be changed this way. Other fields that
+/// `get` prints are ignored.
 fn site(name: &str, mut spec: Value) -> Result<Vec<Command>, String> {
     let site: SiteName = named(name)?;
     let fields = spec.as_object_mut().ok_or_else(|| t!("document-object", field = "spec"))?;
     let unknown = fields.keys().find(|key| {
-        let shown = ["organisation", "anchors", "issuingKey", "authorities", "retired", "sealingKey"];
+        let shown =
+            ["organisation", "anchors", "issuingKey", "authorities", "retired", "sealingKey"];
         !["land", "facts", "maintenance"].contains(&key.as_str()) && !shown.contains(&key.as_str())
     });
     if let Some(unknown) = unknown {
-        return Err(t!("document-unknown", field = format!("spec.{unknown}"), allowed = "land, facts, maintenance"));
+        return Err(t!(
+            "document-unknown",
+            field = format!("spec.{unknown}"),
+            allowed = "land, facts, maintenance"
+        ));
     }
     let mut commands = Vec::new();
     if let Some(land) = fields.remove("land") {

@@ -86,15 +86,26 @@ mod tests {
     #[test]
     fn date_covers_the_whole_day_and_time_its_last_unit() {
         let berlin = TimeZone::get("Europe/Berlin").unwrap();
-        let utc = |text: &str| u64::try_from(text.parse::<Timestamp>().unwrap().as_millisecond()).unwrap();
+        let utc = |text: &str| {
+            u64::try_from(text.parse::<Timestamp>().unwrap().as_millisecond()).unwrap()
+        };
         let read = |text: &str| Moment::read(text, &berlin);
         let between = |first: &str, last: &str| Some(Moment { first: utc(first), last: utc(last) });
         assert_eq!(read("2026-12-15"), between("2026-12-14T23:00:00Z", "2026-12-15T22:59:59.999Z"));
         // The day on which clocks go back has 25 hours.
         assert_eq!(read("2026-10-25"), between("2026-10-24T22:00:00Z", "2026-10-25T22:59:59.999Z"));
-        assert_eq!(read("2026-12-15 03:10"), between("2026-12-15T02:10:00Z", "2026-12-15T02:10:59.999Z"));
-        assert_eq!(read("2026-12-15T03:10:07"), between("2026-12-15T02:10:07Z", "2026-12-15T02:10:07.999Z"));
-        assert_eq!(read("2026-12-15T03:10:07Z"), between("2026-12-15T03:10:07Z", "2026-12-15T03:10:07.999Z"));
+        assert_eq!(
+            read("2026-12-15 03:10"),
+            between("2026-12-15T02:10:00Z", "2026-12-15T02:10:59.999Z")
+        );
+        assert_eq!(
+            read("2026-12-15T03:10:07"),
+            between("2026-12-15T02:10:07Z", "2026-12-15T02:10:07.999Z")
+        );
+        assert_eq!(
+            read("2026-12-15T03:10:07Z"),
+            between("2026-12-15T03:10:07Z", "2026-12-15T03:10:07.999Z")
+        );
         for wrong in ["", "yesterday", "2026-13-01", "15.12.2026", "2026-12"] {
             assert_eq!(read(wrong), None, "{wrong}");
         }

@@ -37,13 +37,19 @@ impl fmt::Display for HashPrefix {
 impl FromStr for HashPrefix {
     type Err = String;
 
-    /// Also accepts groups with spaces, as fingerprints are shown, and names with their kind, as `-o name` prints them.
+    /// Also accepts groups with spaces, as fingerprints are shown, and names with their kind, as
+    /// `-o name` prints them.
     fn from_str(text: &str) -> Result<Self, String> {
         let of_kind = text.split_once('/').filter(|(kind, _)| kind.parse::<Kind>().is_ok());
         let text = of_kind.map_or(text, |(_, name)| name);
         let digits: String = text.chars().filter(|c| *c != ' ').collect::<String>().to_lowercase();
-        let fits = (LEAST..=64).contains(&digits.len()) && digits.bytes().all(|b| b.is_ascii_hexdigit());
-        if fits { Ok(Self(digits)) } else { Err(t!("words-hash-prefix", got = text, least = LEAST)) }
+        let fits =
+            (LEAST..=64).contains(&digits.len()) && digits.bytes().all(|b| b.is_ascii_hexdigit());
+        if fits {
+            Ok(Self(digits))
+        } else {
+            Err(t!("words-hash-prefix", got = text, least = LEAST))
+        }
     }
 }
 

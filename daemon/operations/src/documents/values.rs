@@ -66,7 +66,8 @@ pub fn user_role(text: &str) -> Result<UserRole, String> {
 
 pub fn timings_profile(text: &str) -> Result<TimingsProfile, String> {
     let all = verbund_texts::listed(TimingsProfile::ALL);
-    serde_json::from_value(text.into()).map_err(|_| t!("words-timings-profile", got = shortened(text), all = all))
+    serde_json::from_value(text.into())
+        .map_err(|_| t!("words-timings-profile", got = shortened(text), all = all))
 }
 
 /// Returns the algorithms of authors' keys.
@@ -95,7 +96,8 @@ const SHORT: &[(&str, Kind)] = &[
     ("roles", Kind::RoleBinding),
 ];
 
-/// Parses a kind by its plural, its name or its short name. The error suggests the kind that was probably meant.
+/// Parses a kind by its plural, its name or its short name. The error suggests the kind that was
+/// probably meant.
 pub fn kind(text: &str) -> Result<Kind, String> {
     if let Some((_, kind)) = SHORT.iter().find(|(short, _)| *short == text) {
         return Ok(*kind);
@@ -118,7 +120,8 @@ pub fn similar_kind(text: &str) -> Option<Kind> {
         let forms = [kind.plural().to_owned(), kind.as_str().to_lowercase()];
         forms.iter().map(|form| strsim::jaro_winkler(&lower, form)).fold(0.0, f64::max)
     };
-    let nearest = Kind::ALL.iter().map(|kind| (likeness(kind), *kind)).max_by(|a, b| a.0.total_cmp(&b.0));
+    let nearest =
+        Kind::ALL.iter().map(|kind| (likeness(kind), *kind)).max_by(|a, b| a.0.total_cmp(&b.0));
     nearest.filter(|(likeness, _)| *likeness > NEAR).map(|(_, kind)| kind)
 }
 
@@ -137,18 +140,21 @@ pub fn unknown_kind(text: &str, named: impl Fn(Kind) -> &'static str) -> String 
 /// Maximum size of a file with a public key in bytes.
 const MAX_KEY_FILE: u64 = 64 * 1024;
 
-/// Parses a public key as people pass it on: the key itself, or a file with it, as `FILE`, `@FILE`, or `-` for standard
-/// input. The file may be what `keys new` wrote or printed, or the key file itself.
+/// Parses a public key as people pass it on: the key itself, or a file with it, as `FILE`, `@FILE`,
+/// or `-` for standard input. The file may be what `keys new` wrote or printed, or the key file
+/// itself.
 pub fn public_key(text: &str) -> Result<PublicKey, String> {
     // A text that begins like a key is an incomplete key, not a file name.
     if text.starts_with("p256:") || text.starts_with("p384:") {
         return text.parse().map_err(|_| t!("words-public-key", got = shortened(text)));
     }
     let path = text.strip_prefix('@').unwrap_or(text);
-    let said = files::read_argument(Path::new(path), MAX_KEY_FILE)
-        .map_err(|error| t!("words-public-key-file", path = path, reason = verbund_errors::io(&error)))?;
+    let said = files::read_argument(Path::new(path), MAX_KEY_FILE).map_err(|error| {
+        t!("words-public-key-file", path = path, reason = verbund_errors::io(&error))
+    })?;
     let is_part = |c: char| c.is_ascii_alphanumeric() || ":_-".contains(c);
-    let mut keys: Vec<PublicKey> = said.split(|c| !is_part(c)).filter_map(|word| word.parse().ok()).collect();
+    let mut keys: Vec<PublicKey> =
+        said.split(|c| !is_part(c)).filter_map(|word| word.parse().ok()).collect();
     keys.sort();
     keys.dedup();
     match keys.pop() {
@@ -173,15 +179,22 @@ pub fn site_pin(text: &str) -> Result<(SiteName, Hash), String> {
 
 /// Parses a network and an IP address in it: `NETWORK=IP`.
 pub fn network_address(text: &str) -> Result<(Network, IpAddr), String> {
-    let parsed = text
-        .split_once('=')
-        .and_then(|(network, address)| Some((serde_json::from_value(network.into()).ok()?, address.parse().ok()?)));
-    parsed.ok_or_else(|| t!("words-network-address", got = shortened(text), all = verbund_texts::listed(Network::ALL)))
+    let parsed = text.split_once('=').and_then(|(network, address)| {
+        Some((serde_json::from_value(network.into()).ok()?, address.parse().ok()?))
+    });
+    parsed.ok_or_else(|| {
+        t!(
+            "words-network-address",
+            got = shortened(text),
+            all = verbund_texts::listed(Network::ALL)
+        )
+    })
 }
 
 /// Parses a word in a type's serde form.
 fn word<T: DeserializeOwned>(text: &str, all: &[&str]) -> Result<T, String> {
-    serde_json::from_value(text.into()).map_err(|_| t!("words-role", got = text, all = all.join(", ")))
+    serde_json::from_value(text.into())
+        .map_err(|_| t!("words-role", got = text, all = all.join(", ")))
 }
 
 /// Returns the names of a structure's fields in its serde form.
@@ -190,7 +203,8 @@ pub fn fields<T: DeserializeOwned>() -> &'static [&'static str] {
     variants::<T>()
 }
 
-/// Returns the names of an enumeration's variants or a structure's fields in their serde form; none for other types.
+/// Returns the names of an enumeration's variants or a structure's fields in their serde form; none
+/// for other types.
 fn variants<T: DeserializeOwned>() -> &'static [&'static str] {
     T::deserialize(Asking).err().map_or(&[], |Variants(names)| names)
 }
@@ -252,12 +266,18 @@ pub fn coordinates(text: &str) -> Result<Coordinates, String> {
     let degrees = |text: &str, most: f64| {
         let degrees = text.trim().parse::<f64>().ok().filter(|degrees| degrees.abs() <= most)?;
         // At most 180 million, so the cast keeps every digit.
-        #[allow(clippy::cast_possible_truncation, reason = "the degrees were checked against their bounds")]
+        #[allow(
+            clippy::cast_possible_truncation,
+            reason = "the degrees were checked against their bounds"
+        )]
         let millionths = (degrees * 1_000_000.0).round() as i32;
         Some(millionths)
     };
     let read = text.split_once(',').and_then(|(latitude, longitude)| {
-        Some(Coordinates { latitude: degrees(latitude, 90.0)?, longitude: degrees(longitude, 180.0)? })
+        Some(Coordinates {
+            latitude: degrees(latitude, 90.0)?,
+            longitude: degrees(longitude, 180.0)?,
+        })
     });
     read.ok_or_else(|| t!("agent-no-coordinates", got = text))
 }
@@ -268,7 +288,10 @@ mod tests {
 
     #[test]
     fn listed_roles_can_be_parsed() {
-        assert!(org_roles().contains(&"koordinierungsstelle") && user_roles().contains(&"cloud-service-anbieter"));
+        assert!(
+            org_roles().contains(&"koordinierungsstelle")
+                && user_roles().contains(&"cloud-service-anbieter")
+        );
         assert!(org_roles().iter().all(|role| org_role(role).is_ok()));
         assert!(user_roles().iter().all(|role| user_role(role).is_ok()));
         assert!(variants::<String>().is_empty());
@@ -278,12 +301,16 @@ mod tests {
     fn misspelled_kind_suggests_the_right_one() {
         assert_eq!(kind("catalogue"), Ok(Kind::CatalogueEntry));
         assert_eq!(kind("roles"), Ok(Kind::RoleBinding));
-        for (typed, meant) in
-            [("catalog", "catalogue"), ("site", "sites"), ("workload", "workloads"), ("nods", "nodes")]
-        {
+        for (typed, meant) in [
+            ("catalog", "catalogue"),
+            ("site", "sites"),
+            ("workload", "workloads"),
+            ("nods", "nodes"),
+        ] {
             let outcome = kind(typed);
             assert!(
-                outcome.is_ok() || outcome.as_ref().unwrap_err().contains(&format!("mean {meant}?")),
+                outcome.is_ok()
+                    || outcome.as_ref().unwrap_err().contains(&format!("mean {meant}?")),
                 "{outcome:?}"
             );
         }
@@ -308,7 +335,13 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("anna.key");
         let cheap = KdfParameters { memory_kib: 8, passes: 1, lanes: 1 };
-        let file = KeyFile::create(&path, KeyLabel::User, &Passphrase::new("correct horse").unwrap(), cheap).unwrap();
+        let file = KeyFile::create(
+            &path,
+            KeyLabel::User,
+            &Passphrase::new("correct horse").unwrap(),
+            cheap,
+        )
+        .unwrap();
         let (key, name) = (file.public_key(), path.display().to_string());
         assert_eq!(public_key(&key.to_string()).as_ref(), Ok(key));
         assert_eq!(public_key(&name).as_ref(), Ok(key), "the key file itself");
@@ -318,7 +351,10 @@ mod tests {
             public_key(&format!("@{}", copied.display()))
         };
         assert_eq!(in_file(&format!("{key}\r\n")).as_ref(), Ok(key));
-        assert_eq!(in_file(&format!("Its public half:\n{key}\nIts fingerprint: 1234\n")).as_ref(), Ok(key));
+        assert_eq!(
+            in_file(&format!("Its public half:\n{key}\nIts fingerprint: 1234\n")).as_ref(),
+            Ok(key)
+        );
         // Neither one of two keys, nor half a key.
         let other = PublicKey::from_point(Algorithm::P256, [&[4][..], &[7; 64]].concat()).unwrap();
         assert!(in_file(&format!("{key}\n{other}\n")).is_err());
@@ -335,8 +371,14 @@ mod tests {
 
     #[test]
     fn parses_coordinates_in_degrees() {
-        assert_eq!(coordinates("54.3233,10.1228"), Ok(Coordinates { latitude: 54_323_300, longitude: 10_122_800 }));
-        assert_eq!(coordinates("-0.5, 9"), Ok(Coordinates { latitude: -500_000, longitude: 9_000_000 }));
+        assert_eq!(
+            coordinates("54.3233,10.1228"),
+            Ok(Coordinates { latitude: 54_323_300, longitude: 10_122_800 })
+        );
+        assert_eq!(
+            coordinates("-0.5, 9"),
+            Ok(Coordinates { latitude: -500_000, longitude: 9_000_000 })
+        );
         for bad in ["", "54.3", "54,3,10,1", "91,10", "54.3,181", "NaN,1", "54.3;10.1"] {
             assert!(coordinates(bad).is_err(), "{bad}");
         }

@@ -1,5 +1,5 @@
-//! Reads documents in YAML or JSON. Manifests mean what `kubectl` and `helm` make of them. In our own documents, a text
-//! stays as it was typed.
+//! Reads documents in YAML or JSON. Manifests mean what `kubectl` and `helm` make of them. In our
+//! own documents, a text stays as it was typed.
 
 mod plain;
 #[cfg(test)]
@@ -28,8 +28,8 @@ const MAX_DOCUMENTS: usize = 100_000;
 /// Some Windows programs begin texts with it. If such texts are joined, it is also within them.
 const BYTE_ORDER_MARK: char = '\u{feff}';
 
-/// Reads the documents in a text: YAML, or JSON objects one after the other. A Kubernetes list is replaced by its
-/// items. Fails with the line of the mistake and the reason.
+/// Reads the documents in a text: YAML, or JSON objects one after the other. A Kubernetes list is
+/// replaced by its items. Fails with the line of the mistake and the reason.
 pub fn documents(text: &str) -> Result<Vec<Value>, String> {
     let text = unmarked(text);
     let all = match json(&text) {
@@ -46,13 +46,16 @@ fn copied(text: &str) -> Option<String> {
             Some(t!("file-encoding"))
         } else if line.starts_with("```") {
             Some(t!("yaml-fence"))
-        } else if line.trim_start_matches([' ', '-']).starts_with('\u{a0}') || line.contains(":\u{a0}") {
+        } else if line.trim_start_matches([' ', '-']).starts_with('\u{a0}')
+            || line.contains(":\u{a0}")
+        {
             Some(t!("yaml-space"))
         } else {
             None
         }
     };
-    let (line, reason) = (1_usize..).zip(text.lines()).find_map(|(number, line)| Some((number, reason(line)?)))?;
+    let (line, reason) =
+        (1_usize..).zip(text.lines()).find_map(|(number, line)| Some((number, reason(line)?)))?;
     Some(t!("yaml-form", line = line, reason = reason))
 }
 
@@ -60,20 +63,27 @@ fn copied(text: &str) -> Option<String> {
 pub fn text<T: Serialize>(value: &T) -> Result<String, Failure> {
     let options = serde_saphyr::ser_options! { prefer_block_scalars: false };
     let mut text = String::new();
-    serde_saphyr::to_fmt_writer_with_options(&mut text, value, options).map_err(Failure::internal)?;
+    serde_saphyr::to_fmt_writer_with_options(&mut text, value, options)
+        .map_err(Failure::internal)?;
     Ok(text)
 }
 
-/// Reads JSON objects, or returns `None` if there is anything else. Text that is nearly JSON is read as YAML, which can
-/// explain the mistake.
+/// Reads JSON objects, or returns `None` if there is anything else. Text that is nearly JSON is
+/// read as YAML, which can explain the mistake.
 fn json(text: &str) -> Option<Vec<Value>> {
     if !text.trim_start().starts_with('{') {
         return None;
     }
     let all = serde_json::Deserializer::from_str(text).into_iter::<Strict>();
-    let all: Vec<Value> = all.map(|one| one.map(|Strict(value)| value)).collect::<Result<_, _>>().ok()?;
-    let is_manifest = |one: &Value| Reading::of(one["apiVersion"].as_str()) == Some(Reading::Kubernetes);
-    Some(all.into_iter().map(|one| if is_manifest(&one) { plain::settled(one) } else { one }).collect())
+    let all: Vec<Value> =
+        all.map(|one| one.map(|Strict(value)| value)).collect::<Result<_, _>>().ok()?;
+    let is_manifest =
+        |one: &Value| Reading::of(one["apiVersion"].as_str()) == Some(Reading::Kubernetes);
+    Some(
+        all.into_iter()
+            .map(|one| if is_manifest(&one) { plain::settled(one) } else { one })
+            .collect(),
+    )
 }
 
 /// Removes the byte order marks with which documents begin, not only the first one.
@@ -83,7 +93,8 @@ fn unmarked(text: &str) -> Cow<'_, str> {
     }
     let (mut all, mut begins) = (String::with_capacity(text.len()), true);
     for line in text.split_inclusive('\n') {
-        let bare = line.strip_prefix(BYTE_ORDER_MARK).filter(|bare| begins || bare.starts_with("---"));
+        let bare =
+            line.strip_prefix(BYTE_ORDER_MARK).filter(|bare| begins || bare.starts_with("---"));
         all.push_str(bare.unwrap_or(line));
         begins = line.starts_with("---");
     }
@@ -228,7 +239,11 @@ impl<'a> Composer<'a> {
             let sources = if let Node::List(sources) = value { sources } else { vec![value] };
             for source in sources.into_iter().rev() {
                 let Node::Map(source) = source else { return Err(t!("yaml-merge", line = line)) };
-                fields.extend(source.into_iter().map(|field| Field { line, merged: true, ..field }));
+                fields.extend(source.into_iter().map(|field| Field {
+                    line,
+                    merged: true,
+                    ..field
+                }));
             }
         }
     }
@@ -239,27 +254,38 @@ impl<'a> Composer<'a> {
     }
 }
 
-fn scalar(text: String, style: ScalarStyle, tag: Option<&Tag>, line: usize) -> Result<Node, String> {
+fn scalar(
+    text: String,
+    style: ScalarStyle,
+    tag: Option<&Tag>,
+    line: usize,
+) -> Result<Node, String> {
     match tag.map(Tag::core_suffix) {
         None if style == ScalarStyle::Plain => Ok(Node::Plain(text)),
         Some(Some("int" | "float" | "bool" | "null")) => Ok(Node::Plain(text)),
-        _ if tag.is_some_and(|tag| tag.suffix_in_namespace("tag:yaml.org,2002:").as_deref() == Some("binary")) => {
+        _ if tag.is_some_and(|tag| {
+            tag.suffix_in_namespace("tag:yaml.org,2002:").as_deref() == Some("binary")
+        }) =>
+        {
             let bare: String = text.split_ascii_whitespace().collect();
-            let bytes = BASE64.decode(bare.as_bytes()).ok().and_then(|bytes| String::from_utf8(bytes).ok());
+            let bytes =
+                BASE64.decode(bare.as_bytes()).ok().and_then(|bytes| String::from_utf8(bytes).ok());
             bytes.map(Node::Text).ok_or_else(|| t!("yaml-binary", line = line))
         }
         _ => Ok(Node::Text(text)),
     }
 }
 
-/// Converts a document, or an item of a list of documents. Its `apiVersion` decides how it is read. Without one, it is
-/// read as `or`, like its list.
+/// Converts a document, or an item of a list of documents. Its `apiVersion` decides how it is read.
+/// Without one, it is read as `or`, like its list.
 fn document(node: Node, or: Reading) -> Result<Value, String> {
     let Node::Map(fields) = node else { return value(node, or, "") };
     let api_version = fields.iter().find(|field| field.key.text() == Some("apiVersion"));
     let reading = Reading::of(api_version.and_then(|field| field.value.text())).unwrap_or(or);
     object(fields, reading, |key, node| match node {
-        Node::List(items) if key == "items" => items.into_iter().map(|item| document(item, reading)).collect(),
+        Node::List(items) if key == "items" => {
+            items.into_iter().map(|item| document(item, reading)).collect()
+        }
         node => value(node, reading, key),
     })
 }
@@ -293,12 +319,15 @@ fn object(
     for Field { line, key, value, merged } in fields {
         let key = match key {
             Node::Text(text) => text,
-            Node::Plain(text) => reading.key(text).map_err(|reason| t!("yaml-form", line = line, reason = reason))?,
+            Node::Plain(text) => {
+                reading.key(text).map_err(|reason| t!("yaml-form", line = line, reason = reason))?
+            }
             Node::List(_) | Node::Map(_) => return Err(t!("yaml-key", line = line)),
         };
         match written.get(&key) {
             Some(false) if !merged => return Err(t!("yaml-twice", line = line, key = key)),
-            // Fields of the object itself take precedence over merged ones. For kubectl, the last one does.
+            // Fields of the object itself take precedence over merged ones. For kubectl, the last
+            // one does.
             Some(false) if !matches!(reading, Reading::Kubernetes) => continue,
             _ => {}
         }

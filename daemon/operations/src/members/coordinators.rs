@@ -24,7 +24,8 @@ impl CoordinatorNames {
     /// Takes the names from a list of resources.
     #[must_use]
     pub fn of(resources: &[impl Borrow<Resource>]) -> Self {
-        let names = resources.iter().filter_map(|one| from_resource::<CoordinatorName>(one.borrow()).ok());
+        let names =
+            resources.iter().filter_map(|one| from_resource::<CoordinatorName>(one.borrow()).ok());
         Self(names.map(|named| (named.key, named)).collect())
     }
 
@@ -41,8 +42,8 @@ impl CoordinatorNames {
     }
 }
 
-/// Describes a coordinator by its display name, or otherwise by its number in the list, if the key is still there. The
-/// beginning of the key is always added, because it is unique.
+/// Describes a coordinator by its display name, or otherwise by its number in the list, if the key
+/// is still there. The beginning of the key is always added, because it is unique.
 #[must_use]
 pub fn called(name: Option<&str>, number: Option<usize>, key: &KeyId) -> String {
     let key = key.0.short();
@@ -63,9 +64,16 @@ pub fn name(named: CoordinatorName) -> Change {
 }
 
 /// Returns the coordinators' keys with the one at `number` replaced. Numbers start at 1.
-pub fn replaced(now: &CoordinatorSet, number: usize, key: PublicKey) -> Result<Vec<PublicKey>, Failure> {
+pub fn replaced(
+    now: &CoordinatorSet,
+    number: usize,
+    key: PublicKey,
+) -> Result<Vec<PublicKey>, Failure> {
     let mut keys = now.keys.clone();
-    let old = number.checked_sub(1).and_then(|at| keys.get_mut(at)).ok_or_else(|| no_number(number, now.keys.len()))?;
+    let old = number
+        .checked_sub(1)
+        .and_then(|at| keys.get_mut(at))
+        .ok_or_else(|| no_number(number, now.keys.len()))?;
     *old = key;
     Ok(keys)
 }

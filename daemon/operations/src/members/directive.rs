@@ -14,7 +14,9 @@ use verbund_api::port::DirectiveView;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
 use verbund_identity::Directive;
-use verbund_model::resource::{Action, DirectiveAction, Proposal, RecordedDirective, SignedDirective};
+use verbund_model::resource::{
+    Action, DirectiveAction, Proposal, RecordedDirective, SignedDirective,
+};
 use verbund_model::view::{Kind, Resource};
 use verbund_texts::t;
 
@@ -28,11 +30,15 @@ pub fn parse(signed: &SignedDirective) -> Result<Directive, Failure> {
 /// Describes an order in one line.
 pub fn act(order: &DirectiveAction) -> String {
     match order {
-        DirectiveAction::ExcludeSite { site, .. } => t!("directive-exclude-site", site = site.to_string()),
+        DirectiveAction::ExcludeSite { site, .. } => {
+            t!("directive-exclude-site", site = site.to_string())
+        }
         DirectiveAction::ExcludeOrganisation { organisation, .. } => {
             t!("directive-exclude-org", organisation = organisation.to_string())
         }
-        DirectiveAction::Recover(recovery) => t!("directive-recover", node = recovery.survivor.to_string()),
+        DirectiveAction::Recover(recovery) => {
+            t!("directive-recover", node = recovery.survivor.to_string())
+        }
     }
 }
 
@@ -40,7 +46,9 @@ pub fn act(order: &DirectiveAction) -> String {
 pub fn command(order: &DirectiveAction) -> String {
     let reason = quoted(order.reason());
     match order {
-        DirectiveAction::ExcludeSite { site, .. } => format!("verbund exclude site {site} --reason {reason}"),
+        DirectiveAction::ExcludeSite { site, .. } => {
+            format!("verbund exclude site {site} --reason {reason}")
+        }
         DirectiveAction::ExcludeOrganisation { organisation, .. } => {
             format!("verbund exclude org {organisation} --reason {reason}")
         }
@@ -57,20 +65,28 @@ pub const fn drafted(proposal: &Proposal) -> Option<&SignedDirective> {
     }
 }
 
-/// Describes a proposed directive that can no longer be signed, because a recorded one has taken its number. The second
-/// text is the command that drafts it again.
+/// Describes a proposed directive that can no longer be signed, because a recorded one has taken
+/// its number. The second text is the command that drafts it again.
 #[must_use]
-pub fn overtaken(proposal: &Proposal, recorded: &[impl Borrow<Resource>]) -> Option<(String, String)> {
-    let directive = drafted(proposal).filter(|_| !proposal.done).and_then(|signed| parse(signed).ok())?;
-    let taken: BTreeSet<u64> = recorded.iter().filter_map(|one| one.borrow().spec["number"].as_u64()).collect();
+pub fn overtaken(
+    proposal: &Proposal,
+    recorded: &[impl Borrow<Resource>],
+) -> Option<(String, String)> {
+    let directive =
+        drafted(proposal).filter(|_| !proposal.done).and_then(|signed| parse(signed).ok())?;
+    let taken: BTreeSet<u64> =
+        recorded.iter().filter_map(|one| one.borrow().spec["number"].as_u64()).collect();
     taken.contains(&directive.number).then(|| (act(&directive.order), command(&directive.order)))
 }
 
 /// Returns true if a recorded directive has already done what a proposed one would do.
 #[must_use]
 pub fn is_carried_out(proposal: &Proposal, recorded: &[impl Borrow<Resource>]) -> bool {
-    let Some(directive) = drafted(proposal).and_then(|signed| parse(signed).ok()) else { return false };
-    let orders = recorded.iter().filter_map(|one| from_resource::<RecordedDirective>(one.borrow()).ok());
+    let Some(directive) = drafted(proposal).and_then(|signed| parse(signed).ok()) else {
+        return false;
+    };
+    let orders =
+        recorded.iter().filter_map(|one| from_resource::<RecordedDirective>(one.borrow()).ok());
     orders.map(|recorded| act(&recorded.order)).any(|done| done == act(&directive.order))
 }
 
@@ -79,10 +95,12 @@ pub async fn recorded(client: &Client) -> Vec<Resource> {
     client.list_stale(Kind::Directive).await.unwrap_or_default()
 }
 
-/// Returns the directives that are in force at the site, but are not among the `recorded` ones. They have the form of
-/// resources, with `status.recorded`.
+/// Returns the directives that are in force at the site, but are not among the `recorded` ones.
+/// They have the form of resources, with `status.recorded`.
 pub async fn unrecorded(client: &Client, recorded: &[Resource]) -> Result<Vec<Resource>, Failure> {
-    let is_missing = |view: &&DirectiveView| recorded.iter().all(|one| one.metadata.name != view.hash.to_string());
+    let is_missing = |view: &&DirectiveView| {
+        recorded.iter().all(|one| one.metadata.name != view.hash.to_string())
+    };
     let resource = |view: &DirectiveView| {
         let heard = verbund_texts::utc(view.heard);
         let resource = json!({

@@ -6,7 +6,8 @@ use verbund_machine::planner::EXCEPTION_APPROVALS as APPROVALS;
 use verbund_model::resource::Exception;
 use verbund_model::view::Resource;
 
-/// Returns the number of approvals of an exception that needs more. Returns `None` if it is in force or has expired.
+/// Returns the number of approvals of an exception that needs more. Returns `None` if it is in
+/// force or has expired.
 pub fn waiting(resource: &Resource) -> Result<Option<usize>, Failure> {
     let exception: Exception = from_resource(resource)?;
     let have = exception.approvals.len();
@@ -33,7 +34,14 @@ mod tests {
             waiting(&serde_json::from_value(resource).unwrap()).unwrap()
         };
         let later = "2999-01-01T00:00:00.000Z";
-        assert_eq!([exception(0, later), exception(1, later), exception(2, later)], [Some(0), Some(1), None]);
-        assert_eq!(exception(1, "2020-01-01T00:00:00.000Z"), None, "an expired exception cannot be approved");
+        assert_eq!(
+            [exception(0, later), exception(1, later), exception(2, later)],
+            [Some(0), Some(1), None]
+        );
+        assert_eq!(
+            exception(1, "2020-01-01T00:00:00.000Z"),
+            None,
+            "an expired exception cannot be approved"
+        );
     }
 }

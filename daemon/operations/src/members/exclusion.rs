@@ -1,4 +1,5 @@
-//! The voters and users that remain after an exclusion, and the secrets and findings that excluded sites still know.
+//! The voters and users that remain after an exclusion, and the secrets and findings that excluded
+//! sites still know.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -16,7 +17,8 @@ use crate::cache::lists::Lists;
 pub struct Unchanged {
     /// The sites that vote afterwards.
     pub voters: BTreeSet<SiteName>,
-    /// The organisations that lose a site and stay members, with those of their users who keep a key.
+    /// The organisations that lose a site and stay members, with those of their users who keep a
+    /// key.
     pub owners: BTreeMap<OrgName, BTreeSet<UserId>>,
 }
 
@@ -28,11 +30,16 @@ impl Unchanged {
         sites: impl Iterator<Item = &'a Site>,
         keys: impl Iterator<Item = &'a RegisteredKey>,
     ) -> Self {
-        let voters =
-            nodes.filter(|node| impact.quorum.after.contains(&node.id)).map(|node| node.site.clone()).collect();
-        let lose = sites.filter(|site| impact.sites.contains(&site.name)).map(|site| site.organisation.clone());
+        let voters = nodes
+            .filter(|node| impact.quorum.after.contains(&node.id))
+            .map(|node| node.site.clone())
+            .collect();
+        let lose = sites
+            .filter(|site| impact.sites.contains(&site.name))
+            .map(|site| site.organisation.clone());
         let stay = lose.filter(|organisation| !impact.organisations.contains(organisation));
-        let mut owners: BTreeMap<OrgName, BTreeSet<UserId>> = stay.map(|name| (name, BTreeSet::new())).collect();
+        let mut owners: BTreeMap<OrgName, BTreeSet<UserId>> =
+            stay.map(|name| (name, BTreeSet::new())).collect();
         for key in keys.filter(|key| !key.revoked && !impact.keys.contains(&key.id)) {
             if let KeyOwner::User { organisation, user } = &key.owner
                 && let Some(people) = owners.get_mut(organisation)
@@ -43,7 +50,8 @@ impl Unchanged {
         Self { voters, owners }
     }
 
-    /// Computes the lists from the nodes, sites and keys. Empty if these cannot be read, because signing does not need them.
+    /// Computes the lists from the nodes, sites and keys. Empty if these cannot be read, because
+    /// signing does not need them.
     pub async fn read(lists: &impl Lists, impact: &Impact) -> Self {
         let read = async {
             let (nodes, sites, keys) = tokio::try_join!(
@@ -58,8 +66,8 @@ impl Unchanged {
     }
 }
 
-/// Information that excluded sites have about those that stay, until the secrets are changed and the findings are
-/// fixed.
+/// Information that excluded sites have about those that stay, until the secrets are changed and
+/// the findings are fixed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct StillKnown {
     /// Secrets whose values they could open.

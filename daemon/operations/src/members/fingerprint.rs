@@ -55,14 +55,16 @@ pub fn of_request(request: &AdmissionRequest) -> Result<Vec<Fingerprint>, Failur
 
 /// Fails if what the site's operator read out is not the fingerprint of one of the keys.
 pub fn check_fingerprint(read_out: &str, fingerprints: &[Fingerprint]) -> Result<(), Failure> {
-    let digits: String = read_out.chars().filter(char::is_ascii_hexdigit).collect::<String>().to_lowercase();
+    let digits: String =
+        read_out.chars().filter(char::is_ascii_hexdigit).collect::<String>().to_lowercase();
     if digits.len() < LEAST_DIGITS {
         return Err(Failure::usage(t!("approve-short", least = LEAST_DIGITS)));
     }
     if fingerprints.iter().any(|f| f.hash.to_string().starts_with(&digits)) {
         return Ok(());
     }
-    Err(Failure::new(t!("approve-mismatch", fingerprint = groups(&digits))).remedy(t!("approve-mismatch-remedy")))
+    Err(Failure::new(t!("approve-mismatch", fingerprint = groups(&digits)))
+        .remedy(t!("approve-mismatch-remedy")))
 }
 
 #[cfg(test)]

@@ -11,8 +11,8 @@ use verbund_model::{OrgName, SiteName};
 
 use crate::cache::lists::Lists;
 
-/// Former members. Nothing is sealed for these sites, and their clusters no longer report. Nobody can change anything
-/// that belongs to these organisations.
+/// Former members. Nothing is sealed for these sites, and their clusters no longer report. Nobody
+/// can change anything that belongs to these organisations.
 #[derive(Default)]
 pub struct Former {
     pub sites: BTreeSet<SiteName>,
@@ -27,14 +27,18 @@ impl Former {
         Ok(Self::of(sites.iter(), organisations.iter()))
     }
 
-    /// Reads the former members from the node's own state, so that the status works without a leader.
+    /// Reads the former members from the node's own state, so that the status works without a
+    /// leader.
     pub async fn read_stale(lists: &impl Lists) -> Result<Self, Failure> {
         let sites = lists.all_typed::<Site>(Kind::Site).await?;
         let organisations = lists.all_typed::<Organisation>(Kind::Organisation).await?;
         Ok(Self::of(sites.iter().map(Arc::as_ref), organisations.iter().map(Arc::as_ref)))
     }
 
-    fn of<'a>(sites: impl Iterator<Item = &'a Site>, organisations: impl Iterator<Item = &'a Organisation>) -> Self {
+    fn of<'a>(
+        sites: impl Iterator<Item = &'a Site>,
+        organisations: impl Iterator<Item = &'a Organisation>,
+    ) -> Self {
         let sites = sites.filter(|site| !site.standing.is_member());
         let organisations = organisations.filter(|organisation| !organisation.standing.is_member());
         Self {

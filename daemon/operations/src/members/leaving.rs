@@ -1,5 +1,6 @@
-//! Leaving the federation in order. First everything moves away. Then the member gets an export of what the federation
-//! holds of it, and finally its keys, nodes and votes are removed. Each step can be repeated.
+//! Leaving the federation in order. First everything moves away. Then the member gets an export of
+//! what the federation holds of it, and finally its keys, nodes and votes are removed. Each step
+//! can be repeated.
 
 mod export;
 
@@ -12,7 +13,9 @@ use verbund_client::failure::Failure;
 use verbund_client::{Client, read_all};
 use verbund_model::resource::{CatalogueEntry, Cluster, LeaveStep, Placement, Site, Workload};
 use verbund_model::view::Kind;
-use verbund_model::{Accepted, CatalogueName, ClusterName, Command, NodeId, OrgName, SiteName, WorkloadName};
+use verbund_model::{
+    Accepted, CatalogueName, ClusterName, Command, NodeId, OrgName, SiteName, WorkloadName,
+};
 use verbund_texts::{listed, t};
 
 /// Interval between checks of what is left.
@@ -44,20 +47,42 @@ pub struct Left {
 
 impl Leaver {
     /// Reads the current state from the federation.
-    pub async fn read(client: &Client, organisation: OrgName, site: Option<SiteName>) -> Result<Self, Failure> {
+    pub async fn read(
+        client: &Client,
+        organisation: OrgName,
+        site: Option<SiteName>,
+    ) -> Result<Self, Failure> {
         let all: Vec<Site> = read_all(client, Kind::Site).await?;
-        let own =
-            |found: &&Site| found.organisation == organisation && site.as_ref().is_none_or(|one| *one == found.name);
-        let sites: BTreeSet<SiteName> =
-            all.iter().filter(own).filter(|site| site.standing.is_member()).map(|site| site.name.clone()).collect();
+        let own = |found: &&Site| {
+            found.organisation == organisation && site.as_ref().is_none_or(|one| *one == found.name)
+        };
+        let sites: BTreeSet<SiteName> = all
+            .iter()
+            .filter(own)
+            .filter(|site| site.standing.is_member())
+            .map(|site| site.name.clone())
+            .collect();
         let clusters: Vec<Cluster> = read_all(client, Kind::Cluster).await?;
-        let clusters = clusters.into_iter().filter(|cluster| sites.contains(&cluster.site)).map(|cluster| cluster.name);
+        let clusters = clusters
+            .into_iter()
+            .filter(|cluster| sites.contains(&cluster.site))
+            .map(|cluster| cluster.name);
         let (mut workloads, mut offerings) = (BTreeSet::new(), BTreeSet::new());
         if site.is_none() {
             let found: Vec<Workload> = read_all(client, Kind::Workload).await?;
-            workloads.extend(found.into_iter().filter(|one| one.organisation == organisation).map(|one| one.name));
+            workloads.extend(
+                found
+                    .into_iter()
+                    .filter(|one| one.organisation == organisation)
+                    .map(|one| one.name),
+            );
             let found: Vec<CatalogueEntry> = read_all(client, Kind::CatalogueEntry).await?;
-            offerings.extend(found.into_iter().filter(|one| one.organisation == organisation).map(|one| one.name));
+            offerings.extend(
+                found
+                    .into_iter()
+                    .filter(|one| one.organisation == organisation)
+                    .map(|one| one.name),
+            );
         }
         Ok(Self { clusters: clusters.collect(), organisation, site, sites, workloads, offerings })
     }
@@ -95,17 +120,24 @@ impl Leaver {
     /// Returns what still keeps the member from leaving.
     pub async fn left(&self, client: &Client) -> Result<Left, Failure> {
         let placements: Vec<Placement> = read_all(client, Kind::Placement).await?;
-        let is_here =
-            |placement: &&Placement| placement.copies.iter().any(|copy| self.clusters.contains(&copy.cluster));
-        let copies = placements.iter().filter(is_here).map(|placement| placement.workload.clone()).collect();
+        let is_here = |placement: &&Placement| {
+            placement.copies.iter().any(|copy| self.clusters.contains(&copy.cluster))
+        };
+        let copies =
+            placements.iter().filter(is_here).map(|placement| placement.workload.clone()).collect();
         let status = client.status().await?;
-        let own = status.sites.iter().filter(|site| self.sites.contains(&site.site)).flat_map(|site| &site.nodes);
-        let votes = own.filter(|node| matches!(node.role, Role::Leader | Role::Follower | Role::Candidate));
+        let own = status
+            .sites
+            .iter()
+            .filter(|site| self.sites.contains(&site.site))
+            .flat_map(|site| &site.nodes);
+        let votes =
+            own.filter(|node| matches!(node.role, Role::Leader | Role::Follower | Role::Candidate));
         Ok(Left { copies, votes: votes.map(|node| node.node).collect() })
     }
 
-    /// Waits until nothing runs there and only others vote. Reports what is left whenever that changes. Returns false
-    /// if something is left and `no_wait` is set.
+    /// Waits until nothing runs there and only others vote. Reports what is left whenever that
+    /// changes. Returns false if something is left and `no_wait` is set.
     pub async fn until_moved(
         &self,
         client: &Client,
@@ -133,18 +165,21 @@ impl Leaver {
         }
     }
 
-    /// Exports what the federation holds of the member, and returns the number of resources. An earlier file is replaced.
+    /// Exports what the federation holds of the member, and returns the number of resources. An
+    /// earlier file is replaced.
     pub async fn export(&self, client: &Client, out: &Path) -> Result<usize, Failure> {
         export::write(client, self, out).await
     }
 
-    /// Completes leaving. Returns `None` if the answer was lost, because the other sites no longer answer a former member.
+    /// Completes leaving. Returns `None` if the answer was lost, because the other sites no longer
+    /// answer a former member.
     pub async fn finish(&self, client: &Client) -> Result<Option<Accepted>, Failure> {
         let failure = match client.write(self.about(), self.step(LeaveStep::Finish)).await {
             Ok(accepted) => return Ok(Some(accepted)),
             Err(failure) => failure,
         };
-        let is_there = |site: &SiteStatus| self.sites.contains(&site.site) && site.standing.is_member();
+        let is_there =
+            |site: &SiteStatus| self.sites.contains(&site.site) && site.standing.is_member();
         let refused = client.status().await.is_ok_and(|status| status.sites.iter().any(is_there));
         if refused || self.sites.is_empty() { Err(failure) } else { Ok(None) }
     }

@@ -12,8 +12,8 @@ use verbund_texts::{listed, t};
 use crate::members::directive as directives;
 use crate::members::fingerprint::fingerprint;
 
-/// Returns the command with which the context's key agrees to a proposal. The organisation that takes over a workload
-/// has a command of its own for that.
+/// Returns the command with which the context's key agrees to a proposal. The organisation that
+/// takes over a workload has a command of its own for that.
 pub async fn agreement(client: &Client, proposal: &Proposal) -> Result<Command, Failure> {
     if matches!(proposal.action, Action::HandOverWorkload { .. }) {
         let (me, federation) = (client.author().await?.id(), federation(client).await?);
@@ -24,34 +24,48 @@ pub async fn agreement(client: &Client, proposal: &Proposal) -> Result<Command, 
     Ok(Command::Approve { subject: proposal.hash })
 }
 
-/// Returns the number of approvals, and the number that is required. A workload that is handed over also needs the
-/// agreement of its new organisation.
+/// Returns the number of approvals, and the number that is required. A workload that is handed over
+/// also needs the agreement of its new organisation.
 #[must_use]
 pub fn tally(federation: &Federation, proposal: &Proposal) -> (usize, usize) {
-    let (have, need) = (counted(federation, &proposal.approvals).len(), federation.coordinators.threshold as usize);
+    let (have, need) = (
+        counted(federation, &proposal.approvals).len(),
+        federation.coordinators.threshold as usize,
+    );
     match proposal.action {
-        Action::HandOverWorkload { .. } => (have.min(need) + usize::from(proposal.approvals.len() > have), need + 1),
+        Action::HandOverWorkload { .. } => {
+            (have.min(need) + usize::from(proposal.approvals.len() > have), need + 1)
+        }
         _ => (have, need),
     }
 }
 
-/// Returns the organisation that still has to take over a workload, if enough coordinators have agreed.
+/// Returns the organisation that still has to take over a workload, if enough coordinators have
+/// agreed.
 pub async fn awaits_taker(client: &Client, subject: Hash) -> Result<Option<OrgName>, Failure> {
-    let Some(read) = client.get(Kind::Proposal, &subject.to_string()).await? else { return Ok(None) };
+    let Some(read) = client.get(Kind::Proposal, &subject.to_string()).await? else {
+        return Ok(None);
+    };
     let proposal: Proposal = from_resource(&read.value)?;
     let federation = federation(client).await?;
     let have = counted(&federation, &proposal.approvals).len();
     Ok(match proposal.action {
-        Action::HandOverWorkload { organisation, .. } if have >= federation.coordinators.threshold as usize => {
+        Action::HandOverWorkload { organisation, .. }
+            if have >= federation.coordinators.threshold as usize =>
+        {
             Some(organisation)
         }
         _ => None,
     })
 }
 
-/// Corrects the answer to a repeated approval. The log answers that nothing has changed, but the proposal may still
-/// wait for other people.
-pub async fn still_waiting(client: &Client, subject: Hash, accepted: Accepted) -> Result<Accepted, Failure> {
+/// Corrects the answer to a repeated approval. The log answers that nothing has changed, but the
+/// proposal may still wait for other people.
+pub async fn still_waiting(
+    client: &Client,
+    subject: Hash,
+    accepted: Accepted,
+) -> Result<Accepted, Failure> {
     if !matches!(accepted, Accepted::Unchanged { .. }) {
         return Ok(accepted);
     }
@@ -85,7 +99,9 @@ pub fn act(action: &Action) -> Result<String, Failure> {
         Action::SetPolicy { name, .. } => t!("action-set-policy", name = name.to_string()),
         Action::DeletePolicy { name } => t!("action-delete-policy", name = name.to_string()),
         Action::ReplaceVoter { lost } => t!("action-replace-voter", node = lost.to_string()),
-        Action::SetCoordinators { keys, threshold } => t!("action-coordinators", n = keys.len(), m = *threshold),
+        Action::SetCoordinators { keys, threshold } => {
+            t!("action-coordinators", n = keys.len(), m = *threshold)
+        }
         Action::SetCryptoProfile { profile, leave_behind } => t!(
             "action-crypto-profile",
             version = profile.version,
@@ -96,19 +112,31 @@ pub fn act(action: &Action) -> Result<String, Failure> {
         ),
         Action::SwitchOn { format } => t!("action-switch-on", format = *format),
         Action::HandOverWorkload { workload, organisation } => {
-            t!("action-hand-over", workload = workload.to_string(), organisation = organisation.to_string())
+            t!(
+                "action-hand-over",
+                workload = workload.to_string(),
+                organisation = organisation.to_string()
+            )
         }
         Action::AppointAdministrator { organisation, user, key } => {
             let (user, organisation) = (user.to_string(), organisation.to_string());
-            t!("action-appoint-administrator", user = user, organisation = organisation, key = fingerprint(key))
+            t!(
+                "action-appoint-administrator",
+                user = user,
+                organisation = organisation,
+                key = fingerprint(key)
+            )
         }
         Action::ReplaceAnchor { site, certificate, .. } => {
-            let pin = verbund_texts::groups(&CaCertificate::from_der(&certificate.0)?.spki_hash.to_string());
+            let pin = verbund_texts::groups(
+                &CaCertificate::from_der(&certificate.0)?.spki_hash.to_string(),
+            );
             t!("action-replace-root", site = site.to_string(), pin = pin)
         }
         Action::IssueDirective { directive } => {
             let directive = directives::parse(directive)?;
-            let (what, reason) = (directives::act(&directive.order), directive.order.reason().to_owned());
+            let (what, reason) =
+                (directives::act(&directive.order), directive.order.reason().to_owned());
             t!("action-issue-directive", what = what, reason = reason)
         }
         Action::SetTimings { timings } => t!(
@@ -126,7 +154,9 @@ pub fn act(action: &Action) -> Result<String, Failure> {
 /// Returns when a node was last heard, if the proposal would replace it.
 pub async fn heard(client: &Client, proposal: &Proposal) -> Option<String> {
     match &proposal.action {
-        Action::ReplaceVoter { lost } if !proposal.done => crate::members::node::lost::describe(client, *lost).await,
+        Action::ReplaceVoter { lost } if !proposal.done => {
+            crate::members::node::lost::describe(client, *lost).await
+        }
         _ => None,
     }
 }

@@ -27,7 +27,9 @@ impl Reviewed {
     #[must_use]
     pub fn of(version: u64, review: Option<&EvidenceReview>) -> Self {
         match review {
-            Some(EvidenceReview { accepted: false, version: seen, .. }) if *seen == version => Self::Rejected,
+            Some(EvidenceReview { accepted: false, version: seen, .. }) if *seen == version => {
+                Self::Rejected
+            }
             Some(EvidenceReview { accepted: false, .. }) => Self::Replaced,
             Some(EvidenceReview { version: seen, .. }) if *seen == version => Self::Accepted,
             _ => Self::Not,
@@ -47,12 +49,19 @@ impl Reviewed {
 }
 
 /// Finds the review of this evidence.
-pub fn find(reviews: &[impl Borrow<Resource>], evidence: &str) -> Result<Option<EvidenceReview>, Failure> {
+pub fn find(
+    reviews: &[impl Borrow<Resource>],
+    evidence: &str,
+) -> Result<Option<EvidenceReview>, Failure> {
     let mut reviews = reviews.iter().map(Borrow::borrow);
-    reviews.find(|review: &&Resource| review.metadata.name == evidence).map(from_resource).transpose()
+    reviews
+        .find(|review: &&Resource| review.metadata.name == evidence)
+        .map(from_resource)
+        .transpose()
 }
 
-/// Returns the change with which a coordinator reviews evidence. `version` is the resource version that the coordinator saw.
+/// Returns the change with which a coordinator reviews evidence. `version` is the resource version
+/// that the coordinator saw.
 pub fn saying(name: EvidenceName, version: u64, accepted: bool, reason: String) -> Change {
     let about = if accepted {
         t!("about-accept-evidence", name = name.to_string())
@@ -78,7 +87,11 @@ mod tests {
         };
         assert_eq!(Reviewed::of(7, None), Reviewed::Not);
         assert_eq!(Reviewed::of(7, Some(&review(true))), Reviewed::Accepted);
-        assert_eq!(Reviewed::of(8, Some(&review(true))), Reviewed::Not, "the new version may contain another document");
+        assert_eq!(
+            Reviewed::of(8, Some(&review(true))),
+            Reviewed::Not,
+            "the new version may contain another document"
+        );
         assert_eq!(Reviewed::of(7, Some(&review(false))), Reviewed::Rejected);
         assert_eq!(Reviewed::of(8, Some(&review(false))), Reviewed::Replaced);
     }

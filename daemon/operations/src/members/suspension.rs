@@ -21,7 +21,10 @@ pub struct Members {
 
 impl Members {
     fn names(&self) -> impl Iterator<Item = &str> {
-        self.organisations.iter().map(OrgName::as_str).chain(self.sites.iter().map(SiteName::as_str))
+        self.organisations
+            .iter()
+            .map(OrgName::as_str)
+            .chain(self.sites.iter().map(SiteName::as_str))
     }
 
     /// Returns all names in one line.
@@ -31,7 +34,8 @@ impl Members {
     }
 }
 
-/// Returns the change that suspends members at once, until a person ends the suspension or `until` is reached.
+/// Returns the change that suspends members at once, until a person ends the suspension or `until`
+/// is reached.
 pub async fn suspend(
     lists: &impl Lists,
     members: Members,

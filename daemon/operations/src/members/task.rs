@@ -15,14 +15,23 @@ use crate::status::Waits;
 #[must_use]
 pub fn set(task: Task) -> Change {
     let about = t!("about-task", name = task.name.to_string());
-    Change { about, command: Command::Apply { resource: WrittenResource::Task(task) }, precondition: None }
+    Change {
+        about,
+        command: Command::Apply { resource: WrittenResource::Task(task) },
+        precondition: None,
+    }
 }
 
-/// Returns the change that records what was done about a task. It is refused if the task has changed since it was read.
+/// Returns the change that records what was done about a task. It is refused if the task has
+/// changed since it was read.
 pub fn finish(resource: &Resource, done: String) -> Result<Change, Failure> {
     let task = Task { done: Some(done), ..from_resource(resource)? };
     let precondition = Some(Precondition::Version(resource.metadata.resource_version));
-    Ok(Change { about: t!("about-task-done", name = task.name.to_string()), precondition, ..set(task) })
+    Ok(Change {
+        about: t!("about-task-done", name = task.name.to_string()),
+        precondition,
+        ..set(task)
+    })
 }
 
 /// Returns who has to complete the task.
@@ -34,7 +43,11 @@ pub fn whose(task: &Task) -> String {
 /// Returns a name that no task has, for a task that follows from a directive.
 #[must_use]
 pub fn free_name(number: u64, taken: impl Fn(&str) -> bool) -> Option<TaskName> {
-    (1..=u64::MAX).map(|count| format!("directive-{number}-{count}")).find(|name| !taken(name))?.parse().ok()
+    (1..=u64::MAX)
+        .map(|count| format!("directive-{number}-{count}"))
+        .find(|name| !taken(name))?
+        .parse()
+        .ok()
 }
 
 /// Returns the open tasks, ordered by due date. `decides` is true if the reader is a coordinator.
@@ -45,8 +58,11 @@ pub async fn open(lists: &impl Lists, decides: bool) -> Result<Vec<Waits>, Failu
     }
     all.retain(|(task, _)| task.done.is_none());
     all.sort_by_key(|(task, _)| task.due);
-    let own =
-        if all.iter().any(|(task, _)| task.organisation.is_some()) { lists.own_organisation().await } else { None };
+    let own = if all.iter().any(|(task, _)| task.organisation.is_some()) {
+        lists.own_organisation().await
+    } else {
+        None
+    };
     let waits = |(task, metadata): (Task, Metadata)| {
         let (summary, due, whose) = (task.summary.as_str(), local(task.due), whose(&task));
         let text = if task.due <= now() {
@@ -54,7 +70,10 @@ pub async fn open(lists: &impl Lists, decides: bool) -> Result<Vec<Waits>, Failu
         } else {
             t!("status-task-value", summary = summary, due = due, whose = whose)
         };
-        let mine = task.organisation.as_ref().map_or(decides, |organisation| Some(organisation) == own.as_ref());
+        let mine = task
+            .organisation
+            .as_ref()
+            .map_or(decides, |organisation| Some(organisation) == own.as_ref());
         let command = format!("verbund close task {}", metadata.name);
         Waits { name: metadata.name, since: metadata.created, text, command, mine, urgent: false }
     };
@@ -116,7 +135,9 @@ mod tests {
         let read = resource("bsi", None, "2999-01-01T00:00:00.000Z", None);
         let change = finish(&read, "rung up".to_owned()).unwrap();
         assert_eq!(change.precondition, Some(Precondition::Version(7)));
-        let Command::Apply { resource: WrittenResource::Task(task) } = change.command else { panic!() };
+        let Command::Apply { resource: WrittenResource::Task(task) } = change.command else {
+            panic!()
+        };
         assert_eq!((task.name.as_str(), task.done.as_deref()), ("bsi", Some("rung up")));
         assert_eq!(free_name(3, |name| name == "directive-3-1").unwrap().as_str(), "directive-3-2");
     }

@@ -24,7 +24,8 @@ pub async fn proposed(client: &Client, format: u32) -> Result<Option<Hash>, Fail
 /// Describes which nodes would halt at a format. Returns `None` if none would.
 #[must_use]
 pub fn lacking(formats: &Formats, format: u32) -> Option<String> {
-    let nodes: Vec<String> = formats.lacking(format).map(|node| format!("{} ({})", node.node, node.site)).collect();
+    let nodes: Vec<String> =
+        formats.lacking(format).map(|node| format!("{} ({})", node.node, node.site)).collect();
     (!nodes.is_empty()).then(|| t!("upgrade-lacking", format = format, nodes = listed(nodes)))
 }
 
@@ -33,20 +34,22 @@ pub fn possible(formats: &Formats) -> Option<u32> {
     formats.next().filter(|format| formats.lacking(*format).next().is_none())
 }
 
-/// Describes the format that can be switched on, or the nodes that have to be updated first. Returns `None` if there is
-/// no next format.
+/// Describes the format that can be switched on, or the nodes that have to be updated first.
+/// Returns `None` if there is no next format.
 pub fn waits(formats: &Formats) -> Option<String> {
     let format = formats.next()?;
     let possible = || t!("upgrade-possible", format = format, before = formats.switched_on);
     Some(lacking(formats, format).unwrap_or_else(possible))
 }
 
-/// Describes what an approval of `format` changes, with one line for each format that it switches on. Formats of later
-/// releases are left out.
+/// Describes what an approval of `format` changes, with one line for each format that it switches
+/// on. Formats of later releases are left out.
 pub fn changes(formats: &Formats, format: u32) -> Vec<String> {
     let known = formats.switched_on + 1..=format.min(FORMAT);
     known
-        .filter_map(|format| Some(format!("{format}: {}", verbund_texts::find(&format!("upgrade-format-{format}"))?)))
+        .filter_map(|format| {
+            Some(format!("{format}: {}", verbund_texts::find(&format!("upgrade-format-{format}"))?))
+        })
         .collect()
 }
 

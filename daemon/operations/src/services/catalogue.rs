@@ -40,8 +40,12 @@ impl From<CatalogueEntry> for Entry {
     fn from(entry: CatalogueEntry) -> Self {
         let document = entry.document.to_value();
         let text = |names: &[&str]| {
-            let mut fields = [&document, &document["promises"]].into_iter().filter_map(Value::as_object).flatten();
-            let found = fields.find(|(name, _)| names.iter().any(|wanted| name.eq_ignore_ascii_case(wanted)));
+            let mut fields = [&document, &document["promises"]]
+                .into_iter()
+                .filter_map(Value::as_object)
+                .flatten();
+            let found = fields
+                .find(|(name, _)| names.iter().any(|wanted| name.eq_ignore_ascii_case(wanted)));
             found.and_then(|(_, value)| value.as_str()).map(str::to_owned)
         };
         let offer = verbund_machine::offer_of(&entry).map(Arc::new);
@@ -49,8 +53,10 @@ impl From<CatalogueEntry> for Entry {
         // All offers have the same field names. In a draft, they are the author's words.
         add_words(&mut words, &document, offer.is_none());
         Self {
-            title: text(&["titel", "title", "name", "bezeichnung"]).unwrap_or_else(|| entry.name.to_string()),
-            summary: text(&["kurzbeschreibung", "beschreibung", "summary", "description"]).unwrap_or_default(),
+            title: text(&["titel", "title", "name", "bezeichnung"])
+                .unwrap_or_else(|| entry.name.to_string()),
+            summary: text(&["kurzbeschreibung", "beschreibung", "summary", "description"])
+                .unwrap_or_default(),
             zone: text(&["zone"]).unwrap_or_default(),
             schutzbedarf: text(&["schutzbedarf"]).unwrap_or_default(),
             category: text(&["kategorie", "category"]).unwrap_or_default(),
@@ -76,7 +82,8 @@ fn add_words(words: &mut String, value: &Value, with_names: bool) {
     }
 }
 
-/// Returns the document of an offer, with the values that a draft has. The provider fills in the empty fields.
+/// Returns the document of an offer, with the values that a draft has. The provider fills in the
+/// empty fields.
 #[must_use]
 pub fn outline(draft: Option<&Entry>) -> Value {
     fn known<T: serde::Serialize>(all: &[T], text: Option<&String>) -> Value {
@@ -85,8 +92,10 @@ pub fn outline(draft: Option<&Entry>) -> Value {
         all.iter().map(|one| json!(one)).find(same).unwrap_or_default()
     }
     let text = |of: fn(&Entry) -> &String| draft.map(of).filter(|text| !text.is_empty());
-    let (zone, schutzbedarf) =
-        (known(Zone::ALL, text(|it| &it.zone)), known(Schutzbedarf::ALL, text(|it| &it.schutzbedarf)));
+    let (zone, schutzbedarf) = (
+        known(Zone::ALL, text(|it| &it.zone)),
+        known(Schutzbedarf::ALL, text(|it| &it.schutzbedarf)),
+    );
     json!({
         "title": text(|it| &it.title), "summary": text(|it| &it.summary), "category": known(Category::ALL, text(|it| &it.category)),
         "version": "1", "orderableFrom": null, "supportedUntil": null, "includes": [],
@@ -109,36 +118,58 @@ pub(crate) fn check_document(schema_version: u32, document: &Document) -> Result
 }
 
 /// Returns a warning if an entry has the schema version of offers, but is a draft.
-pub(crate) fn stays_draft(name: &CatalogueName, schema_version: u32, document: &Document) -> Option<String> {
+pub(crate) fn stays_draft(
+    name: &CatalogueName,
+    schema_version: u32,
+    document: &Document,
+) -> Option<String> {
     let is_draft = schema_version == Offer::SCHEMA && !Offer::is_meant(schema_version, document);
     is_draft.then(|| t!("catalogue-stays-draft", entry = name.as_str()))
 }
 
-/// Returns the provider and the offer of an entry, in its present version or in the given one. Fails for a draft.
+/// Returns the provider and the offer of an entry, in its present version or in the given one.
+/// Fails for a draft.
 pub async fn offer(
     lists: &impl Lists,
     name: &CatalogueName,
     version: Option<&OfferVersion>,
 ) -> Result<(OrgName, Arc<Offer>), Failure> {
     let entry = lists.named::<Entry>(Kind::CatalogueEntry, name.as_str()).await?;
-    let present = entry.as_ref().and_then(|entry| Some((entry.provider.clone(), entry.offer.clone()?)));
-    if let Some(present) = present.filter(|(_, offer)| version.is_none_or(|version| *version == offer.version)) {
+    let present =
+        entry.as_ref().and_then(|entry| Some((entry.provider.clone(), entry.offer.clone()?)));
+    if let Some(present) =
+        present.filter(|(_, offer)| version.is_none_or(|version| *version == offer.version))
+    {
         return Ok(present);
     }
     let Some(version) = version else {
-        let draft = || Failure::new(t!("catalogue-draft", entry = name.as_str())).of_kind(ProblemKind::NotFound);
-        return Err(if entry.is_some() { draft() } else { resource::none(Kind::CatalogueEntry, name.as_str()) });
+        let draft = || {
+            Failure::new(t!("catalogue-draft", entry = name.as_str()))
+                .of_kind(ProblemKind::NotFound)
+        };
+        return Err(if entry.is_some() {
+            draft()
+        } else {
+            resource::none(Kind::CatalogueEntry, name.as_str())
+        });
     };
     let key = (name.clone(), version.clone()).text();
     let earlier = lists.named::<CatalogueVersion>(Kind::CatalogueVersion, &key).await?;
-    let earlier = earlier.and_then(|old| Some((old.organisation.clone(), Arc::new(Offer::read(&old.document)?))));
+    let earlier = earlier
+        .and_then(|old| Some((old.organisation.clone(), Arc::new(Offer::read(&old.document)?))));
     earlier.ok_or_else(|| resource::none(Kind::CatalogueVersion, &key))
 }
 
 /// Returns the values of a plan's parameters, with the defaults for those that are not given.
 #[must_use]
-pub fn with_defaults(plan: &verbund_model::catalogue::ServicePlan, given: &Map<String, Value>) -> Map<String, Value> {
-    let defaults =
-        plan.parameters.properties.iter().filter_map(|(name, one)| Some((name.clone(), one.default.clone()?)));
+pub fn with_defaults(
+    plan: &verbund_model::catalogue::ServicePlan,
+    given: &Map<String, Value>,
+) -> Map<String, Value> {
+    let defaults = plan
+        .parameters
+        .properties
+        .iter()
+        .filter_map(|(name, one)| Some((name.clone(), one.default.clone()?)));
     defaults.chain(given.clone()).collect()
 }

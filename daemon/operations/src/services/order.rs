@@ -47,10 +47,14 @@ impl Found {
         Self::of(&read.ok_or_else(|| resource::none(Kind::Order, name.as_str()))?.value)
     }
 
-    /// Returns a step that the log refuses if the order has changed. So nobody approves a change that they have not seen.
+    /// Returns a step that the log refuses if the order has changed. So nobody approves a change
+    /// that they have not seen.
     #[must_use]
     pub fn step(&self, step: OrderStep) -> Change {
-        Change { precondition: Some(Precondition::Version(self.version)), ..change(&self.order.name, step) }
+        Change {
+            precondition: Some(Precondition::Version(self.version)),
+            ..change(&self.order.name, step)
+        }
     }
 
     /// Takes a step, so that another one can follow.
@@ -105,7 +109,9 @@ pub fn change(name: &OrderName, step: OrderStep) -> Change {
 #[must_use]
 pub fn step_word(step: &OrderStep) -> String {
     match step {
-        OrderStep::Place { entry, plan, .. } => t!("order-step-place", entry = entry.as_str(), plan = plan.as_str()),
+        OrderStep::Place { entry, plan, .. } => {
+            t!("order-step-place", entry = entry.as_str(), plan = plan.as_str())
+        }
         OrderStep::Change { plan, .. } => t!("order-step-change", plan = plan.as_str()),
         OrderStep::End {} => t!("order-step-end"),
         OrderStep::ReleaseData {} => t!("order-step-release"),
@@ -156,7 +162,9 @@ impl Due {
             (OrderState::Ending, _) if !serves => Self::Stopping,
             (OrderState::Retained, _) if order.is_over(now) => Self::Clearing,
             // A drill needs a workload that can be copied.
-            _ if serves && order.has_workload && now.saturating_sub(proven) > DRILL_INTERVAL => Self::Drill,
+            _ if serves && order.has_workload && now.saturating_sub(proven) > DRILL_INTERVAL => {
+                Self::Drill
+            }
             _ => return None,
         })
     }
@@ -189,44 +197,71 @@ impl Due {
             Self::Approval => format!("verbund approve order {name}"),
             Self::Drill => format!("verbund order fulfil {name} --drill -f delivery.yaml"),
             Self::Incident => format!("verbund describe order {name}"),
-            Self::Access if order.is_by_hand() => format!("verbund order fulfil {name} --access access.yaml"),
+            Self::Access if order.is_by_hand() => {
+                format!("verbund order fulfil {name} --access access.yaml")
+            }
             _ if order.is_by_hand() => format!("verbund order fulfil {name}"),
             _ => format!("verbund order fulfil {name} -f delivery.yaml"),
         }
     }
 }
 
-/// Returns what waits for the reader's organisation as a provider. Each kind of work has one entry, for its oldest order.
+/// Returns what waits for the reader's organisation as a provider. Each kind of work has one entry,
+/// for its oldest order.
 pub async fn waiting(lists: &impl Lists) -> Result<Vec<(Due, Waits)>, Failure> {
     const NAMED: usize = 5;
     let Some(own) = lists.own_organisation().await else { return Ok(Vec::new()) };
-    // Without the key, an organisation has no orders. Asking for it spares most readers the long list.
-    if !lists.all_typed::<OrganisationKey>(Kind::OrganisationKey).await?.iter().any(|key| key.organisation == own) {
+    // Without the key, an organisation has no orders. Asking for it spares most readers the long
+    // list.
+    if !lists
+        .all_typed::<OrganisationKey>(Kind::OrganisationKey)
+        .await?
+        .iter()
+        .any(|key| key.organisation == own)
+    {
         return Ok(Vec::new());
     }
-    let all = lists.remembered(format!("work of {own}"), &[Kind::Order, Kind::Incident], work_of(lists, &own)).await?;
+    let all = lists
+        .remembered(format!("work of {own}"), &[Kind::Order, Kind::Incident], work_of(lists, &own))
+        .await?;
     let waits = all.iter().filter_map(|(&due, orders)| {
         let oldest = orders.iter().min_by_key(|order| order.since)?;
         let names = listed(orders.iter().take(NAMED).map(|order| &order.name))
             + if orders.len() > NAMED { ", …" } else { "" };
-        let (text, command) = (format!("{} ({names})", due.text(orders.len())), due.command(oldest));
+        let (text, command) =
+            (format!("{} ({names})", due.text(orders.len())), due.command(oldest));
         Some((
             due,
-            Waits { name: oldest.name.to_string(), since: utc(oldest.since), text, command, mine: true, urgent: false },
+            Waits {
+                name: oldest.name.to_string(),
+                since: utc(oldest.since),
+                text,
+                command,
+                mine: true,
+                urgent: false,
+            },
         ))
     });
     Ok(waits.collect())
 }
 
 /// Returns the orders for which a provider has work, by its kind.
-async fn work_of(lists: &impl Lists, own: &OrgName) -> Result<BTreeMap<Due, Vec<Arc<Order>>>, Failure> {
+async fn work_of(
+    lists: &impl Lists,
+    own: &OrgName,
+) -> Result<BTreeMap<Due, Vec<Arc<Order>>>, Failure> {
     let (now, mut all) = (now(), BTreeMap::<Due, Vec<_>>::new());
     let incidents = lists.all_typed::<Incident>(Kind::Incident).await?;
     let troubled: BTreeSet<&OrderName> =
         incidents.iter().filter(|one| !one.resolved).map(|one| &one.workload).collect();
     let selector = format!("status.provider={own},status.state!=closed");
-    for order in lists.selected(Kind::Order, &selector, |order: &Order| order.provider == *own).await? {
-        for due in Due::of(&order, now).into_iter().chain(troubled.contains(&order.name).then_some(Due::Incident)) {
+    for order in
+        lists.selected(Kind::Order, &selector, |order: &Order| order.provider == *own).await?
+    {
+        for due in Due::of(&order, now)
+            .into_iter()
+            .chain(troubled.contains(&order.name).then_some(Due::Incident))
+        {
             all.entry(due).or_default().push(Arc::clone(&order));
         }
     }

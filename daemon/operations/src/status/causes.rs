@@ -6,23 +6,30 @@ use verbund_texts::{listed, t};
 
 use super::StatusIssue;
 
-/// The smallest number of issues that are merged, and the number of workloads that a merged issue names.
+/// The smallest number of issues that are merged, and the number of workloads that a merged issue
+/// names.
 const SEVERAL: usize = 3;
 
-/// Returns one issue for each cause: the worst first, then the largest. It has the number of workloads, and the text of the
-/// first one, which names the cause and the next step.
-pub(super) fn merged<Cause: Ord>(all: impl IntoIterator<Item = (Cause, StatusIssue)>) -> Vec<StatusIssue> {
+/// Returns one issue for each cause: the worst first, then the largest. It has the number of
+/// workloads, and the text of the first one, which names the cause and the next step.
+pub(super) fn merged<Cause: Ord>(
+    all: impl IntoIterator<Item = (Cause, StatusIssue)>,
+) -> Vec<StatusIssue> {
     let mut groups: BTreeMap<(bool, Cause), Vec<StatusIssue>> = BTreeMap::new();
     for (cause, issue) in all {
         groups.entry((issue.bad, cause)).or_default().push(issue);
     }
     let mut groups: Vec<Vec<StatusIssue>> = groups.into_values().collect();
     groups.sort_by_key(|group| std::cmp::Reverse((group[0].bad, group.len())));
-    groups.into_iter().flat_map(|group| if group.len() < SEVERAL { group } else { vec![one(&group)] }).collect()
+    groups
+        .into_iter()
+        .flat_map(|group| if group.len() < SEVERAL { group } else { vec![one(&group)] })
+        .collect()
 }
 
 fn one(group: &[StatusIssue]) -> StatusIssue {
-    let names = group.iter().filter_map(|issue| Some(issue.about.as_ref()?.1.as_str())).take(SEVERAL);
+    let names =
+        group.iter().filter_map(|issue| Some(issue.about.as_ref()?.1.as_str())).take(SEVERAL);
     let workloads = listed(names.chain((group.len() > SEVERAL).then_some("…")));
     let (count, StatusIssue { bad, text: first, .. }) = (group.len(), &group[0]);
     let text = if *bad {
@@ -42,14 +49,24 @@ mod tests {
     #[test]
     fn each_cause_has_one_line_and_the_worst_comes_first() {
         let some = |cause: &'static str, bad: bool, count: usize| {
-            let issue =
-                move |n| StatusIssue::new(bad, format!("w-{n}: {cause}")).about(Kind::Workload, &format!("w-{n}"));
+            let issue = move |n| {
+                StatusIssue::new(bad, format!("w-{n}: {cause}"))
+                    .about(Kind::Workload, &format!("w-{n}"))
+            };
             (0..count).map(move |n| (cause, issue(n)))
         };
-        let found = merged(some("waits", false, 90).chain(some("alone", true, 1)).chain(some("no room", true, 52)));
+        let found = merged(
+            some("waits", false, 90).chain(some("alone", true, 1)).chain(some("no room", true, 52)),
+        );
         let texts: Vec<&str> = found.iter().map(|issue| issue.text.as_str()).collect();
         assert_eq!(texts.len(), 3, "{texts:?}");
-        assert!(texts[0].starts_with("52 workloads are down") && texts[0].ends_with("w-0: no room"), "{texts:?}");
-        assert!(texts[1] == "w-0: alone" && texts[2].starts_with("90 workloads need attention"), "{texts:?}");
+        assert!(
+            texts[0].starts_with("52 workloads are down") && texts[0].ends_with("w-0: no room"),
+            "{texts:?}"
+        );
+        assert!(
+            texts[1] == "w-0: alone" && texts[2].starts_with("90 workloads need attention"),
+            "{texts:?}"
+        );
     }
 }

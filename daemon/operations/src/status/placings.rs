@@ -26,11 +26,13 @@ use crate::workloads::{placing, silence, ticket};
 /// Evidence that expires within this time should be renewed now.
 const ENDING_MS: Millis = 30 * 24 * 60 * 60 * 1000;
 
-/// Returns what is wrong with placements, or needs attention. Only the node's own state is read, so that the status
-/// works without a leader.
+/// Returns what is wrong with placements, or needs attention. Only the node's own state is read, so
+/// that the status works without a leader.
 pub async fn issues(lists: &impl Lists, status: &Status) -> Vec<StatusIssue> {
     // If the state cannot be read, the status must not look as if all were well.
-    let unread = |failure: Failure| vec![StatusIssue::worth(t!("status-placing-unread", reason = failure.problem()))];
+    let unread = |failure: Failure| {
+        vec![StatusIssue::worth(t!("status-placing-unread", reason = failure.problem()))]
+    };
     read(lists, status).await.unwrap_or_else(unread)
 }
 
@@ -42,8 +44,13 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
         changes: lists.all(Kind::Change).await?,
         clusters: lists.all_typed(Kind::Cluster).await?,
     };
-    // Only a workload names its organisation, and workloads are large. They are read only if one may have lost its owner.
-    let workloads = if former.organisations.is_empty() { Vec::new() } else { lists.all(Kind::Workload).await? };
+    // Only a workload names its organisation, and workloads are large. They are read only if one
+    // may have lost its owner.
+    let workloads = if former.organisations.is_empty() {
+        Vec::new()
+    } else {
+        lists.all(Kind::Workload).await?
+    };
     let orphans = open.leave_out(&former, &workloads);
     let mut all = awaited(&open.incidents);
     open.placements.retain(|placement| !is_told(placement, &open.incidents));
@@ -53,14 +60,20 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
     all.extend(unreviewed(&open.changes, lists.own_organisation().await.as_ref()));
     // An older daemon does not know this kind.
     let reviews = lists.all(Kind::EvidenceReview).await.unwrap_or_default();
-    all.extend(ending(&lists.all(Kind::Evidence).await?, &reviews, &former, verbund_client::now())?);
+    all.extend(ending(
+        &lists.all(Kind::Evidence).await?,
+        &reviews,
+        &former,
+        verbund_client::now(),
+    )?);
     if !orphans.is_empty() {
         all.push(StatusIssue::worth(t!("status-placing-orphaned", workloads = listed(orphans))));
     }
     Ok(all)
 }
 
-/// Returns the evidence of members that no longer counts, or soon expires. Workloads that require it then move away.
+/// Returns the evidence of members that no longer counts, or soon expires. Workloads that require
+/// it then move away.
 fn ending(
     evidence: &[Arc<Resource>],
     reviews: &[Arc<Resource>],
@@ -78,10 +91,16 @@ fn ending(
         let (name, until) = (name.to_string(), local(valid_until));
         let review = find(reviews, &name)?;
         if let Some(EvidenceReview { reason, .. }) = &review
-            && Reviewed::of(resource.metadata.resource_version, review.as_ref()) == Reviewed::Rejected
+            && Reviewed::of(resource.metadata.resource_version, review.as_ref())
+                == Reviewed::Rejected
         {
             let reason = reason.as_str();
-            all.push(t!("status-evidence-rejected", name = name, subject = subject, reason = reason));
+            all.push(t!(
+                "status-evidence-rejected",
+                name = name,
+                subject = subject,
+                reason = reason
+            ));
         } else if valid_until <= now {
             all.push(t!("status-evidence-expired", name = name, subject = subject, until = until));
         } else if valid_until <= now.saturating_add(ENDING_MS) {
@@ -100,11 +119,12 @@ struct PlacementLists {
 }
 
 impl PlacementLists {
-    /// Leaves out what former members would have to do, because they no longer can. Returns their workloads, which only
-    /// a coordinator can take care of.
+    /// Leaves out what former members would have to do, because they no longer can. Returns their
+    /// workloads, which only a coordinator can take care of.
     fn leave_out(&mut self, former: &Former, workloads: &[Arc<Resource>]) -> BTreeSet<String> {
         let orphans = workloads.iter().filter(|workload| former.owns(workload));
-        let orphans: BTreeSet<String> = orphans.map(|workload| workload.metadata.name.clone()).collect();
+        let orphans: BTreeSet<String> =
+            orphans.map(|workload| workload.metadata.name.clone()).collect();
         self.placements.retain(|placement| !orphans.contains(placement.workload.as_str()));
         self.incidents.retain(|incident| !former.owns(incident));
         self.changes.retain(|change| !former.owns(change));
@@ -113,28 +133,43 @@ impl PlacementLists {
     }
 }
 
-fn of(placements: &[Arc<Placement>], clusters: &[Arc<Cluster>], silences: &Silences) -> Vec<StatusIssue> {
-    // A workload that runs only on clusters that do not answer is counted there, because that is the only cause.
+fn of(
+    placements: &[Arc<Placement>],
+    clusters: &[Arc<Cluster>],
+    silences: &Silences,
+) -> Vec<StatusIssue> {
+    // A workload that runs only on clusters that do not answer is counted there, because that is
+    // the only cause.
     let (unknown, known): (Vec<_>, Vec<_>) = placements
         .iter()
         .map(|placement| (only_silent(placement, silences), placement))
         .partition(|(at, _)| at.is_some());
     let (mut all, mut lost) = (Vec::new(), BTreeMap::<(&SiteName, Millis), Vec<&Placement>>::new());
     for cluster in clusters {
-        let there = unknown.iter().filter(|(at, _)| *at == Some(&cluster.name)).map(|(_, placement)| &***placement);
+        let there = unknown
+            .iter()
+            .filter(|(at, _)| *at == Some(&cluster.name))
+            .map(|(_, placement)| &***placement);
         match silences.of_cluster(&cluster.name) {
-            Some(Silence::Lost { since }) => lost.entry((&cluster.site, *since)).or_default().extend(there),
+            Some(Silence::Lost { since }) => {
+                lost.entry((&cluster.site, *since)).or_default().extend(there)
+            }
             silence => all.extend(of_cluster(cluster, silence, there.count())),
         }
     }
-    all.splice(0..0, lost.into_iter().filter_map(|((site, since), down)| of_lost_site(site, since, &down)));
+    all.splice(
+        0..0,
+        lost.into_iter().filter_map(|((site, since), down)| of_lost_site(site, since, &down)),
+    );
     let members: BTreeSet<&ClusterName> = clusters.iter().map(|cluster| &cluster.name).collect();
     let cause = |placement: &Placement| {
         let waiting = placement.waiting.as_ref()?;
         // The end of the wait differs between workloads, but the cause is the same.
         (!matches!(waiting, Waiting::Return { .. })).then(|| placing::waiting(waiting))
     };
-    let waiting = |placement: &Placement| waits(placement, &members, silences).map(|issue| (cause(placement), issue));
+    let waiting = |placement: &Placement| {
+        waits(placement, &members, silences).map(|issue| (cause(placement), issue))
+    };
     all.extend(merged(known.iter().filter_map(|(_, placement)| waiting(placement))));
     all
 }
@@ -142,10 +177,14 @@ fn of(placements: &[Arc<Placement>], clusters: &[Arc<Cluster>], silences: &Silen
 /// Reports the workloads that are active only at a lost site.
 fn of_lost_site(site: &SiteName, since: Millis, down: &[&Placement]) -> Option<StatusIssue> {
     let first = down.first()?;
-    let cause = t!("status-site-down", count = down.len(), site = site.to_string(), since = local(since));
-    let placeless: Vec<_> = down.iter().filter(|one| one.waiting == Some(Waiting::NotPlaceable)).collect();
+    let cause =
+        t!("status-site-down", count = down.len(), site = site.to_string(), since = local(since));
+    let placeless: Vec<_> =
+        down.iter().filter(|one| one.waiting == Some(Waiting::NotPlaceable)).collect();
     let next = match placeless.first() {
-        Some(one) => t!("status-site-no-room", count = placeless.len(), workload = one.workload.to_string()),
+        Some(one) => {
+            t!("status-site-no-room", count = placeless.len(), workload = one.workload.to_string())
+        }
         None => t!("status-site-next", workload = first.workload.to_string()),
     };
     Some(StatusIssue::wrong(format!("{cause} {next}")).about_workloads())
@@ -153,7 +192,11 @@ fn of_lost_site(site: &SiteName, since: Millis, down: &[&Placement]) -> Option<S
 
 /// Returns the first cluster where a workload is active, if none of these clusters answers.
 fn only_silent<'a>(placement: &'a Placement, silences: &Silences) -> Option<&'a ClusterName> {
-    let mut active = placement.copies.iter().filter(|copy| copy.role == CopyRole::Active).map(|copy| &copy.cluster);
+    let mut active = placement
+        .copies
+        .iter()
+        .filter(|copy| copy.role == CopyRole::Active)
+        .map(|copy| &copy.cluster);
     let first = active.next()?;
     let is_silent = |cluster: &ClusterName| silences.of_cluster(cluster).is_some();
     (is_silent(first) && active.all(is_silent)).then_some(first)
@@ -188,11 +231,16 @@ fn awaited(incidents: &[Arc<Resource>]) -> Vec<StatusIssue> {
     merged(incidents.iter().filter(|incident| ticket::is_open(incident)).filter_map(decision))
 }
 
-/// Reports emergency changes that have not been reviewed. Only the organisation that runs a workload can close its changes.
+/// Reports emergency changes that have not been reviewed. Only the organisation that runs a
+/// workload can close its changes.
 fn unreviewed(changes: &[Arc<Resource>], own: Option<&OrgName>) -> Option<StatusIssue> {
-    let is = |change: &&Arc<Resource>| change.status["kind"] == "emergency" && change.status["closed"] == false;
+    let is = |change: &&Arc<Resource>| {
+        change.status["kind"] == "emergency" && change.status["closed"] == false
+    };
     let open: Vec<&Arc<Resource>> = changes.iter().filter(is).collect();
-    let is_mine = |change: &&&Arc<Resource>| own.is_some_and(|own| change.spec["organisation"] == own.as_str());
+    let is_mine = |change: &&&Arc<Resource>| {
+        own.is_some_and(|own| change.spec["organisation"] == own.as_str())
+    };
     let first = open.iter().find(is_mine).or(open.first())?;
     let (count, mine) = (open.len(), is_mine(&first));
     let first = first.metadata.name.clone();
@@ -205,15 +253,21 @@ fn unreviewed(changes: &[Arc<Resource>], own: Option<&OrgName>) -> Option<Status
     Some(StatusIssue { plain, ..StatusIssue::worth(text) }.about(Kind::Change, &first))
 }
 
-/// Reports a workload that waits. It is worse if no copy runs than if only one is missing. `members` are the clusters
-/// of members.
-fn waits(placement: &Placement, members: &BTreeSet<&ClusterName>, silences: &Silences) -> Option<StatusIssue> {
+/// Reports a workload that waits. It is worse if no copy runs than if only one is missing.
+/// `members` are the clusters of members.
+fn waits(
+    placement: &Placement,
+    members: &BTreeSet<&ClusterName>,
+    silences: &Silences,
+) -> Option<StatusIssue> {
     let waits = placement.waiting.as_ref()?;
     let (waiting, workload) = (placing::waiting(waits), placement.workload.to_string());
     let count = placement.copies.iter().filter(|copy| copy.role == CopyRole::Active).count();
     let runs = count > 0;
-    // A lost site sends no receipt, and that of an excluded one does not count. Only a person can confirm.
-    let is_lost = |cluster: &ClusterName| matches!(silences.of_cluster(cluster), Some(Silence::Lost { .. }));
+    // A lost site sends no receipt, and that of an excluded one does not count. Only a person can
+    // confirm.
+    let is_lost =
+        |cluster: &ClusterName| matches!(silences.of_cluster(cluster), Some(Silence::Lost { .. }));
     let issue = if let Waiting::Fence { cluster } = waits
         && (!members.contains(cluster) || is_lost(cluster))
         && let Some(copy) = placement.copies.iter().find(|copy| copy.cluster == *cluster)
@@ -234,26 +288,39 @@ fn waits(placement: &Placement, members: &BTreeSet<&ClusterName>, silences: &Sil
     Some(issue.about(Kind::Workload, &placement.workload))
 }
 
-/// Reports a cluster that is impaired or does not answer. `count` is the number of workloads that are active only on
-/// clusters that do not answer, with this one as the first.
+/// Reports a cluster that is impaired or does not answer. `count` is the number of workloads that
+/// are active only on clusters that do not answer, with this one as the first.
 fn of_cluster(cluster: &Cluster, silence: Option<&Silence>, count: usize) -> Option<StatusIssue> {
     let name = cluster.name.to_string();
-    let impairment = cluster.observation.as_ref().filter(|seen| !seen.ready).map(|seen| seen.impairment.as_str());
+    let impairment = cluster
+        .observation
+        .as_ref()
+        .filter(|seen| !seen.ready)
+        .map(|seen| seen.impairment.as_str());
     let issue = match (silence, impairment) {
         (Some(silence), _) if count > 0 => {
-            let text = t!("status-placing-unknown", cluster = name, why = silence::text(silence), count = count);
+            let text = t!(
+                "status-placing-unknown",
+                cluster = name,
+                why = silence::text(silence),
+                count = count
+            );
             // If only the agent does not answer, the copies most likely continue to run.
             StatusIssue::new(!matches!(silence, Silence::AgentSilent { .. }), text)
         }
         (Some(Silence::AgentSilent { since: None }), _) => {
             StatusIssue::worth(t!("status-placing-unheard", cluster = name))
         }
-        (Some(silence @ Silence::AgentSilent { .. }), _) => {
-            StatusIssue::worth(t!("status-placing-silent", cluster = name, why = silence::text(silence)))
-        }
+        (Some(silence @ Silence::AgentSilent { .. }), _) => StatusIssue::worth(t!(
+            "status-placing-silent",
+            cluster = name,
+            why = silence::text(silence)
+        )),
         // The site is reported already.
         (Some(_), _) => return None,
-        (None, Some(reason)) => StatusIssue::worth(t!("status-placing-impaired", cluster = name, reason = reason)),
+        (None, Some(reason)) => {
+            StatusIssue::worth(t!("status-placing-impaired", cluster = name, reason = reason))
+        }
         (None, None) => return None,
     };
     Some(issue.about(Kind::Cluster, &cluster.name))
@@ -289,7 +356,12 @@ mod tests {
 
     fn placement(waiting: Value, copies: Value) -> Arc<Placement> {
         let status = json!({ "epoch": 1, "copies": copies, "waiting": waiting, "cause": "applied", "home": null, "change": "chg-1" });
-        typed(&resource(Kind::Placement, "kfz", json!({ "workload": "kfz", "target": null }), status))
+        typed(&resource(
+            Kind::Placement,
+            "kfz",
+            json!({ "workload": "kfz", "target": null }),
+            status,
+        ))
     }
 
     struct Silent;
@@ -322,8 +394,14 @@ mod tests {
     #[test]
     fn unreviewed_emergency_changes_are_reported() {
         let change = |name: &str, kind: &str, closed: bool| {
-            let spec = json!({ "workload": "kfz", "organisation": "dataport", "description": "moved" });
-            resource(Kind::Change, name, spec, json!({ "kind": kind, "closed": closed, "review": "" }))
+            let spec =
+                json!({ "workload": "kfz", "organisation": "dataport", "description": "moved" });
+            resource(
+                Kind::Change,
+                name,
+                spec,
+                json!({ "kind": kind, "closed": closed, "review": "" }),
+            )
         };
         let all = [
             change("a", "standard", false),
@@ -333,7 +411,11 @@ mod tests {
         ];
         let (own, other) = ("dataport".parse().unwrap(), "lgln".parse().unwrap());
         let found = unreviewed(&all, Some(&own)).unwrap();
-        assert!(!found.bad && found.text.contains('2') && found.text.contains("close change c"), "{}", found.text);
+        assert!(
+            !found.bad && found.text.contains('2') && found.text.contains("close change c"),
+            "{}",
+            found.text
+        );
         // Only readers who may close the change see the command for it.
         for reader in [None, Some(&other)] {
             let text = unreviewed(&all, reader).unwrap().text;
@@ -360,7 +442,8 @@ mod tests {
     #[test]
     fn issues_of_former_members_are_left_out() {
         let of = |organisation: &str| json!({ "workload": "kfz", "organisation": organisation, "reason": "x" });
-        let owned = |kind, organisation: &str| resource(kind, organisation, of(organisation), Value::Null);
+        let owned =
+            |kind, organisation: &str| resource(kind, organisation, of(organisation), Value::Null);
         let mut open = PlacementLists {
             placements: vec![placement(json!("notPlaceable"), json!([]))],
             incidents: vec![owned(Kind::Incident, "lgln"), owned(Kind::Incident, "dataport")],
@@ -370,12 +453,22 @@ mod tests {
         let workloads = [resource(Kind::Workload, "kfz", of("lgln"), Value::Null)];
         assert!(open.leave_out(&Former::default(), &workloads).is_empty());
         assert_eq!((open.placements.len(), open.incidents.len(), open.clusters.len()), (1, 2, 1));
-        let former =
-            Former { sites: ["nord".parse().unwrap()].into(), organisations: ["lgln".parse().unwrap()].into() };
+        let former = Former {
+            sites: ["nord".parse().unwrap()].into(),
+            organisations: ["lgln".parse().unwrap()].into(),
+        };
         assert_eq!(open.leave_out(&former, &workloads), ["kfz".to_owned()].into());
-        assert!(open.placements.is_empty() && open.clusters.is_empty(), "an excluded site's lease stays closed");
-        let left = |all: &[Arc<Resource>]| all.iter().map(|one| one.metadata.name.clone()).collect::<Vec<_>>();
-        assert_eq!((left(&open.incidents), left(&open.changes)), (vec!["dataport".into()], vec!["dataport".into()]));
+        assert!(
+            open.placements.is_empty() && open.clusters.is_empty(),
+            "an excluded site's lease stays closed"
+        );
+        let left = |all: &[Arc<Resource>]| {
+            all.iter().map(|one| one.metadata.name.clone()).collect::<Vec<_>>()
+        };
+        assert_eq!(
+            (left(&open.incidents), left(&open.changes)),
+            (vec!["dataport".into()], vec!["dataport".into()])
+        );
     }
 
     #[test]
@@ -419,11 +512,16 @@ mod tests {
         let silences = Silences::of(&super::super::example(), &clusters, &[lease]);
         let found = of(&[placement(Value::Null, copy("active"))], &clusters, &silences);
         assert!(
-            found.len() == 1 && !found[0].bad && found[0].text.contains("nord-a: no report from the agent since"),
+            found.len() == 1
+                && !found[0].bad
+                && found[0].text.contains("nord-a: no report from the agent since"),
             "{found:?}"
         );
         let found = of(&[], &clusters, &silences);
-        assert!(found.len() == 1 && found[0].text.contains("no report from the agent since"), "{found:?}");
+        assert!(
+            found.len() == 1 && found[0].text.contains("no report from the agent since"),
+            "{found:?}"
+        );
     }
 
     #[test]
@@ -438,7 +536,11 @@ mod tests {
         let stuck = placement(json!("notPlaceable"), copy("active"));
         let found = of(&[stuck.clone(), stuck], &clusters, &silences);
         assert!(found.len() == 1 && found[0].bad, "{found:?}");
-        for part in ["2 workloads are down because nord is lost", "No cluster has room for 2", "verbund why kfz"] {
+        for part in [
+            "2 workloads are down because nord is lost",
+            "No cluster has room for 2",
+            "verbund why kfz",
+        ] {
             assert!(found[0].text.contains(part), "{found:?}");
         }
         assert!(of(&[], &clusters, &silences).is_empty(), "the loss of the site is reported once");
@@ -451,7 +553,10 @@ mod tests {
     #[test]
     fn impaired_cluster_is_reported() {
         let found = of(&[], &[cluster(1_000, false)], &Silences::default());
-        assert!(found.len() == 1 && !found[0].bad && found[0].text.contains("no nodes"), "{found:?}");
+        assert!(
+            found.len() == 1 && !found[0].bad && found[0].text.contains("no nodes"),
+            "{found:?}"
+        );
     }
 
     #[test]

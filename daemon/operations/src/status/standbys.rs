@@ -25,14 +25,19 @@ pub(super) async fn issues(
 ) -> Result<Vec<StatusIssue>, Failure> {
     let issue = |(workload, check): (WorkloadName, Check)| {
         let subject = check.subject.label();
-        let text =
-            t!("status-standby", workload = workload.to_string(), subject = subject.as_str(), gap = check.text());
+        let text = t!(
+            "status-standby",
+            workload = workload.to_string(),
+            subject = subject.as_str(),
+            gap = check.text()
+        );
         ((Reverse(check.state), subject), StatusIssue::worth(text).about(Kind::Workload, &workload))
     };
     Ok(merged(gaps(lists, placements, clusters, silences).await?.into_iter().map(issue)))
 }
 
-/// Returns the worst gap of each workload that runs. Workloads that wait for something are reported for that.
+/// Returns the worst gap of each workload that runs. Workloads that wait for something are reported
+/// for that.
 pub async fn gaps(
     lists: &impl Lists,
     placements: &[Arc<Placement>],
@@ -41,7 +46,8 @@ pub async fn gaps(
 ) -> Result<BTreeMap<WorkloadName, Check>, Failure> {
     let runs = |placement: &&Arc<Placement>| {
         let mut active = placement.copies.iter().filter(|copy| copy.role == CopyRole::Active);
-        placement.waiting.is_none() && active.any(|copy| silences.of_cluster(&copy.cluster).is_none())
+        placement.waiting.is_none()
+            && active.any(|copy| silences.of_cluster(&copy.cluster).is_none())
     };
     let running: Vec<Arc<Placement>> = placements.iter().filter(runs).cloned().collect();
     if running.is_empty() {
@@ -51,7 +57,10 @@ pub async fn gaps(
     let facts = Facts::read(lists, &workloads, running, clusters, silences).await?;
     let worst = |workload: &Outline| {
         let Readiness { workload, checks, .. } = assess(&facts, workload, None);
-        Some((workload, checks.into_iter().filter(|check| check.warns).max_by_key(|check| check.state)?))
+        Some((
+            workload,
+            checks.into_iter().filter(|check| check.warns).max_by_key(|check| check.state)?,
+        ))
     };
     let running = workloads.iter().filter(|workload| facts.placements.contains_key(&workload.name));
     Ok(running.filter_map(worst).collect())

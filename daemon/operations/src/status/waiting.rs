@@ -1,4 +1,5 @@
-//! Matters that wait for a person's decision: requests for admission, proposals, exceptions, evidence, tasks and orders.
+//! Matters that wait for a person's decision: requests for admission, proposals, exceptions,
+//! evidence, tasks and orders.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -7,7 +8,9 @@ use verbund_client::failure::Failure;
 use verbund_client::from_resource;
 use verbund_identity::key_id;
 use verbund_join::counted;
-use verbund_model::resource::{Action, Admission, Exception, Federation, Proposal, RecordedDirective};
+use verbund_model::resource::{
+    Action, Admission, Exception, Federation, Proposal, RecordedDirective,
+};
 use verbund_model::view::{Kind, Metadata, Resource};
 use verbund_model::{KeyId, OrgName};
 use verbund_texts::{listed, t};
@@ -85,8 +88,13 @@ impl Waiting {
 
     /// Returns how many wait for the reader.
     pub fn count(&self) -> usize {
-        let all =
-            self.sites.iter().chain(&self.proposals).chain(&self.exceptions).chain(&self.evidence).chain(&self.tasks);
+        let all = self
+            .sites
+            .iter()
+            .chain(&self.proposals)
+            .chain(&self.exceptions)
+            .chain(&self.evidence)
+            .chain(&self.tasks);
         all.filter(|one| one.mine).count() + self.orders.len() + self.order_key.iter().len()
     }
 }
@@ -99,10 +107,18 @@ async fn sites(lists: &impl Lists, federation: &Federation) -> Result<Vec<Waits>
         (found.map(|resource| resource.metadata.created.clone()).unwrap_or_default(), name)
     };
     let asks = |admission: &Admission| {
-        let (site, organisation) = (admission.request.site.to_string(), admission.request.organisation.to_string());
-        let (have, need) = (counted(federation, &admission.approvals).len(), federation.coordinators.threshold);
+        let (site, organisation) =
+            (admission.request.site.to_string(), admission.request.organisation.to_string());
+        let (have, need) =
+            (counted(federation, &admission.approvals).len(), federation.coordinators.threshold);
         let command = format!("verbund approve site {site}");
-        let text = t!("status-admission-value", site = site, organisation = organisation, have = have, need = need);
+        let text = t!(
+            "status-admission-value",
+            site = site,
+            organisation = organisation,
+            have = have,
+            need = need
+        );
         let (since, name) = since(admission);
         let mine = decides(federation, lists.own_key(), &admission.approvals);
         Waits { name, since, text, command, mine, urgent: false }
@@ -112,15 +128,17 @@ async fn sites(lists: &impl Lists, federation: &Federation) -> Result<Vec<Waits>
 
 /// Returns true if `me` is a coordinator who has not approved yet.
 fn decides(federation: &Federation, me: Option<KeyId>, approvals: &BTreeSet<KeyId>) -> bool {
-    me.is_some_and(|me| federation.coordinators.keys.iter().any(|key| key_id(key) == me) && !approvals.contains(&me))
+    me.is_some_and(|me| {
+        federation.coordinators.keys.iter().any(|key| key_id(key) == me) && !approvals.contains(&me)
+    })
 }
 
 async fn federation(lists: &impl Lists) -> Result<Option<Federation>, Failure> {
     lists.all(Kind::Federation).await?.first().map(|one| from_resource(one)).transpose()
 }
 
-/// Returns the evidence that counts only once a coordinator accepts it. Other evidence counts until a coordinator
-/// rejects it, and does not wait for an approval.
+/// Returns the evidence that counts only once a coordinator accepts it. Other evidence counts until
+/// a coordinator rejects it, and does not wait for an approval.
 async fn evidence(lists: &impl Lists, mine: bool) -> Result<Vec<Waits>, Failure> {
     let reviews = lists.all(Kind::EvidenceReview).await?;
     if reviews.is_empty() {
@@ -155,7 +173,8 @@ async fn exceptions(lists: &impl Lists, federation: &Federation) -> Result<Vec<W
 }
 
 async fn proposals(lists: &impl Lists, federation: &Federation) -> Result<Vec<Waits>, Failure> {
-    let (proposals, recorded) = (lists.all(Kind::Proposal).await?, lists.all(Kind::Directive).await?);
+    let (proposals, recorded) =
+        (lists.all(Kind::Proposal).await?, lists.all(Kind::Directive).await?);
     let names = CoordinatorNames::read(lists).await;
     let me = (lists.own_key(), lists.own_organisation().await);
     let mut all = sealed(lists, federation).await?;
@@ -163,7 +182,8 @@ async fn proposals(lists: &impl Lists, federation: &Federation) -> Result<Vec<Wa
     Ok(all)
 }
 
-/// Returns the sealed exclusions, if the reader is a coordinator. It does not open them: that needs the passphrase.
+/// Returns the sealed exclusions, if the reader is a coordinator. It does not open them: that needs
+/// the passphrase.
 async fn sealed(lists: &impl Lists, federation: &Federation) -> Result<Vec<Waits>, Failure> {
     let me = lists.own_key();
     // The id of a key in a token is unknown, so that reader may be a coordinator.
@@ -180,16 +200,28 @@ async fn sealed(lists: &impl Lists, federation: &Federation) -> Result<Vec<Waits
         let has_signed = me.is_some_and(|me| signers.contains(&me));
         let command = format!("verbund approve {hash}");
         if !draft.waits(federation, &recorded) {
-            return has_signed.then(|| Waits { name, since, text: t!("sealed-void"), command, ..Waits::default() });
+            return has_signed.then(|| Waits {
+                name,
+                since,
+                text: t!("sealed-void"),
+                command,
+                ..Waits::default()
+            });
         }
         let text = match me {
-            Some(me) if !draft.is_for(&me) => t!("sealed-waits-unreadable", have = have, need = need),
+            Some(me) if !draft.is_for(&me) => {
+                t!("sealed-waits-unreadable", have = have, need = need)
+            }
             Some(_) if !has_signed => t!("sealed-waits-for-you", have = have, need = need),
             _ => t!("sealed-waits", have = have, need = need),
         };
         Some(Waits { name, since, text, command, mine: me.is_some() && !has_signed, urgent: true })
     };
-    Ok(drafts.iter().filter(|draft| draft.recorded(&recorded).is_none()).filter_map(waits).collect())
+    Ok(drafts
+        .iter()
+        .filter(|draft| draft.recorded(&recorded).is_none())
+        .filter_map(waits)
+        .collect())
 }
 
 /// Returns the format that a proposal would switch on.
@@ -200,7 +232,8 @@ pub const fn format_of(proposal: &Proposal) -> Option<u32> {
     }
 }
 
-/// Returns the proposals that can still be approved: not carried out, and made under the current set of coordinators.
+/// Returns the proposals that can still be approved: not carried out, and made under the current
+/// set of coordinators.
 fn open(
     proposals: &[Arc<Resource>],
     recorded: &[Arc<Resource>],
@@ -210,7 +243,8 @@ fn open(
 ) -> Result<Vec<Waits>, Failure> {
     let version = federation.coordinators.version;
     let mut all = Vec::new();
-    let read: Vec<Proposal> = proposals.iter().map(|one| from_resource(one)).collect::<Result<_, _>>()?;
+    let read: Vec<Proposal> =
+        proposals.iter().map(|one| from_resource(one)).collect::<Result<_, _>>()?;
     // A format is switched on only once, even if several people have proposed it.
     let in_force = read.iter().filter(|proposal| proposal.done).filter_map(format_of).max();
     for (resource, proposal) in proposals.iter().zip(read) {
@@ -225,7 +259,13 @@ fn open(
             continue;
         }
         if let Some((what, command)) = overtaken(&proposal, recorded) {
-            all.push(Waits { name, since, text: t!("proposal-overtaken", what = what), command, ..Waits::default() });
+            all.push(Waits {
+                name,
+                since,
+                text: t!("proposal-overtaken", what = what),
+                command,
+                ..Waits::default()
+            });
             continue;
         }
         let approved = counted(federation, &proposal.approvals);
@@ -251,7 +291,13 @@ fn open(
         } else if let Action::HandOverWorkload { organisation, .. } = &proposal.action
             && proposal.approvals.len() == approved.len()
         {
-            t!("status-proposal-taker", what = what, have = have, need = need, organisation = organisation.to_string())
+            t!(
+                "status-proposal-taker",
+                what = what,
+                have = have,
+                need = need,
+                organisation = organisation.to_string()
+            )
         } else {
             t!("status-proposal-value", what = what, have = have, need = need, missing = missing)
         };
@@ -292,14 +338,21 @@ mod tests {
         };
         let all = [proposal(2, false), proposal(2, true), proposal(1, false)].map(Arc::new);
         let names = CoordinatorNames::default();
-        let open = |me: Option<&PublicKey>| open(&all, &[], &federation, &names, &(me.map(key_id), None)).unwrap();
+        let open = |me: Option<&PublicKey>| {
+            open(&all, &[], &federation, &names, &(me.map(key_id), None)).unwrap()
+        };
         let all = open(None);
         assert_eq!(all.len(), 1, "{all:?}");
         let line = all[0].line();
         assert!(line.contains("0.3") && line.contains("1, 3"), "{all:?}");
         assert!(line.ends_with("verbund approve cdcdcdcdcdcd"), "{all:?}");
-        // A coordinator whose approval is missing is addressed as "you". All others see the numbers of the missing coordinators.
-        assert!(open(Some(&keys[0]))[0].text.ends_with("waits for you"), "{:?}", open(Some(&keys[0])));
+        // A coordinator whose approval is missing is addressed as "you". All others see the numbers
+        // of the missing coordinators.
+        assert!(
+            open(Some(&keys[0]))[0].text.ends_with("waits for you"),
+            "{:?}",
+            open(Some(&keys[0]))
+        );
         for other in [&keys[1], &key()] {
             assert_eq!(open(Some(other))[0].text, all[0].text);
         }

@@ -28,11 +28,12 @@ use crate::services::order::key::OrderKeys;
 use crate::workloads::prepare::ready;
 use crate::workloads::{database, volumes};
 
-/// Maximum size of a file in bytes. A mistake in one document fails all of them, so larger files would not be practical.
+/// Maximum size of a file in bytes. A mistake in one document fails all of them, so larger files
+/// would not be practical.
 const MAX_FILE: u64 = 16 << 20;
 
-/// A document as people write it. Fields that a daemon fills in are accepted and ignored, so that the output of `get`
-/// can be edited and applied.
+/// A document as people write it. Fields that a daemon fills in are accepted and ignored, so that
+/// the output of `get` can be edited and applied.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct ResourceDocument {
@@ -46,11 +47,14 @@ struct ResourceDocument {
     _status: Value,
 }
 
-/// Parses a kind by its name. The error text is ours: it is in the user's language, and suggests the kind that was meant.
+/// Parses a kind by its name. The error text is ours: it is in the user's language, and suggests
+/// the kind that was meant.
 fn kind<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Kind, D::Error> {
     let text = String::deserialize(deserializer)?;
     let found = Kind::ALL.iter().find(|kind| kind.as_str() == text);
-    found.copied().ok_or_else(|| serde::de::Error::custom(crate::documents::values::unknown_kind(&text, Kind::as_str)))
+    found.copied().ok_or_else(|| {
+        serde::de::Error::custom(crate::documents::values::unknown_kind(&text, Kind::as_str))
+    })
 }
 
 #[derive(Deserialize)]
@@ -84,8 +88,8 @@ struct Sequence {
     result: Option<Result<Accepted, Failure>>,
 }
 
-/// The changes that documents ask for. All documents are read before the first change is sent, so nothing changes if
-/// one of them has a mistake.
+/// The changes that documents ask for. All documents are read before the first change is sent, so
+/// nothing changes if one of them has a mistake.
 pub struct RequestedChanges {
     prepared: Vec<Prepared>,
     stated: Vec<document::fixed::Stated>,
@@ -143,9 +147,9 @@ impl RequestedChanges {
     }
 
     pub fn workloads(&self) -> impl Iterator<Item = &Described> {
-        self.prepared
-            .iter()
-            .filter_map(|one| if let RequestedChange::Workload(of) = &one.requested { Some(&**of) } else { None })
+        self.prepared.iter().filter_map(|one| {
+            if let RequestedChange::Workload(of) = &one.requested { Some(&**of) } else { None }
+        })
     }
 
     /// Fails if a document has another value for a field that documents cannot change.
@@ -153,7 +157,8 @@ impl RequestedChanges {
         document::fixed::check(client, &self.stated).await
     }
 
-    /// Submits all changes. The user has already agreed to the workloads that may start without the content of their volumes.
+    /// Submits all changes. The user has already agreed to the workloads that may start without the
+    /// content of their volumes.
     pub async fn carry_out(
         mut self,
         client: &Client,
@@ -167,7 +172,8 @@ impl RequestedChanges {
             let now = present.as_ref().filter(|_| client.reads_newest());
             // Checked first, so that nothing is sealed for a document that the log refuses.
             if let Some(refused) = outdated(client, one, now).await {
-                sequences.push(Sequence { result: Some(Err(refused)), ..Sequence::of(one, Vec::new()) });
+                sequences
+                    .push(Sequence { result: Some(Err(refused)), ..Sequence::of(one, Vec::new()) });
                 continue;
             }
             sealed.extend(settle(client, one, how, tell).await?);
@@ -179,8 +185,12 @@ impl RequestedChanges {
         for described in &sealed {
             ready(client, described, &as_it_is).await?.seal_further(client, tell).await?;
         }
-        for described in self.workloads().filter(|described| described.workload.spec.data.is_some()) {
-            database::lacks_operator(client, &described.workload.name).await.iter().for_each(|text| tell(text));
+        for described in self.workloads().filter(|described| described.workload.spec.data.is_some())
+        {
+            database::lacks_operator(client, &described.workload.name)
+                .await
+                .iter()
+                .for_each(|text| tell(text));
         }
         let all = self.prepared.into_iter().zip(present).zip(results);
         let applied = |((one, present), result): ((Prepared, Option<Resource>), _)| Applied {
@@ -198,8 +208,9 @@ pub fn directory(file: &Path) -> &Path {
     file.parent().filter(|_| file != Path::new("-")).unwrap_or_else(|| Path::new("."))
 }
 
-/// Seals the Secrets of a workload's manifests, and compares the workload's plan with the one that the user has seen.
-/// Returns the workload as it was described, if it existed before and has such Secrets.
+/// Seals the Secrets of a workload's manifests, and compares the workload's plan with the one that
+/// the user has seen. Returns the workload as it was described, if it existed before and has such
+/// Secrets.
 async fn settle(
     client: &Client,
     one: &mut Prepared,
@@ -216,7 +227,11 @@ async fn settle(
         tell(&text);
     }
     let (expect, precondition) = (one.expect, one.precondition);
-    let first = |bare: Workload| Change { about, command: apply_workload(&bare, expect, how.emergency), precondition };
+    let first = |bare: Workload| Change {
+        about,
+        command: apply_workload(&bare, expect, how.emergency),
+        precondition,
+    };
     if ready.seal(client, first, tell).await? {
         (one.expect, one.precondition) = (None, None);
     }
@@ -237,7 +252,8 @@ impl Sequence {
         Self { about: one.about(), commands, precondition: one.precondition, result: None }
     }
 
-    /// Records the answer to the last change that was sent. After a failure, the remaining changes are dropped.
+    /// Records the answer to the last change that was sent. After a failure, the remaining changes
+    /// are dropped.
     fn take(&mut self, answer: Result<Accepted, Failure>, tell: &mut (dyn FnMut(&str) + Send)) {
         let changed = matches!(self.result, Some(Ok(Accepted::Changed { .. })));
         match &answer {
@@ -258,8 +274,8 @@ impl Sequence {
     }
 }
 
-/// Returns the changes that a document asks for, without those that its resource already has. `now` is the resource, if
-/// it is known.
+/// Returns the changes that a document asks for, without those that its resource already has. `now`
+/// is the resource, if it is known.
 async fn sequence(
     client: &Client,
     one: &Prepared,
@@ -268,7 +284,9 @@ async fn sequence(
 ) -> Result<Sequence, Failure> {
     let mut commands = match &one.requested {
         RequestedChange::Commands(commands) => commands.clone(),
-        RequestedChange::Workload(described) => vec![apply_workload(&described.workload, one.expect, emergency)],
+        RequestedChange::Workload(described) => {
+            vec![apply_workload(&described.workload, one.expect, emergency)]
+        }
         RequestedChange::Cluster { site, spec } => {
             vec![super::cluster::described(client, &one.name, site.as_ref(), spec).await?]
         }
@@ -281,8 +299,8 @@ async fn sequence(
             return Ok(Sequence { result, ..Sequence::of(one, commands) });
         }
     }
-    // Of a document's changes, the log checks only windows and freezes. They go first, so that a refusal leaves nothing
-    // half stored.
+    // Of a document's changes, the log checks only windows and freezes. They go first, so that a
+    // refusal leaves nothing half stored.
     commands.sort_by_key(|command| !matches!(command, Command::SetSiteMaintenance { .. }));
     Ok(Sequence::of(one, commands))
 }
@@ -292,21 +310,30 @@ async fn ordering(client: &Client, one: &Prepared, name: &OrderName, spec: &Orde
     let done = |result| Sequence { result: Some(result), ..Sequence::of(one, Vec::new()) };
     let sequence = async {
         let keys = OrderKeys::open(client).await?;
-        let now = client.get(Kind::Order, name.as_str()).await?.map(|read| Found::of(&read.value)).transpose()?;
+        let now = client
+            .get(Kind::Order, name.as_str())
+            .await?
+            .map(|read| Found::of(&read.value))
+            .transpose()?;
         Ok(match spec.step(client, &keys, name, now.as_ref()).await? {
-            Some(step) => Sequence { precondition: step.precondition, ..Sequence::of(one, vec![step.command]) },
+            Some(step) => Sequence {
+                precondition: step.precondition,
+                ..Sequence::of(one, vec![step.command])
+            },
             None => done(Ok(Accepted::Unchanged { version: now.map_or(0, |found| found.version) })),
         })
     };
     sequence.await.unwrap_or_else(|failure| done(Err(failure)))
 }
 
-/// Removes the commands that would change nothing. One-time requests such as exceptions are always sent, because the
-/// log knows what became of them.
+/// Removes the commands that would change nothing. One-time requests such as exceptions are always
+/// sent, because the log knows what became of them.
 fn remove_unchanged(commands: &mut Vec<Command>, requested: &RequestedChange, now: &Resource) {
     match requested {
         RequestedChange::Workload(described) => {
-            if verbund_client::from_resource::<Workload>(now).is_ok_and(|now| now == described.workload) {
+            if verbund_client::from_resource::<Workload>(now)
+                .is_ok_and(|now| now == described.workload)
+            {
                 commands.clear();
             }
         }
@@ -320,7 +347,8 @@ fn remove_unchanged(commands: &mut Vec<Command>, requested: &RequestedChange, no
         RequestedChange::Commands(_) => {
             // The changes that the resource's own document asks for.
             let origin = Origin { directory: Path::new("."), organisation: None, clusters: &[] };
-            let shown = serde_json::to_value(now).ok().and_then(|shown| prepare_one(shown, origin).ok());
+            let shown =
+                serde_json::to_value(now).ok().and_then(|shown| prepare_one(shown, origin).ok());
             if let Some(RequestedChange::Commands(there)) = shown.map(|shown| shown.requested) {
                 commands.retain(|command| !there.contains(command));
             }
@@ -328,14 +356,19 @@ fn remove_unchanged(commands: &mut Vec<Command>, requested: &RequestedChange, no
     }
 }
 
-pub(crate) fn apply_workload(workload: &Workload, expect: Option<Hash>, emergency: Option<&str>) -> Command {
+pub(crate) fn apply_workload(
+    workload: &Workload,
+    expect: Option<Hash>,
+    emergency: Option<&str>,
+) -> Command {
     let Workload { name, organisation, customer, spec, .. } = workload.clone();
     let emergency = emergency.map(str::to_owned);
     Command::ApplyWorkload { name, organisation, customer, spec, expect, emergency }
 }
 
-/// Sends the changes. Those of one document are sent one after the other. Each is refused if the resource has changed in between.
-/// Returns one result for each document: the first failure, otherwise the last outcome that changed something.
+/// Sends the changes. Those of one document are sent one after the other. Each is refused if the
+/// resource has changed in between. Returns one result for each document: the first failure,
+/// otherwise the last outcome that changed something.
 async fn send(
     client: &Client,
     mut sequences: Vec<Sequence>,
@@ -345,7 +378,11 @@ async fn send(
         let (mut sent, mut changes) = (Vec::new(), Vec::new());
         for one in &mut sequences {
             let Some(command) = one.commands.pop() else { continue };
-            changes.push(Change { about: one.about.clone(), command, precondition: one.precondition });
+            changes.push(Change {
+                about: one.about.clone(),
+                command,
+                precondition: one.precondition,
+            });
             sent.push(one);
         }
         if changes.is_empty() {
@@ -355,7 +392,10 @@ async fn send(
             one.take(answer, tell);
         }
     }
-    Ok(sequences.into_iter().map(|one| one.result.unwrap_or_else(|| Err(Failure::internal("")))).collect())
+    Ok(sequences
+        .into_iter()
+        .map(|one| one.result.unwrap_or_else(|| Err(Failure::internal(""))))
+        .collect())
 }
 
 /// Reads the documents of a file with [`yaml::documents`].
@@ -367,7 +407,8 @@ pub fn documents(path: &Path) -> Result<Vec<Value>, Failure> {
 
 /// Parses the documents in a text. Errors call it `name`.
 pub fn parse(name: &str, text: &str) -> Result<Vec<Value>, Failure> {
-    yaml::documents(text).map_err(|reason| Failure::new(t!("file-form", path = name, reason = reason)))
+    yaml::documents(text)
+        .map_err(|reason| Failure::new(t!("file-form", path = name, reason = reason)))
 }
 
 fn prepare(
@@ -389,12 +430,21 @@ fn prepare(
             }
             Ok(mut one) => {
                 for (field, found, unit) in document::units::doubtful(&one.requested) {
-                    tell(&t!("document-unit", name = name.as_str(), field = field, found = found, unit = unit));
+                    tell(&t!(
+                        "document-unit",
+                        name = name.as_str(),
+                        field = field,
+                        found = found,
+                        unit = unit
+                    ));
                 }
                 if let RequestedChange::Commands(commands) = &one.requested
-                    && let [Command::ApplyCatalogueEntry { name, schema_version, document, .. }] = &commands[..]
+                    && let [Command::ApplyCatalogueEntry { name, schema_version, document, .. }] =
+                        &commands[..]
                 {
-                    catalogue::stays_draft(name, *schema_version, document).iter().for_each(|text| tell(text));
+                    catalogue::stays_draft(name, *schema_version, document)
+                        .iter()
+                        .for_each(|text| tell(text));
                 }
                 if let RequestedChange::Workload(described) = &mut one.requested
                     && let Some(text) = volumes::leave_to_a_person(&mut described.workload)
@@ -402,14 +452,16 @@ fn prepare(
                     tell(&text);
                 }
                 if let RequestedChange::Workload(described) = &one.requested {
-                    database::Advice::of(&described.workload).iter().for_each(|advice| tell(&advice.text(&one.name)));
+                    database::Advice::of(&described.workload)
+                        .iter()
+                        .for_each(|advice| tell(&advice.text(&one.name)));
                 }
                 prepared.push(one);
             }
             Err(reason) => {
                 // An author who starts with Kubernetes manifests has not seen a whole document yet.
-                needs_example |=
-                    document.value["kind"] == Kind::Workload.as_str() || document.value["apiVersion"] != API_VERSION;
+                needs_example |= document.value["kind"] == Kind::Workload.as_str()
+                    || document.value["apiVersion"] != API_VERSION;
                 wrong.push(t!("apply-wrong", number = number, name = name, reason = reason));
             }
         }
@@ -427,7 +479,12 @@ pub fn prepare_one(document: Value, origin: Origin<'_>) -> Result<Prepared, Stri
     let name = document.metadata.name;
     let requested = match document::requested(document.kind, &name, &document.spec, origin)? {
         Some(requested) => requested,
-        None => RequestedChange::Commands(vec![command(document.kind, &name, document.spec, origin.organisation)?]),
+        None => RequestedChange::Commands(vec![command(
+            document.kind,
+            &name,
+            document.spec,
+            origin.organisation,
+        )?]),
     };
     let precondition = document.metadata.resource_version.map(Precondition::Version);
     Ok(Prepared { kind: document.kind, name, requested, precondition, expect: None })
@@ -441,8 +498,9 @@ pub fn workloads(
 ) -> Result<(Vec<Described>, usize), Failure> {
     let prepared = prepare(documents, origin, tell)?;
     let all = prepared.len();
-    let of =
-        |one: Prepared| if let RequestedChange::Workload(workload) = one.requested { Some(*workload) } else { None };
+    let of = |one: Prepared| {
+        if let RequestedChange::Workload(workload) = one.requested { Some(*workload) } else { None }
+    };
     let workloads: Vec<Described> = prepared.into_iter().filter_map(of).collect();
     let others = all - workloads.len();
     Ok((workloads, others))
@@ -451,7 +509,8 @@ pub fn workloads(
 /// Parses the outer form of a document.
 fn read_document(document: Value) -> Result<ResourceDocument, String> {
     // Checked first: if this is the wrong file, its other mistakes do not matter.
-    if let Some(version) = document["apiVersion"].as_str().filter(|version| *version != API_VERSION) {
+    if let Some(version) = document["apiVersion"].as_str().filter(|version| *version != API_VERSION)
+    {
         let is_workload = |kind: &str| kind.eq_ignore_ascii_case(Kind::Workload.as_str());
         let is_object = version.split('/').next() != API_VERSION.split('/').next()
             && document["kind"].as_str().is_some_and(|kind| !is_workload(kind));
@@ -496,7 +555,12 @@ struct NodeSpec {
 }
 
 /// Returns the command that makes a resource match its document.
-fn command(kind: Kind, name: &str, spec: Value, organisation: Option<&OrgName>) -> Result<Command, String> {
+fn command(
+    kind: Kind,
+    name: &str,
+    spec: Value,
+    organisation: Option<&OrgName>,
+) -> Result<Command, String> {
     match kind {
         Kind::CatalogueEntry => {
             let spec: CatalogueSpec = read(spec)?;
@@ -504,7 +568,12 @@ fn command(kind: Kind, name: &str, spec: Value, organisation: Option<&OrgName>) 
             let organisation = organisation.ok_or_else(|| t!("apply-no-organisation"))?;
             let (schema_version, document) = (spec.schema_version, spec.document);
             catalogue::check_document(schema_version, &document)?;
-            Ok(Command::ApplyCatalogueEntry { name: named(name)?, organisation, schema_version, document })
+            Ok(Command::ApplyCatalogueEntry {
+                name: named(name)?,
+                organisation,
+                schema_version,
+                document,
+            })
         }
         Kind::Policy => {
             let PolicySpec { document } = read(spec)?;
@@ -526,7 +595,10 @@ fn command(kind: Kind, name: &str, spec: Value, organisation: Option<&OrgName>) 
 }
 
 /// Returns the resources as they are before the changes.
-async fn existing(client: &Client, prepared: &[Prepared]) -> Result<Vec<Option<Resource>>, Failure> {
+async fn existing(
+    client: &Client,
+    prepared: &[Prepared],
+) -> Result<Vec<Option<Resource>>, Failure> {
     let mut existed = Vec::with_capacity(prepared.len());
     if prepared.len() <= 8 {
         for one in prepared {
@@ -536,7 +608,14 @@ async fn existing(client: &Client, prepared: &[Prepared]) -> Result<Vec<Option<R
     }
     let mut all = BTreeMap::new();
     for kind in prepared.iter().map(|p| p.kind).collect::<BTreeSet<_>>() {
-        all.extend(client.list(kind).await?.value.into_iter().map(|r| ((kind, r.metadata.name.clone()), r)));
+        all.extend(
+            client
+                .list(kind)
+                .await?
+                .value
+                .into_iter()
+                .map(|r| ((kind, r.metadata.name.clone()), r)),
+        );
     }
     Ok(prepared.iter().map(|one| all.remove(&(one.kind, one.name.clone()))).collect())
 }
@@ -587,7 +666,9 @@ spec:
     fn error_names_every_invalid_document() {
         let bad = ENTRY.replace("geodaten", "Geo!").replace("dataport", "x");
         let foreign = ENTRY.replace("verbund.de/v1", "v1");
-        let Err(error) = read(&format!("{ENTRY}---\n{bad}---\n{foreign}---\n{ENTRY}")) else { panic!() };
+        let Err(error) = read(&format!("{ENTRY}---\n{bad}---\n{foreign}---\n{ENTRY}")) else {
+            panic!()
+        };
         let text = error.to_string();
         for part in ["2 (Geo!)", "3 (geodaten)", "4 (geodaten)"] {
             assert!(text.contains(part), "{part}: {text}");
@@ -609,11 +690,18 @@ spec:
         let all = "{plz: 01067, ags: 05315000, preis: 12.50, telefon: +4943112345}";
         let found = read(&ENTRY.replace("{title: Geodaten}", all)).unwrap();
         let Command::ApplyCatalogueEntry { document, .. } = command(&found[0]) else { panic!() };
-        let wanted = json!({ "plz": "01067", "ags": "05315000", "preis": 12.5, "telefon": "+4943112345" });
+        let wanted =
+            json!({ "plz": "01067", "ags": "05315000", "preis": 12.5, "telefon": "+4943112345" });
         assert_eq!(document.to_value(), wanted);
         for wrong in ["organisation: no", "organisation: 1234"] {
-            let Err(error) = read(&ENTRY.replace("organisation: dataport", wrong)) else { panic!() };
-            assert!(error.to_string().contains("spec.organisation") && error.to_string().contains("quotes"), "{error}");
+            let Err(error) = read(&ENTRY.replace("organisation: dataport", wrong)) else {
+                panic!()
+            };
+            assert!(
+                error.to_string().contains("spec.organisation")
+                    && error.to_string().contains("quotes"),
+                "{error}"
+            );
         }
     }
 
@@ -638,7 +726,10 @@ spec:
         };
         assert!(sent("/spec/land", json!("DE-SH")).is_empty());
         assert!(matches!(&sent("/spec/land", json!("DE-HH"))[..], [Command::UpdateSite { .. }]));
-        assert!(matches!(&sent("/spec/facts/fallback", json!(false))[..], [Command::SetSiteFacts { .. }]));
+        assert!(matches!(
+            &sent("/spec/facts/fallback", json!(false))[..],
+            [Command::SetSiteFacts { .. }]
+        ));
     }
 
     #[test]

@@ -1,5 +1,5 @@
-//! Registers clusters with their agents, and changes the description of existing ones. Registering also sets what it
-//! requires: the user's role and the facts of the site.
+//! Registers clusters with their agents, and changes the description of existing ones. Registering
+//! also sets what it requires: the user's role and the facts of the site.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -10,8 +10,9 @@ use verbund_client::{Client, from_resource, read_all};
 use verbund_identity::key_id;
 use verbund_keys::{KeyFile, Passphrase};
 use verbund_model::resource::{
-    API_NETWORK, Address, ApiKind, Cluster, ClusterSpec, Confidentiality, Coordinates, KeyOwner, Network, Node,
-    NodeStanding, Operator, RegisteredKey, RoleBinding, Schutzbedarf, Site, SiteFacts, Stage, UserRole, Zone,
+    API_NETWORK, Address, ApiKind, Cluster, ClusterSpec, Confidentiality, Coordinates, KeyOwner,
+    Network, Node, NodeStanding, Operator, RegisteredKey, RoleBinding, Schutzbedarf, Site,
+    SiteFacts, Stage, UserRole, Zone,
 };
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, ClusterName, Command, PublicKey, SiteName};
@@ -21,7 +22,8 @@ use crate::changes::bind_role;
 use crate::key_cost::passphrase_cost;
 use crate::shell::quoted;
 
-/// Distance from the port for peers to that for agents, in a configuration that `found` or `join` wrote.
+/// Distance from the port for peers to that for agents, in a configuration that `found` or `join`
+/// wrote.
 const AGENTS: u16 = 3;
 
 /// A cluster to be registered.
@@ -29,7 +31,8 @@ pub struct New {
     pub name: ClusterName,
     /// `None` for the site that answers.
     pub site: Option<SiteName>,
-    /// The agent's folder. `None` for one with the cluster's name, or for the agent that the cluster has.
+    /// The agent's folder. `None` for one with the cluster's name, or for the agent that the
+    /// cluster has.
     pub folder: Option<PathBuf>,
     /// The addresses that the agent connects to. If empty, an address of the site's nodes is used.
     pub agents: Vec<String>,
@@ -98,16 +101,27 @@ pub struct Facts {
 }
 
 impl Facts {
-    /// Returns all facts, or `None` if none are given and none were known. Fails if only the location is missing.
+    /// Returns all facts, or `None` if none are given and none were known. Fails if only the
+    /// location is missing.
     fn complete(self, site: &Site) -> Result<Option<SiteFacts>, Failure> {
         let now = site.facts.clone();
-        let Some(coordinates) = self.coordinates.or_else(|| now.as_ref().map(|now| now.coordinates)) else {
+        let Some(coordinates) =
+            self.coordinates.or_else(|| now.as_ref().map(|now| now.coordinates))
+        else {
             if self.country.is_some() || self.operator.is_some() || self.fallback.is_some() {
-                return Err(Failure::usage(t!("agent-facts-without-place", site = site.name.to_string())));
+                return Err(Failure::usage(t!(
+                    "agent-facts-without-place",
+                    site = site.name.to_string()
+                )));
             }
             return Ok(None);
         };
-        let usual = || SiteFacts { coordinates, country: "DE".to_owned(), operator: Operator::Public, fallback: false };
+        let usual = || SiteFacts {
+            coordinates,
+            country: "DE".to_owned(),
+            operator: Operator::Public,
+            fallback: false,
+        };
         let now = now.unwrap_or_else(usual);
         Ok(Some(SiteFacts {
             coordinates,
@@ -127,8 +141,9 @@ pub struct Added {
     pub agent: Option<Enrolled>,
 }
 
-/// Creates the agent's key if there is none, registers the cluster with it, and writes the agent's enrolment. For an existing
-/// cluster, properties that are not given stay as they are, and so does its agent if no folder is given. `tell` receives messages about other changes and missing facts.
+/// Creates the agent's key if there is none, registers the cluster with it, and writes the agent's
+/// enrolment. For an existing cluster, properties that are not given stay as they are, and so does
+/// its agent if no folder is given. `tell` receives messages about other changes and missing facts.
 pub async fn register(
     client: &Client,
     add: New,
@@ -144,13 +159,16 @@ pub async fn register(
     let now = client.get(Kind::Cluster, add.name.as_str()).await?;
     let now = now.map(|read| from_resource::<Cluster>(&read.value)).transpose()?;
     // A new key would lock out the agent that has the present one.
-    let keeps_agent = now.is_some() && add.folder.is_none() && !key_path(Path::new(add.name.as_str())).exists();
+    let keeps_agent =
+        now.is_some() && add.folder.is_none() && !key_path(Path::new(add.name.as_str())).exists();
     let spec = add.description.complete(now.map(|cluster| cluster.spec));
     let (command, agent) = if keeps_agent {
         (described(client, add.name.as_str(), Some(&name), &spec).await?, None)
     } else {
-        // Checked before anything is registered: a folder that belongs to another cluster is not changed.
-        let (directory, enrolment) = enrolment(client, &site, &add.name, add.folder, add.agents).await?;
+        // Checked before anything is registered: a folder that belongs to another cluster is not
+        // changed.
+        let (directory, enrolment) =
+            enrolment(client, &site, &add.name, add.folder, add.agents).await?;
         let agent_key = key(&directory, passphrase)?;
         let command = Command::ApplyCluster { name: add.name.clone(), site: name, spec, agent_key };
         (command, Some((directory, enrolment)))
@@ -159,7 +177,9 @@ pub async fn register(
     tell_facts(client, &site, facts, tell).await?;
     let about = t!("about-cluster-add", cluster = add.name.to_string());
     let accepted = client.write(about.clone(), command).await?;
-    let Some((directory, enrolment)) = agent else { return Ok(Added { about, accepted, agent: None }) };
+    let Some((directory, enrolment)) = agent else {
+        return Ok(Added { about, accepted, agent: None });
+    };
     enrolment.replace(&directory).map_err(|error| Failure::new(error.to_string()))?;
     let agent = Enrolled { agents: enrolment.addresses, directory, has_key: true };
     Ok(Added { about, accepted, agent: Some(agent) })
@@ -175,8 +195,8 @@ pub struct Enrolled {
     pub has_key: bool,
 }
 
-/// Writes the enrolment of a registered cluster's agent, and changes nothing else. Fails if the folder belongs to
-/// another cluster's agent, or contains another key than the registered one.
+/// Writes the enrolment of a registered cluster's agent, and changes nothing else. Fails if the
+/// folder belongs to another cluster's agent, or contains another key than the registered one.
 pub async fn enrol(
     client: &Client,
     name: &ClusterName,
@@ -195,11 +215,8 @@ pub async fn enrol(
     if has_key && key_id(KeyFile::read(&path)?.public_key()) != cluster.agent {
         let (path, name) = (path.display().to_string(), name.to_string());
         let folder = quoted(&directory.display().to_string());
-        return Err(Failure::new(t!("agent-other-key", path = path, cluster = name.as_str())).remedy(t!(
-            "agent-other-key-remedy",
-            cluster = name,
-            folder = folder
-        )));
+        return Err(Failure::new(t!("agent-other-key", path = path, cluster = name.as_str()))
+            .remedy(t!("agent-other-key-remedy", cluster = name, folder = folder)));
     }
     enrolment.replace(&directory).map_err(|error| Failure::new(error.to_string()))?;
     Ok(Enrolled { agents: enrolment.addresses, directory, has_key })
@@ -212,8 +229,8 @@ async fn site(client: &Client, name: &SiteName) -> Result<Site, Failure> {
     }
 }
 
-/// Returns the agent's folder and its enrolment. If `agents` is empty, existing addresses are kept. Fails if the folder
-/// belongs to another cluster's agent.
+/// Returns the agent's folder and its enrolment. If `agents` is empty, existing addresses are kept.
+/// Fails if the folder belongs to another cluster's agent.
 async fn enrolment(
     client: &Client,
     site: &Site,
@@ -223,11 +240,16 @@ async fn enrolment(
 ) -> Result<(PathBuf, Enrolment), Failure> {
     let directory = std::path::absolute(folder.unwrap_or_else(|| cluster.as_str().into()))?;
     for address in &agents {
-        address.parse::<verbund_tls::Address>().map_err(|error| Failure::usage(error.to_string()))?;
+        address
+            .parse::<verbund_tls::Address>()
+            .map_err(|error| Failure::usage(error.to_string()))?;
     }
     let federation = client.context().federation;
     let found = Enrolment::read(&directory).ok();
-    if found.as_ref().is_some_and(|found| (&found.cluster, found.federation) != (cluster, federation)) {
+    if found
+        .as_ref()
+        .is_some_and(|found| (&found.cluster, found.federation) != (cluster, federation))
+    {
         return Err(Failure::new(t!("agent-other", path = directory.display().to_string())));
     }
     let addresses = match found {
@@ -247,35 +269,52 @@ async fn enrolment(
     Ok((directory, enrolment))
 }
 
-/// Returns the default address for agents: that of a node, with the port that `found` and `join` configure for agents.
+/// Returns the default address for agents: that of a node, with the port that `found` and `join`
+/// configure for agents.
 async fn reached(client: &Client, site: &SiteName) -> Result<String, Failure> {
     let nodes: Vec<Node> = read_all(client, Kind::Node).await?;
-    let own = nodes.into_iter().filter(|node| node.site == *site && node.standing == NodeStanding::Active);
-    let mut addresses = own.flat_map(|node| node.addresses).filter(|address| address.network != API_NETWORK);
+    let own = nodes
+        .into_iter()
+        .filter(|node| node.site == *site && node.standing == NodeStanding::Active);
+    let mut addresses =
+        own.flat_map(|node| node.addresses).filter(|address| address.network != API_NETWORK);
     let at = addresses.next().and_then(|at| {
         let port = at.port.checked_add(AGENTS)?;
         Some(Address { network: "default".to_owned(), port, ..at }.authority())
     });
     at.ok_or_else(|| {
-        Failure::usage(t!("agent-no-address", site = site.to_string())).remedy(t!("agent-no-address-remedy"))
+        Failure::usage(t!("agent-no-address", site = site.to_string()))
+            .remedy(t!("agent-no-address-remedy"))
     })
 }
 
-/// Gives an administrator the role that registering a cluster requires. For other users, the log's refusal names the missing
-/// role.
-async fn take_role(client: &Client, site: &Site, tell: &mut (dyn FnMut(&str) + Send)) -> Result<(), Failure> {
+/// Gives an administrator the role that registering a cluster requires. For other users, the log's
+/// refusal names the missing role.
+async fn take_role(
+    client: &Client,
+    site: &Site,
+    tell: &mut (dyn FnMut(&str) + Send),
+) -> Result<(), Failure> {
     let key = client.author().await?.id();
     let Some(key) = client.get(Kind::Key, &key.to_string()).await? else { return Ok(()) };
-    let KeyOwner::User { organisation, user } = from_resource::<RegisteredKey>(&key.value)?.owner else {
+    let KeyOwner::User { organisation, user } = from_resource::<RegisteredKey>(&key.value)?.owner
+    else {
         return Ok(());
     };
     let bindings: Vec<RoleBinding> = read_all(client, Kind::RoleBinding).await?;
-    let has =
-        |role| bindings.iter().any(|one| (&one.organisation, &one.user, one.role) == (&organisation, &user, role));
-    if organisation != site.organisation || !has(UserRole::Administrator) || has(UserRole::Plattformbetreiber) {
+    let has = |role| {
+        bindings
+            .iter()
+            .any(|one| (&one.organisation, &one.user, one.role) == (&organisation, &user, role))
+    };
+    if organisation != site.organisation
+        || !has(UserRole::Administrator)
+        || has(UserRole::Plattformbetreiber)
+    {
         return Ok(());
     }
-    let taken = bind_role(organisation, user.clone(), UserRole::Plattformbetreiber, BTreeSet::new());
+    let taken =
+        bind_role(organisation, user.clone(), UserRole::Plattformbetreiber, BTreeSet::new());
     client.write_if(taken).await?;
     tell(&t!("agent-role-taken", user = user.to_string()));
     Ok(())
@@ -314,10 +353,12 @@ fn key_path(directory: &Path) -> PathBuf {
 }
 
 fn no_cluster(name: &str) -> Failure {
-    Failure::new(t!("cluster-none", cluster = name)).remedy(t!("cluster-none-remedy", cluster = name))
+    Failure::new(t!("cluster-none", cluster = name))
+        .remedy(t!("cluster-none-remedy", cluster = name))
 }
 
-/// Returns the agent's public key. If there is no key yet, it is created in the folder, which the private key never leaves.
+/// Returns the agent's public key. If there is no key yet, it is created in the folder, which the
+/// private key never leaves.
 pub fn key(
     directory: &Path,
     passphrase: impl FnOnce(&str) -> Result<Passphrase, Failure>,
@@ -327,11 +368,12 @@ pub fn key(
         return Ok(KeyFile::read(&path)?.public_key().clone());
     }
     let passphrase = passphrase(&t!("client-key-at", path = path.display().to_string()))?;
-    Enrolment::make_key(directory, &passphrase, passphrase_cost()).map_err(|error| Failure::new(error.to_string()))
+    Enrolment::make_key(directory, &passphrase, passphrase_cost())
+        .map_err(|error| Failure::new(error.to_string()))
 }
 
-/// Returns the command that changes the properties of an existing cluster. Its site and the key of its agent stay.
-/// Fails if the cluster does not exist, or if the document names another site.
+/// Returns the command that changes the properties of an existing cluster. Its site and the key of
+/// its agent stay. Fails if the cluster does not exist, or if the document names another site.
 pub async fn described(
     client: &Client,
     name: &str,
@@ -344,10 +386,20 @@ pub async fn described(
     let cluster: Cluster = from_resource(&read.value)?;
     if let Some(other) = site.filter(|site| **site != cluster.site) {
         let (found, wanted) = (other.to_string(), cluster.site.to_string());
-        return Err(Failure::new(t!("cluster-moved", cluster = name, found = found, wanted = wanted)));
+        return Err(Failure::new(t!(
+            "cluster-moved",
+            cluster = name,
+            found = found,
+            wanted = wanted
+        )));
     }
     let key = client.get(Kind::Key, &cluster.agent.0.to_string()).await?;
     let key = key.ok_or_else(|| crate::resource::none(Kind::Key, &cluster.agent.0.to_string()))?;
     let key: RegisteredKey = from_resource(&key.value)?;
-    Ok(Command::ApplyCluster { name: cluster.name, site: cluster.site, spec: spec.clone(), agent_key: key.key })
+    Ok(Command::ApplyCluster {
+        name: cluster.name,
+        site: cluster.site,
+        spec: spec.clone(),
+        agent_key: key.key,
+    })
 }

@@ -10,26 +10,32 @@ use verbund_texts::{age, t};
 /// The answer of one cluster.
 pub type CopyData = CopyFound<WorkloadData>;
 
-/// Returns the workload's data on each cluster where it may have left some. Fails with a translated message if that is
-/// not known.
+/// Returns the workload's data on each cluster where it may have left some. Fails with a translated
+/// message if that is not known.
 pub async fn everywhere(client: &Client, workload: &WorkloadName) -> Result<Vec<CopyData>, String> {
     match client.ask_agents::<WorkloadData>(&Question::Data(workload.clone()), None).await {
         Ok(Ok(answers)) => Ok(answers.copies),
-        Ok(Err(error)) if error.kind() == Some(ProblemKind::NoSuchPath) => Err(t!("data-older-daemon")),
+        Ok(Err(error)) if error.kind() == Some(ProblemKind::NoSuchPath) => {
+            Err(t!("data-older-daemon"))
+        }
         Ok(Err(error)) => Err(error.to_string()),
         Err(failure) => Err(failure.to_string()),
     }
 }
 
-/// Returns the workload's data on one cluster, if there is any. Fails with a translated message if that is not known.
+/// Returns the workload's data on one cluster, if there is any. Fails with a translated message if
+/// that is not known.
 pub async fn at(
     client: &Client,
     workload: &WorkloadName,
     cluster: &ClusterName,
 ) -> Result<Option<WorkloadData>, String> {
-    match client.ask_agents::<WorkloadData>(&Question::Data(workload.clone()), Some(cluster)).await {
+    match client.ask_agents::<WorkloadData>(&Question::Data(workload.clone()), Some(cluster)).await
+    {
         Ok(Ok(answers)) => taken(answers),
-        Ok(Err(error)) if error.kind() == Some(ProblemKind::NoSuchPath) => Err(t!("data-older-daemon")),
+        Ok(Err(error)) if error.kind() == Some(ProblemKind::NoSuchPath) => {
+            Err(t!("data-older-daemon"))
+        }
         Ok(Err(error)) => Err(error.to_string()),
         Err(failure) => Err(failure.to_string()),
     }
@@ -44,7 +50,8 @@ pub fn taken(answers: Answers<WorkloadData>) -> Result<Option<WorkloadData>, Str
     }
 }
 
-/// Describes how long ago the last copy stopped there. Returns `None` if no copy ran there, or if one may still run.
+/// Describes how long ago the last copy stopped there. Returns `None` if no copy ran there, or if
+/// one may still run.
 pub fn left(data: &WorkloadData) -> Option<String> {
     let closed: jiff::Timestamp = data.closed.as_ref().filter(|_| data.epoch > 0)?.parse().ok()?;
     Some(age(now().saturating_sub(u64::try_from(closed.as_millisecond()).ok()?)))

@@ -1,4 +1,5 @@
-//! A workload's database (`spec.data`): its `Cluster` among the manifests, and the operator that it needs.
+//! A workload's database (`spec.data`): its `Cluster` among the manifests, and the operator that it
+//! needs.
 
 mod advice;
 pub(crate) mod authority;
@@ -20,13 +21,21 @@ pub use self::connections::DatabaseConnection;
 pub use self::rows::Successor;
 use crate::workloads::why;
 
-/// Returns the replication of a workload's database. Returns `None` if the workload has no `data`, or has never run.
-pub async fn replication(client: &Client, workload: &Workload) -> Result<Option<Replication>, Failure> {
+/// Returns the replication of a workload's database. Returns `None` if the workload has no `data`,
+/// or has never run.
+pub async fn replication(
+    client: &Client,
+    workload: &Workload,
+) -> Result<Option<Replication>, Failure> {
     // Daemons of earlier releases do not know the kind, so it is read only if it can exist.
     if workload.spec.data.is_none() {
         return Ok(None);
     }
-    client.get(Kind::Replication, workload.name.as_str()).await?.map(|read| from_resource(&read.value)).transpose()
+    client
+        .get(Kind::Replication, workload.name.as_str())
+        .await?
+        .map(|read| from_resource(&read.value))
+        .transpose()
 }
 
 /// Describes how closely the standby follows the primary.
@@ -45,7 +54,9 @@ pub fn state(state: ReplicaState) -> String {
 pub fn lag(lag: Option<Lag>, now: Millis) -> String {
     match lag {
         Some(Lag::Small) => t!("lag-small"),
-        Some(Lag::Since(time)) => t!("lag-since", age = age(now.saturating_sub(time)), since = local(time)),
+        Some(Lag::Since(time)) => {
+            t!("lag-since", age = age(now.saturating_sub(time)), since = local(time))
+        }
         Some(Lag::Unknown) => t!("lag-unknown"),
         None => t!("lag-unmeasured"),
     }
@@ -56,27 +67,34 @@ fn kind_of(object: &Value) -> ApiKind {
     ObjectKey::new(text("apiVersion"), text("kind"), None, "").kind
 }
 
-/// Returns the kinds in the manifests that only an operator can provide, without those that the manifests define.
+/// Returns the kinds in the manifests that only an operator can provide, without those that the
+/// manifests define.
 pub(crate) fn kinds_of_operators(workload: &Workload) -> Vec<ApiKind> {
-    let objects: Vec<Value> = workload.spec.manifests.iter().map(|manifest| manifest.to_value()).collect();
+    let objects: Vec<Value> =
+        workload.spec.manifests.iter().map(|manifest| manifest.to_value()).collect();
     let defines = |object: &Value, kind: &ApiKind| {
-        object["kind"] == "CustomResourceDefinition" && object["spec"]["group"] == kind.group.as_str()
+        object["kind"] == "CustomResourceDefinition"
+            && object["spec"]["group"] == kind.group.as_str()
     };
-    let is_needed = |kind: &ApiKind| kind.group.contains('.') && !objects.iter().any(|object| defines(object, kind));
+    let is_needed = |kind: &ApiKind| {
+        kind.group.contains('.') && !objects.iter().any(|object| defines(object, kind))
+    };
     objects.iter().map(kind_of).filter(is_needed).collect()
 }
 
-/// Makes the planner check the version of CloudNativePG. A database that an earlier release applied stays as it is, so that the
-/// same document changes nothing.
+/// Makes the planner check the version of CloudNativePG. A database that an earlier release applied
+/// stays as it is, so that the same document changes nothing.
 pub(crate) fn require_operator(workload: &mut Workload, now: Option<&Workload>) {
     let kind = Data::required_kind();
-    let is_earlier = now.is_some_and(|now| now.spec.data.is_some() && !now.spec.requirements.kinds.contains(&kind));
+    let is_earlier = now
+        .is_some_and(|now| now.spec.data.is_some() && !now.spec.requirements.kinds.contains(&kind));
     if workload.spec.data.is_some() && !is_earlier {
         workload.spec.requirements.kinds.insert(kind);
     }
 }
 
-/// Names the clusters that would fit, but lack the operator of CloudNativePG. Returns `None` if there are none.
+/// Names the clusters that would fit, but lack the operator of CloudNativePG. Returns `None` if
+/// there are none.
 #[must_use]
 pub fn missing_operator(report: &Report) -> Option<String> {
     let is_operator = |reason: &Reason| match reason {
@@ -84,17 +102,26 @@ pub fn missing_operator(report: &Report) -> Option<String> {
         _ => false,
     };
     let is_curable = |reason: &Reason| {
-        is_operator(reason) || reason.rule().is_momentary() || matches!(reason, Reason::Secrets { .. })
+        is_operator(reason)
+            || reason.rule().is_momentary()
+            || matches!(reason, Reason::Secrets { .. })
     };
-    let lacks =
-        |cluster: &&ClusterReport| why::failed(cluster).any(is_operator) && why::failed(cluster).all(is_curable);
-    let clusters: Vec<_> = report.clusters.iter().filter(lacks).map(|cluster| &cluster.cluster).collect();
-    (!clusters.is_empty())
-        .then(|| t!("database-no-operator", workload = report.workload.to_string(), clusters = listed(clusters)))
+    let lacks = |cluster: &&ClusterReport| {
+        why::failed(cluster).any(is_operator) && why::failed(cluster).all(is_curable)
+    };
+    let clusters: Vec<_> =
+        report.clusters.iter().filter(lacks).map(|cluster| &cluster.cluster).collect();
+    (!clusters.is_empty()).then(|| {
+        t!(
+            "database-no-operator",
+            workload = report.workload.to_string(),
+            clusters = listed(clusters)
+        )
+    })
 }
 
-/// Like [`missing_operator`], for a workload in the state. Returns `None` if it has an active copy and a standby, or if the
-/// site does not answer.
+/// Like [`missing_operator`], for a workload in the state. Returns `None` if it has an active copy
+/// and a standby, or if the site does not answer.
 pub(crate) async fn lacks_operator(client: &Client, workload: &WorkloadName) -> Option<String> {
     let report = client.why(workload).await.ok()?.value;
     let copies = report.clusters.iter().filter(|cluster| cluster.holds.is_some()).count();
@@ -140,8 +167,14 @@ pub(crate) mod tests {
         let object = |api: &str, kind: &str| json!({ "apiVersion": api, "kind": kind, "metadata": { "name": "x" } });
         let mut definition = object("apiextensions.k8s.io/v1", "CustomResourceDefinition");
         definition["spec"] = json!({ "group": "amt.example" });
-        let all = [cluster("db"), object("apps/v1", "Deployment"), object("amt.example/v1", "Antrag"), definition];
-        let kinds: Vec<String> = kinds_of_operators(&workload(&all)).into_iter().map(|kind| kind.kind).collect();
+        let all = [
+            cluster("db"),
+            object("apps/v1", "Deployment"),
+            object("amt.example/v1", "Antrag"),
+            definition,
+        ];
+        let kinds: Vec<String> =
+            kinds_of_operators(&workload(&all)).into_iter().map(|kind| kind.kind).collect();
         assert_eq!(kinds, ["Cluster", "CustomResourceDefinition"]);
     }
 }

@@ -1,7 +1,7 @@
 //! Draining a cluster before maintenance, and bringing back what ran there.
 //!
-//! [`preview`] returns where each copy goes, and which ones stay and why. [`submit`] plans each copy again when its
-//! turn comes, so that an interrupted drain can continue.
+//! [`preview`] returns where each copy goes, and which ones stay and why. [`submit`] plans each
+//! copy again when its turn comes, so that an interrupted drain can continue.
 
 mod moving;
 mod narrowing;
@@ -24,7 +24,8 @@ use verbund_machine::DryRun;
 use verbund_machine::planner::{ClusterReport, Reason};
 use verbund_model::phrase::ToPhrase as _;
 use verbund_model::resource::{
-    Cluster, ClusterStanding, CopyRole, KeyOwner, Mode, Placement, RegisteredKey, RoleBinding, Waiting, Workload,
+    Cluster, ClusterStanding, CopyRole, KeyOwner, Mode, Placement, RegisteredKey, RoleBinding,
+    Waiting, Workload,
 };
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, Command, OrgName, Refusal, SiteName, WorkloadName};
@@ -141,7 +142,10 @@ pub struct Agreement {
     pub start_empty: bool,
 }
 
-fn objects<S: Serializer>(without: &Option<MissingVolumes>, serializer: S) -> Result<S::Ok, S::Error> {
+fn objects<S: Serializer>(
+    without: &Option<MissingVolumes>,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
     without.as_ref().map(|without| &without.objects).serialize(serializer)
 }
 
@@ -165,7 +169,8 @@ impl Drain {
 /// Returns the exit code after copies were moved.
 #[must_use]
 pub fn ended(copies: &[CopyMove]) -> Exit {
-    let stays = |is: fn(&Obstacle) -> bool| copies.iter().filter_map(|copy| copy.stays.as_ref()).any(is);
+    let stays =
+        |is: fn(&Obstacle) -> bool| copies.iter().filter_map(|copy| copy.stays.as_ref()).any(is);
     if stays(|obstacle| matches!(obstacle, Obstacle::Interrupted)) {
         Exit::Unknown
     } else if stays(|_| true) {
@@ -196,15 +201,24 @@ impl CopyMove {
                     CopyRole::Standby => t!("drain-no-standby-place"),
                     _ => t!("drain-no-place"),
                 };
-                let first =
-                    |unfit: &Unfit| Some(format!("{}: {}", unfit.cluster, phrase(&unfit.reasons.first()?.to_phrase())));
+                let first = |unfit: &Unfit| {
+                    Some(format!(
+                        "{}: {}",
+                        unfit.cluster,
+                        phrase(&unfit.reasons.first()?.to_phrase())
+                    ))
+                };
                 let against: Vec<String> = clusters.iter().filter_map(first).take(SHOWN).collect();
                 if against.is_empty() { none } else { format!("{none} ({})", against.join("; ")) }
             }
             Obstacle::NotNow { refusal: not_now } => refusal(not_now),
             Obstacle::Foreign => t!("drain-foreign", organisation = self.organisation.to_string()),
             Obstacle::Volumes => {
-                let objects = self.without.as_ref().map(|without| without.objects.clone()).unwrap_or_default();
+                let objects = self
+                    .without
+                    .as_ref()
+                    .map(|without| without.objects.clone())
+                    .unwrap_or_default();
                 t!("drain-volumes", objects = objects)
             }
             Obstacle::Waits { waiting } => placing::waiting(waiting),
@@ -223,32 +237,50 @@ impl CopyMove {
             }
             Obstacle::NotNow { .. } => t!("drain-remedy-not-now", again = again),
             Obstacle::Foreign => {
-                t!("drain-remedy-foreign", organisation = self.organisation.to_string(), again = again)
+                t!(
+                    "drain-remedy-foreign",
+                    organisation = self.organisation.to_string(),
+                    again = again
+                )
             }
-            Obstacle::Volumes => t!("drain-remedy-volumes", command = format!("{again} --accept empty-volumes")),
+            Obstacle::Volumes => {
+                t!("drain-remedy-volumes", command = format!("{again} --accept empty-volumes"))
+            }
             Obstacle::Waits { .. } => t!("progress-person", workload = workload),
-            Obstacle::Interrupted | Obstacle::Failed { .. } => t!("drain-remedy-again", again = again),
+            Obstacle::Interrupted | Obstacle::Failed { .. } => {
+                t!("drain-remedy-again", again = again)
+            }
         })
     }
 }
 
 /// Plans what draining a cluster would do, and changes nothing. Fails if there is no such cluster.
-pub async fn preview(client: &Client, cluster: &ClusterName, agreed: &Agreement) -> Result<Drain, Failure> {
+pub async fn preview(
+    client: &Client,
+    cluster: &ClusterName,
+    agreed: &Agreement,
+) -> Result<Drain, Failure> {
     let survey = Survey::read(client, cluster).await?;
     let copies = survey.copies(&BTreeSet::new(), agreed).await?;
     let cordoned = survey.cluster.standing == ClusterStanding::Cordoned;
     Ok(Drain { cluster: cluster.clone(), cordoned, copies })
 }
 
-/// Returns the workloads that this person may move and that ran on the cluster before they were last moved.
-pub async fn moved_away(client: &Client, cluster: &ClusterName) -> Result<Vec<PlacedWorkload>, Failure> {
+/// Returns the workloads that this person may move and that ran on the cluster before they were
+/// last moved.
+pub async fn moved_away(
+    client: &Client,
+    cluster: &ClusterName,
+) -> Result<Vec<PlacedWorkload>, Failure> {
     let Some(own) = operated(client).await? else { return Ok(Vec::new()) };
     let mut found = Vec::new();
     for placement in read_all::<Placement>(client, Kind::Placement).await? {
         if !is_away(&placement, cluster) {
             continue;
         }
-        let Some(read) = client.get(Kind::Workload, placement.workload.as_str()).await? else { continue };
+        let Some(read) = client.get(Kind::Workload, placement.workload.as_str()).await? else {
+            continue;
+        };
         let workload: Workload = from_resource(&read.value)?;
         if workload.organisation == own && !workload.deleting {
             found.push(PlacedWorkload { workload, placement: Some(placement) });
@@ -261,7 +293,10 @@ pub async fn moved_away(client: &Client, cluster: &ClusterName) -> Result<Vec<Pl
 fn is_away(placement: &Placement, cluster: &ClusterName) -> bool {
     placement.home.as_ref() == Some(cluster)
         && placement.target.is_none()
-        && !placement.copies.iter().any(|copy| copy.cluster == *cluster && copy.role == CopyRole::Active)
+        && !placement
+            .copies
+            .iter()
+            .any(|copy| copy.cluster == *cluster && copy.role == CopyRole::Active)
 }
 
 /// Returns the organisation whose workloads this person may move.
@@ -271,11 +306,14 @@ async fn operated(client: &Client) -> Result<Option<OrgName>, Failure> {
         None => client.author().await?.id(),
     };
     let Some(key) = client.get(Kind::Key, &key.to_string()).await? else { return Ok(None) };
-    let KeyOwner::User { organisation, user } = from_resource::<RegisteredKey>(&key.value)?.owner else {
+    let KeyOwner::User { organisation, user } = from_resource::<RegisteredKey>(&key.value)?.owner
+    else {
         return Ok(None);
     };
     let bindings: Vec<RoleBinding> = read_all(client, Kind::RoleBinding).await?;
-    let runs = |one: &RoleBinding| one.organisation == organisation && one.user == user && runs_workloads(one);
+    let runs = |one: &RoleBinding| {
+        one.organisation == organisation && one.user == user && runs_workloads(one)
+    };
     Ok(bindings.iter().any(runs).then(|| organisation.clone()))
 }
 
@@ -326,28 +364,44 @@ impl<'a> Survey<'a> {
         Ok(Self { client, cluster, siblings, sites, own: operated(client).await? })
     }
 
-    /// Plans all copies on the cluster, except those of the workloads in `without`. Running copies come first, ordered
-    /// by priority, because reserved places must not take the room that a running copy needs.
-    async fn copies(&self, without: &BTreeSet<WorkloadName>, agreed: &Agreement) -> Result<Vec<CopyMove>, Failure> {
+    /// Plans all copies on the cluster, except those of the workloads in `without`. Running copies
+    /// come first, ordered by priority, because reserved places must not take the room that a
+    /// running copy needs.
+    async fn copies(
+        &self,
+        without: &BTreeSet<WorkloadName>,
+        agreed: &Agreement,
+    ) -> Result<Vec<CopyMove>, Failure> {
         let placements: Vec<Placement> = read_all(self.client, Kind::Placement).await?;
-        let is_here = |one: &Placement| one.copies.iter().any(|copy| copy.cluster == self.cluster.name);
+        let is_here =
+            |one: &Placement| one.copies.iter().any(|copy| copy.cluster == self.cluster.name);
         let names = placements.into_iter().filter(is_here).map(|placement| placement.workload);
         let names: Vec<_> = names.filter(|name| !without.contains(name)).collect();
         let planned = a_few(names, |name| async move { self.plan(&name, agreed).await }).await;
-        let mut planned: Vec<Planned> = planned.into_iter().filter_map(Result::transpose).collect::<Result<_, _>>()?;
-        planned.sort_by_key(|one| (one.copy.course, Reverse(one.priority), one.copy.workload.clone()));
+        let mut planned: Vec<Planned> =
+            planned.into_iter().filter_map(Result::transpose).collect::<Result<_, _>>()?;
+        planned
+            .sort_by_key(|one| (one.copy.course, Reverse(one.priority), one.copy.workload.clone()));
         Ok(planned.into_iter().map(|one| one.copy).collect())
     }
 
-    /// Plans the copy of a workload on the cluster. Returns `None` if the workload has no copy there.
-    async fn plan(&self, name: &WorkloadName, agreed: &Agreement) -> Result<Option<Planned>, Failure> {
+    /// Plans the copy of a workload on the cluster. Returns `None` if the workload has no copy
+    /// there.
+    async fn plan(
+        &self,
+        name: &WorkloadName,
+        agreed: &Agreement,
+    ) -> Result<Option<Planned>, Failure> {
         let (client, here) = (self.client, &self.cluster.name);
         let Some(before) = placing::placement(client, name).await? else { return Ok(None) };
-        let Some(role) = before.copies.iter().find(|copy| copy.cluster == *here).map(|copy| copy.role) else {
+        let Some(role) =
+            before.copies.iter().find(|copy| copy.cluster == *here).map(|copy| copy.role)
+        else {
             return Ok(None);
         };
         let Some(read) = client.get(Kind::Workload, name.as_str()).await? else { return Ok(None) };
-        let (version, workload) = (read.value.metadata.resource_version, from_resource::<Workload>(&read.value)?);
+        let (version, workload) =
+            (read.value.metadata.resource_version, from_resource::<Workload>(&read.value)?);
         let (mut copy, priority) = (CopyMove::of(&workload, role), workload.spec.priority);
         if workload.deleting || is_under_way(&before, here) {
             copy.course = Course::UnderWay;
@@ -362,19 +416,24 @@ impl<'a> Survey<'a> {
                 copy.without = MissingVolumes::read(client, &placed, &way.dry.plan.placement).await;
                 copy.stays = match way.dry.closed {
                     _ if self.own.as_ref() != Some(&copy.organisation) => Some(Obstacle::Foreign),
-                    Some(refusal) if agreed.emergency.is_none() => Some(Obstacle::NotNow { refusal }),
+                    Some(refusal) if agreed.emergency.is_none() => {
+                        Some(Obstacle::NotNow { refusal })
+                    }
                     _ => None,
                 };
                 step = Some(way.step).filter(|_| copy.stays.is_none());
             }
             Ok(None) => copy.stays = Some(Obstacle::NoPlace { clusters: self.unfit(name).await? }),
-            Err(failure) => copy.stays = Some(Obstacle::Failed { reason: failure.problem().to_owned() }),
+            Err(failure) => {
+                copy.stays = Some(Obstacle::Failed { reason: failure.problem().to_owned() })
+            }
         }
         Ok(Some(Planned { copy, priority, step }))
     }
 
-    /// Finds a place for a copy, and how it gets there. The planner chooses the place. A person can only choose one for
-    /// a single active copy, or another cluster at the same site for one of several copies.
+    /// Finds a place for a copy, and how it gets there. The planner chooses the place. A person can
+    /// only choose one for a single active copy, or another cluster at the same site for one of
+    /// several copies.
     async fn way(
         &self,
         placed: &PlacedWorkload,
@@ -385,8 +444,12 @@ impl<'a> Survey<'a> {
         let PlacedWorkload { workload, placement: Some(before) } = placed else { return Ok(None) };
         let several = matches!(workload.spec.mode, Mode::Parallel { copies } if copies > 1);
         if role == CopyRole::Active && !several {
-            let found =
-                possible(self.client.plan_move(&workload.name, Move::Failover, None).await.map(|read| read.value))?;
+            let found = possible(
+                self.client
+                    .plan_move(&workload.name, Move::Failover, None)
+                    .await
+                    .map(|read| read.value),
+            )?;
             return match found.and_then(|dry| destination(before, &dry.plan.placement)) {
                 Some(to) => self.relocation(&workload.name, &to, agreed).await,
                 None => Ok(None),
@@ -400,27 +463,38 @@ impl<'a> Survey<'a> {
                 }
             }
         }
-        let Some(narrowed) = narrowing::without_site(workload, &self.cluster.site, &self.sites) else {
+        let Some(narrowed) = narrowing::without_site(workload, &self.cluster.site, &self.sites)
+        else {
             return Ok(None);
         };
-        let Some(dry) = possible(self.client.plan(&narrowed).await.map(|read| read.value))? else { return Ok(None) };
+        let Some(dry) = possible(self.client.plan(&narrowed).await.map(|read| read.value))? else {
+            return Ok(None);
+        };
         let to = narrowing::arrival(before, &dry.plan.placement, &self.cluster.name, role);
         Ok(to.map(|to| {
             let emergency = agreed.urgent(&dry);
-            let departure = Departure { workload: workload.clone(), version, narrowed, expect: dry.hash, emergency };
+            let departure = Departure {
+                workload: workload.clone(),
+                version,
+                narrowed,
+                expect: dry.hash,
+                emergency,
+            };
             Way { to, dry, step: Step::Leave(Box::new(departure)) }
         }))
     }
 
-    /// Plans a move of the copy on this cluster to another one. Returns `None` if it does not fit there, or if another
-    /// copy would move instead.
+    /// Plans a move of the copy on this cluster to another one. Returns `None` if it does not fit
+    /// there, or if another copy would move instead.
     async fn relocation(
         &self,
         name: &WorkloadName,
         to: &ClusterName,
         agreed: &Agreement,
     ) -> Result<Option<Way>, Failure> {
-        let dry = possible(self.client.plan_move(name, Move::Relocate, Some(to)).await.map(|read| read.value))?;
+        let dry = possible(
+            self.client.plan_move(name, Move::Relocate, Some(to)).await.map(|read| read.value),
+        )?;
         let dry = dry.filter(|dry| dry.plan.placement.home.as_ref() == Some(&self.cluster.name));
         Ok(dry.map(|dry| {
             let (workload, to, emergency) = (name.clone(), to.clone(), agreed.urgent(&dry));
@@ -434,9 +508,10 @@ impl<'a> Survey<'a> {
         let others = self.client.why(name).await?.value.clusters.into_iter();
         let others = others.filter(|one| one.cluster != self.cluster.name);
         // The copy that leaves does not block a place for itself.
-        let is_itself =
-            |reason: &&Reason| matches!(reason, Reason::SameSite { other, .. } if *other == self.cluster.name);
-        let reasons = |one: &ClusterReport| why::failed(one).filter(|reason| !is_itself(reason)).cloned().collect();
+        let is_itself = |reason: &&Reason| matches!(reason, Reason::SameSite { other, .. } if *other == self.cluster.name);
+        let reasons = |one: &ClusterReport| {
+            why::failed(one).filter(|reason| !is_itself(reason)).cloned().collect()
+        };
         let against = others.map(|one| Unfit { reasons: reasons(&one), cluster: one.cluster });
         Ok(against.filter(|unfit| !unfit.reasons.is_empty()).collect())
     }
@@ -449,7 +524,8 @@ impl Agreement {
     }
 }
 
-/// Returns true if the copy on a cluster is being stopped, or if its workload is moving. That has to end first.
+/// Returns true if the copy on a cluster is being stopped, or if its workload is moving. That has
+/// to end first.
 fn is_under_way(placement: &Placement, cluster: &ClusterName) -> bool {
     placement.copies.iter().any(|copy| copy.cluster == *cluster && copy.role == CopyRole::Stopping)
         || placement.target.is_some()
@@ -461,7 +537,8 @@ fn destination(before: &Placement, after: &Placement) -> Option<ClusterName> {
     let was = |cluster: &ClusterName| {
         before.copies.iter().any(|copy| copy.cluster == *cluster && copy.role == CopyRole::Active)
     };
-    let active = after.copies.iter().filter(|copy| copy.role == CopyRole::Active).map(|copy| &copy.cluster);
+    let active =
+        after.copies.iter().filter(|copy| copy.role == CopyRole::Active).map(|copy| &copy.cluster);
     after.target.iter().chain(active).find(|cluster| !was(cluster)).cloned()
 }
 

@@ -3,7 +3,9 @@
 use serde::Serialize;
 use verbund_client::exit::Exit;
 use verbund_machine::DryRun;
-use verbund_model::resource::{CopyPhase, CopyRole, Millis, Mode, PlacedCopy, Placement, Waiting, Workload};
+use verbund_model::resource::{
+    CopyPhase, CopyRole, Millis, Mode, PlacedCopy, Placement, Waiting, Workload,
+};
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_texts::{t, utc};
 
@@ -59,7 +61,11 @@ pub struct PlacementSnapshot {
 
 fn active(placement: Option<&Placement>) -> Vec<ClusterName> {
     let copies = placement.map_or(&[][..], |placement| &placement.copies);
-    copies.iter().filter(|copy| copy.role == CopyRole::Active).map(|copy| copy.cluster.clone()).collect()
+    copies
+        .iter()
+        .filter(|copy| copy.role == CopyRole::Active)
+        .map(|copy| copy.cluster.clone())
+        .collect()
 }
 
 impl Report {
@@ -68,8 +74,10 @@ impl Report {
         let PlacedWorkload { workload, placement: before } = before;
         let (after, from) = (dry.plan.placement.clone(), active(before.as_ref()));
         let to = after.target.clone();
-        let to = to.or_else(|| active(Some(&after)).into_iter().find(|cluster| !from.contains(cluster)));
-        let (stop_budget, copies, waiting) = (workload.spec.stop_budget, after.copies, after.waiting);
+        let to =
+            to.or_else(|| active(Some(&after)).into_iter().find(|cluster| !from.contains(cluster)));
+        let (stop_budget, copies, waiting) =
+            (workload.spec.stop_budget, after.copies, after.waiting);
         Self {
             workload: workload.name.clone(),
             from,
@@ -100,18 +108,24 @@ impl Report {
 
     /// Records a state. Returns true while there is more to wait for.
     pub fn note(&mut self, placement: &Placement, after: u64) -> bool {
-        let is_new =
-            self.seen.last().is_none_or(|last| last.copies != placement.copies || last.waiting != placement.waiting);
+        let is_new = self.seen.last().is_none_or(|last| {
+            last.copies != placement.copies || last.waiting != placement.waiting
+        });
         if is_new {
             let (copies, waiting) = (placement.copies.clone(), placement.waiting.clone());
             self.seen.push(PlacementSnapshot { after, copies, waiting });
         }
-        let moved = |copy: &&PlacedCopy| copy.role == CopyRole::Active && !self.from.contains(&copy.cluster);
+        let moved = |copy: &&PlacedCopy| {
+            copy.role == CopyRole::Active && !self.from.contains(&copy.cluster)
+        };
         let left = !placement.copies.iter().any(|copy| {
             copy.role == CopyRole::Stopping
-                || copy.role == CopyRole::Active && self.from.len() == 1 && self.from.contains(&copy.cluster)
+                || copy.role == CopyRole::Active
+                    && self.from.len() == 1
+                    && self.from.contains(&copy.cluster)
         });
-        let ready = placement.copies.iter().filter(moved).any(|copy| copy.phase == CopyPhase::Ready);
+        let ready =
+            placement.copies.iter().filter(moved).any(|copy| copy.phase == CopyPhase::Ready);
         if left && self.stopped_after.is_none() {
             self.stopped_after = Some(after);
         }
@@ -164,7 +178,13 @@ mod tests {
         Report {
             workload: "kfz".parse().unwrap(),
             from: vec!["nord".parse().unwrap()],
-            predicted: Predicted { index: 1, to: None, stop_budget: 1, copies: vec![], waiting: None },
+            predicted: Predicted {
+                index: 1,
+                to: None,
+                stop_budget: 1,
+                copies: vec![],
+                waiting: None,
+            },
             began: utc(0),
             stopped_after: None,
             ready_after: None,
@@ -180,7 +200,10 @@ mod tests {
     fn measures_until_the_standby_serves() {
         let mut report = report(2);
         let fence = json!({ "fence": { "cluster": "nord" } });
-        assert!(report.note(&placed(&[("nord", "stopping", "ready"), ("sued", "standby", "ready")], fence), 10));
+        assert!(report.note(
+            &placed(&[("nord", "stopping", "ready"), ("sued", "standby", "ready")], fence),
+            10
+        ));
         assert!(report.note(&placed(&[("sued", "active", "pending")], Value::Null), 700));
         assert!(report.note(&placed(&[("sued", "active", "pending")], Value::Null), 800));
         assert!(!report.note(&placed(&[("sued", "active", "ready")], Value::Null), 1_500));
@@ -204,7 +227,9 @@ mod tests {
             let url = "https://kfz.example/".to_owned();
             Outage { url, longest, over, requests: 9, failed: 1, reason: None }
         };
-        for (longest, over, within) in [(2_000, true, true), (2_001, true, false), (100, false, false)] {
+        for (longest, over, within) in
+            [(2_000, true, true), (2_001, true, false), (100, false, false)]
+        {
             let mut report = report(2);
             report.note(&placed(&[("sued", "active", "ready")], Value::Null), 1_500);
             report.add(outage(longest, over));

@@ -1,5 +1,6 @@
-//! Moves of a workload: `move`, `failover` and `drill`. [`preview`] says what a move does and risks, and [`submit`] starts
-//! it. `Preview::of` decides the effects and risks; `facts` reads the state for it.
+//! Moves of a workload: `move`, `failover` and `drill`. [`preview`] says what a move does and
+//! risks, and [`submit`] starts it. `Preview::of` decides the effects and risks; `facts` reads the
+//! state for it.
 
 mod facts;
 #[cfg(test)]
@@ -39,7 +40,8 @@ pub struct Request {
 pub struct Preview {
     request: Request,
     pub before: PlacedWorkload,
-    /// The first step. `None` if the workload is already placed at the target, and only waits there for its last rows.
+    /// The first step. `None` if the workload is already placed at the target, and only waits there
+    /// for its last rows.
     pub plan: Option<DryRun>,
     /// The placement at the end of the move. `None` if the site does not tell.
     pub after: Option<Placement>,
@@ -52,7 +54,8 @@ pub struct Preview {
 pub enum Effect {
     /// The standby is on this cluster afterwards.
     Standby(ClusterName),
-    /// A planned move. Verbund cannot check the objects in `unchecked`, which the application replicates itself.
+    /// A planned move. Verbund cannot check the objects in `unchecked`, which the application
+    /// replicates itself.
     HandsOver { stops_first: bool, unchecked: Vec<String> },
     /// The workload continues on a database that has every row.
     AllRows(Successor),
@@ -119,7 +122,8 @@ impl Effect {
 /// The reason why a move cannot start, whatever the user accepts.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Impossible {
-    /// Every site where the workload runs is lost. A lost copy can neither stop properly nor hand over its work.
+    /// Every site where the workload runs is lost. A lost copy can neither stop properly nor hand
+    /// over its work.
     SitesLost(WorkloadName),
     NoTarget,
     UnknownKind(String),
@@ -130,12 +134,17 @@ pub enum Impossible {
 impl From<Impossible> for Failure {
     fn from(impossible: Impossible) -> Self {
         match impossible {
-            Impossible::SitesLost(workload) => Self::new(t!("move-lost", workload = workload.to_string()))
-                .remedy(t!("move-lost-remedy", command = format!("verbund failover {workload}"))),
+            Impossible::SitesLost(workload) => Self::new(t!(
+                "move-lost",
+                workload = workload.to_string()
+            ))
+            .remedy(t!("move-lost-remedy", command = format!("verbund failover {workload}"))),
             Impossible::NoTarget => Self::usage(t!("move-no-target")),
-            Impossible::UnknownKind(name) => {
-                Self::usage(t!("move-unknown-kind", name = name, kinds = listed(KINDS.map(Move::as_str))))
-            }
+            Impossible::UnknownKind(name) => Self::usage(t!(
+                "move-unknown-kind",
+                name = name,
+                kinds = listed(KINDS.map(Move::as_str))
+            )),
             Impossible::NotNow(refusal) => {
                 Self::new(verbund_errors::refusal(&refusal)).remedy(t!("client-not-now-remedy"))
             }
@@ -145,7 +154,10 @@ impl From<Impossible> for Failure {
 
 /// Returns the kind of move with this name.
 pub fn kind(name: &str) -> Result<Move, Impossible> {
-    KINDS.into_iter().find(|how| how.as_str() == name).ok_or_else(|| Impossible::UnknownKind(name.to_owned()))
+    KINDS
+        .into_iter()
+        .find(|how| how.as_str() == name)
+        .ok_or_else(|| Impossible::UnknownKind(name.to_owned()))
 }
 
 /// Plans a move, and changes nothing. Fails if the move is impossible.
@@ -157,8 +169,13 @@ pub async fn preview(client: &Client, request: Request) -> Result<Preview, Failu
     Ok(Preview::of(request, facts))
 }
 
-/// Starts the move. Fails if a risk is not accepted, or if the move has to wait for a maintenance window.
-pub async fn submit(client: &Client, preview: &Preview, accepted: &[Loss]) -> Result<Accepted, SubmitError<Risk>> {
+/// Starts the move. Fails if a risk is not accepted, or if the move has to wait for a maintenance
+/// window.
+pub async fn submit(
+    client: &Client,
+    preview: &Preview,
+    accepted: &[Loss],
+) -> Result<Accepted, SubmitError<Risk>> {
     Ok(client.write_if(preview.change(accepted)?).await?)
 }
 
@@ -173,7 +190,9 @@ impl Preview {
             risks.extend((!left.is_empty()).then_some(Risk::CopyMayRun(left)));
 
             match facts.successor(&request) {
-                Some(successor) if successor.loses_rows() => risks.push(Risk::MissingRows(successor)),
+                Some(successor) if successor.loses_rows() => {
+                    risks.push(Risk::MissingRows(successor))
+                }
                 Some(successor) => effects.push(Effect::AllRows(successor)),
                 None if facts.volumes.is_none() => effects.push(Effect::Rpo(workload.spec.rpo)),
                 None => {}
@@ -215,7 +234,8 @@ impl Preview {
         self.plan.as_ref()?.closed.as_ref().filter(|_| may_wait)
     }
 
-    /// Returns the change that starts the move. Fails like [`submit`], so that a caller can stop before it asks the user.
+    /// Returns the change that starts the move. Fails like [`submit`], so that a caller can stop
+    /// before it asks the user.
     pub fn change(&self, accepted: &[Loss]) -> Result<Change, SubmitError<Risk>> {
         if let Some(refusal) = self.not_now() {
             return Err(Failure::from(Impossible::NotNow(Box::new(refusal.clone()))).into());
@@ -224,7 +244,9 @@ impl Preview {
 
         let Request { workload, how, to, emergency } = self.request.clone();
         let command = match how {
-            Move::Failover => Command::Failover { workload, to, accept_loss: accepted.contains(&Loss::DataLoss) },
+            Move::Failover => {
+                Command::Failover { workload, to, accept_loss: accepted.contains(&Loss::DataLoss) }
+            }
             Move::Relocate => {
                 let to = to.ok_or_else(|| Failure::from(Impossible::NoTarget))?;
                 Command::Relocate { workload, to, emergency }
@@ -241,7 +263,9 @@ impl Preview {
         let workload = self.request.workload.to_string();
         match self.request.how {
             Move::Failover => t!("about-failover", workload = workload),
-            Move::Relocate => t!("about-relocate", workload = workload, cluster = listed(&self.request.to)),
+            Move::Relocate => {
+                t!("about-relocate", workload = workload, cluster = listed(&self.request.to))
+            }
             Move::Failback => t!("about-failback", workload = workload),
             Move::Drill => t!("about-drill", workload = workload),
         }
@@ -257,7 +281,8 @@ pub fn no_standby(workload: &Workload, placement: &Placement) -> Option<Risk> {
 }
 
 fn hand_over(workload: &Workload) -> Effect {
-    let replicated = claims::of(&workload.spec).into_iter().filter(|claim| claim.way == Some(Way::Replicated));
+    let replicated =
+        claims::of(&workload.spec).into_iter().filter(|claim| claim.way == Some(Way::Replicated));
     Effect::HandsOver {
         stops_first: matches!(workload.spec.mode, Mode::Exclusive { .. }),
         unchecked: replicated.map(|claim| claim.object).collect(),

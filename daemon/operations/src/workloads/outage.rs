@@ -1,5 +1,5 @@
-//! Measures from outside how long a service gives no answer: requests its address ten times a second, each time with a new name
-//! lookup and a new connection, as a new visitor would.
+//! Measures from outside how long a service gives no answer: requests its address ten times a
+//! second, each time with a new name lookup and a new connection, as a new visitor would.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -138,7 +138,14 @@ struct Answers {
 
 impl Answers {
     const fn new(begun: Instant) -> Self {
-        Self { last: begun, over: true, longest: Duration::ZERO, requests: 0, failed: 0, reason: None }
+        Self {
+            last: begun,
+            over: true,
+            longest: Duration::ZERO,
+            requests: 0,
+            failed: 0,
+            reason: None,
+        }
     }
 
     fn note(&mut self, answer: Result<(), String>, now: Instant) {
@@ -158,7 +165,8 @@ impl Answers {
 
     fn outage(self, url: String, now: Instant) -> Outage {
         let Self { last, over, longest, requests, failed, reason } = self;
-        let longest = u64::try_from(longest.max(now.duration_since(last)).as_millis()).unwrap_or(u64::MAX);
+        let longest =
+            u64::try_from(longest.max(now.duration_since(last)).as_millis()).unwrap_or(u64::MAX);
         Outage { url, longest, over, requests, failed, reason }
     }
 }
@@ -203,7 +211,8 @@ mod tests {
     #[tokio::test]
     async fn service_is_requested_through_the_proxy() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let proxy = crate::web::proxy(&listener.local_addr().unwrap().to_string(), None, &[]).unwrap();
+        let proxy =
+            crate::web::proxy(&listener.local_addr().unwrap().to_string(), None, &[]).unwrap();
         let service = Service::new("http://kfz.example/start", Some(proxy)).unwrap();
 
         let answer = async {
@@ -225,7 +234,11 @@ mod tests {
         let server = tokio::spawn(async move {
             loop {
                 let (mut stream, _) = listener.accept().await.unwrap();
-                let status = if (3..6).contains(&count.fetch_add(1, Ordering::SeqCst)) { "503 No" } else { "200 OK" };
+                let status = if (3..6).contains(&count.fetch_add(1, Ordering::SeqCst)) {
+                    "503 No"
+                } else {
+                    "200 OK"
+                };
                 let _ = stream.read(&mut [0; 1024]).await;
                 let answer = format!("HTTP/1.1 {status}\r\ncontent-length: 0\r\n\r\n");
                 let _ = stream.write_all(answer.as_bytes()).await;

@@ -23,17 +23,27 @@ pub struct PlacedWorkload {
 impl PlacedWorkload {
     /// Reads a workload and its placement. Fails if the workload does not exist.
     pub async fn read(client: &Client, name: &WorkloadName) -> Result<Self, Failure> {
-        Ok(Self { workload: workload(client, name).await?, placement: placement(client, name).await? })
+        Ok(Self {
+            workload: workload(client, name).await?,
+            placement: placement(client, name).await?,
+        })
     }
 
     pub fn active_copies(&self) -> impl Iterator<Item = &PlacedCopy> {
-        self.placement.iter().flat_map(|placement| &placement.copies).filter(|copy| copy.role == CopyRole::Active)
+        self.placement
+            .iter()
+            .flat_map(|placement| &placement.copies)
+            .filter(|copy| copy.role == CopyRole::Active)
     }
 }
 
 /// Returns the placement of a workload, or `None` if it has never run.
 pub async fn placement(client: &Client, name: &WorkloadName) -> Result<Option<Placement>, Failure> {
-    client.get(Kind::Placement, name.as_str()).await?.map(|read| from_resource(&read.value)).transpose()
+    client
+        .get(Kind::Placement, name.as_str())
+        .await?
+        .map(|read| from_resource(&read.value))
+        .transpose()
 }
 
 /// Returns a workload. Fails if it does not exist.
@@ -65,9 +75,9 @@ pub fn phase(phase: &CopyPhase) -> String {
     }
 }
 
-/// Describes the state of a copy. One that is being stopped counts as running until somebody confirms that it has
-/// stopped, whatever its agent reported before. The state of any other copy on a cluster that does not answer is
-/// unknown.
+/// Describes the state of a copy. One that is being stopped counts as running until somebody
+/// confirms that it has stopped, whatever its agent reported before. The state of any other copy on
+/// a cluster that does not answer is unknown.
 #[must_use]
 pub fn state(copy: &PlacedCopy, silences: &Silences) -> String {
     match (copy.role, silences.of_cluster(&copy.cluster)) {
@@ -91,7 +101,8 @@ pub fn waiting(waiting: &Waiting) -> String {
     }
 }
 
-/// Describes when something may be moved as planned, with a row for each window and each freeze. Empty if that is always.
+/// Describes when something may be moved as planned, with a row for each window and each freeze.
+/// Empty if that is always.
 #[must_use]
 pub fn maintenance(maintenance: &Maintenance) -> Vec<String> {
     let window = |window: &Window| {
@@ -105,7 +116,12 @@ pub fn maintenance(maintenance: &Maintenance) -> Vec<String> {
             Weekday::Sun => t!("weekday-sun"),
         };
         let days: Vec<String> = window.days.iter().map(day).collect();
-        t!("maintenance-window", days = days.join(", "), from = window.from.to_string(), to = window.to.to_string())
+        t!(
+            "maintenance-window",
+            days = days.join(", "),
+            from = window.from.to_string(),
+            to = window.to.to_string()
+        )
     };
     let freeze = |freeze: &Freeze| {
         let (from, to) = (freeze.from.to_string(), freeze.to.to_string());
@@ -127,7 +143,13 @@ pub fn told(copies: &[PlacedCopy], waits: Option<&Waiting>, silences: &Silences)
         let (role, cluster) = (role(copy.role), copy.cluster.to_string());
         match copy.role {
             CopyRole::Standby => t!("copy-line-standby", role = role, cluster = cluster),
-            _ => t!("copy-line", role = role, cluster = cluster, epoch = copy.epoch, phase = state(copy, silences)),
+            _ => t!(
+                "copy-line",
+                role = role,
+                cluster = cluster,
+                epoch = copy.epoch,
+                phase = state(copy, silences)
+            ),
         }
     };
     let mut parts: Vec<String> = copies.iter().map(copy).collect();

@@ -1,4 +1,5 @@
-//! Plans what applying a workload would do. Each plan has an id with which exactly that plan can be applied.
+//! Plans what applying a workload would do. Each plan has an id with which exactly that plan can be
+//! applied.
 
 use std::collections::BTreeSet;
 
@@ -37,7 +38,8 @@ pub struct Planned {
     pub server: Option<Vec<Tried>>,
 }
 
-/// Plans a workload and changes nothing. With `server`, it also asks the API servers where the workload would run.
+/// Plans a workload and changes nothing. With `server`, it also asks the API servers where the
+/// workload would run.
 pub async fn plan_one(
     client: &Client,
     described: &Described,
@@ -55,9 +57,20 @@ pub async fn plan_one(
         true => Some(ask(client, &ready.planned(), &dry.plan.placement).await?),
         false => None,
     };
-    let fields = changed(ready.now.as_ref().map(document::shown).as_ref(), &document::shown(&ready.workload));
+    let fields = changed(
+        ready.now.as_ref().map(document::shown).as_ref(),
+        &document::shown(&ready.workload),
+    );
     let id = ready.plan_id(&dry);
-    Ok(Planned { workload: ready.workload, id, secrets: ready.secrets, fields, before, dry, server })
+    Ok(Planned {
+        workload: ready.workload,
+        id,
+        secrets: ready.secrets,
+        fields,
+        before,
+        dry,
+        server,
+    })
 }
 
 /// A field that would change.
@@ -71,7 +84,8 @@ pub struct Changed {
 }
 
 impl Changed {
-    /// Returns the change in one line: `+` for a new field, `-` for a removed one, `~` for another value.
+    /// Returns the change in one line: `+` for a new field, `-` for a removed one, `~` for another
+    /// value.
     pub fn line(&self) -> String {
         let cut = |value: &Value| {
             let text: String = value.to_string().chars().take(60).collect();
@@ -94,7 +108,9 @@ impl Changed {
 pub fn changed(before: Option<&Value>, after: &Value) -> Vec<Changed> {
     let mut all = Vec::new();
     match before {
-        None => all.push(Changed { field: "spec".to_owned(), before: None, after: Some(after.clone()) }),
+        None => {
+            all.push(Changed { field: "spec".to_owned(), before: None, after: Some(after.clone()) })
+        }
         Some(before) => compare("spec", before, after, &mut all),
     }
     all
@@ -133,8 +149,16 @@ fn sub_push(field: &str, before: Option<&Value>, after: Option<&Value>, all: &mu
 pub type Tried = CopyFound<TriedObject>;
 
 /// Asks the API servers of all clusters where the workload would run. Fails if one cannot be asked.
-async fn ask(client: &Client, workload: &Workload, placement: &Placement) -> Result<Vec<Tried>, Failure> {
-    let copies = placement.copies.iter().filter(|copy| copy.role != CopyRole::Stopping).map(|copy| &copy.cluster);
+async fn ask(
+    client: &Client,
+    workload: &Workload,
+    placement: &Placement,
+) -> Result<Vec<Tried>, Failure> {
+    let copies = placement
+        .copies
+        .iter()
+        .filter(|copy| copy.role != CopyRole::Stopping)
+        .map(|copy| &copy.cluster);
     let clusters: BTreeSet<&ClusterName> = copies.chain(&placement.target).collect();
     let mut all = Vec::new();
     for cluster in clusters {
@@ -144,9 +168,14 @@ async fn ask(client: &Client, workload: &Workload, placement: &Placement) -> Res
 }
 
 /// Asks the API server of one cluster. Fails if it cannot be asked.
-pub(crate) async fn try_at(client: &Client, workload: &Workload, cluster: &ClusterName) -> Result<Vec<Tried>, Failure> {
+pub(crate) async fn try_at(
+    client: &Client,
+    workload: &Workload,
+    cluster: &ClusterName,
+) -> Result<Vec<Tried>, Failure> {
     let asked = ServerDryRun { cluster: cluster.clone(), workload: workload.clone() };
-    let answers = client.ask_agents::<TriedObject>(&Question::DryRun(Box::new(asked)), Some(cluster)).await?;
+    let answers =
+        client.ask_agents::<TriedObject>(&Question::DryRun(Box::new(asked)), Some(cluster)).await?;
     Ok(answers.map_err(|error| failure(error, cluster))?.copies)
 }
 
@@ -165,7 +194,10 @@ mod tests {
 
     #[test]
     fn shows_added_removed_and_changed_fields() {
-        let (a, b) = (json!({ "x": 1, "y": [1, 2], "same": {} }), json!({ "x": 2, "y": [1], "z": true, "same": {} }));
+        let (a, b) = (
+            json!({ "x": 1, "y": [1, 2], "same": {} }),
+            json!({ "x": 2, "y": [1], "z": true, "same": {} }),
+        );
         let lines: Vec<String> = changed(Some(&a), &b).iter().map(Changed::line).collect();
         assert_eq!(lines, ["~ spec.x: 1 → 2", "- spec.y[1]: 2", "+ spec.z: true"]);
         assert!(changed(Some(&a), &a).is_empty());

@@ -1,5 +1,5 @@
-//! Prepares a workload for planning and applying: its Secrets are sealed, and values that its chart would generate
-//! again are kept.
+//! Prepares a workload for planning and applying: its Secrets are sealed, and values that its chart
+//! would generate again are kept.
 
 use std::collections::BTreeSet;
 
@@ -63,31 +63,46 @@ struct Part {
     name: SecretName,
     values: SecretValues,
     old: Old,
-    /// True if the values are unchanged. The secret is then sealed only if a site cannot open it yet.
+    /// True if the values are unchanged. The secret is then sealed only if a site cannot open it
+    /// yet.
     same: bool,
     delegated: bool,
 }
 
 /// Compares a workload with the current state. Changes nothing.
-pub async fn ready(client: &Client, described: &Described, how: &SecretsAmong) -> Result<Ready, Failure> {
+pub async fn ready(
+    client: &Client,
+    described: &Described,
+    how: &SecretsAmong,
+) -> Result<Ready, Failure> {
     let name = described.workload.name.clone();
-    let now = client.get(Kind::Workload, name.as_str()).await?.map(|read| from_resource(&read.value)).transpose()?;
+    let now = client
+        .get(Kind::Workload, name.as_str())
+        .await?
+        .map(|read| from_resource(&read.value))
+        .transpose()?;
     let Parted { mut workload, volatile, names, fixed, generated, authority, bound } =
         part(described, how.plain_secrets);
-    if workload.spec.has_data_or_names() && !now.as_ref().is_some_and(|now: &Workload| now.spec.has_data_or_names()) {
+    if workload.spec.has_data_or_names()
+        && !now.as_ref().is_some_and(|now: &Workload| now.spec.has_data_or_names())
+    {
         let field = if workload.spec.data.is_some() { "spec.data" } else { "spec.names" };
         check_format(client, &workload, field, DATA_AND_NAMES).await?;
     }
     if workload.spec.failover == verbund_model::resource::FailoverAuthority::WithinRpo {
-        check_format(client, &workload, "failover: within-rpo", verbund_machine::DATABASE_CHECKS).await?;
+        check_format(client, &workload, "failover: within-rpo", verbund_machine::DATABASE_CHECKS)
+            .await?;
     }
     database::require_operator(&mut workload, now.as_ref());
-    let bound = json!([&workload.organisation, &workload.customer, without_manifests(&workload), bound]);
+    let bound =
+        json!([&workload.organisation, &workload.customer, without_manifests(&workload), bound]);
     let bound = Hash(Sha256::digest(bound.to_string()).into());
     let (mut parts, mut kept) = (Vec::new(), Vec::new());
     if !fixed.is_empty() {
         let (name, old) = existing(client, &name, FIXED.to_owned()).await?;
-        let same = old.as_ref().is_some_and(|(_, old)| Note::read(client, old).is_some_and(|note| note.is_of(&fixed)));
+        let same = old
+            .as_ref()
+            .is_some_and(|(_, old)| Note::read(client, old).is_some_and(|note| note.is_of(&fixed)));
         workload.spec.sealed_manifests.insert(name.clone());
         parts.push(Part { name, values: fixed, old, same, delegated: false });
     }
@@ -121,10 +136,16 @@ pub async fn ready(client: &Client, described: &Described, how: &SecretsAmong) -
             Authority::ToSeal(part) => parts.push(part),
         }
     }
-    let bytes: usize = parts.iter().flat_map(|part| part.values.iter()).map(|(_, value)| value.len()).sum();
+    let bytes: usize =
+        parts.iter().flat_map(|part| part.values.iter()).map(|(_, value)| value.len()).sum();
     if bytes as u64 > MAX_SECRET_BYTES {
         let (name, most) = (workload.name.to_string(), MAX_SECRET_BYTES >> 10);
-        return Err(Failure::new(t!("among-large", workload = name, found = bytes >> 10, most = most)));
+        return Err(Failure::new(t!(
+            "among-large",
+            workload = name,
+            found = bytes >> 10,
+            most = most
+        )));
     }
     let newly_sealed = parts.iter().any(|part| !part.same);
     keep(&mut workload, &volatile, now.as_ref(), how.renew_secrets, newly_sealed);
@@ -132,14 +153,25 @@ pub async fn ready(client: &Client, described: &Described, how: &SecretsAmong) -
 }
 
 /// Fails if the federation has not switched on the log format that a field needs.
-async fn check_format(client: &Client, workload: &Workload, field: &str, format: u32) -> Result<(), Failure> {
+async fn check_format(
+    client: &Client,
+    workload: &Workload,
+    field: &str,
+    format: u32,
+) -> Result<(), Failure> {
     let current = client.formats().await?.switched_on;
     if current >= format {
         return Ok(());
     }
     let name = workload.name.to_string();
-    Err(Failure::new(t!("database-format", workload = name, field = field, format = format, current = current))
-        .remedy(t!("client-format-remedy")))
+    Err(Failure::new(t!(
+        "database-format",
+        workload = name,
+        field = field,
+        format = format,
+        current = current
+    ))
+    .remedy(t!("client-format-remedy")))
 }
 
 /// The CA of a workload's database.
@@ -148,8 +180,9 @@ enum Authority {
     ToSeal(Part),
 }
 
-/// Keeps the CA that is sealed, unless the manifests contain another one. Creates one if there is none. A generated CA is
-/// never renewed, because the running databases would stop trusting each other.
+/// Keeps the CA that is sealed, unless the manifests contain another one. Creates one if there is
+/// none. A generated CA is never renewed, because the running databases would stop trusting each
+/// other.
 async fn prepare_authority(
     client: &Client,
     workload: &Workload,
@@ -159,10 +192,17 @@ async fn prepare_authority(
     let old = find(client, &workload.name, &name).await?;
     let is_generated = given.as_ref().is_none_or(|given| given.is_generated);
     if let Some((_, old)) = old.as_ref().filter(|_| is_generated) {
-        if ![authority::CERTIFICATE, authority::KEY].iter().all(|key| old.sealed.keys.contains(*key)) {
+        if ![authority::CERTIFICATE, authority::KEY]
+            .iter()
+            .all(|key| old.sealed.keys.contains(*key))
+        {
             let (secret, keys) = (format!("{}.{name}", workload.name), listed(&old.sealed.keys));
-            return Err(Failure::new(t!("database-ca-keys", secret = secret.as_str(), keys = keys))
-                .remedy(t!("database-ca-keys-remedy", secret = secret)));
+            return Err(Failure::new(t!(
+                "database-ca-keys",
+                secret = secret.as_str(),
+                keys = keys
+            ))
+            .remedy(t!("database-ca-keys-remedy", secret = secret)));
         }
         return Ok(Authority::Kept(old.clone()));
     }
@@ -171,14 +211,18 @@ async fn prepare_authority(
         None => authority::create(&workload.name, &name)?,
     };
     if old.is_none() {
-        // The plan and the first command leave `data` out until the CA is sealed. This finds mistakes in it before that.
+        // The plan and the first command leave `data` out until the CA is sealed. This finds
+        // mistakes in it before that.
         let mut whole = workload.clone();
         // Their zone may be among the same documents.
         whole.spec.names.clear();
         client.plan(&whole).await?;
     }
-    let same = old.as_ref().is_some_and(|(_, old)| Note::read(client, old).is_some_and(|note| note.is_of(&values)));
-    // As with other generated values, only its sites know the key, so they may seal it for further sites.
+    let same = old
+        .as_ref()
+        .is_some_and(|(_, old)| Note::read(client, old).is_some_and(|note| note.is_of(&values)));
+    // As with other generated values, only its sites know the key, so they may seal it for further
+    // sites.
     Ok(Authority::ToSeal(Part { name, values, old, same, delegated: is_generated }))
 }
 
@@ -188,14 +232,19 @@ fn without_manifests(workload: &Workload) -> Workload {
     workload
 }
 
-async fn existing(client: &Client, workload: &WorkloadName, name: String) -> Result<(SecretName, Old), Failure> {
+async fn existing(
+    client: &Client,
+    workload: &WorkloadName,
+    name: String,
+) -> Result<(SecretName, Old), Failure> {
     let name: SecretName = name.parse().map_err(Failure::internal)?;
     let old = find(client, workload, &name).await?;
     Ok((name, old))
 }
 
-/// Keeps the earlier values of what a chart generates at each rendering. In Secrets that are not sealed, they are
-/// always kept. Elsewhere a new value restarts pods, so the earlier ones are kept if nothing else has changed.
+/// Keeps the earlier values of what a chart generates at each rendering. In Secrets that are not
+/// sealed, they are always kept. Elsewhere a new value restarts pods, so the earlier ones are kept
+/// if nothing else has changed.
 fn keep(
     workload: &mut Workload,
     volatile: &[volatile::Volatile],
@@ -218,8 +267,8 @@ fn keep(
 }
 
 impl Ready {
-    /// Returns the workload as it is planned. Secrets that are not sealed yet are left out, because they will be sealed
-    /// for every site that might run the workload.
+    /// Returns the workload as it is planned. Secrets that are not sealed yet are left out, because
+    /// they will be sealed for every site that might run the workload.
     pub fn planned(&self) -> Workload {
         let mut workload = self.workload.clone();
         for part in &self.parts {
@@ -241,7 +290,8 @@ impl Ready {
     fn bare(&self) -> Workload {
         let mut bare = self.planned();
         if self.workload.spec.data.is_some() {
-            // A database must begin in a cluster that can run it, because it moves only by replication.
+            // A database must begin in a cluster that can run it, because it moves only by
+            // replication.
             bare.spec.requirements.kinds.extend(database::kinds_of_operators(&self.workload));
         }
         bare.spec.manifests.clear();
@@ -251,8 +301,10 @@ impl Ready {
 
     /// Returns the sites to seal for, or `None` if the workload fits none.
     async fn recipients(&self, client: &Client) -> Result<Option<Recipients>, Failure> {
-        // The CA cannot be sealed here again, so it is also sealed for sites that install the operator later.
-        let ignored: &[Rule] = if self.workload.spec.data.is_some() { &[Rule::ApiKinds] } else { &[] };
+        // The CA cannot be sealed here again, so it is also sealed for sites that install the
+        // operator later.
+        let ignored: &[Rule] =
+            if self.workload.spec.data.is_some() { &[Rule::ApiKinds] } else { &[] };
         match recipients::fitting(client, &self.workload.name, ignored).await {
             Err(nowhere) if nowhere.exit() == Exit::NotPlaceable => Ok(None),
             to => to.map(Some),
@@ -265,17 +317,20 @@ impl Ready {
         Hash(Sha256::digest(all).into())
     }
 
-    /// Returns the hash of the plan that the log must expect, if the user has seen the plan with the id `seen`. Returns
-    /// `None` if nothing would change. Fails if the plan has changed since. Also accepts an id of earlier
-    /// releases, which covers only the placement.
+    /// Returns the hash of the plan that the log must expect, if the user has seen the plan with
+    /// the id `seen`. Returns `None` if nothing would change. Fails if the plan has changed since.
+    /// Also accepts an id of earlier releases, which covers only the placement.
     pub async fn expected(&self, client: &Client, seen: Hash) -> Result<Option<Hash>, Failure> {
         if self.now.as_ref() == Some(&self.workload) && self.parts.iter().all(|part| part.same) {
             return Ok(None);
         }
         let dry = client.plan(&self.planned()).await?.value;
         if seen != self.plan_id(&dry) && seen != dry.hash {
-            return Err(Failure::new(t!("apply-plan-other", workload = self.workload.name.to_string()))
-                .remedy(t!("apply-plan-other-remedy")));
+            return Err(Failure::new(t!(
+                "apply-plan-other",
+                workload = self.workload.name.to_string()
+            ))
+            .remedy(t!("apply-plan-other-remedy")));
         }
         Ok(Some(dry.hash))
     }
@@ -298,14 +353,20 @@ impl Ready {
         self.now.is_some() && !self.parts.is_empty()
     }
 
-    /// Seals the same Secrets for the sites at which the workload may run only since it was applied.
-    pub async fn seal_further(&self, client: &Client, tell: &mut (dyn FnMut(&str) + Send)) -> Result<(), Failure> {
+    /// Seals the same Secrets for the sites at which the workload may run only since it was
+    /// applied.
+    pub async fn seal_further(
+        &self,
+        client: &Client,
+        tell: &mut (dyn FnMut(&str) + Send),
+    ) -> Result<(), Failure> {
         let Some(to) = self.recipients(client).await? else { return Ok(()) };
         self.seal_for(client, &to, tell).await
     }
 
-    /// Seals the Secrets before the workload itself is applied. A new workload is first applied without manifests, because
-    /// nothing can be sealed for a workload that does not exist. Returns true if that was done, with the change from `first`.
+    /// Seals the Secrets before the workload itself is applied. A new workload is first applied
+    /// without manifests, because nothing can be sealed for a workload that does not exist. Returns
+    /// true if that was done, with the change from `first`.
     pub async fn seal(
         &self,
         client: &Client,
@@ -336,7 +397,9 @@ impl Ready {
         tell: &mut (dyn FnMut(&str) + Send),
     ) -> Result<(), Failure> {
         let opens = |old: &SealedSecret| {
-            to.iter().all(|(site, key)| old.sealed.recipients.get(site).is_some_and(|found| found.key == *key))
+            to.iter().all(|(site, key)| {
+                old.sealed.recipients.get(site).is_some_and(|found| found.key == *key)
+            })
         };
         for old in self.kept.iter().filter(|old| !opens(old)) {
             let (secret, sites) = (old.name.to_string(), listed(old.sealed.recipients.keys()));
@@ -358,21 +421,28 @@ impl Ready {
                 to,
                 same_values: part.same,
             };
-            let revision = secret::put(client, &to_seal, part.delegated, part.old.clone()).await?.revision;
+            let revision =
+                secret::put(client, &to_seal, part.delegated, part.old.clone()).await?.revision;
             if !part.delegated {
                 Note::write(client, &self.workload.name, &part.name, revision, &part.values)?;
             }
             if self.is_authority(&part.name) && !part.same {
                 let (workload, secret) = (self.workload.name.to_string(), part.name.to_string());
-                tell(&t!("database-ca-sealed", workload = workload, secret = secret, sites = listed(to.keys())));
+                tell(&t!(
+                    "database-ca-sealed",
+                    workload = workload,
+                    secret = secret,
+                    sites = listed(to.keys())
+                ));
             }
         }
         Ok(())
     }
 }
 
-/// A note about the values that this user sealed last, so that the same values are not sealed again. They cannot be
-/// opened here for a comparison. The note has their digest, and the key for it, which is stored nowhere else.
+/// A note about the values that this user sealed last, so that the same values are not sealed
+/// again. They cannot be opened here for a comparison. The note has their digest, and the key for
+/// it, which is stored nowhere else.
 #[derive(Serialize, Deserialize)]
 struct Note {
     revision: u64,
@@ -382,7 +452,11 @@ struct Note {
 
 impl Note {
     fn path(client: &Client, workload: &WorkloadName, secret: &SecretName) -> std::path::PathBuf {
-        let name = if secret.as_str() == FIXED { workload.to_string() } else { format!("{workload}.{secret}") };
+        let name = if secret.as_str() == FIXED {
+            workload.to_string()
+        } else {
+            format!("{workload}.{secret}")
+        };
         client.paths().sealed().join(format!("{}-{name}.json", client.context().federation))
     }
 

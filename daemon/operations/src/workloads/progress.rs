@@ -30,13 +30,14 @@ pub fn settled(placement: &Placement, goal: Goal) -> Option<Exit> {
         // The workload runs. Only a later move waits.
         Some(Waiting::Window) | None => {}
     }
-    let ready = of(CopyRole::Active).all(|copy| copy.phase == CopyPhase::Ready) && of(CopyRole::Active).count() > 0;
+    let ready = of(CopyRole::Active).all(|copy| copy.phase == CopyPhase::Ready)
+        && of(CopyRole::Active).count() > 0;
     let stopped = of(CopyRole::Stopping).count() == 0;
     (ready && placement.target.is_none() && (stopped || goal == Goal::Serving)).then_some(Exit::Ok)
 }
 
-/// Passes each state of a placement to `each`, until that returns false or the placement is gone. Begins with the change
-/// at the index `from`, or else with the state now.
+/// Passes each state of a placement to `each`, until that returns false or the placement is gone.
+/// Begins with the change at the index `from`, or else with the state now.
 pub async fn each_state(
     client: &Client,
     name: &WorkloadName,
@@ -55,7 +56,8 @@ pub async fn each_state(
         }
         each(&from_resource(&resource)?)
     };
-    // A watch starts after the index that it gets. A failover that waits for a person may have no later change to show.
+    // A watch starts after the index that it gets. A failover that waits for a person may have no
+    // later change to show.
     let after = from.map(|index| index.saturating_sub(1).to_string());
     client.watch(&[Kind::Placement], after, on_item).await
 }
@@ -91,7 +93,9 @@ mod tests {
     #[test]
     fn ends_when_active_copies_are_ready() {
         let (none, ready) = (Value::Null, json!("ready"));
-        let both = |placement: &Placement| (settled(placement, Goal::Serving), settled(placement, Goal::Moved));
+        let both = |placement: &Placement| {
+            (settled(placement, Goal::Serving), settled(placement, Goal::Moved))
+        };
         let at = placed(&[("sued", "active", ready.clone())], none.clone(), none.clone());
         assert_eq!(both(&at), (Some(Exit::Ok), Some(Exit::Ok)));
         let old = placed(
@@ -100,15 +104,29 @@ mod tests {
             none.clone(),
         );
         assert_eq!(both(&old), (Some(Exit::Ok), None));
-        let starting =
-            placed(&[("sued", "active", json!({ "starting": { "reason": "image" } }))], none.clone(), none.clone());
+        let starting = placed(
+            &[("sued", "active", json!({ "starting": { "reason": "image" } }))],
+            none.clone(),
+            none.clone(),
+        );
         assert_eq!(both(&starting), (None, None));
         let on_its_way = placed(&[("sued", "active", ready.clone())], none.clone(), json!("ost"));
         assert_eq!(both(&on_its_way), (None, None));
-        let fenced = placed(&[("nord", "stopping", ready)], json!({ "fence": { "cluster": "nord" } }), none.clone());
+        let fenced = placed(
+            &[("nord", "stopping", ready)],
+            json!({ "fence": { "cluster": "nord" } }),
+            none.clone(),
+        );
         assert_eq!(both(&fenced), (None, None));
-        assert!(hint(&fenced).unwrap().contains("verbund cluster confirm-stopped kfz --cluster nord --epoch 3"));
-        assert_eq!(both(&placed(&[], json!("notPlaceable"), none.clone())).0, Some(Exit::NotPlaceable));
+        assert!(
+            hint(&fenced)
+                .unwrap()
+                .contains("verbund cluster confirm-stopped kfz --cluster nord --epoch 3")
+        );
+        assert_eq!(
+            both(&placed(&[], json!("notPlaceable"), none.clone())).0,
+            Some(Exit::NotPlaceable)
+        );
         assert_eq!(both(&placed(&[], json!("person"), none.clone())).1, Some(Exit::Waiting));
         assert_eq!(both(&placed(&[], none.clone(), none)).0, None, "no copy is active");
     }

@@ -1,4 +1,5 @@
-//! Secrets of workloads, sealed here for the sites that may run them. No unencrypted value leaves this process.
+//! Secrets of workloads, sealed here for the sites that may run them. No unencrypted value leaves
+//! this process.
 
 pub(crate) mod among;
 pub mod manifests;
@@ -23,7 +24,9 @@ pub async fn find(
     workload: &WorkloadName,
     name: &SecretName,
 ) -> Result<Option<(u64, SealedSecret)>, Failure> {
-    let Some(read) = client.get(Kind::Secret, &format!("{workload}.{name}")).await? else { return Ok(None) };
+    let Some(read) = client.get(Kind::Secret, &format!("{workload}.{name}")).await? else {
+        return Ok(None);
+    };
     Ok(Some((read.value.metadata.resource_version, from_resource(&read.value)?)))
 }
 
@@ -65,10 +68,17 @@ pub async fn put(
         revision,
     };
     let sealed = seal_secret(&context, values, to)?;
-    let about = t!("about-secret", secret = format!("{}.{name}", workload.name), revision = revision);
-    let precondition = Some(old.map_or(Precondition::Absent, |(version, _)| Precondition::Version(version)));
-    let command =
-        Command::ApplySecret { workload: workload.name.clone(), name: name.clone(), sealed, same_values, delegated };
+    let about =
+        t!("about-secret", secret = format!("{}.{name}", workload.name), revision = revision);
+    let precondition =
+        Some(old.map_or(Precondition::Absent, |(version, _)| Precondition::Version(version)));
+    let command = Command::ApplySecret {
+        workload: workload.name.clone(),
+        name: name.clone(),
+        sealed,
+        same_values,
+        delegated,
+    };
     let accepted = client.write_if(Change { about: about.clone(), command, precondition }).await?;
     Ok(Put { revision, about, accepted })
 }

@@ -1,5 +1,5 @@
-//! Finds what a failover of a workload would lack, long before it is needed. `describe standby`, `status` and the page all
-//! use [`assess`].
+//! Finds what a failover of a workload would lack, long before it is needed. `describe standby`,
+//! `status` and the page all use [`assess`].
 
 mod certificates;
 mod check;
@@ -15,7 +15,8 @@ use verbund_client::exit::Exit;
 use verbund_machine::planner::Report;
 use verbund_model::phrase::ToPhrase as _;
 use verbund_model::resource::{
-    CopyPhase, CopyRole, FailoverAuthority, Lag, Millis, Mode, PlacedCopy, ReplicaState, Replication, Rows, ServedName,
+    CopyPhase, CopyRole, FailoverAuthority, Lag, Millis, Mode, PlacedCopy, ReplicaState,
+    Replication, Rows, ServedName,
 };
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_texts::{age, listed, local, t};
@@ -41,7 +42,8 @@ impl Readiness {
     /// Returns the state of the worst check.
     #[must_use]
     pub fn verdict(&self) -> State {
-        let states = self.checks.iter().map(|check| check.state).filter(|state| *state != State::Note);
+        let states =
+            self.checks.iter().map(|check| check.state).filter(|state| *state != State::Note);
         states.max().unwrap_or(State::Ready)
     }
 
@@ -72,16 +74,20 @@ impl Readiness {
             State::Gap => t!("standby-verdict-gap"),
             State::DataLoss => t!("standby-verdict-loss"),
         };
-        let standby = self.standby.as_ref().map_or_else(|| t!("standby-headline-none"), ToString::to_string);
+        let standby =
+            self.standby.as_ref().map_or_else(|| t!("standby-headline-none"), ToString::to_string);
         t!("standby-headline", runs = runs, standby = standby, verdict = verdict)
     }
 }
 
-/// Checks a workload. Without `details`, it leaves out the checks that need the manifests or an answer of a site.
+/// Checks a workload. Without `details`, it leaves out the checks that need the manifests or an
+/// answer of a site.
 #[must_use]
 pub fn assess(facts: &Facts, workload: &Outline, details: Option<&Details>) -> Readiness {
-    let copies = facts.placements.get(&workload.name).map_or(&[][..], |placement| &placement.copies);
-    let active: Vec<PlacedCopy> = copies.iter().filter(|copy| copy.role == CopyRole::Active).cloned().collect();
+    let copies =
+        facts.placements.get(&workload.name).map_or(&[][..], |placement| &placement.copies);
+    let active: Vec<PlacedCopy> =
+        copies.iter().filter(|copy| copy.role == CopyRole::Active).cloned().collect();
     let standby = facts.standby(&workload.name);
     let mut assessment = Assessment { facts, workload, checks: Vec::new() };
     match standby {
@@ -96,8 +102,11 @@ pub fn assess(facts: &Facts, workload: &Outline, details: Option<&Details>) -> R
         assessment.copy(standby);
         if let Some(details) = details {
             assessment.manifests(details.tried.as_ref());
-            let site =
-                facts.clusters.iter().find(|cluster| cluster.name == standby.cluster).map(|cluster| &cluster.site);
+            let site = facts
+                .clusters
+                .iter()
+                .find(|cluster| cluster.name == standby.cluster)
+                .map(|cluster| &cluster.site);
             assessment.checks.extend(certificates::check(details, site, facts.now));
         }
         assessment.names(&standby.cluster);
@@ -117,7 +126,12 @@ struct Assessment<'a> {
 }
 
 impl Assessment<'_> {
-    fn add(&mut self, subject: Subject, state: State, text: impl Fn() -> String + Send + Sync + 'static) {
+    fn add(
+        &mut self,
+        subject: Subject,
+        state: State,
+        text: impl Fn() -> String + Send + Sync + 'static,
+    ) {
         self.checks.push(Check::new(subject, state, text));
     }
 
@@ -136,7 +150,9 @@ impl Assessment<'_> {
         if self.workload.standby.is_none() {
             return match active {
                 0 | 1 => self.add(Subject::Standby, State::Gap, || t!("standby-not-wanted")),
-                count => self.add(Subject::Standby, State::Note, move || t!("standby-parallel", count = count)),
+                count => self.add(Subject::Standby, State::Note, move || {
+                    t!("standby-parallel", count = count)
+                }),
             };
         }
         let workload = self.workload.name.clone();
@@ -145,7 +161,9 @@ impl Assessment<'_> {
         });
         let report = details.and_then(|details| details.report.clone().ok());
         if let Some(report) = report.filter(|report| database::missing_operator(report).is_some()) {
-            self.add(Subject::Standby, State::Gap, move || database::missing_operator(&report).unwrap_or_default());
+            self.add(Subject::Standby, State::Gap, move || {
+                database::missing_operator(&report).unwrap_or_default()
+            });
         }
     }
 
@@ -153,7 +171,9 @@ impl Assessment<'_> {
     fn place(&mut self, cluster: &ClusterName, details: Option<&Details>) {
         if let Some(silence) = self.facts.silences.of_cluster(cluster).cloned() {
             let cluster = cluster.clone();
-            let text = move || t!("standby-silent", cluster = cluster.to_string(), why = silence::text(&silence));
+            let text = move || {
+                t!("standby-silent", cluster = cluster.to_string(), why = silence::text(&silence))
+            };
             return self.add(Subject::Standby, State::Gap, text);
         }
         let reasons = |report: &Report| {
@@ -164,10 +184,13 @@ impl Assessment<'_> {
         match details.map(|details| details.report.as_ref().map(reasons)) {
             None => {}
             Some(Ok(Some(reasons))) if reasons.is_empty() => {
-                self.add(Subject::Standby, State::Ready, move || t!("standby-fits", cluster = name.as_str()));
+                self.add(Subject::Standby, State::Ready, move || {
+                    t!("standby-fits", cluster = name.as_str())
+                });
             }
             Some(Ok(Some(reasons))) => self.add(Subject::Standby, State::Gap, move || {
-                let reasons: Vec<String> = reasons.iter().map(|one| verbund_errors::phrase(&one.to_phrase())).collect();
+                let reasons: Vec<String> =
+                    reasons.iter().map(|one| verbund_errors::phrase(&one.to_phrase())).collect();
                 t!("standby-unfit", cluster = name.as_str(), reasons = reasons.join("; "))
             }),
             Some(Ok(None)) => self.unknown(Subject::Standby, &t!("why-no-cluster")),
@@ -182,9 +205,11 @@ impl Assessment<'_> {
 
     fn database(&mut self, replication: Option<&Replication>) {
         let Some(replication) = replication else {
-            return self.warn_if(true, Subject::Data, State::DataLoss, || t!("standby-data-not-begun"));
+            return self
+                .warn_if(true, Subject::Data, State::DataLoss, || t!("standby-data-not-begun"));
         };
-        let (workload, rpo, state) = (self.workload.name.clone(), self.workload.rpo, replication.state);
+        let (workload, rpo, state) =
+            (self.workload.name.clone(), self.workload.rpo, replication.state);
         let check = self.facts.checks.get(&workload).cloned();
         if check.as_ref().is_some_and(|check| check.skips_standby) {
             self.warn_if(true, Subject::Data, State::DataLoss, || t!("standby-data-skips"));
@@ -192,33 +217,51 @@ impl Assessment<'_> {
 
         if let Some(Successor { cluster, .. }) = Successor::waiting(replication) {
             let command = format!("verbund failover {workload} --to {cluster} --accept data-loss");
-            let text = move || t!("standby-data-moving", cluster = cluster.to_string(), command = command.as_str());
+            let text = move || {
+                t!("standby-data-moving", cluster = cluster.to_string(), command = command.as_str())
+            };
             self.add(Subject::Data, State::Gap, text);
         }
         match replication.standby.clone().map(|standby| (replication.rows_at(&standby), standby)) {
-            None => self.warn_if(true, Subject::Data, State::DataLoss, || t!("standby-data-nowhere")),
-            Some((Rows::All, _)) => self.add(Subject::Data, State::Ready, move || database::state(state)),
+            None => {
+                self.warn_if(true, Subject::Data, State::DataLoss, || t!("standby-data-nowhere"))
+            }
+            Some((Rows::All, _)) => {
+                self.add(Subject::Data, State::Ready, move || database::state(state))
+            }
             Some(_) if rpo > 0 && state == ReplicaState::Streaming => {
                 self.asynchronous(check.and_then(|check| check.lag))
             }
-            Some((rows, cluster)) => self.warn_if(true, Subject::Data, State::DataLoss, move || {
-                t!(
-                    "standby-data-behind",
-                    state = database::state(state),
-                    rows = Successor { cluster: cluster.clone(), rows }.text()
-                )
-            }),
+            Some((rows, cluster)) => {
+                self.warn_if(true, Subject::Data, State::DataLoss, move || {
+                    t!(
+                        "standby-data-behind",
+                        state = database::state(state),
+                        rows = Successor { cluster: cluster.clone(), rows }.text()
+                    )
+                })
+            }
         }
         for (cluster, _) in replication.copies.iter().filter(|(_, copy)| copy.kept) {
             let blocks = replication.standby.as_ref() == Some(cluster);
-            let (cluster, command) =
-                (cluster.to_string(), format!("verbund delete data {workload} --cluster {cluster}"));
-            let text = move || t!("standby-data-kept", cluster = cluster.as_str(), command = command.as_str());
-            self.warn_if(blocks, Subject::Data, if blocks { State::DataLoss } else { State::Note }, text);
+            let (cluster, command) = (
+                cluster.to_string(),
+                format!("verbund delete data {workload} --cluster {cluster}"),
+            );
+            let text = move || {
+                t!("standby-data-kept", cluster = cluster.as_str(), command = command.as_str())
+            };
+            self.warn_if(
+                blocks,
+                Subject::Data,
+                if blocks { State::DataLoss } else { State::Note },
+                text,
+            );
         }
     }
 
-    /// The owner has chosen asynchronous replication, so `status` warns only if the lag may exceed the `rpo`.
+    /// The owner has chosen asynchronous replication, so `status` warns only if the lag may exceed
+    /// the `rpo`.
     fn asynchronous(&mut self, lag: Option<Lag>) {
         let (rpo, failover, now) = (self.workload.rpo, self.workload.failover, self.facts.now);
         let exceeds = match lag {
@@ -239,23 +282,31 @@ impl Assessment<'_> {
     fn volumes(&mut self, details: &Details) {
         let (workload, before) = (&details.workload, self.checks.len());
         if let Some(objects) = volumes::staying(workload) {
-            self.add(Subject::Data, State::DataLoss, move || t!("standby-volumes-stay", objects = objects.as_str()));
+            self.add(Subject::Data, State::DataLoss, move || {
+                t!("standby-volumes-stay", objects = objects.as_str())
+            });
         }
         let claims = claims::of(&workload.spec);
-        let replicated: Vec<_> = claims.into_iter().filter(|claim| claim.way == Some(Way::Replicated)).collect();
+        let replicated: Vec<_> =
+            claims.into_iter().filter(|claim| claim.way == Some(Way::Replicated)).collect();
         if !replicated.is_empty() {
             let objects = listed(replicated.iter().map(|claim| &claim.object));
-            self.add(Subject::Data, State::Unchecked, move || t!("standby-volumes-own", objects = objects.as_str()));
+            self.add(Subject::Data, State::Unchecked, move || {
+                t!("standby-volumes-own", objects = objects.as_str())
+            });
         }
         if let Some(secrets) = volumes::unseen(workload) {
-            self.add(Subject::Data, State::Unchecked, move || t!("standby-volumes-sealed", secrets = secrets.as_str()));
+            self.add(Subject::Data, State::Unchecked, move || {
+                t!("standby-volumes-sealed", secrets = secrets.as_str())
+            });
         }
         if self.checks.len() == before && workload.spec.data.is_none() {
             self.add(Subject::Data, State::Ready, || t!("standby-volumes-none"));
         }
     }
 
-    /// Checks what the standby's agent reports. It has opened the secrets and looked for the images.
+    /// Checks what the standby's agent reports. It has opened the secrets and looked for the
+    /// images.
     fn copy(&mut self, standby: &PlacedCopy) {
         if self.facts.silences.of_cluster(&standby.cluster).is_some() {
             return self.add(Subject::Copy, State::Unknown, || t!("standby-copy-silent"));
@@ -263,7 +314,9 @@ impl Assessment<'_> {
         let lasts = self.facts.now.saturating_sub(standby.since) > START_MS;
         match standby.phase.clone() {
             CopyPhase::Ready => self.add(Subject::Copy, State::Ready, || t!("standby-copy-ready")),
-            CopyPhase::Pending => self.add(Subject::Copy, State::Unknown, || t!("standby-copy-pending")),
+            CopyPhase::Pending => {
+                self.add(Subject::Copy, State::Unknown, || t!("standby-copy-pending"))
+            }
             CopyPhase::Starting { reason } => {
                 self.warn_if(lasts, Subject::Copy, State::Gap, move || {
                     t!("standby-copy-waits", reason = reason.as_str())
@@ -290,12 +343,24 @@ impl Assessment<'_> {
         let before = self.checks.len();
         for TriedObject { object, outcome, .. } in objects.iter().cloned() {
             match outcome {
-                TryOutcome::Refused { reason } => self.add(Subject::Manifests, State::Gap, move || {
-                    t!("standby-manifests-refused", object = object.as_str(), reason = reason.as_str())
-                }),
-                TryOutcome::Untried { reason } => self.add(Subject::Manifests, State::Unchecked, move || {
-                    t!("standby-manifests-untried", object = object.as_str(), reason = reason.as_str())
-                }),
+                TryOutcome::Refused { reason } => {
+                    self.add(Subject::Manifests, State::Gap, move || {
+                        t!(
+                            "standby-manifests-refused",
+                            object = object.as_str(),
+                            reason = reason.as_str()
+                        )
+                    })
+                }
+                TryOutcome::Untried { reason } => {
+                    self.add(Subject::Manifests, State::Unchecked, move || {
+                        t!(
+                            "standby-manifests-untried",
+                            object = object.as_str(),
+                            reason = reason.as_str()
+                        )
+                    })
+                }
                 TryOutcome::Created | TryOutcome::Changed | TryOutcome::Unchanged => {}
             }
         }
@@ -316,8 +381,9 @@ impl Assessment<'_> {
     }
 
     fn name(&self, name: &ServedName, standby: &ClusterName) -> Check {
-        let gap =
-            |text: Box<dyn Fn() -> String + Send + Sync>| Check::new(Subject::Name, State::Gap, text).warning_if(true);
+        let gap = |text: Box<dyn Fn() -> String + Send + Sync>| {
+            Check::new(Subject::Name, State::Gap, text).warning_if(true)
+        };
         let (host, ttl) = (name.host.to_string(), name.ttl);
         let Some(zone) = self.facts.zone_of(&name.host) else {
             return gap(Box::new(move || t!("standby-name-no-zone", host = host.as_str())));
@@ -325,7 +391,12 @@ impl Assessment<'_> {
         if !zone.organisations.contains(&self.workload.organisation) {
             let (zone, owner) = (zone.name.to_string(), self.workload.organisation.to_string());
             return gap(Box::new(move || {
-                t!("standby-name-not-listed", host = host.as_str(), zone = zone.as_str(), organisation = owner.as_str())
+                t!(
+                    "standby-name-not-listed",
+                    host = host.as_str(),
+                    zone = zone.as_str(),
+                    organisation = owner.as_str()
+                )
             }));
         }
         let (cluster, network) = (standby.to_string(), zone.network.to_string());
@@ -339,7 +410,14 @@ impl Assessment<'_> {
                 )
             }));
         };
-        let text = move || t!("standby-name-ready", host = host.as_str(), addresses = addresses.as_str(), ttl = ttl);
+        let text = move || {
+            t!(
+                "standby-name-ready",
+                host = host.as_str(),
+                addresses = addresses.as_str(),
+                ttl = ttl
+            )
+        };
         Check::new(Subject::Name, State::Ready, text)
     }
 
@@ -355,16 +433,21 @@ impl Assessment<'_> {
         }
     }
 
-    /// Describes the last drill. The state knows when a copy became active, but not when it became ready.
+    /// Describes the last drill. The state knows when a copy became active, but not when it became
+    /// ready.
     fn drill(&mut self, details: &Details, active: &[PlacedCopy]) {
         let Some(LastDrill { change, began }) = details.last_drill.clone() else {
             let command = format!("verbund drill {}", self.workload.name);
-            return self.add(Subject::Drill, State::Note, move || t!("standby-drill-none", command = command.as_str()));
+            return self.add(Subject::Drill, State::Note, move || {
+                t!("standby-drill-none", command = command.as_str())
+            });
         };
-        let is_last_move = self.facts.placements.get(&self.workload.name).is_some_and(|now| now.change == change);
+        let is_last_move =
+            self.facts.placements.get(&self.workload.name).is_some_and(|now| now.change == change);
         // A parallel workload starts its new copy at once, so that time would always be 0.
         let is_exclusive = matches!(details.workload.spec.mode, Mode::Exclusive { .. });
-        let moved = active.iter().find(|copy| is_last_move && is_exclusive && copy.since >= began).cloned();
+        let moved =
+            active.iter().find(|copy| is_last_move && is_exclusive && copy.since >= began).cloned();
         let ago = self.facts.now.saturating_sub(began);
         self.add(Subject::Drill, State::Note, move || {
             let (time, ago) = (local(began), age(ago));

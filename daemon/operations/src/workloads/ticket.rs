@@ -7,10 +7,12 @@ pub fn is_open(incident: &Resource) -> bool {
     incident.status["resolved"] == false
 }
 
-/// Returns what a person must decide about an incident, and what may be lost by it. Returns `None` if no decision is awaited.
+/// Returns what a person must decide about an incident, and what may be lost by it. Returns `None`
+/// if no decision is awaited.
 pub fn awaits(incident: &Resource) -> Option<String> {
     let rpo = incident.status["awaits"]["rpo"].as_u64()?;
-    let command = format!("verbund failover {}", incident.spec["workload"].as_str().unwrap_or_default());
+    let command =
+        format!("verbund failover {}", incident.spec["workload"].as_str().unwrap_or_default());
     // The reason of such an incident already says which rows are missing.
     if incident.spec["reason"].as_str().is_some_and(verbund_texts::is_about_missing_rows) {
         return Some(t!("incident-awaits-rows", command = format!("{command} --accept data-loss")));

@@ -1,5 +1,5 @@
-//! Copies whose stop is not confirmed. Each counts as running until its agent or a person confirms that it has stopped
-//! (lease.md 11). At a lost site, that is impossible until the site returns.
+//! Copies whose stop is not confirmed. Each counts as running until its agent or a person confirms
+//! that it has stopped (lease.md 11). At a lost site, that is impossible until the site returns.
 
 use serde::Serialize;
 use verbund_client::failure::Failure;
@@ -24,9 +24,12 @@ pub struct Unconfirmed {
     pub reason: Option<String>,
 }
 
-/// Returns the copies of a placement that are being stopped, with what is known about their sites. Fails if the site
-/// that is asked does not answer.
-pub async fn unconfirmed(client: &Client, placement: &Placement) -> Result<Vec<Unconfirmed>, Failure> {
+/// Returns the copies of a placement that are being stopped, with what is known about their sites.
+/// Fails if the site that is asked does not answer.
+pub async fn unconfirmed(
+    client: &Client,
+    placement: &Placement,
+) -> Result<Vec<Unconfirmed>, Failure> {
     let mut found = Vec::new();
     for copy in placement.copies.iter().filter(|copy| copy.role == CopyRole::Stopping) {
         let lost = lost(client, &copy.cluster).await?;
@@ -34,12 +37,21 @@ pub async fn unconfirmed(client: &Client, placement: &Placement) -> Result<Vec<U
             CopyPhase::Starting { reason } | CopyPhase::Failed { reason } => Some(reason.clone()),
             CopyPhase::Pending | CopyPhase::Ready => None,
         };
-        found.push(Unconfirmed { cluster: copy.cluster.clone(), epoch: copy.epoch, since: copy.since, lost, reason });
+        found.push(Unconfirmed {
+            cluster: copy.cluster.clone(),
+            epoch: copy.epoch,
+            since: copy.since,
+            lost,
+            reason,
+        });
     }
     Ok(found)
 }
 
-async fn lost(client: &Client, cluster: &ClusterName) -> Result<Option<(SiteName, String)>, Failure> {
+async fn lost(
+    client: &Client,
+    cluster: &ClusterName,
+) -> Result<Option<(SiteName, String)>, Failure> {
     let Some(read) = client.get(Kind::Cluster, cluster.as_str()).await? else { return Ok(None) };
     let site = from_resource::<Cluster>(&read.value)?.site;
     let Some(read) = client.get(Kind::Presence, site.as_str()).await? else { return Ok(None) };
@@ -62,10 +74,22 @@ impl Unconfirmed {
             Some((site, since)) => {
                 let (site, since) = (site.to_string(), local_of(since));
                 let command = confirmation(workload, &self.cluster, epoch);
-                t!("unconfirmed-lost", cluster = cluster, epoch = epoch, site = site, since = since, command = command)
+                t!(
+                    "unconfirmed-lost",
+                    cluster = cluster,
+                    epoch = epoch,
+                    site = site,
+                    since = since,
+                    command = command
+                )
             }
             None => {
-                let stopping = t!("unconfirmed-stopping", cluster = cluster, epoch = epoch, since = local(self.since));
+                let stopping = t!(
+                    "unconfirmed-stopping",
+                    cluster = cluster,
+                    epoch = epoch,
+                    since = local(self.since)
+                );
                 let Some(reason) = &self.reason else { return stopping };
                 format!("{stopping} {}", t!("unconfirmed-reported", reason = reason.as_str()))
             }
@@ -94,8 +118,14 @@ mod tests {
         let since = "2027-01-15T08:00:00.000Z".to_owned();
         copy.lost = Some(("nord".parse().unwrap(), since.clone()));
         let lost = copy.text(&workload);
-        assert!(lost.contains("nord-a") && lost.contains(&local_of(&since)) && lost != stopping, "{lost}");
-        assert!(lost.contains("verbund cluster confirm-stopped kfz --cluster nord-a --epoch 3"), "{lost}");
+        assert!(
+            lost.contains("nord-a") && lost.contains(&local_of(&since)) && lost != stopping,
+            "{lost}"
+        );
+        assert!(
+            lost.contains("verbund cluster confirm-stopped kfz --cluster nord-a --epoch 3"),
+            "{lost}"
+        );
         let value = serde_json::to_value(&copy).unwrap();
         assert_eq!(value["lost"], serde_json::json!(["nord", since]));
     }

@@ -1,4 +1,5 @@
-//! Volumes never move. This module describes what that means when a workload is applied, moved or shown.
+//! Volumes never move. This module describes what that means when a workload is applied, moved or
+//! shown.
 
 use verbund_agent_core::{WorkloadData, claims};
 use verbund_client::Client;
@@ -16,8 +17,8 @@ use crate::workloads::{data, placing};
 /// The maximum number of objects that are named. Further ones are counted.
 const SHOWN: usize = 5;
 
-/// Returns the objects of a workload that claim volumes whose content is not transferred to another place. Returns
-/// `None` if there are none.
+/// Returns the objects of a workload that claim volumes whose content is not transferred to another
+/// place. Returns `None` if there are none.
 pub fn staying(workload: &Workload) -> Option<String> {
     let mut objects = claims::staying(&workload.spec);
     let more = objects.len().saturating_sub(SHOWN);
@@ -30,8 +31,9 @@ pub fn staying(workload: &Workload) -> Option<String> {
     }
 }
 
-/// Restricts failover before a workload is applied or planned. If its volumes would start empty elsewhere, only a
-/// person may move it, whatever its document says. Returns a message about that, with the alternatives.
+/// Restricts failover before a workload is applied or planned. If its volumes would start empty
+/// elsewhere, only a person may move it, whatever its document says. Returns a message about that,
+/// with the alternatives.
 pub fn leave_to_a_person(workload: &mut Workload) -> Option<String> {
     if !workload.spec.failover.is_automatic() {
         return None;
@@ -41,11 +43,12 @@ pub fn leave_to_a_person(workload: &mut Workload) -> Option<String> {
         workload.spec.failover = FailoverAuthority::Ask;
         return Some(t!("volumes-ask", workload = name, objects = objects));
     }
-    unseen(workload).map(|secrets| t!("volumes-sealed-automatic", workload = name, secrets = secrets))
+    unseen(workload)
+        .map(|secrets| t!("volumes-sealed-automatic", workload = name, secrets = secrets))
 }
 
-/// Returns what a user should know about a workload's volumes before it is moved, in a paragraph of its own. Empty if
-/// there is nothing to know.
+/// Returns what a user should know about a workload's volumes before it is moved, in a paragraph of
+/// its own. Empty if there is nothing to know.
 pub fn note(workload: &Workload) -> String {
     let name = workload.name.to_string();
     let Some(objects) = staying(workload) else {
@@ -74,17 +77,20 @@ pub struct MissingVolumes {
 }
 
 impl MissingVolumes {
-    /// Returns how a plan affects the volumes. Returns `None` if no copy starts elsewhere, or if the workload's author
-    /// has declared what happens to the data there.
+    /// Returns how a plan affects the volumes. Returns `None` if no copy starts elsewhere, or if
+    /// the workload's author has declared what happens to the data there.
     pub fn of(workload: &Workload, before: Option<&Placement>, after: &Placement) -> Option<Self> {
         let before = before.map_or(&[][..], |placement| &placement.copies);
         let from = last_running(before);
         if from.is_empty() {
             return None;
         }
-        let of = |role| after.copies.iter().filter(move |copy| copy.role == role).map(|copy| &copy.cluster);
+        let of = |role| {
+            after.copies.iter().filter(move |copy| copy.role == role).map(|copy| &copy.cluster)
+        };
         let active = of(CopyRole::Active).chain(&after.target);
-        let mut to: Vec<ClusterName> = active.filter(|cluster| !from.contains(cluster)).cloned().collect();
+        let mut to: Vec<ClusterName> =
+            active.filter(|cluster| !from.contains(cluster)).cloned().collect();
         if to.is_empty() {
             if of(CopyRole::Active).next().is_some() {
                 return None;
@@ -94,7 +100,13 @@ impl MissingVolumes {
         }
         to.sort();
         to.dedup();
-        Some(Self { workload: workload.name.to_string(), objects: staying(workload)?, from, to, there: vec![] })
+        Some(Self {
+            workload: workload.name.to_string(),
+            objects: staying(workload)?,
+            from,
+            to,
+            there: vec![],
+        })
     }
 
     /// Describes what happens to the content.
@@ -119,7 +131,8 @@ impl MissingVolumes {
     }
 }
 
-/// Returns what applying a workload means for its volumes, or `None` as [`MissingVolumes::of`] does. Fails if no plan can be made.
+/// Returns what applying a workload means for its volumes, or `None` as [`MissingVolumes::of`]
+/// does. Fails if no plan can be made.
 pub async fn applied(
     client: &Client,
     described: &Described,
@@ -156,25 +169,28 @@ fn there(cluster: &ClusterName, found: Result<&Option<WorkloadData>, &String>) -
     }
 }
 
-/// Returns the clusters whose volumes have the latest content: those with active copies, or otherwise those with copies
-/// of the last epoch.
+/// Returns the clusters whose volumes have the latest content: those with active copies, or
+/// otherwise those with copies of the last epoch.
 fn last_running(copies: &[PlacedCopy]) -> Vec<ClusterName> {
     let has = |role| copies.iter().any(|copy| copy.role == role);
     let role = if has(CopyRole::Active) { CopyRole::Active } else { CopyRole::Stopping };
     let epoch = copies.iter().filter(|copy| copy.role == role).map(|copy| copy.epoch).max();
-    let last = |copy: &&PlacedCopy| copy.role == role && (role == CopyRole::Active || Some(copy.epoch) == epoch);
+    let last = |copy: &&PlacedCopy| {
+        copy.role == role && (role == CopyRole::Active || Some(copy.epoch) == epoch)
+    };
     copies.iter().filter(last).map(|copy| copy.cluster.clone()).collect()
 }
 
-/// Describes what is unknown about a workload's volumes because its manifests are sealed. Returns `None` if only
-/// Secrets are sealed.
+/// Describes what is unknown about a workload's volumes because its manifests are sealed. Returns
+/// `None` if only Secrets are sealed.
 pub fn sealed(workload: &Workload) -> Option<String> {
     unseen(workload).map(|secrets| t!("volumes-sealed", secrets = secrets))
 }
 
 /// Returns the sealed manifests that may claim volumes.
 pub(crate) fn unseen(workload: &Workload) -> Option<String> {
-    let mut secrets = workload.spec.sealed_manifests.iter().filter(|name| !holds_only_secrets(name)).peekable();
+    let mut secrets =
+        workload.spec.sealed_manifests.iter().filter(|name| !holds_only_secrets(name)).peekable();
     secrets.peek().is_some().then(|| listed(secrets))
 }
 
@@ -243,8 +259,9 @@ mod tests {
     #[test]
     fn workload_starts_elsewhere_without_its_volumes() {
         let before = placed(&[("nord", "active", 3), ("sued", "standby", 0)], Value::Null);
-        let of =
-            |way: Option<&str>, after: &Placement| MissingVolumes::of(&workload("ask", way, &[]), Some(&before), after);
+        let of = |way: Option<&str>, after: &Placement| {
+            MissingVolumes::of(&workload("ask", way, &[]), Some(&before), after)
+        };
         let names = |without: Option<MissingVolumes>| {
             let without = without.unwrap();
             (listed(&without.from), listed(&without.to))
@@ -260,7 +277,10 @@ mod tests {
         );
         let moved = placed(&[("nord", "stopping", 3), ("ost", "active", 4)], Value::Null);
         assert_eq!(names(of(None, &moved)), both("nord", "ost"));
-        assert_eq!(names(of(None, &placed(&[("nord", "stopping", 3)], Value::Null))), both("nord", "-"));
+        assert_eq!(
+            names(of(None, &placed(&[("nord", "stopping", 3)], Value::Null))),
+            both("nord", "-")
+        );
         // Nothing starts elsewhere, or the author has declared what happens to the data.
         assert_eq!(of(None, &placed(&[("nord", "active", 4)], Value::Null)), None);
         assert_eq!(of(Some("disposable"), &moved), None);
@@ -280,14 +300,23 @@ mod tests {
         let claim = json!({ "kind": "PersistentVolumeClaim", "name": "data", "size": "1Gi", "class": null, "phase": "Bound", "created": null });
         let closed = verbund_texts::utc(verbund_client::now() - 3 * 86_400_000);
         let data = |epoch: u64| -> WorkloadData {
-            serde_json::from_value(json!({ "epoch": epoch, "closed": closed, "removing": null, "objects": [claim] }))
-                .unwrap()
+            serde_json::from_value(
+                json!({ "epoch": epoch, "closed": closed, "removing": null, "objects": [claim] }),
+            )
+            .unwrap()
         };
         let cluster: ClusterName = "sued".parse().unwrap();
         let text = there(&cluster, Ok(&Some(data(2))));
-        assert!(text.contains("3 d") && text.contains("PersistentVolumeClaim data (1Gi)"), "{text}");
+        assert!(
+            text.contains("3 d") && text.contains("PersistentVolumeClaim data (1Gi)"),
+            "{text}"
+        );
         let empty = t!("volumes-empty", cluster = "sued");
-        assert_eq!(there(&cluster, Ok(&Some(data(0)))), empty, "a standby's volumes were never used");
+        assert_eq!(
+            there(&cluster, Ok(&Some(data(0)))),
+            empty,
+            "a standby's volumes were never used"
+        );
         assert_eq!(there(&cluster, Ok(&None)), empty);
         assert!(there(&cluster, Err(&"no route".to_owned())).contains("no route"));
     }

@@ -10,14 +10,15 @@ use verbund_model::{CatalogueName, TicketName};
 
 use super::lists::CSV;
 use super::wire::{
-    CloseQuery, ListQuery, NewOrder, NewTicket, Order, OrderPatch, Page, Provided, Reason, Service, Statement,
-    StepQuery, Ticket, Usage,
+    CloseQuery, ListQuery, NewOrder, NewTicket, Order, OrderPatch, Page, Provided, Reason, Service,
+    Statement, StepQuery, Ticket, Usage,
 };
 
 pub static DOCUMENT: LazyLock<Value> = LazyLock::new(document);
 
 const INDEX: &[&str] = &["Verbund-Index"];
-const READING: &[P] = &[P::Unauthenticated, P::NotAuthorised, P::TooManyRequests, P::NoQuorum, P::Internal];
+const READING: &[P] =
+    &[P::Unauthenticated, P::NotAuthorised, P::TooManyRequests, P::NoQuorum, P::Internal];
 const WRITING: &[P] = &[
     P::NotFound,
     P::Conflict,
@@ -31,7 +32,11 @@ const WRITING: &[P] = &[
 ];
 
 fn list<T: schemars::JsonSchema>(operation: Operation<'_>) -> Operation<'_> {
-    operation.problems(READING).problems(&[P::Invalid]).query::<ListQuery>().answers::<Page<T>>(200, "A page.", INDEX)
+    operation
+        .problems(READING)
+        .problems(&[P::Invalid])
+        .query::<ListQuery>()
+        .answers::<Page<T>>(200, "A page.", INDEX)
 }
 
 fn writing(operation: Operation<'_>) -> Operation<'_> {
@@ -39,11 +44,14 @@ fn writing(operation: Operation<'_>) -> Operation<'_> {
 }
 
 fn step(operation: Operation<'_>) -> Operation<'_> {
-    let operation = writing(operation).path::<OrderName>("name", "Name of the order.").query::<StepQuery>();
+    let operation =
+        writing(operation).path::<OrderName>("name", "Name of the order.").query::<StepQuery>();
     operation.answers::<Order>(200, "The order after the step.", INDEX)
 }
 
-fn creating<B: schemars::JsonSchema, T: schemars::JsonSchema>(operation: Operation<'_>) -> Operation<'_> {
+fn creating<B: schemars::JsonSchema, T: schemars::JsonSchema>(
+    operation: Operation<'_>,
+) -> Operation<'_> {
     let operation = writing(operation).body::<B>().answers::<T>(201, "It was created.", INDEX);
     operation.answers::<T>(200, "It exists with this name and content. Nothing has changed.", INDEX)
 }
@@ -51,15 +59,23 @@ fn creating<B: schemars::JsonSchema, T: schemars::JsonSchema>(operation: Operati
 fn orders(to: &mut Description) {
     let summary = "Lists the client's orders, without their sealed parts.";
     list::<Order>(to.get("/v1/orders", "listOrders", "orders", summary)).without("month").end();
-    creating::<NewOrder, Order>(to.post("/v1/orders", "placeOrder", "orders", "Places an order.")).end();
-
-    to.get("/v1/orders/{name}", "getOrder", "orders", "Returns an order with its request and access data.")
-        .path::<OrderName>("name", "Name of the order.")
-        .problems(READING)
-        .problems(&[P::NotFound])
-        .answers::<Order>(200, "The order.", INDEX)
+    creating::<NewOrder, Order>(to.post("/v1/orders", "placeOrder", "orders", "Places an order."))
         .end();
-    step(to.patch("/v1/orders/{name}", "changeOrder", "orders", "Changes an order.")).body::<OrderPatch>().end();
+
+    to.get(
+        "/v1/orders/{name}",
+        "getOrder",
+        "orders",
+        "Returns an order with its request and access data.",
+    )
+    .path::<OrderName>("name", "Name of the order.")
+    .problems(READING)
+    .problems(&[P::NotFound])
+    .answers::<Order>(200, "The order.", INDEX)
+    .end();
+    step(to.patch("/v1/orders/{name}", "changeOrder", "orders", "Changes an order."))
+        .body::<OrderPatch>()
+        .end();
     step(to.delete(
         "/v1/orders/{name}",
         "endOrder",
@@ -69,7 +85,12 @@ fn orders(to: &mut Description) {
     .end();
 
     for (path, id, tag, summary) in [
-        ("release-data", "releaseData", "orders", "Lets the provider delete the retained data now."),
+        (
+            "release-data",
+            "releaseData",
+            "orders",
+            "Lets the provider delete the retained data now.",
+        ),
         ("approve", "approveOrder", "providing", "Approves an order or its change."),
         ("refuse", "refuseOrder", "providing", "Refuses an order or its change."),
         (
@@ -78,9 +99,19 @@ fn orders(to: &mut Description) {
             "providing",
             "Reports that the service is set up or changed, or replaces its access data.",
         ),
-        ("usage", "reportUsage", "providing", "Reports the quantity of a unit that the federation does not measure."),
+        (
+            "usage",
+            "reportUsage",
+            "providing",
+            "Reports the quantity of a unit that the federation does not measure.",
+        ),
         ("terminate", "terminateOrder", "providing", "Gives notice as the provider."),
-        ("stopped", "reportStopped", "providing", "Reports that the service has stopped, and that its data is kept."),
+        (
+            "stopped",
+            "reportStopped",
+            "providing",
+            "Reports that the service has stopped, and that its data is kept.",
+        ),
         ("cleared", "reportCleared", "providing", "Reports that the data is deleted."),
     ] {
         let operation = step(to.post(&format!("/v1/orders/{{name}}/{path}"), id, tag, summary));
@@ -120,20 +151,34 @@ fn describe(to: &mut Description) {
     .answers_as((200, ""), CSV, json!({"type": "string"}), INDEX)
     .end();
 
-    for (plural, kind, one) in [("incidents", "Incident", "an incident"), ("changes", "Change", "a change")] {
-        let (path, summary) =
-            (format!("/v1/{plural}"), format!("Lists the {plural} of the client's orders and workloads."));
+    for (plural, kind, one) in
+        [("incidents", "Incident", "an incident"), ("changes", "Change", "a change")]
+    {
+        let (path, summary) = (
+            format!("/v1/{plural}"),
+            format!("Lists the {plural} of the client's orders and workloads."),
+        );
         list::<Ticket>(to.get(&path, &format!("list{kind}s"), "tickets", &summary))
             .without("role")
             .without("month")
             .end();
-        creating::<NewTicket, Ticket>(to.post(&path, &format!("open{kind}"), "tickets", &format!("Opens {one}.")))
-            .end();
-        writing(to.delete(&format!("{path}/{{name}}"), &format!("close{kind}"), "tickets", &format!("Closes {one}.")))
-            .path::<TicketName>("name", "Its name.")
-            .query::<CloseQuery>()
-            .answers::<Ticket>(200, "It is closed.", INDEX)
-            .end();
+        creating::<NewTicket, Ticket>(to.post(
+            &path,
+            &format!("open{kind}"),
+            "tickets",
+            &format!("Opens {one}."),
+        ))
+        .end();
+        writing(to.delete(
+            &format!("{path}/{{name}}"),
+            &format!("close{kind}"),
+            "tickets",
+            &format!("Closes {one}."),
+        ))
+        .path::<TicketName>("name", "Its name.")
+        .query::<CloseQuery>()
+        .answers::<Ticket>(200, "It is closed.", INDEX)
+        .end();
     }
 
     to.get("/v1/openapi.json", "getDescription", "catalogue", "Returns this description.")
@@ -153,7 +198,8 @@ fn document() -> Value {
         "The Cloud-Service-Portal of the Rahmenwerk has no public schema, so this API is a proposal. Reads are linearizable. \
          Errors are problem documents (RFC 9457), in German or English according to Accept-Language."
     );
-    document["servers"] = json!([{"url": "/", "description": "The portal that returned this document."}]);
+    document["servers"] =
+        json!([{"url": "/", "description": "The portal that returned this document."}]);
     document["tags"] = json!([
         {"name": "catalogue", "description": "The services that can be ordered."},
         {"name": "orders", "description": "The steps of a customer."},
@@ -169,7 +215,10 @@ fn document() -> Value {
 
     let components = &mut document["components"];
     components["securitySchemes"] = json!({"client": {"type": "http", "scheme": "basic"}});
-    for (part, kept) in [("headers", &["Verbund-Index", "Verbund-Request"][..]), ("parameters", &["AcceptLanguage"])] {
+    for (part, kept) in [
+        ("headers", &["Verbund-Index", "Verbund-Request"][..]),
+        ("parameters", &["AcceptLanguage"]),
+    ] {
         components[part]
             .as_object_mut()
             .into_iter()

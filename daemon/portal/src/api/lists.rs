@@ -29,7 +29,8 @@ pub struct Listed {
 }
 
 impl Listed {
-    /// Reads the page that a request asks for. Of orders and statements, it has only those of the client.
+    /// Reads the page that a request asks for. Of orders and statements, it has only those of the
+    /// client.
     pub async fn read(call: &Call, kind: Kind) -> Result<Self, Failure> {
         let query: ListQuery = call.query()?;
         let limit = query.limit.unwrap_or(MAX_PAGE);
@@ -44,7 +45,10 @@ impl Listed {
             (Kind::Order, _, None) => format!("spec.customer={own}"),
             (Kind::Statement, role, month) => {
                 let party = if role == Some(Party::Provider) { "provider" } else { "customer" };
-                format!("spec.{party}={own}{}", month.map(|month| format!(",spec.month={month}")).unwrap_or_default())
+                format!(
+                    "spec.{party}={own}{}",
+                    month.map(|month| format!(",spec.month={month}")).unwrap_or_default()
+                )
             }
             (_, None, None) => String::new(),
             _ => return bad(t!("portal-query-other")),
@@ -52,10 +56,13 @@ impl Listed {
 
         let after = query.next.as_deref().filter(|next| !next.is_empty());
         // A token that no page has returned still fits the description.
-        let read = call.client().page(kind, &selector, limit, after).await.map_err(|failure| match failure.kind() {
-            Some(ProblemKind::BadQuery) => failure.of_kind(ProblemKind::Invalid),
-            _ => failure,
-        })?;
+        let read =
+            call.client().page(kind, &selector, limit, after).await.map_err(
+                |failure| match failure.kind() {
+                    Some(ProblemKind::BadQuery) => failure.of_kind(ProblemKind::Invalid),
+                    _ => failure,
+                },
+            )?;
         Ok(Self { resources: read.value.0, next: read.value.1, index: read.index })
     }
 
@@ -66,20 +73,24 @@ impl Listed {
 
 /// Returns `None` for an entry that portals do not show.
 fn shown(call: &Call, known: &Known, entry: Entry) -> Option<Service> {
-    let offer = entry.offer.as_deref().filter(|offer| call.shows(offer) && known.is_offered(&entry))?;
+    let offer =
+        entry.offer.as_deref().filter(|offer| call.shows(offer) && known.is_offered(&entry))?;
     Some(Service { facts: known.of(&entry, offer), offer: offer.clone(), name: entry.name })
 }
 
 pub async fn services(call: Arc<Call>) -> Result<Reply, Failure> {
-    let (listed, known) =
-        (Listed::read(&call, Kind::CatalogueEntry).await?, Known::read(&call.portal.mirror, None).await?);
+    let (listed, known) = (
+        Listed::read(&call, Kind::CatalogueEntry).await?,
+        Known::read(&call.portal.mirror, None).await?,
+    );
     let entries = listed.resources.iter().map(from_resource).collect::<Result<Vec<Entry>, _>>()?;
     Ok(listed.reply(entries.into_iter().filter_map(|entry| shown(&call, &known, entry)).collect()))
 }
 
 pub async fn service(call: Arc<Call>) -> Result<Reply, Failure> {
     let name: CatalogueName = call.name()?;
-    let read = call.client().get(Kind::CatalogueEntry, name.as_str()).await?.ok_or_else(not_found)?;
+    let read =
+        call.client().get(Kind::CatalogueEntry, name.as_str()).await?.ok_or_else(not_found)?;
     let known = Known::read(&call.portal.mirror, Some(&name)).await?;
     let service = shown(&call, &known, from_resource(&read.value)?).ok_or_else(not_found)?;
     Ok(Reply::json(StatusCode::OK, &service).at(read.index))
@@ -108,9 +119,12 @@ pub async fn statements(call: Arc<Call>) -> Result<Reply, Failure> {
         return Ok(listed.reply(all.into_iter().map(Statement::from).collect()));
     }
     let csv = focus::csv(&call.portal.mirror, &all).await?;
-    let reply = Reply::bytes(StatusCode::OK, &format!("{CSV}; charset=utf-8"), csv).at(listed.index);
+    let reply =
+        Reply::bytes(StatusCode::OK, &format!("{CSV}; charset=utf-8"), csv).at(listed.index);
     let Some(next) = listed.next else { return Ok(reply) };
     let same = call.parameters().filter(|(name, _)| name != "continue");
-    let query: String = same.map(|(name, value)| format!("{}={}&", escape(&name), escape(&value))).collect();
-    Ok(reply.header(LINK, &format!("</v1/statements?{query}continue={}>; rel=\"next\"", escape(&next))))
+    let query: String =
+        same.map(|(name, value)| format!("{}={}&", escape(&name), escape(&value))).collect();
+    Ok(reply
+        .header(LINK, &format!("</v1/statements?{query}continue={}>; rel=\"next\"", escape(&next))))
 }

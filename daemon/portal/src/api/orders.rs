@@ -21,8 +21,10 @@ use crate::exchange::{Call, Reply, not_found};
 async fn own(call: &Call, name: &OrderName) -> Result<(Found, u64), Failure> {
     let read = call.client().get(Kind::Order, name.as_str()).await?.ok_or_else(not_found)?;
     let found = Found::of(&read.value)?;
-    let is_party = [&found.order.customer, &found.order.provider].contains(&&call.caller.organisation);
-    let is_shown = is_party && call.shows_version(&found.order.entry, Some(&found.order.version)).await;
+    let is_party =
+        [&found.order.customer, &found.order.provider].contains(&&call.caller.organisation);
+    let is_shown =
+        is_party && call.shows_version(&found.order.entry, Some(&found.order.version)).await;
     if is_shown { Ok((found, read.index)) } else { Err(not_found()) }
 }
 
@@ -35,10 +37,12 @@ async fn show(call: &Call, name: &OrderName, status: StatusCode) -> Result<Reply
     Ok(Reply::json(status, &Order::of(found, keys.as_ref())).at(index))
 }
 
-/// Repeating a request changes nothing, even after the order has ended. So a client may retry safely.
+/// Repeating a request changes nothing, even after the order has ended. So a client may retry
+/// safely.
 pub async fn place(call: Arc<Call>) -> Result<Reply, Failure> {
     let NewOrder { name, customer, entry, version, plan, consent, request } = call.json()?;
-    let (client, spec) = (call.client(), OrderSpec { customer, entry, version, plan, consent, request });
+    let (client, spec) =
+        (call.client(), OrderSpec { customer, entry, version, plan, consent, request });
     if !call.shows_version(&spec.entry, spec.version.as_ref()).await {
         return Err(not_found());
     }
@@ -46,7 +50,10 @@ pub async fn place(call: Arc<Call>) -> Result<Reply, Failure> {
     let keys = OrderKeys::open(client).await?;
     if client.get(Kind::Order, name.as_str()).await?.is_none() {
         let step = spec.step(client, &keys, &name, None).await.map_err(hidden)?;
-        match client.write_if(step.ok_or_else(|| Failure::internal("a new order has no step"))?).await {
+        match client
+            .write_if(step.ok_or_else(|| Failure::internal("a new order has no step"))?)
+            .await
+        {
             Ok(_) => return show(&call, &name, StatusCode::CREATED).await,
             // The same request may have arrived twice at once.
             Err(failure) if failure.kind() == Some(ProblemKind::AlreadyExists) => {}
@@ -54,11 +61,16 @@ pub async fn place(call: Arc<Call>) -> Result<Reply, Failure> {
         }
     }
 
-    let there = client.get(Kind::Order, name.as_str()).await?.map(|read| Found::of(&read.value)).transpose()?;
+    let there = client
+        .get(Kind::Order, name.as_str())
+        .await?
+        .map(|read| Found::of(&read.value))
+        .transpose()?;
     if there.is_some_and(|found| spec.is_that_of(&found.order, &keys)) {
         return show(&call, &name, StatusCode::OK).await;
     }
-    Err(Failure::new(t!("portal-name-taken", name = name.as_str())).of_kind(ProblemKind::AlreadyExists))
+    Err(Failure::new(t!("portal-name-taken", name = name.as_str()))
+        .of_kind(ProblemKind::AlreadyExists))
 }
 
 /// Makes drafts look like entries that do not exist.
@@ -79,7 +91,8 @@ pub async fn change(call: Arc<Call>) -> Result<Reply, Failure> {
     let (order, (version, plan, request)) = (&found.order, order::latest(&found.order));
     // A request that arrives late must not place a withdrawn order again.
     if order.state.is_final() {
-        return Err(Failure::new(t!("order-has-ended", order = name.as_str())).of_kind(ProblemKind::Conflict));
+        return Err(Failure::new(t!("order-has-ended", order = name.as_str()))
+            .of_kind(ProblemKind::Conflict));
     }
 
     let request = patch.request.or_else(|| keys.request(order, request));
@@ -89,7 +102,9 @@ pub async fn change(call: Arc<Call>) -> Result<Reply, Failure> {
         version: patch.version.or_else(|| Some(version.clone())),
         plan: patch.plan.unwrap_or_else(|| plan.clone()),
         consent: patch.consent.unwrap_or_else(|| order.consent.clone()),
-        request: request.ok_or_else(|| Failure::new(t!("portal-request-needed")).of_kind(ProblemKind::Conflict))?,
+        request: request.ok_or_else(|| {
+            Failure::new(t!("portal-request-needed")).of_kind(ProblemKind::Conflict)
+        })?,
     };
     if !call.shows_version(&spec.entry, spec.version.as_ref()).await {
         return Err(not_found());
@@ -113,13 +128,20 @@ pub const STEPS: [(&str, ReadStep); 8] = [
     ("terminate", |call| call.json().map(|Reason { reason }| OrderStep::Terminate { reason })),
     ("stopped", |_| Ok(OrderStep::Stopped {})),
     ("cleared", |_| Ok(OrderStep::Cleared {})),
-    ("usage", |call| call.json().map(|Usage { unit, quantity, month }| OrderStep::Usage { unit, quantity, month })),
+    ("usage", |call| {
+        call.json().map(|Usage { unit, quantity, month }| OrderStep::Usage {
+            unit,
+            quantity,
+            month,
+        })
+    }),
 ];
 
 pub async fn step(call: Arc<Call>, read: ReadStep) -> Result<Reply, Failure> {
     let name: &OrderName = &call.name()?;
     let mut step = read(&call)?;
-    let access = if matches!(step, OrderStep::Provided {}) { call.json::<Provided>()?.access } else { None };
+    let access =
+        if matches!(step, OrderStep::Provided {}) { call.json::<Provided>()?.access } else { None };
 
     let mut found = seen(&call, name).await?;
     if let OrderStep::Refuse { reason } = step {

@@ -20,13 +20,17 @@ use crate::exchange::{Call, Reply, not_found};
 pub fn is_visible(mirror: &Mirror, ticket: &Ticket, organisation: &OrgName) -> bool {
     let order = mirror.one_typed::<Order>(Kind::Order, ticket.order.as_str());
     ticket.organisation == *organisation
-        || order.is_some_and(|order| order.customer == *organisation && order.provider == ticket.organisation)
+        || order.is_some_and(|order| {
+            order.customer == *organisation && order.provider == ticket.organisation
+        })
 }
 
 /// Returns a ticket with its reference, if the client may see it.
 async fn shown(call: &Call, resource: &Resource) -> Result<Option<Ticket>, Failure> {
     let ticket = Ticket::of(resource)?;
-    if !is_visible(&call.portal.mirror, &ticket, &call.caller.organisation) || !call.shows_order(&ticket.order).await {
+    if !is_visible(&call.portal.mirror, &ticket, &call.caller.organisation)
+        || !call.shows_order(&ticket.order).await
+    {
         return Ok(None);
     }
     with_reference(call, resource, ticket).map(Some)
@@ -48,9 +52,15 @@ pub async fn list(call: Arc<Call>, kind: Kind) -> Result<Reply, Failure> {
 }
 
 /// Shows a ticket that the client has just opened or closed.
-async fn show(call: &Call, kind: Kind, name: &TicketName, status: StatusCode) -> Result<Reply, Failure> {
+async fn show(
+    call: &Call,
+    kind: Kind,
+    name: &TicketName,
+    status: StatusCode,
+) -> Result<Reply, Failure> {
     let read = call.client().get(kind, name.as_str()).await?.ok_or_else(not_found)?;
-    Ok(Reply::json(status, &with_reference(call, &read.value, Ticket::of(&read.value)?)?).at(read.index))
+    Ok(Reply::json(status, &with_reference(call, &read.value, Ticket::of(&read.value)?)?)
+        .at(read.index))
 }
 
 pub async fn open(call: Arc<Call>, kind: Kind) -> Result<Reply, Failure> {
@@ -60,16 +70,21 @@ pub async fn open(call: Arc<Call>, kind: Kind) -> Result<Reply, Failure> {
     }
 
     if let Some(read) = client.get(kind, name.as_str()).await? {
-        if shown(&call, &read.value).await?.is_some_and(|there| (&there.order, &there.text) == (&workload, &text)) {
+        if shown(&call, &read.value)
+            .await?
+            .is_some_and(|there| (&there.order, &there.text) == (&workload, &text))
+        {
             return show(&call, kind, &name, StatusCode::OK).await;
         }
-        return Err(Failure::new(t!("portal-name-taken", name = name.as_str())).of_kind(ProblemKind::AlreadyExists));
+        return Err(Failure::new(t!("portal-name-taken", name = name.as_str()))
+            .of_kind(ProblemKind::AlreadyExists));
     }
 
     let (about, command) = if kind == Kind::Incident {
         let order = client.named::<Order>(Kind::Order, workload.as_str()).await?;
-        let customer =
-            order.map(|order| order.customer.clone()).filter(|customer| *customer == call.caller.organisation);
+        let customer = order
+            .map(|order| order.customer.clone())
+            .filter(|customer| *customer == call.caller.organisation);
         (
             t!("about-open-incident", name = name.as_str()),
             Command::OpenIncident { name: name.clone(), workload, reason: text, customer },
@@ -90,9 +105,15 @@ pub async fn close(call: Arc<Call>, kind: Kind) -> Result<Reply, Failure> {
     let read = call.client().get(kind, name.as_str()).await?.ok_or_else(not_found)?;
     shown(&call, &read.value).await?.ok_or_else(not_found)?;
     let (about, command) = if kind == Kind::Incident {
-        (t!("about-close-incident", name = name.as_str()), Command::CloseIncident { name: name.clone() })
+        (
+            t!("about-close-incident", name = name.as_str()),
+            Command::CloseIncident { name: name.clone() },
+        )
     } else {
-        (t!("about-close-change", name = name.as_str()), Command::CloseChange { name: name.clone(), review })
+        (
+            t!("about-close-change", name = name.as_str()),
+            Command::CloseChange { name: name.clone(), review },
+        )
     };
     call.client().write(about, command).await?;
     show(&call, kind, &name, StatusCode::OK).await

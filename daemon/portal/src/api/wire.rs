@@ -6,7 +6,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use verbund_client::failure::Failure;
 use verbund_client::from_resource;
-use verbund_model::catalogue::{Decimal, MonthlyStatement, Offer, OfferVersion, OrderName, OrderState};
+use verbund_model::catalogue::{
+    Decimal, MonthlyStatement, Offer, OfferVersion, OrderName, OrderState,
+};
 use verbund_model::local::Month;
 use verbund_model::resource::{ChangeTicket, Incident};
 use verbund_model::view::{Kind, Resource};
@@ -29,9 +31,11 @@ pub struct Time(String);
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "{T}Page")]
 pub struct Page<T> {
-    /// The items, ordered by name. There may be fewer than `limit`, or none, although more pages follow.
+    /// The items, ordered by name. There may be fewer than `limit`, or none, although more pages
+    /// follow.
     pub items: Vec<T>,
-    /// The value of `continue` for the next page. `null` on the last page. An earlier page may be short, or even empty.
+    /// The value of `continue` for the next page. `null` on the last page. An earlier page may be
+    /// short, or even empty.
     pub next: Option<String>,
 }
 
@@ -90,14 +94,16 @@ pub struct Order {
     version: OfferVersion,
     plan: PlanName,
     provider: OrgName,
-    /// Whether the provider is no longer a member. The service then costs nothing until another operator takes it over.
+    /// Whether the provider is no longer a member. The service then costs nothing until another
+    /// operator takes it over.
     provider_excluded: bool,
     customer: OrgName,
     /// Sites that may process the customer's data. Empty for all sites.
     consent: BTreeSet<SiteName>,
     /// Time at which the order got its state.
     since: Time,
-    /// End of the service while the order is `ending`, and of the retention while it is `retained`. Otherwise `null`.
+    /// End of the service while the order is `ending`, and of the retention while it is `retained`.
+    /// Otherwise `null`.
     until: Option<Time>,
     /// The provider's reason for a refusal, a failure or a notice.
     reason: Option<String>,
@@ -107,7 +113,8 @@ pub struct Order {
     export_digest: Option<Hash>,
     /// Time of the last restore drill.
     last_drill: Option<Time>,
-    /// The parameters and the details of the procurement. `null` in lists, and if the client cannot open them.
+    /// The parameters and the details of the procurement. `null` in lists, and if the client cannot
+    /// open them.
     request: Option<OrderRequest>,
     /// Addresses and credentials. `null` in lists, and while the service cannot be used.
     access: Option<Access>,
@@ -134,7 +141,9 @@ impl Order {
 
         Self {
             request: open(&order.request),
-            access: keys.filter(|_| order.serves(verbund_client::now())).and_then(|keys| keys.access(&order)),
+            access: keys
+                .filter(|_| order.serves(verbund_client::now()))
+                .and_then(|keys| keys.access(&order)),
             wanted: order.wanted.as_ref().map(|wanted| Wanted {
                 version: wanted.version.clone(),
                 plan: wanted.plan.clone(),
@@ -245,7 +254,8 @@ pub struct Statement {
     planned_downtime_millis: u64,
     /// All other milliseconds without a ready copy.
     downtime_millis: u64,
-    /// Milliseconds that were not measured, because the federation had no quorum. They do not count as available.
+    /// Milliseconds that were not measured, because the federation had no quorum. They do not count
+    /// as available.
     unmeasured_millis: u64,
 }
 
@@ -298,7 +308,8 @@ impl From<MonthlyStatement> for Statement {
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewTicket {
-    /// A name that no other incident or change has. It must not begin like the names that the federation gives.
+    /// A name that no other incident or change has. It must not begin like the names that the
+    /// federation gives.
     pub name: TicketName,
     /// Name of the order or workload.
     pub order: OrderName,
@@ -328,10 +339,12 @@ pub struct Ticket {
 impl Ticket {
     pub fn of(resource: &Resource) -> Result<Self, Failure> {
         let (name, order, organisation, text, closed) = if resource.kind == Kind::Incident {
-            let Incident { name, workload, organisation, reason, resolved, .. } = from_resource(resource)?;
+            let Incident { name, workload, organisation, reason, resolved, .. } =
+                from_resource(resource)?;
             (name, workload, organisation, reason, resolved)
         } else {
-            let ChangeTicket { name, workload, organisation, description, closed, .. } = from_resource(resource)?;
+            let ChangeTicket { name, workload, organisation, description, closed, .. } =
+                from_resource(resource)?;
             (name, workload, organisation, description, closed)
         };
         Ok(Self {

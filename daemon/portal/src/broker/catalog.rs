@@ -1,5 +1,5 @@
-//! The services and plans that a broker offers. Its platforms expect that no person must approve, and that they can delete
-//! an instance at any time.
+//! The services and plans that a broker offers. Its platforms expect that no person must approve,
+//! and that they can delete an instance at any time.
 
 use std::sync::Arc;
 
@@ -19,9 +19,14 @@ use verbund_texts::t;
 
 use crate::exchange::{Call, Reply};
 
-/// Returns the id of a service or of its plan: a UUID of version 8, from SHA-256 over the federation's id and the names.
+/// Returns the id of a service or of its plan: a UUID of version 8, from SHA-256 over the
+/// federation's id and the names.
 pub fn id(call: &Call, entry: &CatalogueName, plan: Option<&PlanName>) -> String {
-    let names = format!("{}\n{entry}\n{}", call.client().context().federation, plan.map_or("", PlanName::as_str));
+    let names = format!(
+        "{}\n{entry}\n{}",
+        call.client().context().federation,
+        plan.map_or("", PlanName::as_str)
+    );
     let mut hash = sha256(names.as_bytes());
     hash.0[6] = hash.0[6] & 0x0f | 0x80;
     hash.0[8] = hash.0[8] & 0x3f | 0x80;
@@ -38,9 +43,12 @@ fn plans(offer: &Offer) -> impl Iterator<Item = &ServicePlan> {
 fn offered(call: &Call) -> impl Iterator<Item = (Arc<Entry>, Arc<Offer>)> {
     let (mirror, now) = (&call.portal.mirror, now());
     mirror.typed::<Entry>(Kind::CatalogueEntry).into_iter().filter_map(move |entry| {
-        let offer =
-            entry.offer.clone().filter(|offer| call.shows(offer) && offer.life_cycle(now) == LifeCycle::Orderable)?;
-        let provider = mirror.one_typed::<Organisation>(Kind::Organisation, entry.provider.as_str())?;
+        let offer = entry
+            .offer
+            .clone()
+            .filter(|offer| call.shows(offer) && offer.life_cycle(now) == LifeCycle::Orderable)?;
+        let provider =
+            mirror.one_typed::<Organisation>(Kind::Organisation, entry.provider.as_str())?;
         (provider.standing.is_member() && plans(&offer).count() > 0).then_some((entry, offer))
     })
 }
@@ -54,11 +62,17 @@ pub fn check_service(call: &Call, service: &str, entry: &CatalogueName) -> Resul
 }
 
 /// Returns the entry, its version and the plan with these ids.
-pub fn find(call: &Call, service: &str, plan: &str) -> Result<(CatalogueName, OfferVersion, PlanName), Failure> {
-    let (entry, offer) =
-        offered(call).find(|(entry, _)| id(call, &entry.name, None) == service).ok_or_else(|| unknown("service_id"))?;
-    let plan =
-        plans(&offer).find(|one| id(call, &entry.name, Some(&one.name)) == plan).ok_or_else(|| unknown("plan_id"))?;
+pub fn find(
+    call: &Call,
+    service: &str,
+    plan: &str,
+) -> Result<(CatalogueName, OfferVersion, PlanName), Failure> {
+    let (entry, offer) = offered(call)
+        .find(|(entry, _)| id(call, &entry.name, None) == service)
+        .ok_or_else(|| unknown("service_id"))?;
+    let plan = plans(&offer)
+        .find(|one| id(call, &entry.name, Some(&one.name)) == plan)
+        .ok_or_else(|| unknown("plan_id"))?;
     Ok((entry.name.clone(), offer.version.clone(), plan.name.clone()))
 }
 
@@ -79,7 +93,10 @@ pub async fn all(call: &Call) -> Result<Reply, Failure> {
             "plans": plans(&offer).map(|one| plan(call, &entry.name, one)).collect::<Vec<_>>(),
         })
     };
-    Ok(Reply::json(StatusCode::OK, &json!({ "services": offered(call).map(service).collect::<Vec<_>>() })))
+    Ok(Reply::json(
+        StatusCode::OK,
+        &json!({ "services": offered(call).map(service).collect::<Vec<_>>() }),
+    ))
 }
 
 fn plan(call: &Call, entry: &CatalogueName, plan: &ServicePlan) -> Value {

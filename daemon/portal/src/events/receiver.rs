@@ -42,8 +42,8 @@ pub struct Receiver {
 
 impl Receiver {
     pub fn new(settings: &EventConfig, config: &PortalConfig) -> Result<Self, Failure> {
-        let url =
-            url(&settings.url).ok_or_else(|| Failure::new(t!("portal-url", client = settings.client.as_str())))?;
+        let url = url(&settings.url)
+            .ok_or_else(|| Failure::new(t!("portal-url", client = settings.client.as_str())))?;
         let wrong = |path: &std::path::Path, reason: String| {
             Failure::new(t!("file-form", path = path.display().to_string(), reason = reason))
         };
@@ -52,7 +52,8 @@ impl Receiver {
             .as_ref()
             .map(|path| key(&config.text(path)?).ok_or_else(|| wrong(path, t!("portal-key-form"))));
         let authorization = settings.authorization_file.as_ref().map(|path| {
-            HeaderValue::from_str(config.text(path)?.trim()).map_err(|_| wrong(path, t!("portal-authorization-form")))
+            HeaderValue::from_str(config.text(path)?.trim())
+                .map_err(|_| wrong(path, t!("portal-authorization-form")))
         });
         if key.is_none() && settings.template.is_none() {
             return Err(Failure::new(t!("portal-unsigned", client = settings.client.as_str())));
@@ -71,14 +72,17 @@ impl Receiver {
         let away = |reason| Outcome::Failed { reason, is_away: true, pause: 0 };
         match tokio::time::timeout(TIMEOUT, self.exchange(id, media_type, body.to_string())).await {
             Ok(outcome) => outcome.unwrap_or_else(|failure| away(failure.problem().to_owned())),
-            Err(_) => away(self.http.explain(&self.url, t!("client-deadline", seconds = TIMEOUT.as_secs()))),
+            Err(_) => away(
+                self.http.explain(&self.url, t!("client-deadline", seconds = TIMEOUT.as_secs())),
+            ),
         }
     }
 
     async fn exchange(&self, id: &str, media_type: &str, body: String) -> Result<Outcome, Failure> {
         let seconds = verbund_client::now() / 1000;
-        let mut request =
-            Request::post(self.url.as_str()).header(CONTENT_TYPE, media_type).header(USER_AGENT, "verbund-portal");
+        let mut request = Request::post(self.url.as_str())
+            .header(CONTENT_TYPE, media_type)
+            .header(USER_AGENT, "verbund-portal");
         request = request.header("webhook-id", id).header("webhook-timestamp", seconds);
         if let Some(key) = &self.key {
             request = request.header("webhook-signature", signature(key, id, seconds, &body));
@@ -91,8 +95,11 @@ impl Receiver {
         let (head, answer) = http::Response::from(answer).into_parts();
         Ok(match head.status {
             status if status.is_success() => {
-                let answer =
-                    Limited::new(answer, MAX_ANSWER).collect().await.map(|all| all.to_bytes()).unwrap_or_default();
+                let answer = Limited::new(answer, MAX_ANSWER)
+                    .collect()
+                    .await
+                    .map(|all| all.to_bytes())
+                    .unwrap_or_default();
                 Outcome::Delivered(serde_json::from_slice(&answer).unwrap_or_default())
             }
             StatusCode::GONE => Outcome::Gone,
@@ -100,7 +107,11 @@ impl Receiver {
                 reason: status.to_string(),
                 // A proxy gives these answers for a receiver that is down.
                 is_away: (502..=504).contains(&status.as_u16()),
-                pause: head.headers.get(RETRY_AFTER).and_then(|value| pause(value.to_str().ok()?)).unwrap_or(0),
+                pause: head
+                    .headers
+                    .get(RETRY_AFTER)
+                    .and_then(|value| pause(value.to_str().ok()?))
+                    .unwrap_or(0),
             },
         })
     }
@@ -110,8 +121,10 @@ impl Receiver {
 fn url(text: &str) -> Option<Url> {
     let url: Uri = text.parse().ok()?;
     let host = url.host()?.trim_matches(['[', ']']);
-    let is_local = host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
-    let is_safe = url.scheme_str() == Some("https") || (url.scheme_str() == Some("http") && is_local);
+    let is_local =
+        host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
+    let is_safe =
+        url.scheme_str() == Some("https") || (url.scheme_str() == Some("http") && is_local);
     (is_safe && !url.authority()?.as_str().contains('@')).then(|| text.parse().ok())?
 }
 
@@ -123,13 +136,21 @@ fn key(text: &str) -> Option<hmac::Key> {
 }
 
 fn signature(key: &hmac::Key, id: &str, seconds: u64, body: &str) -> String {
-    format!("v1,{}", BASE64.encode(hmac::sign(key, format!("{id}.{seconds}.{body}").as_bytes()).as_ref()))
+    format!(
+        "v1,{}",
+        BASE64.encode(hmac::sign(key, format!("{id}.{seconds}.{body}").as_bytes()).as_ref())
+    )
 }
 
 /// Parses `Retry-After`: seconds, or a date.
 fn pause(text: &str) -> Option<Millis> {
-    let until =
-        || httpdate::parse_http_date(text).ok()?.duration_since(SystemTime::now()).ok().map(|left| left.as_secs());
+    let until = || {
+        httpdate::parse_http_date(text)
+            .ok()?
+            .duration_since(SystemTime::now())
+            .ok()
+            .map(|left| left.as_secs())
+    };
     text.parse().ok().or_else(until).map(|seconds: u64| seconds.saturating_mul(1000))
 }
 
@@ -156,7 +177,9 @@ mod tests {
             stream.write_all(b"HTTP/1.1 403 Forbidden\r\n\r\n").await.unwrap();
             request[..length].to_vec()
         });
-        let Outcome::Failed { reason, .. } = receiver.post("1", "application/json", &json!({})).await else {
+        let Outcome::Failed { reason, .. } =
+            receiver.post("1", "application/json", &json!({})).await
+        else {
             panic!("the event counts as delivered");
         };
 
@@ -166,8 +189,12 @@ mod tests {
 
     #[test]
     fn plain_http_is_allowed_only_on_loopback() {
-        for good in ["https://shop.example/hook", "http://127.0.0.1:8080/", "http://[::1]:8080/a", "http://localhost/"]
-        {
+        for good in [
+            "https://shop.example/hook",
+            "http://127.0.0.1:8080/",
+            "http://[::1]:8080/a",
+            "http://localhost/",
+        ] {
             assert!(url(good).is_some(), "{good}");
         }
         for bad in [

@@ -3,10 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use verbund_agent_core::{Desired, DesiredCopy, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret, Measuring};
+use verbund_agent_core::{
+    Desired, DesiredCopy, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret, Measuring,
+};
 use verbund_lease::Terms;
 use verbund_machine::{DATABASE_CHECKS, Held, State};
-use verbund_model::resource::{Amounts, Cluster, CopyRole, Mode, PlacedCopy, Workload, WorkloadSpec};
+use verbund_model::resource::{
+    Amounts, Cluster, CopyRole, Mode, PlacedCopy, Workload, WorkloadSpec,
+};
 use verbund_model::{Document, WorkloadName};
 
 use super::opened::Opened;
@@ -21,7 +25,8 @@ pub struct Copies {
 }
 
 impl Copies {
-    /// Returns the desired state of a cluster. A workload in `known` without a copy there is reported as gone.
+    /// Returns the desired state of a cluster. A workload in `known` without a copy there is
+    /// reported as gone.
     pub fn desired(
         &mut self,
         state: &State,
@@ -36,13 +41,19 @@ impl Copies {
             let copy = DesiredCopy {
                 database: database(state, &workload.value),
                 secrets: self.secrets.open(state, &name, secrets, opening),
-                sealed_manifests: self.sealed_manifests.open(state, &name, sealed_manifests, opening),
+                sealed_manifests: self.sealed_manifests.open(
+                    state,
+                    &name,
+                    sealed_manifests,
+                    opening,
+                ),
                 ..wanted(&workload, &copy)
             };
             workloads.insert(name.clone(), self.keep(name, workload.version, copy, manifests));
         }
 
-        let lacking: Vec<_> = known.iter().filter(|name| !workloads.contains_key(*name)).cloned().collect();
+        let lacking: Vec<_> =
+            known.iter().filter(|name| !workloads.contains_key(*name)).cloned().collect();
         for name in lacking {
             // Neither the workload nor the cluster's site is in the state.
             let Some(gone) = gone(state, cluster, &name) else { continue };
@@ -62,8 +73,8 @@ impl Copies {
         }
     }
 
-    /// Returns the previous copy if nothing has changed. Manifests are compared by their workload's version, and cloned
-    /// only after a change, because this runs for every burst of entries.
+    /// Returns the previous copy if nothing has changed. Manifests are compared by their workload's
+    /// version, and cloned only after a change, because this runs for every burst of entries.
     fn keep(
         &mut self,
         name: WorkloadName,
@@ -85,7 +96,8 @@ impl Copies {
 
 fn same_but_manifests(a: &DesiredCopy, b: &DesiredCopy) -> bool {
     let same = |a: &Arc<[DesiredSecret]>, b: &Arc<[DesiredSecret]>| Arc::ptr_eq(a, b) || a == b;
-    (a.epoch, a.role, &a.mode, a.generation, a.stop_budget) == (b.epoch, b.role, &b.mode, b.generation, b.stop_budget)
+    (a.epoch, a.role, &a.mode, a.generation, a.stop_budget)
+        == (b.epoch, b.role, &b.mode, b.generation, b.stop_budget)
         && a.database == b.database
         && same(&a.secrets, &b.secrets)
         && same(&a.sealed_manifests, &b.sealed_manifests)
@@ -136,8 +148,13 @@ fn gone(state: &State, cluster: &Cluster, name: &WorkloadName) -> Option<Desired
     Some(DesiredCopy {
         workload: name.clone(),
         organisation,
-        epoch: state.placement(name).map(|placement| placement.value.epoch).or(state.deleted_epoch(name)).unwrap_or(0),
-        // The volumes of a workload that a recovery dropped stay, so that its owner can apply it again.
+        epoch: state
+            .placement(name)
+            .map(|placement| placement.value.epoch)
+            .or(state.deleted_epoch(name))
+            .unwrap_or(0),
+        // The volumes of a workload that a recovery dropped stay, so that its owner can apply it
+        // again.
         role: DesiredRole::Gone { deleted: workload.is_none() && !state.may_have_lost(name) },
         mode: workload.map_or(Mode::Parallel { copies: 1 }, |workload| workload.spec.mode.clone()),
         generation: 0,

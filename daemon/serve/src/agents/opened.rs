@@ -1,4 +1,5 @@
-//! Caches decrypted secrets for the copies of a cluster, so that a sealing key in a token is used only once for each.
+//! Caches decrypted secrets for the copies of a cluster, so that a sealing key in a token is used
+//! only once for each.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -19,7 +20,8 @@ struct Of {
 }
 
 impl Opened {
-    /// Returns the decrypted secrets that a workload needs. Tries again to decrypt those that failed before.
+    /// Returns the decrypted secrets that a workload needs. Tries again to decrypt those that
+    /// failed before.
     pub fn open(
         &mut self,
         state: &State,
@@ -28,8 +30,10 @@ impl Opened {
         opening: &SecretOpener,
     ) -> Arc<[DesiredSecret]> {
         let found = |secret: &SecretName| state.secret(&(workload.clone(), secret.clone()));
-        let versions: Vec<_> =
-            needed.iter().map(|secret| (secret.clone(), found(secret).map_or(0, |held| held.version))).collect();
+        let versions: Vec<_> = needed
+            .iter()
+            .map(|secret| (secret.clone(), found(secret).map_or(0, |held| held.version)))
+            .collect();
 
         let known = self.0.get(workload);
         if let Some(known) = known.filter(|known| known.versions == versions)

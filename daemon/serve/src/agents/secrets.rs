@@ -1,4 +1,5 @@
-//! Decrypts secrets for the agents of this site. Only here does a daemon have their values in plain text.
+//! Decrypts secrets for the agents of this site. Only here does a daemon have their values in plain
+//! text.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -20,8 +21,8 @@ impl SecretOpener {
         Self { keys, site }
     }
 
-    /// Decrypts the secret `name` of a workload. `found` is the secret in the state. `before` is the previous result, so
-    /// that a repeated failure is logged only once.
+    /// Decrypts the secret `name` of a workload. `found` is the secret in the state. `before` is
+    /// the previous result, so that a repeated failure is logged only once.
     pub fn open(
         &self,
         state: &State,
@@ -31,26 +32,34 @@ impl SecretOpener {
         before: Option<&DesiredSecret>,
     ) -> DesiredSecret {
         let Some(secret) = found else {
-            let content = SecretContent::Closed { reason: "the secret has not been sealed yet".to_owned() };
+            let content =
+                SecretContent::Closed { reason: "the secret has not been sealed yet".to_owned() };
             return DesiredSecret { name: name.clone(), stamp: String::new(), content };
         };
 
         let context = SealingContext::of(&state.federation().value.id, &secret.value);
         // A panic while the lock was held leaves the keys as they were.
-        let opener = self.keys.lock().unwrap_or_else(PoisonError::into_inner).opener_of(&secret.value.sealed);
+        let opener = self
+            .keys
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .opener_of(&secret.value.sealed);
         let opened = waiting(|| open_secret(&*opener, &self.site, &context, &secret.value.sealed));
         let content = match opened {
             Ok(values) => {
                 tracing::info!(%workload, secret = %name, revision = context.revision,
                     "opened a secret and sent it to the agent");
-                let data = values.iter().map(|(key, value)| (key.to_owned(), SecretText::new(value))).collect();
+                let data = values
+                    .iter()
+                    .map(|(key, value)| (key.to_owned(), SecretText::new(value)))
+                    .collect();
                 SecretContent::Opened { data }
             }
             Err(error) => SecretContent::Closed { reason: error.to_string() },
         };
 
-        // A secret that was deleted and created again gets another stamp. One that was encrypted again with the same values
-        // keeps it.
+        // A secret that was deleted and created again gets another stamp. One that was encrypted
+        // again with the same values keeps it.
         let stamp = format!("{}-{}", secret.created, secret.value.values_since);
         let desired = DesiredSecret { name: name.clone(), stamp, content };
         if let SecretContent::Closed { reason } = &desired.content

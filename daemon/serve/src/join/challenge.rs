@@ -1,4 +1,5 @@
-//! Challenges that prove possession of a sealing key. The joining site must send back their decrypted content.
+//! Challenges that prove possession of a sealing key. The joining site must send back their
+//! decrypted content.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -24,17 +25,26 @@ pub struct Challenges {
 }
 
 impl Challenges {
-    pub fn put(&mut self, id: Hash, secret: Hash, invitation: KeyId, sealing_key: PublicKey, now: Instant) {
+    pub fn put(
+        &mut self,
+        id: Hash,
+        secret: Hash,
+        invitation: KeyId,
+        sealing_key: PublicKey,
+        now: Instant,
+    ) {
         self.open.retain(|_, open| now.duration_since(open.since) < LIFETIME);
         if self.open.len() >= MAX_OPEN
-            && let Some(oldest) = self.open.iter().min_by_key(|(_, open)| open.since).map(|(id, _)| *id)
+            && let Some(oldest) =
+                self.open.iter().min_by_key(|(_, open)| open.since).map(|(id, _)| *id)
         {
             self.open.remove(&oldest);
         }
         self.open.insert(id, Open { since: now, secret, invitation, sealing_key });
     }
 
-    /// Removes a challenge and checks the answer, so that each can be answered only once. Fails with the reason.
+    /// Removes a challenge and checks the answer, so that each can be answered only once. Fails
+    /// with the reason.
     pub fn answer(
         &mut self,
         id: &Hash,
@@ -69,7 +79,8 @@ mod tests {
         let now = Instant::now();
         let (id, secret, invitation) = (Hash([1; 32]), Hash([2; 32]), KeyId(Hash([3; 32])));
         let mut challenges = Challenges::default();
-        let fresh = |challenges: &mut Challenges| challenges.put(id, secret, invitation, key(1), now);
+        let fresh =
+            |challenges: &mut Challenges| challenges.put(id, secret, invitation, key(1), now);
 
         fresh(&mut challenges);
         assert_eq!(challenges.answer(&id, &secret, &invitation, &key(1), now), Ok(()));
@@ -96,7 +107,13 @@ mod tests {
         for n in 0..MAX_OPEN as u64 + 10 {
             let mut id = [0; 32];
             id[..8].copy_from_slice(&n.to_be_bytes());
-            challenges.put(Hash(id), Hash([0; 32]), KeyId(Hash([0; 32])), key(1), now + Duration::from_millis(n));
+            challenges.put(
+                Hash(id),
+                Hash([0; 32]),
+                KeyId(Hash([0; 32])),
+                key(1),
+                now + Duration::from_millis(n),
+            );
         }
         assert_eq!(challenges.open.len(), MAX_OPEN);
     }

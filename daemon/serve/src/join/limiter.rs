@@ -4,7 +4,8 @@ use std::collections::HashMap;
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
-/// Limits the attempts in a time window, per address and in total. The total also limits the memory.
+/// Limits the attempts in a time window, per address and in total. The total also limits the
+/// memory.
 #[derive(Debug)]
 pub struct Limiter {
     window: Duration,

@@ -1,6 +1,6 @@
-//! Closes the administration interface of a site whose revocation list has expired. Somebody may withhold the next list, because
-//! it revokes the certificate of the very client that sends requests. Until there is a newer list, each response contains this
-//! reason (attack 14).
+//! Closes the administration interface of a site whose revocation list has expired. Somebody may
+//! withhold the next list, because it revokes the certificate of the very client that sends
+//! requests. Until there is a newer list, each response contains this reason (attack 14).
 
 use std::sync::Arc;
 
@@ -15,8 +15,10 @@ use verbund_texts::Localised;
 use verbund_texts::t;
 use verbund_tls::Trust;
 
-/// Paths that stay open: they are public, show what is wrong, or contain signed data, as directives do.
-const OPEN: [&str; 6] = ["/livez", "/readyz", "/v1/openapi.json", "/v1/genesis", "/v1/status", "/v1/directives"];
+/// Paths that stay open: they are public, show what is wrong, or contain signed data, as directives
+/// do.
+const OPEN: [&str; 6] =
+    ["/livez", "/readyz", "/v1/openapi.json", "/v1/genesis", "/v1/status", "/v1/directives"];
 
 /// State of the middleware.
 #[derive(Clone)]
@@ -27,10 +29,13 @@ pub struct Closing {
     pub own: TrustDomain,
 }
 
-/// Middleware of the administration listener. Refuses requests if a list of this site or of the client's site has expired.
+/// Middleware of the administration listener. Refuses requests if a list of this site or of the
+/// client's site has expired.
 pub async fn closed(State(closing): State<Closing>, request: Request, next: Next) -> Response {
     let path = request.uri().path();
-    if OPEN.iter().any(|open| path == *open || path.strip_prefix(open).is_some_and(|rest| rest.starts_with('/'))) {
+    if OPEN.iter().any(|open| {
+        path == *open || path.strip_prefix(open).is_some_and(|rest| rest.starts_with('/'))
+    }) {
         return next.run(request).await;
     }
     let of_caller = match request.extensions().get::<Caller>() {
@@ -41,12 +46,15 @@ pub async fn closed(State(closing): State<Closing>, request: Request, next: Next
         None => next.run(request).await,
         Some((_, detail)) => {
             let language = preferred_language(request.headers());
-            Problem::new(ProblemKind::CaUnavailable, detail).render(language, "revocation-list").into_response()
+            Problem::new(ProblemKind::CaUnavailable, detail)
+                .render(language, "revocation-list")
+                .into_response()
         }
     }
 }
 
-/// Returns since when and why no certificate of `domain` is trusted. Returns `None` if its lists are valid, or if there are none.
+/// Returns since when and why no certificate of `domain` is trusted. Returns `None` if its lists
+/// are valid, or if there are none.
 pub fn refusal(trust: &Trust, domain: &TrustDomain) -> Option<(Millis, Localised)> {
     let run_out = trust.lists_run_out(domain).into_iter().next()?;
     let since = u64::try_from(run_out.list.next_update).unwrap_or(0).saturating_mul(1000);

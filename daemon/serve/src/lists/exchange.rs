@@ -1,5 +1,5 @@
-//! Exchanges lists between nodes. The client shows no certificate, the server is authenticated by its anchor, and each list
-//! is signed.
+//! Exchanges lists between nodes. The client shows no certificate, the server is authenticated by
+//! its anchor, and each list is signed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -43,8 +43,8 @@ struct Answering {
     limiter: Arc<Mutex<Limiter>>,
 }
 
-/// Returns the route, which belongs beside those of the join protocol. Each request carries its source address as an
-/// extension.
+/// Returns the route, which belongs beside those of the join protocol. Each request carries its
+/// source address as an extension.
 pub fn router(lists: Arc<Lists>) -> Router {
     let limiter = Limiter::new(WINDOW, PER_ADDRESS, IN_ALL, Instant::now());
     Router::new()
@@ -78,22 +78,27 @@ async fn answer(
 }
 
 fn take(lists: &Lists, brought: &BroughtList) {
-    let domain = TrustDomain { site: brought.site.clone(), federation: lists.own.federation.clone() };
-    if let Err(error) = super::super::start::waiting(|| lists.take(&domain, &brought.list.0, &brought.issuer.0)) {
+    let domain =
+        TrustDomain { site: brought.site.clone(), federation: lists.own.federation.clone() };
+    if let Err(error) =
+        super::super::start::waiting(|| lists.take(&domain, &brought.list.0, &brought.issuer.0))
+    {
         // Two nodes may have different lists, and anyone can send anything.
         tracing::debug!(%domain, %error, "ignoring a received revocation list");
     }
 }
 
-/// Returns the numbers of all lists here, and the lists that a node with the numbers in `there` lacks, as far as they fit into a
-/// message. An older list that stays in force beside a newer one is always included, because `there` contains only the newest
-/// number of each CA. That ends once the CA has signed a list with all revocations.
+/// Returns the numbers of all lists here, and the lists that a node with the numbers in `there`
+/// lacks, as far as they fit into a message. An older list that stays in force beside a newer one
+/// is always included, because `there` contains only the newest number of each CA. That ends once
+/// the CA has signed a list with all revocations.
 fn missing(here: &[HeldList], there: &BTreeMap<KeyId, u64>) -> ListsMessage {
     let mut message = ListsMessage::default();
     let mut room = MAX_DER;
     for held in here {
         let newest = *message.held.entry(held.list.issuer).or_insert(held.list.number);
-        let known = newest == held.list.number && there.get(&held.list.issuer).is_some_and(|number| *number >= newest);
+        let known = newest == held.list.number
+            && there.get(&held.list.issuer).is_some_and(|number| *number >= newest);
         let size = held.der.len() + held.issuer.len();
         if !known && size <= room && message.lists.len() < MAX_LISTS {
             room -= size;
@@ -112,14 +117,15 @@ pub struct Exchange {
 }
 
 impl Exchange {
-    /// Exchanges lists with every node that accepts connections, at once when a list is new here, else at intervals.
-    /// Returns on `stop`.
+    /// Exchanges lists with every node that accepts connections, at once when a list is new here,
+    /// else at intervals. Returns on `stop`.
     pub async fn run(self, mut stop: watch::Receiver<bool>) {
         let mut changed = self.lists.subscribe();
         loop {
             changed.mark_unchanged();
             let all = self.round().await;
-            let pause = if all { INTERVAL } else { RETRY_DELAY }.mul_f64(rand::rng().random_range(0.75..1.25));
+            let pause = if all { INTERVAL } else { RETRY_DELAY }
+                .mul_f64(rand::rng().random_range(0.75..1.25));
             tokio::select! {
                 () = tokio::time::sleep(pause) => {}
                 // This never fails, because `lists` holds the sender.
@@ -158,8 +164,10 @@ impl Exchange {
     }
 
     async fn meet(&self, addresses: &[Address], pinned: &Pinned) -> Result<(), JoinError> {
-        // The first response shows what the other node has. What it lacks is sent with the second request.
-        let asking = ListsMessage { lists: Vec::new(), ..missing(&self.lists.all(), &BTreeMap::new()) };
+        // The first response shows what the other node has. What it lacks is sent with the second
+        // request.
+        let asking =
+            ListsMessage { lists: Vec::new(), ..missing(&self.lists.all(), &BTreeMap::new()) };
         let reply = exchange_lists(&self.dialer, addresses, pinned, &asking).await?;
         for brought in reply.lists.iter().take(MAX_LISTS) {
             take(&self.lists, brought);

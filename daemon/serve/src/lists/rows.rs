@@ -28,8 +28,8 @@ struct Stored {
 /// A trust domain, its list, and the certificate of the CA that signed it, both in DER.
 type SignedList = (TrustDomain, Vec<u8>, Vec<u8>);
 
-/// Returns all lists. Skips unreadable ones with a warning, because they are fetched again. Until then, the expiry of the
-/// older lists limits the damage.
+/// Returns all lists. Skips unreadable ones with a warning, because they are fetched again. Until
+/// then, the expiry of the older lists limits the damage.
 pub(super) fn read(tables: &Tables) -> Result<Vec<SignedList>, StoreFailure> {
     let mut all = Vec::new();
     for row in tables.rows(&LISTS)?.unwrap_or_default() {
@@ -55,7 +55,8 @@ pub(super) fn keep(tables: &Tables, ca: &KeyId, lists: &[HeldList]) -> Result<()
     tables.write(&LISTS, [(&ca.to_string()[..], Some(&lists.iter().map(stored).collect()))])
 }
 
-/// Imports the files in which earlier releases stored the lists, `CA.json` or `CA-N.json`, and deletes their directory.
+/// Imports the files in which earlier releases stored the lists, `CA.json` or `CA-N.json`, and
+/// deletes their directory.
 pub(super) fn take_over(tables: &Tables, dir: &Path) -> Result<(), ServeError> {
     let failed = |source| ServeError::Io { path: dir.to_owned(), source };
     if !fs::exists(dir).map_err(failed)? {
@@ -63,8 +64,10 @@ pub(super) fn take_over(tables: &Tables, dir: &Path) -> Result<(), ServeError> {
     }
     let found = files(dir).map_err(failed)?;
     tables.write(&LISTS, found.iter().map(|(ca, lists)| (&ca[..], Some(lists))))?;
-    // The deletion must be durable before a newer list is written. Otherwise, the old files could return and replace it.
-    let gone = fs::remove_dir_all(dir).and_then(|()| fs::File::open(dir.parent().unwrap_or(dir))?.sync_all());
+    // The deletion must be durable before a newer list is written. Otherwise, the old files could
+    // return and replace it.
+    let gone = fs::remove_dir_all(dir)
+        .and_then(|()| fs::File::open(dir.parent().unwrap_or(dir))?.sync_all());
     gone.map_err(failed)
 }
 

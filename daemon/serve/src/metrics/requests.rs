@@ -15,8 +15,8 @@ use verbund_model::view::Kind;
 
 use crate::prometheus::{self, Labels};
 
-/// Bounds in seconds. Reads take less than a millisecond. Changes take as long as the connection to the next sites and
-/// their disks.
+/// Bounds in seconds. Reads take less than a millisecond. Changes take as long as the connection to
+/// the next sites and their disks.
 const BOUNDS: [f64; 10] = [0.001, 0.005, 0.01, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 10.0];
 
 /// Metrics of requests since the start of the daemon.
@@ -66,14 +66,15 @@ impl Requests {
 
 /// Middleware of the administration listener.
 pub async fn measure(State(requests): State<Requests>, request: Request, next: Next) -> Response {
-    let (method, path, begun) = (known(request.method()), area(request.uri().path()), Instant::now());
+    let (method, path, begun) =
+        (known(request.method()), area(request.uri().path()), Instant::now());
     let response = next.run(request).await;
     requests.note(method, path, response.status(), begun.elapsed());
     response
 }
 
-/// Areas of the API besides the kinds of resources. All other paths count as one, because clients could invent any number
-/// of them.
+/// Areas of the API besides the kinds of resources. All other paths count as one, because clients
+/// could invent any number of them.
 const AREAS: [&str; 17] = [
     "/livez",
     "/readyz",
@@ -98,7 +99,8 @@ const AREAS: [&str; 17] = [
 fn area(path: &str) -> String {
     let beginning = path.split('/').take(3).collect::<Vec<_>>().join("/");
     let is_kind = |name: &str| Kind::ALL.iter().any(|kind| kind.plural() == name);
-    let exists = AREAS.contains(&beginning.as_str()) || beginning.strip_prefix("/v1/").is_some_and(is_kind);
+    let exists =
+        AREAS.contains(&beginning.as_str()) || beginning.strip_prefix("/v1/").is_some_and(is_kind);
     if exists { beginning } else { "other".to_owned() }
 }
 
@@ -118,7 +120,9 @@ mod tests {
 
     #[test]
     fn requests_are_counted_by_area() {
-        let areas = ["/livez", "/v1/workloads/kfz/logs", "/v1/sites", "/v1/status", "/v1/nothing", "/"].map(area);
+        let areas =
+            ["/livez", "/v1/workloads/kfz/logs", "/v1/sites", "/v1/status", "/v1/nothing", "/"]
+                .map(area);
         assert_eq!(areas, ["/livez", "/v1/workloads", "/v1/sites", "/v1/status", "other", "other"]);
         let requests = Requests::new();
         for (millis, status) in [(3, StatusCode::OK), (700, StatusCode::SERVICE_UNAVAILABLE)] {

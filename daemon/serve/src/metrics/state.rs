@@ -1,4 +1,5 @@
-//! Metrics of clusters, workloads and pending decisions in the replicated state. They show which clusters do not report.
+//! Metrics of clusters, workloads and pending decisions in the replicated state. They show which
+//! clusters do not report.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +7,9 @@ use verbund_api::Status;
 use verbund_api::silence::lacks_lease;
 use verbund_machine::planner::EXCEPTION_APPROVALS;
 use verbund_machine::{Held, State};
-use verbund_model::resource::{ChangeKind, CopyPhase, CopyRole, EvidenceSubject, Incident, Lag, Millis, Placement};
+use verbund_model::resource::{
+    ChangeKind, CopyPhase, CopyRole, EvidenceSubject, Incident, Lag, Millis, Placement,
+};
 use verbund_model::{ClusterName, OrgName};
 
 use crate::prometheus::Page;
@@ -36,7 +39,9 @@ pub fn metrics(page: &mut Page, state: &State, status: &Status) {
 /// Returns true if the cluster does not report.
 fn is_silent(state: &State, status: &Status, cluster: &ClusterName) -> bool {
     let closed = state.lease(cluster).filter(|lease| !lease.value.open).map(|lease| lease.changed);
-    state.cluster(cluster).is_some_and(|held| status.silence_of_cluster(&held.value, closed).is_some())
+    state
+        .cluster(cluster)
+        .is_some_and(|held| status.silence_of_cluster(&held.value, closed).is_some())
 }
 
 fn clusters(page: &mut Page, state: &State, status: &Status) {
@@ -47,9 +52,11 @@ fn clusters(page: &mut Page, state: &State, status: &Status) {
         if !state.site(&cluster.site).is_some_and(|site| site.value.standing.is_member()) {
             continue;
         }
-        let labels = vec![("cluster", cluster.name.to_string()), ("site", cluster.site.to_string())];
+        let labels =
+            vec![("cluster", cluster.name.to_string()), ("site", cluster.site.to_string())];
         let seen = cluster.observation.as_ref();
-        let is_ready = seen.is_some_and(|seen| seen.ready) && !is_silent(state, status, &cluster.name);
+        let is_ready =
+            seen.is_some_and(|seen| seen.ready) && !is_silent(state, status, &cluster.name);
         ready.push((labels.clone(), is_ready));
         measured.push((labels.clone(), seen.map_or(0, |seen| seen.measured / 1000)));
         missing.push((labels.clone(), without_lease.contains(&cluster.name)));
@@ -83,9 +90,13 @@ fn clusters(page: &mut Page, state: &State, status: &Status) {
 }
 
 /// Returns the status of a workload. `is_silent` returns true for clusters that do not report.
-fn standing(placement: Option<&Placement>, is_silent: impl Fn(&ClusterName) -> bool) -> &'static str {
+fn standing(
+    placement: Option<&Placement>,
+    is_silent: impl Fn(&ClusterName) -> bool,
+) -> &'static str {
     let Some(placement) = placement else { return "nowhere" };
-    let mut active = placement.copies.iter().filter(|copy| copy.role == CopyRole::Active).peekable();
+    let mut active =
+        placement.copies.iter().filter(|copy| copy.role == CopyRole::Active).peekable();
     match (active.peek().is_some(), placement.waiting.is_some()) {
         (false, _) => "nowhere",
         _ if active.clone().any(|copy| matches!(copy.phase, CopyPhase::Failed { .. })) => "failed",
@@ -103,7 +114,9 @@ fn workloads(page: &mut Page, state: &State, status: &Status) {
         let placement = state.placement(&held.value.name).map(|held| &held.value);
         let mut copies = placement.into_iter().flat_map(|placement| &placement.copies);
         let name = match standing(placement, |cluster| is_silent(state, status, cluster)) {
-            "placed" | "waiting" if copies.any(|copy| lacks_lease(copy, &without_lease)) => "failed",
+            "placed" | "waiting" if copies.any(|copy| lacks_lease(copy, &without_lease)) => {
+                "failed"
+            }
             name => name,
         };
         *counts.entry(name).or_default() += 1;
@@ -125,7 +138,10 @@ fn databases(page: &mut Page, state: &State, now: Millis) {
             Lag::Since(time) => time,
             Lag::Unknown => held.changed,
         };
-        Some((vec![("workload", held.value.workload.to_string())], now.saturating_sub(complete_until) / 1_000))
+        Some((
+            vec![("workload", held.value.workload.to_string())],
+            now.saturating_sub(complete_until) / 1_000,
+        ))
     });
 
     page.gauges(
@@ -137,15 +153,22 @@ fn databases(page: &mut Page, state: &State, now: Millis) {
 }
 
 fn awaited(page: &mut Page, state: &State, now: Millis) {
-    let member = |name: &OrgName| state.organisation(name).is_some_and(|held| held.value.standing.is_member());
+    let member = |name: &OrgName| {
+        state.organisation(name).is_some_and(|held| held.value.standing.is_member())
+    };
     let admissions = state.admissions().filter(|held| {
         let asked = &held.value;
-        asked.admitted.is_none() && asked.refused.is_none() && state.site(&asked.request.site).is_none()
+        asked.admitted.is_none()
+            && asked.refused.is_none()
+            && state.site(&asked.request.site).is_none()
     });
     let version = state.federation().value.coordinators.version;
-    let proposals = state.proposals().filter(|held| !held.value.done && held.value.coordinator_set_version == version);
+    let proposals = state
+        .proposals()
+        .filter(|held| !held.value.done && held.value.coordinator_set_version == version);
     let exceptions = state.exceptions().map(|held| &held.value);
-    let exceptions = exceptions.filter(|one| one.approvals.len() < EXCEPTION_APPROVALS && one.until > now);
+    let exceptions =
+        exceptions.filter(|one| one.approvals.len() < EXCEPTION_APPROVALS && one.until > now);
     let open = |held: &&Held<Incident>| !held.value.resolved && member(&held.value.organisation);
     let decisions = state.incidents().filter(open).filter(|held| held.value.awaits.is_some());
     let reviews = state.changes().filter(|held| {
@@ -193,7 +216,9 @@ mod tests {
             serde_json::from_value(placement).unwrap()
         };
         let failed = json!({ "failed": { "reason": "no image" } });
-        let stands = |waiting, phases: &[serde_json::Value]| standing(Some(&placement(waiting, phases)), |_| false);
+        let stands = |waiting, phases: &[serde_json::Value]| {
+            standing(Some(&placement(waiting, phases)), |_| false)
+        };
         assert_eq!(stands("", &[json!("ready")]), "placed");
         assert_eq!(stands("turn", &[json!("ready")]), "waiting");
         assert_eq!(stands("", &[json!("ready"), failed]), "failed");

@@ -30,7 +30,8 @@ impl Reader {
         // Read the time first, so that the state is at least as new as the confirmed one.
         let confirmed = *self.confirmed.lock().unwrap_or_else(PoisonError::into_inner);
         let (state, since_leader) = self.node.read_stale();
-        let age = if has_names(&state) { confirmed.map(|began| began.elapsed()) } else { since_leader };
+        let age =
+            if has_names(&state) { confirmed.map(|began| began.elapsed()) } else { since_leader };
         StateDirectory { is_current: age.is_some_and(|age| age < lease(&state)), state }
     }
 
@@ -39,7 +40,8 @@ impl Reader {
         let mut has_warned = false;
         loop {
             let (state, began) = (self.node.read_stale().0, Instant::now());
-            let (index, lease, is_needed) = (state.applied().index, lease(&state), has_names(&state));
+            let (index, lease, is_needed) =
+                (state.applied().index, lease(&state), has_names(&state));
             drop(state);
 
             if !is_needed {
@@ -51,7 +53,9 @@ impl Reader {
                 Ok(_) => {
                     *self.confirmed.lock().unwrap_or_else(PoisonError::into_inner) = Some(began);
                     if std::mem::take(&mut has_warned) {
-                        tracing::info!("state confirmed; the name server answers for all names again");
+                        tracing::info!(
+                            "state confirmed; the name server answers for all names again"
+                        );
                     }
                 }
                 Err(error) if !has_warned && !self.directory().is_current => {
@@ -81,12 +85,20 @@ fn lease(state: &State) -> Duration {
     Duration::from_millis(state.timings().value.timings.lease.into())
 }
 
-/// Returns where a name leads: to the addresses that the clusters of its workload have in the network of its zone.
+/// Returns where a name leads: to the addresses that the clusters of its workload have in the
+/// network of its zone.
 pub fn target(state: &State, host: &HostName) -> Option<Target> {
     let ((workload, name), zone) = (state.named(host)?, state.zone_of(host)?);
-    let in_network = |cluster| state.addresses_of_cluster(cluster)?.value.addresses.get(&zone.network);
+    let in_network =
+        |cluster| state.addresses_of_cluster(cluster)?.value.addresses.get(&zone.network);
     Some(Target {
-        addresses: state.leads_to(&workload.name).into_iter().filter_map(in_network).flatten().copied().collect(),
+        addresses: state
+            .leads_to(&workload.name)
+            .into_iter()
+            .filter_map(in_network)
+            .flatten()
+            .copied()
+            .collect(),
         ttl: name.ttl,
         exclusive: matches!(workload.spec.mode, Mode::Exclusive { .. }),
     })

@@ -1,5 +1,5 @@
-//! Sends the names of the replicated state to other name servers. Each zone has its own task, so that a slow server delays
-//! no other zone.
+//! Sends the names of the replicated state to other name servers. Each zone has its own task, so
+//! that a slow server delays no other zone.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -43,7 +43,10 @@ impl Progress {
         let mut failing = self.failing();
         let since = failing.remove(zone).map_or_else(|| SystemClock.now(), |before| before.since);
         if let Some(failure) = failure {
-            failing.insert(zone.clone(), Failing { zone: zone.clone(), server: server.to_owned(), since, failure });
+            failing.insert(
+                zone.clone(),
+                Failing { zone: zone.clone(), server: server.to_owned(), since, failure },
+            );
         }
     }
 }
@@ -54,14 +57,25 @@ pub async fn run(node: NodeHandle, keys: Vec<UpdateKey>, progress: Arc<Progress>
     loop {
         while let Some(ended) = tasks.try_join_next() {
             // Tasks are never aborted. The daemon ends after a panic.
-            running.remove(&ended.unwrap_or_else(|error| std::panic::resume_unwind(error.into_panic())));
+            running.remove(
+                &ended.unwrap_or_else(|error| std::panic::resume_unwind(error.into_panic())),
+            );
         }
         let state = node.read_stale().0;
         for zone in state.zones().map(|zone| &zone.value) {
-            let Some(updates) = zone.updates.as_ref().filter(|_| !running.contains(&zone.name)) else { continue };
+            let Some(updates) = zone.updates.as_ref().filter(|_| !running.contains(&zone.name))
+            else {
+                continue;
+            };
             let Some(key) = keys.iter().find(|key| key.name == updates.key_name) else { continue };
             running.insert(zone.name.clone());
-            tasks.spawn(follow(node.clone(), zone.name.clone(), updates.clone(), key.clone(), progress.clone()));
+            tasks.spawn(follow(
+                node.clone(),
+                zone.name.clone(),
+                updates.clone(),
+                key.clone(),
+                progress.clone(),
+            ));
         }
         let index = state.applied().index;
         drop(state);
@@ -69,8 +83,8 @@ pub async fn run(node: NodeHandle, keys: Vec<UpdateKey>, progress: Arc<Progress>
     }
 }
 
-/// Publishes the names of a zone until the zone is deleted, or gets another server or key. Its records then stay on the
-/// former server. Returns the zone.
+/// Publishes the names of a zone until the zone is deleted, or gets another server or key. Its
+/// records then stay on the former server. Returns the zone.
 async fn follow(
     node: NodeHandle,
     zone: HostName,
@@ -109,7 +123,12 @@ async fn follow(
         }
 
         progress.set_failure(&zone, &updates.server, publisher.failure());
-        next_change(&node, index, if publisher.is_due(Instant::now()) { Duration::ZERO } else { TICK }).await;
+        next_change(
+            &node,
+            index,
+            if publisher.is_due(Instant::now()) { Duration::ZERO } else { TICK },
+        )
+        .await;
     }
 
     progress.set_failure(&zone, &updates.server, None);
@@ -123,7 +142,11 @@ fn is_in(state: &State, host: &HostName, zone: &HostName) -> bool {
 
 fn stamp(state: &State) -> Stamp {
     let federation = &state.federation().value;
-    Stamp { federation: federation.id, generation: federation.generation, index: state.applied().index }
+    Stamp {
+        federation: federation.id,
+        generation: federation.generation,
+        index: state.applied().index,
+    }
 }
 
 fn entries(state: &State, zone: &HostName) -> BTreeMap<HostName, Entry> {
@@ -134,8 +157,15 @@ fn entries(state: &State, zone: &HostName) -> BTreeMap<HostName, Entry> {
 fn entry(state: &State, host: &HostName, zone: &HostName) -> Option<Entry> {
     let (target, workload) = (target(state, host)?, &state.named(host)?.0.name);
     let placement = state.placement(workload);
-    let of_clusters = state.leads_to(workload).into_iter().filter_map(|cluster| state.addresses_of_cluster(cluster));
-    let versions = [state.zone(zone)?.version, state.workload(workload)?.version, placement.map_or(0, |p| p.version)];
+    let of_clusters = state
+        .leads_to(workload)
+        .into_iter()
+        .filter_map(|cluster| state.addresses_of_cluster(cluster));
+    let versions = [
+        state.zone(zone)?.version,
+        state.workload(workload)?.version,
+        placement.map_or(0, |p| p.version),
+    ];
     Some(Entry {
         addresses: target.addresses,
         ttl: target.ttl,

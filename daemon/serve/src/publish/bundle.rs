@@ -1,4 +1,5 @@
-//! The SPIFFE bundle of a trust domain: a JWK set with the two parameters that the specification adds.
+//! The SPIFFE bundle of a trust domain: a JWK set with the two parameters that the specification
+//! adds.
 
 use data_encoding::{BASE64, BASE64URL_NOPAD};
 use serde::Serialize;
@@ -16,7 +17,8 @@ struct Document {
     spiffe_refresh_hint: u64,
 }
 
-/// A key for X509-SVIDs (RFC 7517; RFC 7518, 6.2). Only its certificate in `x5c` counts (SPIFFE X509-SVID, 6.1).
+/// A key for X509-SVIDs (RFC 7517; RFC 7518, 6.2). Only its certificate in `x5c` counts (SPIFFE
+/// X509-SVID, 6.1).
 #[derive(Serialize)]
 struct Jwk {
     kty: &'static str,
@@ -28,8 +30,8 @@ struct Jwk {
     x5c: [String; 1],
 }
 
-/// Returns the bundle with these anchors (DER) as JSON. `sequence` must increase with every change. Fails if an anchor is
-/// not a CA certificate.
+/// Returns the bundle with these anchors (DER) as JSON. `sequence` must increase with every change.
+/// Fails if an anchor is not a CA certificate.
 pub fn document(sequence: u64, anchors: &[&[u8]]) -> Result<Vec<u8>, CaCertificateError> {
     let keys = anchors.iter().map(|der| jwk(der)).collect::<Result<Vec<_>, _>>()?;
     let document = Document { keys, spiffe_sequence: sequence, spiffe_refresh_hint: REFRESH_HINT };
@@ -69,13 +71,23 @@ mod tests {
         let root = make_root(&key, &domain, year, time::OffsetDateTime::now_utc()).unwrap();
         let bundle = document(7, &[root.der()]).unwrap();
         let bundle: serde_json::Value = serde_json::from_slice(&bundle).unwrap();
-        assert_eq!((&bundle["spiffe_sequence"], &bundle["spiffe_refresh_hint"]), (&7.into(), &300.into()));
+        assert_eq!(
+            (&bundle["spiffe_sequence"], &bundle["spiffe_refresh_hint"]),
+            (&7.into(), &300.into())
+        );
         let [jwk] = bundle["keys"].as_array().unwrap().as_slice() else { panic!("{bundle}") };
-        assert_eq!((&jwk["kty"], &jwk["use"], &jwk["crv"]), (&"EC".into(), &"x509-svid".into(), &"P-384".into()));
+        assert_eq!(
+            (&jwk["kty"], &jwk["use"], &jwk["crv"]),
+            (&"EC".into(), &"x509-svid".into(), &"P-384".into())
+        );
         let [x5c] = jwk["x5c"].as_array().unwrap().as_slice() else { panic!("{jwk}") };
         assert_eq!(BASE64.decode(x5c.as_str().unwrap().as_bytes()).unwrap(), root.der());
-        let coordinate = |name: &str| BASE64URL_NOPAD.decode(jwk[name].as_str().unwrap().as_bytes()).unwrap();
-        assert_eq!([&[4][..], &coordinate("x"), &coordinate("y")].concat(), key.public_key().point());
+        let coordinate =
+            |name: &str| BASE64URL_NOPAD.decode(jwk[name].as_str().unwrap().as_bytes()).unwrap();
+        assert_eq!(
+            [&[4][..], &coordinate("x"), &coordinate("y")].concat(),
+            key.public_key().point()
+        );
         assert!(document(7, &[b"no certificate"]).is_err());
     }
 }

@@ -12,7 +12,8 @@ use crate::notice::notice;
 
 const LOW_DISK: &str = "low-disk";
 
-/// Returns the notice of an alarm. If the disk is full, it contains path and free space, which only the daemon knows.
+/// Returns the notice of an alarm. If the disk is full, it contains path and free space, which only
+/// the daemon knows.
 pub(super) fn with_place(raised: &RaisedAlarm, seen: &Status, about: &About) -> Notice {
     let (own, free, is_full) = (seen.node, seen.free_bytes, seen.full_disk);
     if !matches!(raised.alarm, Alarm::LowDisk { .. }) {
@@ -34,12 +35,18 @@ pub(super) fn ended_copy(raised: &RaisedAlarm) -> Option<Notice> {
     let [first, second] = [first, second].map(|one| one.address.to_string());
     Some(notice("ran-twice", raised.since, Some(format!("node {node}")), || {
         let until = local(raised.last);
-        t!("notice-ran-twice", node = node.as_str(), first = first.as_str(), second = second.as_str(), until = until)
+        t!(
+            "notice-ran-twice",
+            node = node.as_str(),
+            first = first.as_str(),
+            second = second.as_str(),
+            until = until
+        )
     }))
 }
 
-/// Returns the alarm that another node's disk is nearly full. That node raises it, too, but not every user has an address
-/// of its site.
+/// Returns the alarm that another node's disk is nearly full. That node raises it, too, but not
+/// every user has an address of its site.
 pub(super) fn disk_of_another(peer: &PeerStatus) -> Option<Notice> {
     let disk = peer.low_disk?;
     let (node, site) = (peer.node.to_string(), peer.site.to_string());
@@ -81,21 +88,38 @@ fn say(alarm: &Alarm) -> String {
             t!("alarm-unauthorised-entry", index = *index, leader = leader.to_string())
         }
         Alarm::FalseCause { index, leader, author, .. } => {
-            t!("alarm-false-cause", index = *index, leader = leader.to_string(), author = author.to_string())
+            t!(
+                "alarm-false-cause",
+                index = *index,
+                leader = leader.to_string(),
+                author = author.to_string()
+            )
         }
         Alarm::ForkedDirectives { index, number, .. } => {
             t!("alarm-forked-directives", index = *index, number = *number)
         }
         Alarm::ForgedMembership { leader, index, why } => {
-            t!("alarm-forged-membership", leader = leader.to_string(), index = *index, why = why.as_str())
+            t!(
+                "alarm-forged-membership",
+                leader = leader.to_string(),
+                index = *index,
+                why = why.as_str()
+            )
         }
         Alarm::ClockAhead { node, ahead, .. } => {
             t!("alarm-clock-ahead", node = node.to_string(), ahead = age(*ahead))
         }
         Alarm::Fork { index, one, other } => {
-            t!("alarm-fork", index = *index, one = one.node.to_string(), other = other.node.to_string())
+            t!(
+                "alarm-fork",
+                index = *index,
+                one = one.node.to_string(),
+                other = other.node.to_string()
+            )
         }
-        Alarm::Diverged { own, voters } => t!("alarm-diverged", index = own.index, voters = listed(voters)),
+        Alarm::Diverged { own, voters } => {
+            t!("alarm-diverged", index = own.index, voters = listed(voters))
+        }
         Alarm::LearnerDiffers { node, index } => {
             t!("alarm-learner-differs", node = node.to_string(), index = *index)
         }

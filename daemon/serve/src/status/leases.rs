@@ -14,13 +14,19 @@ use crate::notice::notice;
 /// The number of workloads that an alarm names.
 const NAMED: usize = 10;
 
-/// Returns an alarm for each such cluster. A closed lease counts only if the state is `fresh`, because the next one
-/// may be open by now.
-pub fn alarms(state: &State, unheld: &BTreeMap<ClusterName, Unheld>, fresh: bool, now: Millis) -> Vec<Notice> {
+/// Returns an alarm for each such cluster. A closed lease counts only if the state is `fresh`,
+/// because the next one may be open by now.
+pub fn alarms(
+    state: &State,
+    unheld: &BTreeMap<ClusterName, Unheld>,
+    fresh: bool,
+    now: Millis,
+) -> Vec<Notice> {
     let closed = state.leases().filter(|lease| fresh && !lease.value.open);
     let mut without: BTreeMap<&ClusterName, Millis> =
         closed.map(|lease| (&lease.value.cluster, lease.changed)).collect();
-    without.extend(unheld.iter().map(|(cluster, unheld)| (cluster, now.saturating_sub(unheld.ago))));
+    without
+        .extend(unheld.iter().map(|(cluster, unheld)| (cluster, now.saturating_sub(unheld.ago))));
     if without.is_empty() {
         return Vec::new();
     }
@@ -31,7 +37,9 @@ pub fn alarms(state: &State, unheld: &BTreeMap<ClusterName, Unheld>, fresh: bool
         let site = &state.site(&state.cluster(cluster)?.value.site)?.value;
         let asks = unheld.get(cluster).is_some_and(|unheld| unheld.asks);
         let say = || text(cluster.as_str(), site.name.as_str(), workloads, asks);
-        site.standing.is_member().then(|| notice(NO_LEASE, since, Some(format!("cluster {cluster}")), say))
+        site.standing
+            .is_member()
+            .then(|| notice(NO_LEASE, since, Some(format!("cluster {cluster}")), say))
     };
     without.into_iter().filter_map(alarm).collect()
 }
@@ -39,9 +47,12 @@ pub fn alarms(state: &State, unheld: &BTreeMap<ClusterName, Unheld>, fresh: bool
 /// Returns the exclusive workloads that are active in each cluster.
 fn exclusive_workloads(state: &State) -> BTreeMap<&ClusterName, Vec<&WorkloadName>> {
     let mut all: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for workload in state.workloads().filter(|held| matches!(held.value.spec.mode, Mode::Exclusive { .. })) {
+    for workload in
+        state.workloads().filter(|held| matches!(held.value.spec.mode, Mode::Exclusive { .. }))
+    {
         let name = &workload.value.name;
-        let copies = state.placement(name).into_iter().flat_map(|placement| &placement.value.copies);
+        let copies =
+            state.placement(name).into_iter().flat_map(|placement| &placement.value.copies);
         for copy in copies.filter(|copy| copy.role == CopyRole::Active) {
             all.entry(&copy.cluster).or_default().push(name);
         }
@@ -52,9 +63,13 @@ fn exclusive_workloads(state: &State) -> BTreeMap<&ClusterName, Vec<&WorkloadNam
 fn text(cluster: &str, site: &str, workloads: &[&WorkloadName], asks: bool) -> String {
     let named = workloads.iter().take(NAMED).map(|name| name.as_str());
     let named = listed(named.chain((workloads.len() > NAMED).then_some("…")));
-    let problem = t!("alarm-no-lease", cluster = cluster, count = workloads.len(), workloads = named);
+    let problem =
+        t!("alarm-no-lease", cluster = cluster, count = workloads.len(), workloads = named);
 
-    let remedy =
-        if asks { t!("alarm-no-lease-refused", site = site) } else { t!("alarm-no-lease-silent", site = site) };
+    let remedy = if asks {
+        t!("alarm-no-lease-refused", site = site)
+    } else {
+        t!("alarm-no-lease-silent", site = site)
+    };
     format!("{problem} {remedy}")
 }

@@ -6,12 +6,13 @@ use verbund_api::status::Quorum;
 use verbund_model::NodeId;
 use verbund_node::{PeerStatus, Status};
 
-/// Returns the status of the quorum. `connected` contains the nodes that this one reaches, including itself. `fresh` is
-/// true if it heard of its leader recently.
+/// Returns the status of the quorum. `connected` contains the nodes that this one reaches,
+/// including itself. `fresh` is true if it heard of its leader recently.
 pub fn quorum(seen: &Status, connected: &BTreeSet<NodeId>, fresh: bool) -> Quorum {
     let agreeing = connected - &silent_votes(seen);
     let count = |n: usize| u32::try_from(n).unwrap_or(u32::MAX);
-    // While the voters change, both the old and the new set need a majority. The one with fewer votes to spare counts.
+    // While the voters change, both the old and the new set need a majority. The one with fewer
+    // votes to spare counts.
     let sets = seen.voters.iter().map(|set| {
         let needed = set.len() / 2 + 1;
         let reachable = set.intersection(&agreeing).count();
@@ -27,10 +28,12 @@ pub fn quorum(seen: &Status, connected: &BTreeSet<NodeId>, fresh: bool) -> Quoru
     }
 }
 
-/// Returns the nodes that answer, but take no part or receive no entries, so that they cannot vote for anything.
+/// Returns the nodes that answer, but take no part or receive no entries, so that they cannot vote
+/// for anything.
 fn silent_votes(seen: &Status) -> BTreeSet<NodeId> {
-    let silent =
-        |peer: &&PeerStatus| peer.waits || peer.lags_since.is_some() || peer.low_disk.is_some_and(|disk| disk.full);
+    let silent = |peer: &&PeerStatus| {
+        peer.waits || peer.lags_since.is_some() || peer.low_disk.is_some_and(|disk| disk.full)
+    };
     let others = seen.peers.iter().filter(silent).map(|peer| peer.node);
     others.chain(seen.full_disk.then_some(seen.node)).collect()
 }
@@ -101,24 +104,44 @@ mod tests {
         let (all, mut seen) = (nodes(1..=3), leader());
         assert_eq!(counted(&quorum(&seen, &all, true)), (true, 3, 1));
         seen.peers[0].low_disk = Some(LowDisk { since: 0, full: false });
-        assert_eq!(counted(&quorum(&seen, &all, true)), (true, 3, 1), "a node with little disk space still counts");
+        assert_eq!(
+            counted(&quorum(&seen, &all, true)),
+            (true, 3, 1),
+            "a node with little disk space still counts"
+        );
         seen.peers[0].low_disk = Some(LowDisk { since: 0, full: true });
         assert_eq!(counted(&quorum(&seen, &all, true)), (true, 2, 0));
-        assert_eq!(counted(&quorum(&seen, &nodes(1..=2), true)), (false, 1, 0), "node 3 is not connected");
+        assert_eq!(
+            counted(&quorum(&seen, &nodes(1..=2), true)),
+            (false, 1, 0),
+            "node 3 is not connected"
+        );
         seen.peers[1].waits = true;
         assert_eq!(counted(&quorum(&seen, &all, true)), (false, 1, 0));
         seen.peers[1].waits = false;
         seen.peers[1].lags_since = Some(1);
-        assert_eq!(counted(&quorum(&seen, &all, true)), (false, 1, 0), "node 3 receives no entries");
+        assert_eq!(
+            counted(&quorum(&seen, &all, true)),
+            (false, 1, 0),
+            "node 3 receives no entries"
+        );
         seen.full_disk = true;
-        assert_eq!(counted(&quorum(&seen, &all, true)), (false, 0, 0), "the disk of node 1 is full, too");
+        assert_eq!(
+            counted(&quorum(&seen, &all, true)),
+            (false, 0, 0),
+            "the disk of node 1 is full, too"
+        );
     }
 
     #[test]
     fn weaker_voter_set_determines_the_quorum() {
         let seen = Status { voters: vec![nodes(1..=3), nodes([1, 4, 5])], ..leader() };
         let quorum = |connected| quorum(&seen, &nodes(connected), true);
-        assert_eq!(counted(&quorum(vec![1, 2, 3])), (false, 1, 0), "too few of the new voters are connected");
+        assert_eq!(
+            counted(&quorum(vec![1, 2, 3])),
+            (false, 1, 0),
+            "too few of the new voters are connected"
+        );
         assert_eq!(counted(&quorum(vec![1, 2, 3, 4])), (true, 2, 0));
         assert_eq!(counted(&quorum(vec![1, 2, 3, 4, 5])), (true, 3, 1));
     }

@@ -29,18 +29,23 @@ pub struct Cursor {
 }
 
 impl Cursor {
-    /// Creates a cursor in the tables. An index in `file` replaces the stored one, once. Earlier releases stored the cursor
-    /// there, and an operator can write the file to send records again.
+    /// Creates a cursor in the tables. An index in `file` replaces the stored one, once. Earlier
+    /// releases stored the cursor there, and an operator can write the file to send records again.
     pub fn new(tables: Tables, file: PathBuf) -> Self {
         Self { tables, file }
     }
 
-    /// Returns the index of the last record that was sent, or 0. Fails if the file is damaged, because a guess would
-    /// silently repeat or lose records.
+    /// Returns the index of the last record that was sent, or 0. Fails if the file is damaged,
+    /// because a guess would silently repeat or lose records.
     pub fn sent(&self) -> Result<u64, CursorError> {
         self.take_over()?;
         let rows = self.tables.rows(&CURSORS)?.unwrap_or_default();
-        Ok(rows.into_iter().find(|row| row.key == SYSLOG).map(|row| row.value).transpose()?.unwrap_or(0))
+        Ok(rows
+            .into_iter()
+            .find(|row| row.key == SYSLOG)
+            .map(|row| row.value)
+            .transpose()?
+            .unwrap_or(0))
     }
 
     /// Stores that everything up to `index` was sent.
@@ -54,12 +59,12 @@ impl Cursor {
             Err(e) if e.kind() == io::ErrorKind::NotFound => return Ok(()),
             read => read.map_err(|e| error(e.to_string()))?,
         };
-        let sent = text
-            .trim()
-            .parse()
-            .map_err(|_| error("not a number; write the index of the last record that was sent".into()))?;
+        let sent = text.trim().parse().map_err(|_| {
+            error("not a number; write the index of the last record that was sent".into())
+        })?;
         self.set(sent)?;
-        // The deletion must be durable before anything is sent. Otherwise, the old index could return.
+        // The deletion must be durable before anything is sent. Otherwise, the old index could
+        // return.
         let parent = self.file.parent().unwrap_or(&self.file);
         let gone = fs::remove_file(&self.file).and_then(|()| fs::File::open(parent)?.sync_all());
         gone.map_err(|e| error(e.to_string()))
@@ -74,9 +79,11 @@ mod tests {
 
     #[test]
     fn cursor_file_overrides_the_stored_index() {
-        let (folder, header) = (tempfile::tempdir().unwrap(), Header { node: 1, federation: [0; 32] });
+        let (folder, header) =
+            (tempfile::tempdir().unwrap(), Header { node: 1, federation: [0; 32] });
         let path = folder.path().join("cursor");
-        let store = Store::create(&folder.path().join("state"), header, StoreOptions::default()).unwrap();
+        let store =
+            Store::create(&folder.path().join("state"), header, StoreOptions::default()).unwrap();
         let cursor = || Cursor::new(store.tables().clone(), path.clone());
         assert_eq!(cursor().sent().unwrap(), 0);
         cursor().set(42).unwrap();

@@ -12,7 +12,8 @@ use verbund_audit::Summary;
 const FACILITY: u8 = 13;
 const NOTICE: u8 = 5;
 const WARNING: u8 = 4;
-/// 32473 is the enterprise number for documentation (RFC 5612); ours will replace it when there is one.
+/// 32473 is the enterprise number for documentation (RFC 5612); ours will replace it when there is
+/// one.
 const STRUCTURED: &str = "verbund@32473";
 
 /// The sender of the messages.
@@ -24,7 +25,8 @@ pub struct Origin {
     pub host: String,
 }
 
-/// Returns the message of a record (RFC 5424, 6). Texts from users are escaped, so that no value can end its field.
+/// Returns the message of a record (RFC 5424, 6). Texts from users are escaped, so that no value
+/// can end its field.
 pub fn render(origin: &Origin, record: &AuditRecord) -> String {
     let Summary { kind, key, refused, subject: _ } = Summary::of(record);
     let severity = if refused.is_some() { WARNING } else { NOTICE };
@@ -63,7 +65,8 @@ pub fn frame(message: &str) -> Vec<u8> {
     format!("{} {message}", message.len()).into_bytes()
 }
 
-/// Escapes a value (RFC 5424, 6.3.3). Replaces control characters, which a message must not contain.
+/// Escapes a value (RFC 5424, 6.3.3). Replaces control characters, which a message must not
+/// contain.
 fn escape(value: &str) -> String {
     let mut out = String::with_capacity(value.len());
     for c in value.chars() {

@@ -61,7 +61,12 @@ impl Collector {
             .with_single_cert(vec![issued.cert.der().clone()], key.into())
             .unwrap();
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        Self { listener, acceptor: TlsAcceptor::from(Arc::new(config)), store: store(&folder), folder }
+        Self {
+            listener,
+            acceptor: TlsAcceptor::from(Arc::new(config)),
+            store: store(&folder),
+            folder,
+        }
     }
 
     fn settings(&self, server_name: &str) -> Syslog {
@@ -101,7 +106,12 @@ impl Collector {
     }
 }
 
-fn settings(port: u16, server_name: &str, ca_file: PathBuf, identity: Option<(PathBuf, PathBuf)>) -> Syslog {
+fn settings(
+    port: u16,
+    server_name: &str,
+    ca_file: PathBuf,
+    identity: Option<(PathBuf, PathBuf)>,
+) -> Syslog {
     Syslog {
         address: Authority { host: "127.0.0.1".to_owned(), port },
         server_name: server_name.to_owned(),
@@ -149,7 +159,8 @@ async fn acknowledged(running: &Running, newest: u64) {
 }
 
 fn indexes(messages: &[String]) -> Vec<u64> {
-    let index = |message: &String| message.split(" index=\"").nth(1)?.split('"').next()?.parse().ok();
+    let index =
+        |message: &String| message.split(" index=\"").nth(1)?.split('"').next()?.parse().ok();
     messages.iter().filter_map(index).collect()
 }
 
@@ -171,7 +182,10 @@ async fn next_run_continues_after_the_cursor() {
     let (messages, _open) = collector.take_and_hold(3).await;
     for (message, index) in messages.iter().zip(1..) {
         assert!(message.starts_with("<109>1 2023-11-14T22:13:20.00"), "{message}");
-        assert!(message.contains(" nord.dvc verbund 0.1 audit [verbund@32473 federation=\"0707"), "{message}");
+        assert!(
+            message.contains(" nord.dvc verbund 0.1 audit [verbund@32473 federation=\"0707"),
+            "{message}"
+        );
         assert!(message.contains(&format!(" index=\"{index}\" ")), "{message}");
     }
     cursor_reaches(&collector.store, 3).await;
@@ -193,7 +207,8 @@ async fn broken_connection_repeats_the_records() {
 async fn collector_that_hung_and_was_replaced_misses_nothing() {
     let collector = Collector::start("siem.example").await;
     let archive = records(3);
-    let running = start(collector.settings("siem.example"), &collector.store, archive.clone(), RESENT);
+    let running =
+        start(collector.settings("siem.example"), &collector.store, archive.clone(), RESENT);
     let hung = collector.hang().await;
     acknowledged(&running, 3).await;
     archive.0.lock().unwrap().extend(records(5).0.lock().unwrap().drain(3..));
@@ -209,7 +224,8 @@ async fn unacknowledged_records_do_not_move_the_cursor() {
     let collector = Collector::start("siem.example").await;
     // Far more than the buffers of both systems hold, so that writing blocks.
     let many = 60_000;
-    let running = start(collector.settings("siem.example"), &collector.store, records(many), Duration::ZERO);
+    let running =
+        start(collector.settings("siem.example"), &collector.store, records(many), Duration::ZERO);
     let stuck = collector.hang().await;
     let mut before = None;
     // Wait until nothing moves.
@@ -228,7 +244,8 @@ async fn unacknowledged_records_do_not_move_the_cursor() {
 #[tokio::test]
 async fn acknowledgement_shortens_the_next_pause() {
     let collector = Collector::start("siem.example").await;
-    let (mut sink, _applied) = sink(collector.settings("siem.example"), &collector.store, records(2));
+    let (mut sink, _applied) =
+        sink(collector.settings("siem.example"), &collector.store, records(2));
     let (mut connection, mut progress) = (None, Progress { backoff: BACKOFF, due: None });
     progress.backoff.next_delay();
     let (ended, ()) = tokio::join!(sink.session(&mut connection, &mut progress, RESENT), async {
@@ -261,13 +278,17 @@ async fn collector_with_another_name_is_rejected() {
 async fn connect_once(collector: &Collector, settings: &Syslog) -> String {
     let accept = async {
         let (stream, _) = collector.listener.accept().await.unwrap();
-        assert!(collector.acceptor.accept(stream).await.is_err(), "the sink must abort the handshake");
+        assert!(
+            collector.acceptor.accept(stream).await.is_err(),
+            "the sink must abort the handshake"
+        );
     };
     let (error, ()) = tokio::join!(connect(settings), accept);
     error.err().map(|error| error.reason()).unwrap_or_default()
 }
 
-/// openssl as the collector, with RSA certificates, which most PKIs still issue. It prints what it reads.
+/// openssl as the collector, with RSA certificates, which most PKIs still issue. It prints what it
+/// reads.
 struct Openssl {
     folder: tempfile::TempDir,
     port: u16,
@@ -279,7 +300,10 @@ impl Openssl {
         let folder = tempfile::tempdir().unwrap();
         let openssl = |line: &str| {
             let mut command = std::process::Command::new("openssl");
-            command.current_dir(folder.path()).args(line.split(' ')).env("OPENSSL_CONF", "/dev/null");
+            command
+                .current_dir(folder.path())
+                .args(line.split(' '))
+                .env("OPENSSL_CONF", "/dev/null");
             command
         };
 
@@ -291,7 +315,8 @@ impl Openssl {
             "req -newkey rsa:3072 -nodes -subj /CN=verbund -keyout own.key -out own.csr",
             "x509 -req -in own.csr -CA ca.pem -CAkey ca.key -CAcreateserial -days 9 -extfile ext -out own.pem",
         ] {
-            let output = openssl(line).output().expect("this test needs openssl: apt install openssl");
+            let output =
+                openssl(line).output().expect("this test needs openssl: apt install openssl");
             assert!(output.status.success(), "{line}: {}", String::from_utf8_lossy(&output.stderr));
         }
 
@@ -337,7 +362,10 @@ async fn collector_with_rsa_and_client_certificates_gets_records() {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
         let heard = heard();
-        assert!(heard.contains(" index=\"1\" ") && heard.contains(" index=\"2\" "), "{tls}: {heard}");
+        assert!(
+            heard.contains(" index=\"1\" ") && heard.contains(" index=\"2\" "),
+            "{tls}: {heard}"
+        );
     }
 }
 
@@ -350,7 +378,9 @@ async fn missing_client_certificate_is_named() {
     // The first attempts may come before it listens.
     for _ in 0..4_000 {
         let warning = running.delivery.warning(2, now);
-        if warning.is_some_and(|warning| warning.message.en.contains("requires a client certificate")) {
+        if warning
+            .is_some_and(|warning| warning.message.en.contains("requires a client certificate"))
+        {
             return;
         }
         tokio::time::sleep(Duration::from_millis(5)).await;

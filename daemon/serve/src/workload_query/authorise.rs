@@ -7,8 +7,9 @@
 //! | Auditor, coordinator | no: they are the customer's data | yes |
 //! | all others | no | no |
 //!
-//! Users who may delete a workload, by the same rules as in apply, may also delete what a copy left, but only where no copy is
-//! wanted. Users who may apply a workload may also try it on a cluster.
+//! Users who may delete a workload, by the same rules as in apply, may also delete what a copy
+//! left, but only where no copy is wanted. Users who may apply a workload may also try it on a
+//! cluster.
 
 use std::collections::BTreeSet;
 
@@ -19,11 +20,16 @@ use verbund_identity::{AskedBy, SignatureVerifier as _};
 use verbund_keys::{AwsVerifier, ProvenKey};
 use verbund_machine::State;
 use verbund_model::phrase::{self, Phrase};
-use verbund_model::resource::{KeyOwner, Millis, Placement, RegisteredKey, Replication, UserRole, Workload};
+use verbund_model::resource::{
+    KeyOwner, Millis, Placement, RegisteredKey, Replication, UserRole, Workload,
+};
 use verbund_model::view::Kind;
-use verbund_model::{ClusterName, Command, FederationId, KeyId, OrgName, Refusal, SiteName, UserId};
+use verbund_model::{
+    ClusterName, Command, FederationId, KeyId, OrgName, Refusal, SiteName, UserId,
+};
 
-/// Verifies the user and their right to ask, using only the state and the proof in `by`. `now` is this node's clock.
+/// Verifies the user and their right to ask, using only the state and the proof in `by`. `now` is
+/// this node's clock.
 pub fn authorise(
     state: &State,
     own: &SiteName,
@@ -42,19 +48,28 @@ pub fn authorise(
     let site = state.site(own).map(|site| &site.value);
     let is_own = state.cluster(cluster).is_some_and(|cluster| cluster.value.site == *own);
     let placement = state.placement(workload).map(|placement| &placement.value);
-    let has_copy = placement.is_some_and(|placement| placement.copies.iter().any(|copy| copy.cluster == *cluster));
+    let has_copy = placement
+        .is_some_and(|placement| placement.copies.iter().any(|copy| copy.cluster == *cluster));
     let organisation = state.last_owner(workload);
     let is_there = has_copy || question.is_about_remains();
-    let (Some(site), Some(organisation), true, true) = (site, organisation, is_own, is_there) else {
+    let (Some(site), Some(organisation), true, true) = (site, organisation, is_own, is_there)
+    else {
         return Err(Refusal::NotFound { what: phrase::copy_at_cluster_of(workload, cluster, own) });
     };
 
     let sites_of = |home: &OrgName, user: &UserId, role| {
-        state.role_binding(&(home.clone(), user.clone(), role)).map(|binding| binding.value.sites.clone())
+        state
+            .role_binding(&(home.clone(), user.clone(), role))
+            .map(|binding| binding.value.sites.clone())
     };
     if let Question::Clear(clearing) = question {
         state.authorise_clearing(&by.login.key, workload, now)?;
-        return clearable(clearing, cluster, placement, state.replication(workload).map(|held| &held.value));
+        return clearable(
+            clearing,
+            cluster,
+            placement,
+            state.replication(workload).map(|held| &held.value),
+        );
     }
 
     let events = matches!(question, Question::Events(_) | Question::Data(_));
@@ -64,7 +79,8 @@ pub fn authorise(
 
     let author = registered.map_or_else(|| Phrase::Text(String::new()), author);
     let operator = phrase::user_with_role_in(UserRole::Softwarebetreiber, organisation);
-    let mut needed = phrase::either(operator, phrase::user_with_role_for(UserRole::Plattformbetreiber, own));
+    let mut needed =
+        phrase::either(operator, phrase::user_with_role_for(UserRole::Plattformbetreiber, own));
     if events {
         needed = phrase::either(needed, phrase::user_with_role(UserRole::Auditor));
     }
@@ -74,7 +90,9 @@ pub fn authorise(
 /// Returns a description of a key's owner.
 pub fn author(key: &RegisteredKey) -> Phrase {
     match &key.owner {
-        KeyOwner::User { organisation, user } => Phrase::Resource(Kind::User, format!("{organisation}.{user}")),
+        KeyOwner::User { organisation, user } => {
+            Phrase::Resource(Kind::User, format!("{organisation}.{user}"))
+        }
         KeyOwner::Coordinator => phrase::coordinator(key.id.0.short()),
         KeyOwner::Node { .. } | KeyOwner::Invitation | KeyOwner::Agent { .. } => {
             Phrase::Resource(Kind::Key, key.id.to_string())
@@ -82,8 +100,9 @@ pub fn author(key: &RegisteredKey) -> Phrase {
     }
 }
 
-/// Checks whether the data that a copy left on a cluster may be deleted. The request must be for this cluster and the current
-/// epoch, and no copy may be wanted there, except a standby whose database does not follow the primary.
+/// Checks whether the data that a copy left on a cluster may be deleted. The request must be for
+/// this cluster and the current epoch, and no copy may be wanted there, except a standby whose
+/// database does not follow the primary.
 fn clearable(
     clearing: &Clearing,
     cluster: &ClusterName,
@@ -110,8 +129,8 @@ fn clearable(
     Ok(())
 }
 
-/// Checks whether a user may try a workload. The user must be allowed to apply it, the request must be for this cluster,
-/// and the workload must not belong to another organisation.
+/// Checks whether a user may try a workload. The user must be allowed to apply it, the request must
+/// be for this cluster, and the workload must not belong to another organisation.
 fn triable(
     state: &State,
     own: &SiteName,
@@ -133,11 +152,19 @@ fn triable(
         return conflict(phrase::workload_of_others(name));
     }
 
-    let command = Command::ApplyWorkload { name, organisation, customer, spec, expect: None, emergency: None };
+    let command = Command::ApplyWorkload {
+        name,
+        organisation,
+        customer,
+        spec,
+        expect: None,
+        emergency: None,
+    };
     state.authorise(key, &command, now)
 }
 
-/// Returns the owner of the registered key that vouches for the login key. Fails unless the login key signed this question.
+/// Returns the owner of the registered key that vouches for the login key. Fails unless the login
+/// key signed this question.
 fn proven(
     federation: FederationId,
     registered: Option<&RegisteredKey>,
@@ -170,8 +197,8 @@ fn proven(
     Ok(registered.owner.clone())
 }
 
-/// Implements the table above. `sites_of` returns the sites to which a user's role is limited, or `None` without the role.
-/// An empty set means no limit.
+/// Implements the table above. `sites_of` returns the sites to which a user's role is limited, or
+/// `None` without the role. An empty set means no limit.
 fn may(
     asker: &KeyOwner,
     sites_of: impl Fn(&OrgName, &UserId, UserRole) -> Option<BTreeSet<SiteName>>,
@@ -185,10 +212,14 @@ fn may(
             let sites = |role| sites_of(home, user, role);
             // As in apply, a role that is limited to sites does not count for workloads.
             let runs = || sites(UserRole::Softwarebetreiber).is_some_and(|sites| sites.is_empty());
-            let operates =
-                || sites(UserRole::Plattformbetreiber).is_some_and(|sites| sites.is_empty() || sites.contains(site));
+            let operates = || {
+                sites(UserRole::Plattformbetreiber)
+                    .is_some_and(|sites| sites.is_empty() || sites.contains(site))
+            };
             let audits = || sites(UserRole::Auditor).is_some();
-            (home == organisation && runs()) || (home == operator && operates()) || (events && audits())
+            (home == organisation && runs())
+                || (home == operator && operates())
+                || (events && audits())
         }
         KeyOwner::Node { .. } | KeyOwner::Invitation | KeyOwner::Agent { .. } => false,
     }

@@ -17,7 +17,8 @@ use super::{Finding, Verdict, What};
 
 /// Number of small writes that are measured.
 const WRITES: usize = 40;
-/// From this duration on, a durable write is slow. Each acknowledged change waits for one at a majority of voters.
+/// From this duration on, a durable write is slow. Each acknowledged change waits for one at a
+/// majority of voters.
 const SLOW: Duration = Duration::from_millis(10);
 /// Files that a daemon needs besides its connections.
 const FILES: u64 = 512;
@@ -29,12 +30,15 @@ pub fn check(config: &Config, service: bool) -> Vec<Finding> {
     let there = nearest(&config.data_dir);
     let mut all = vec![space(&there, config.low_disk_bytes), kind(&there)];
     all.push(match fsync(&there) {
-        Ok((median, worst)) => durable(median, worst, Duration::from_millis(config.raft.heartbeat_ms)),
+        Ok((median, worst)) => {
+            durable(median, worst, Duration::from_millis(config.raft.heartbeat_ms))
+        }
         Err(error) => {
             let (path, reason) = (there.display().to_string(), verbund_errors::io(&error));
             let failure = Failure::new(t!("file-unwritable", path = path, reason = reason));
             let is_full = error.kind() == std::io::ErrorKind::StorageFull;
-            let remedy = if is_full { t!("check-full-remedy") } else { t!("check-unwritable-remedy") };
+            let remedy =
+                if is_full { t!("check-full-remedy") } else { t!("check-unwritable-remedy") };
             Finding::failed(104, failure.remedy(remedy))
         }
     });
@@ -125,7 +129,8 @@ fn fsync(directory: &Path) -> std::io::Result<(Duration, Duration)> {
     Ok((all[WRITES / 2], all[WRITES - 1]))
 }
 
-/// Compares the median with the heartbeat. A leader that waits longer than that for its disk is sometimes taken for lost.
+/// Compares the median with the heartbeat. A leader that waits longer than that for its disk is
+/// sometimes taken for lost.
 fn durable(median: Duration, worst: Duration, heartbeat: Duration) -> Finding {
     let verdict = match median {
         median if median < SLOW => Verdict::Ok,
@@ -143,7 +148,9 @@ fn permissions(data_dir: &Path) -> Finding {
             .is_ok_and(|found: Permissions| found.mode() & bits != 0)
     };
     let keys = data_dir.join(verbund_join::KEYS);
-    let wrong = [(data_dir.to_path_buf(), 0o022), (keys, 0o077)].into_iter().filter(|(path, bits)| open(path, *bits));
+    let wrong = [(data_dir.to_path_buf(), 0o022), (keys, 0o077)]
+        .into_iter()
+        .filter(|(path, bits)| open(path, *bits));
     let wrong: Vec<PathBuf> = wrong.map(|(path, _)| path).collect();
     let verdict = if wrong.is_empty() { Verdict::Ok } else { Verdict::Failed };
     Finding::new(105, verdict, What::Permissions(data_dir.to_owned(), wrong))
@@ -158,7 +165,8 @@ fn files(config: &Config, service: bool) -> Finding {
 }
 
 fn enough(most: Option<u64>, needed: u64) -> Finding {
-    let verdict = if most.is_some_and(|most| most < needed) { Verdict::Warning } else { Verdict::Ok };
+    let verdict =
+        if most.is_some_and(|most| most < needed) { Verdict::Warning } else { Verdict::Ok };
     Finding::new(106, verdict, What::Files(most, needed))
 }
 
@@ -175,7 +183,11 @@ pub fn keys(config: &Config) -> Finding {
         return Finding::failed(302, failure);
     }
     let took = begun.elapsed();
-    Finding::new(302, if took < KEYS_SLOW { Verdict::Ok } else { Verdict::Warning }, What::Keys(took))
+    Finding::new(
+        302,
+        if took < KEYS_SLOW { Verdict::Ok } else { Verdict::Warning },
+        What::Keys(took),
+    )
 }
 
 fn open(config: &Config) -> Result<(), Failure> {
@@ -188,7 +200,9 @@ fn open(config: &Config) -> Result<(), Failure> {
             if missing.is_empty() {
                 return Ok(());
             }
-            Err(Failure::new(listed(missing.iter().map(|mechanism| verbund_errors::without(*mechanism)))))
+            Err(Failure::new(listed(
+                missing.iter().map(|mechanism| verbund_errors::without(*mechanism)),
+            )))
         }
         None => Ok(config.passphrase.obtain("", Asking::Existing).map(drop)?),
     }
@@ -201,12 +215,16 @@ mod tests {
     #[test]
     fn warns_before_the_disk_refuses_writes() {
         let verdict = |free| room(Path::new("/x"), free, 100).verdict;
-        assert_eq!([verdict(200), verdict(199), verdict(99)], [Verdict::Ok, Verdict::Warning, Verdict::Failed]);
+        assert_eq!(
+            [verdict(200), verdict(199), verdict(99)],
+            [Verdict::Ok, Verdict::Warning, Verdict::Failed]
+        );
     }
 
     #[test]
     fn reports_unsuitable_file_systems() {
-        let of = |name: &str| of_kind(Path::new("/x"), KINDS.iter().find(|(_, kind, _)| *kind == name));
+        let of =
+            |name: &str| of_kind(Path::new("/x"), KINDS.iter().find(|(_, kind, _)| *kind == name));
         assert_eq!(of("tmpfs").verdict, Verdict::Failed);
         assert_eq!(of("NFS").verdict, Verdict::Warning);
         assert_eq!(of("ext4").verdict, Verdict::Ok);
@@ -217,7 +235,10 @@ mod tests {
     fn disk_latency_is_compared_with_the_heartbeat() {
         let ms = Duration::from_millis;
         let verdict = |median| durable(ms(median), ms(900), ms(250)).verdict;
-        assert_eq!([verdict(1), verdict(20), verdict(300)], [Verdict::Ok, Verdict::Warning, Verdict::Failed]);
+        assert_eq!(
+            [verdict(1), verdict(20), verdict(300)],
+            [Verdict::Ok, Verdict::Warning, Verdict::Failed]
+        );
         let directory = tempfile::tempdir().unwrap();
         let (median, worst) = fsync(directory.path()).unwrap();
         assert!(median <= worst && std::fs::read_dir(directory.path()).unwrap().next().is_none());
@@ -226,7 +247,9 @@ mod tests {
     #[test]
     fn reports_directories_that_others_can_access() {
         let directory = tempfile::tempdir().unwrap();
-        let set = |path: &Path, mode| std::fs::set_permissions(path, Permissions::from_mode(mode)).unwrap();
+        let set = |path: &Path, mode| {
+            std::fs::set_permissions(path, Permissions::from_mode(mode)).unwrap()
+        };
         let keys = directory.path().join(verbund_join::KEYS);
         std::fs::create_dir(&keys).unwrap();
         set(directory.path(), 0o755);
@@ -246,6 +269,9 @@ mod tests {
     #[test]
     fn warns_about_a_low_open_file_limit() {
         assert_eq!(enough(Some(1024), 1536).verdict, Verdict::Warning);
-        assert_eq!([enough(Some(4096), 1536).verdict, enough(None, 1536).verdict], [Verdict::Ok; 2]);
+        assert_eq!(
+            [enough(Some(4096), 1536).verdict, enough(None, 1536).verdict],
+            [Verdict::Ok; 2]
+        );
     }
 }

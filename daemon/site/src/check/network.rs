@@ -19,7 +19,8 @@ use crate::network::{Peers, Tried};
 /// Timeout for connecting to another site, the same as the daemon's.
 pub const PATIENCE: Duration = Duration::from_secs(5);
 
-/// Finding 201: whether the daemon can bind its addresses. All are bound at the same time, as in the daemon.
+/// Finding 201: whether the daemon can bind its addresses. All are bound at the same time, as in
+/// the daemon.
 pub fn ports(listen: &Listen) -> Vec<Finding> {
     let settings = [
         ("listen.peers", &listen.peers),
@@ -31,12 +32,19 @@ pub fn ports(listen: &Listen) -> Vec<Finding> {
         ("listen.names", &listen.names),
     ];
     let (mut bound, mut all) = (Vec::new(), Vec::new());
-    for (setting, address) in settings.into_iter().flat_map(|(name, all)| all.iter().map(move |one| (name, *one))) {
+    for (setting, address) in
+        settings.into_iter().flat_map(|(name, all)| all.iter().map(move |one| (name, *one)))
+    {
         match TcpListener::bind(address) {
             Ok(listener) => bound.push((listener, address)),
             Err(source) => {
                 let (at, reason) = (address.to_string(), verbund_errors::io(&source));
-                let failure = Failure::new(t!("words-serve-bind", setting = setting, address = at, reason = reason));
+                let failure = Failure::new(t!(
+                    "words-serve-bind",
+                    setting = setting,
+                    address = at,
+                    reason = reason
+                ));
                 all.push(Finding::new(201, Verdict::Failed, What::Port(address.port(), failure)));
             }
         }
@@ -97,19 +105,25 @@ async fn connect(address: &str) -> std::io::Result<TcpStream> {
     })
 }
 
-fn reached<T>(address: &str, connected: Result<std::io::Result<T>, tokio::time::error::Elapsed>) -> Finding {
+fn reached<T>(
+    address: &str,
+    connected: Result<std::io::Result<T>, tokio::time::error::Elapsed>,
+) -> Finding {
     let to = address.to_owned();
     let (verdict, what) = match connected {
         Ok(Ok(_)) => (Verdict::Ok, What::Reached(to)),
         // The host answered, so the route to it is usually open.
-        Ok(Err(error)) if error.kind() == ErrorKind::ConnectionRefused => (Verdict::Warning, What::Refused(to)),
+        Ok(Err(error)) if error.kind() == ErrorKind::ConnectionRefused => {
+            (Verdict::Warning, What::Refused(to))
+        }
         Ok(Err(error)) => (Verdict::Failed, What::Away(to, verbund_errors::io(&error))),
         Err(_) => (Verdict::Failed, What::Silent(to)),
     };
     Finding::new(203, verdict, what)
 }
 
-/// Findings 203 and 204: whether the nodes of other sites can be reached, and whether their clocks agree.
+/// Findings 203 and 204: whether the nodes of other sites can be reached, and whether their clocks
+/// agree.
 pub async fn others(client: Option<&Client>, config: &Config) -> Vec<Finding> {
     let called = async { Peers::read(client, config).await?.call(config).await };
     let tried = match called.await {
@@ -130,7 +144,9 @@ fn problem(one: &Tried) -> Option<Finding> {
     match (&one.problem, one.clock_ahead) {
         // A clock difference of minutes makes connections fail, so report the clock instead.
         (_, Some(ahead)) => Some(Finding::new(204, Verdict::Failed, What::Apart(to, ahead))),
-        (Some(_), None) => Some(Finding::new(203, Verdict::Failed, What::Away(to, one.said.clone()))),
+        (Some(_), None) => {
+            Some(Finding::new(203, Verdict::Failed, What::Away(to, one.said.clone())))
+        }
         (None, None) => None,
     }
 }
@@ -174,11 +190,19 @@ mod tests {
         };
         let found = ports(&listen);
         assert_eq!(found.len(), 1, "{found:?}");
-        assert!(matches!(found[0].what, What::Port(port, _) if port == address.port()), "{found:?}");
-        let connect = || async move { tokio::time::timeout(PATIENCE, connect(&address.to_string())).await };
+        assert!(
+            matches!(found[0].what, What::Port(port, _) if port == address.port()),
+            "{found:?}"
+        );
+        let connect =
+            || async move { tokio::time::timeout(PATIENCE, connect(&address.to_string())).await };
         assert_eq!(reached("x", connect().await).verdict, Verdict::Ok);
         drop(taken);
         assert_eq!(ports(&listen)[0].verdict, Verdict::Ok);
-        assert_eq!(reached("x", connect().await).verdict, Verdict::Warning, "no program listens on the port");
+        assert_eq!(
+            reached("x", connect().await).verdict,
+            Verdict::Warning,
+            "no program listens on the port"
+        );
     }
 }

@@ -15,14 +15,21 @@ pub async fn check(client: &Client) -> Vec<Finding> {
         Err(failure) => return vec![Finding::failed(401, failure)],
     };
     let others = client.other_statuses(&status.site).await;
-    let mut all = vec![Finding::new(401, Verdict::Ok, What::Node(status.site.clone(), status.node))];
+    let mut all =
+        vec![Finding::new(401, Verdict::Ok, What::Node(status.site.clone(), status.node))];
     all.extend(assess(client, &status, &others).await.into_iter().map(finding));
     // An excluded site has no connection to the others, so it cannot confirm that all is well.
     if status.alarms.iter().any(|alarm| alarm.name == EXCLUDED) {
         return all;
     }
-    let drills = order::waiting(client).await.unwrap_or_default().into_iter().filter(|(due, _)| *due == Due::Drill);
-    all.extend(drills.map(|(_, waits)| Finding::new(405, Verdict::Warning, What::Issue(waits.line()))));
+    let drills = order::waiting(client)
+        .await
+        .unwrap_or_default()
+        .into_iter()
+        .filter(|(due, _)| *due == Due::Drill);
+    all.extend(
+        drills.map(|(_, waits)| Finding::new(405, Verdict::Warning, What::Issue(waits.line()))),
+    );
     for (number, good) in [(402, What::Quorum), (403, What::Sites), (404, What::Work)] {
         if all.iter().all(|one| one.number != number) {
             all.push(Finding::new(number, Verdict::Ok, good));
@@ -37,7 +44,11 @@ fn finding(issue: StatusIssue) -> Finding {
         Some((Kind::Site, _)) => 403,
         Some(_) => 404,
     });
-    Finding::new(number, if issue.bad { Verdict::Failed } else { Verdict::Warning }, What::Issue(issue.text))
+    Finding::new(
+        number,
+        if issue.bad { Verdict::Failed } else { Verdict::Warning },
+        What::Issue(issue.text),
+    )
 }
 
 #[cfg(test)]
@@ -48,8 +59,15 @@ mod tests {
     fn named_issues_have_their_own_finding_number() {
         let issue = |name: Option<&str>, about: Option<(Kind, String)>| {
             let name = name.map(str::to_owned);
-            finding(StatusIssue { bad: true, text: String::new(), plain: None, about, is_about_workloads: false, name })
-                .number
+            finding(StatusIssue {
+                bad: true,
+                text: String::new(),
+                plain: None,
+                about,
+                is_about_workloads: false,
+                name,
+            })
+            .number
         };
         assert_eq!(issue(Some("fork"), None), 501);
         assert_eq!(issue(Some("clocks-differ"), Some((Kind::Site, "nord".to_owned()))), 602);

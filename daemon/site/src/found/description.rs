@@ -12,8 +12,8 @@ use verbund_texts::t;
 /// Maximum size of a description in bytes.
 const MAX_FILE: u64 = 256 * 1024;
 
-/// The description of a new federation. Every part is optional. The caller's values take precedence over the file, and
-/// the file over the daemon's configuration.
+/// The description of a new federation. Every part is optional. The caller's values take precedence
+/// over the file, and the file over the daemon's configuration.
 #[derive(Deserialize, Default)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct Description {

@@ -1,5 +1,5 @@
-//! Keys for a founder who does not name any: a coordinator's key, and one for the administrator of the first organisation.
-//! There are two, because a registered key has one owner.
+//! Keys for a founder who does not name any: a coordinator's key, and one for the administrator of
+//! the first organisation. There are two, because a registered key has one owner.
 
 use std::path::PathBuf;
 
@@ -38,8 +38,9 @@ pub struct FounderKeys {
 }
 
 impl Founder {
-    /// Chooses names for the keys and their contexts. `context` is the name of the coordinator's context. With `has_key`, the
-    /// founder already has a key, and gets none as a coordinator. Fails if a context already has one of the names.
+    /// Chooses names for the keys and their contexts. `context` is the name of the coordinator's
+    /// context. With `has_key`, the founder already has a key, and gets none as a coordinator.
+    /// Fails if a context already has one of the names.
     pub fn wanted(
         context: Option<&str>,
         federation: &SiteName,
@@ -55,7 +56,8 @@ impl Founder {
         let coordinator = if has_key {
             None
         } else {
-            let free = if federation == site { COORDINATOR.to_owned() } else { federation.to_string() };
+            let free =
+                if federation == site { COORDINATOR.to_owned() } else { federation.to_string() };
             Some(own(context.map_or(free, str::to_owned), KeyLabel::Coordinator)?)
         };
         Ok(Self { coordinator, administrator: own(site.to_string(), KeyLabel::User)? })
@@ -66,11 +68,12 @@ impl Founder {
         self.coordinator.is_some()
     }
 
-    /// Creates the keys, both with one passphrase. Keys of an interrupted run are kept. Fails if there is no
-    /// passphrase, or if a file cannot be written.
+    /// Creates the keys, both with one passphrase. Keys of an interrupted run are kept. Fails if
+    /// there is no passphrase, or if a file cannot be written.
     pub fn make(self, source: &PassphraseSource) -> Result<FounderKeys, Failure> {
         let all: Vec<&Own> = self.coordinator.iter().chain([&self.administrator]).collect();
-        let paths = all.iter().map(|own| own.path.display().to_string()).collect::<Vec<_>>().join(", ");
+        let paths =
+            all.iter().map(|own| own.path.display().to_string()).collect::<Vec<_>>().join(", ");
         let passphrase = if all.iter().all(|own| own.path.exists()) {
             None
         } else {
@@ -78,7 +81,9 @@ impl Founder {
         };
         let made = |own: Own| {
             let file = match &passphrase {
-                Some(passphrase) if !own.path.exists() => keys::make(&own.path, own.label, passphrase)?,
+                Some(passphrase) if !own.path.exists() => {
+                    keys::make(&own.path, own.label, passphrase)?
+                }
                 _ => KeyFile::read(&own.path)?,
             };
             file.expect_label(own.label)?;
@@ -88,6 +93,10 @@ impl Founder {
         let coordinator = self.coordinator.map(made).transpose()?;
         let (administrator, context) = made(self.administrator)?;
         let (coordinator, first) = coordinator.unzip();
-        Ok(FounderKeys { coordinator, administrator, contexts: first.into_iter().chain([context]).collect() })
+        Ok(FounderKeys {
+            coordinator,
+            administrator,
+            contexts: first.into_iter().chain([context]).collect(),
+        })
     }
 }

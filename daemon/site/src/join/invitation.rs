@@ -14,9 +14,13 @@ const MAX_TOKEN: u64 = 64 * 1024;
 /// How an invitation begins. An argument with this prefix is not a file name.
 const PASTED: &str = "verbund-invitation-";
 
-/// Reads the invitation from standard input, from a file, or from the argument itself. Warns about the last one,
-/// because others on the machine can see arguments.
-pub fn read_token(argument: &str, stdin: impl Read, tell: &mut dyn FnMut(&str)) -> Result<InvitationToken, Failure> {
+/// Reads the invitation from standard input, from a file, or from the argument itself. Warns about
+/// the last one, because others on the machine can see arguments.
+pub fn read_token(
+    argument: &str,
+    stdin: impl Read,
+    tell: &mut dyn FnMut(&str),
+) -> Result<InvitationToken, Failure> {
     let unreadable = |error: std::io::Error| {
         Failure::new(t!("file-unreadable", path = argument, reason = verbund_errors::chain(&error)))
     };
@@ -41,19 +45,25 @@ pub(super) fn check_open(token: &InvitationToken) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Fails if the invitation is for another site than that of the configuration. Usually, the inviting person has
-/// misspelled the name.
-pub(super) fn check_invited(token: &InvitationToken, config: Option<&Config>) -> Result<(), Failure> {
-    let Some(configured) = config.and_then(|config| config.site.as_ref()).filter(|site| **site != token.site) else {
+/// Fails if the invitation is for another site than that of the configuration. Usually, the
+/// inviting person has misspelled the name.
+pub(super) fn check_invited(
+    token: &InvitationToken,
+    config: Option<&Config>,
+) -> Result<(), Failure> {
+    let Some(configured) =
+        config.and_then(|config| config.site.as_ref()).filter(|site| **site != token.site)
+    else {
         return Ok(());
     };
     let (invited, configured) = (token.site.to_string(), configured.to_string());
     let organisation = token.organisation.to_string();
-    Err(Failure::new(t!("join-invited-other", invited = invited, configured = configured.as_str())).remedy(t!(
-        "join-invited-other-remedy",
-        configured = configured.as_str(),
-        organisation = organisation
-    )))
+    Err(Failure::new(t!("join-invited-other", invited = invited, configured = configured.as_str()))
+        .remedy(t!(
+            "join-invited-other-remedy",
+            configured = configured.as_str(),
+            organisation = organisation
+        )))
 }
 
 #[cfg(test)]
@@ -80,7 +90,8 @@ mod tests {
     #[test]
     fn reads_invitation_from_stdin_file_or_argument() {
         let mut warnings = 0;
-        let mut read = |argument: &str, stdin: &[u8]| read_token(argument, stdin, &mut |_| warnings += 1);
+        let mut read =
+            |argument: &str, stdin: &[u8]| read_token(argument, stdin, &mut |_| warnings += 1);
         let text = token().to_text();
         assert_eq!(read("-", format!("{text}\n").as_bytes()).unwrap(), token());
         let directory = tempfile::tempdir().unwrap();

@@ -5,8 +5,8 @@ use std::path::Path;
 use verbund_client::failure::Failure;
 use verbund_identity::SignatureVerifier as _;
 use verbund_keys::{
-    AwsVerifier, KeyLabel, Opener as _, PassphraseSource, Signer as _, SiteKeys, StoredKey, Token, TokenKey, TokenUri,
-    seal,
+    AwsVerifier, KeyLabel, Opener as _, PassphraseSource, Signer as _, SiteKeys, StoredKey, Token,
+    TokenKey, TokenUri, seal,
 };
 use verbund_model::PublicKey;
 use verbund_texts::t;
@@ -25,8 +25,8 @@ struct Expected {
 /// A key that should be in the backup, by the name of its object, and why it cannot be used there.
 pub type KeyCheck = (String, Result<(), Failure>);
 
-/// Tests each expected key in `backup` by using it. These are the keys of the token `original`, or otherwise those of
-/// the site in `data_dir` that have a backup.
+/// Tests each expected key in `backup` by using it. These are the keys of the token `original`, or
+/// otherwise those of the site in `data_dir` that have a backup.
 pub fn check(
     original: Option<&TokenUri>,
     data_dir: &Path,
@@ -38,17 +38,25 @@ pub fn check(
         None => of_site(&SiteKeys::stored(&keys_directory(data_dir))?),
     };
     if expected.is_empty() {
-        return Err(Failure::new(t!("keys-backup-nothing")).remedy(t!("keys-backup-nothing-remedy")));
+        return Err(
+            Failure::new(t!("keys-backup-nothing")).remedy(t!("keys-backup-nothing-remedy"))
+        );
     }
     let token = Token::open(backup, pin)?;
-    let checked = |key: &Expected| (key.uri.object.clone().unwrap_or_default(), prove(&token, key, backup));
+    let checked =
+        |key: &Expected| (key.uri.object.clone().unwrap_or_default(), prove(&token, key, backup));
     Ok(expected.iter().map(checked).collect())
 }
 
-/// Returns a site's root and sealing key. Only these two have a backup, because all others can be replaced.
+/// Returns a site's root and sealing key. Only these two have a backup, because all others can be
+/// replaced.
 fn of_site(stored: &[StoredKey]) -> Vec<Expected> {
-    let kept = stored.iter().filter(|key| matches!(key.label(), KeyLabel::SiteRoot | KeyLabel::Sealing));
-    kept.filter_map(|key| Some(Expected { uri: key.token()?.clone(), public: key.public_key().clone() })).collect()
+    let kept =
+        stored.iter().filter(|key| matches!(key.label(), KeyLabel::SiteRoot | KeyLabel::Sealing));
+    kept.filter_map(|key| {
+        Some(Expected { uri: key.token()?.clone(), public: key.public_key().clone() })
+    })
+    .collect()
 }
 
 /// Returns the key that the URI names, or all keys of the token.

@@ -1,5 +1,6 @@
-//! Replaces a site's issuing CA, and renews the CA's certificate. The site's Plattformbetreiber signs each step of a rotation,
-//! and the log records it. The site's daemon follows the log. The CA's key is created at the site and never leaves it.
+//! Replaces a site's issuing CA, and renews the CA's certificate. The site's Plattformbetreiber
+//! signs each step of a rotation, and the log records it. The site's daemon follows the log. The
+//! CA's key is created at the site and never leaves it.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -11,7 +12,9 @@ use verbund_client::failure::Failure;
 use verbund_config::files;
 use verbund_identity::{authority_binding, key_id};
 use verbund_join::RENEW;
-use verbund_keys::{Anchor, Certificate, CertificateIssue, Signer as _, SiteKeys, StoredAuthority, TokenUri};
+use verbund_keys::{
+    Anchor, Certificate, CertificateIssue, Signer as _, SiteKeys, StoredAuthority, TokenUri,
+};
 use verbund_model::resource::{AuthorityPhase, AuthorityStep, Der, Site, Voucher};
 use verbund_model::{Command, FederationId, KeyId};
 use verbund_operations::documents::prefix::HashPrefix;
@@ -31,7 +34,8 @@ const VALIDITY: Duration = Duration::from_secs(365 * 24 * 60 * 60);
 /// Maximum size of a request or certificate in bytes.
 const MAX_FILE: u64 = 128 * 1024;
 
-/// Asks the running daemon to renew its own certificate, and waits for it. Returns false if there is none in time.
+/// Asks the running daemon to renew its own certificate, and waits for it. Returns false if there
+/// is none in time.
 pub fn renew_node(keys: &Path) -> Result<bool, Failure> {
     // Fails if this is not a site's directory.
     SiteKeys::authorities(keys)?;
@@ -47,7 +51,8 @@ pub fn renew_node(keys: &Path) -> Result<bool, Failure> {
     Ok(true)
 }
 
-/// Signs the certificate request of an issuing CA with the site's root key, and writes the certificate to `out`.
+/// Signs the certificate request of an issuing CA with the site's root key, and writes the
+/// certificate to `out`.
 pub fn sign(
     local: &LocalSite,
     request: &Path,
@@ -58,22 +63,33 @@ pub fn sign(
 ) -> Result<Certificate, Failure> {
     let keys = local.keys();
     let request = read(request)?;
-    let unlocking = Unlocking::of_root(passphrases.of_site(local.config.as_ref(), tell), &keys, None)?;
+    let unlocking =
+        Unlocking::of_root(passphrases.of_site(local.config.as_ref(), tell), &keys, None)?;
     let now = OffsetDateTime::now_utc();
-    let certificate = SiteKeys::sign_authority(&keys, &request, &unlocking.as_stored(), valid, now)?;
+    let certificate =
+        SiteKeys::sign_authority(&keys, &request, &unlocking.as_stored(), valid, now)?;
     files::create(out, certificate.pem().as_bytes()).map_err(|error| {
-        Failure::new(t!("file-unwritable", path = out.display().to_string(), reason = verbund_errors::chain(&error)))
+        Failure::new(t!(
+            "file-unwritable",
+            path = out.display().to_string(),
+            reason = verbund_errors::chain(&error)
+        ))
     })?;
     Ok(certificate)
 }
 
 fn read(path: &Path) -> Result<Vec<u8>, Failure> {
     files::read_bytes(path, MAX_FILE).map_err(|error| {
-        Failure::new(t!("file-unreadable", path = path.display().to_string(), reason = verbund_errors::chain(&error)))
+        Failure::new(t!(
+            "file-unreadable",
+            path = path.display().to_string(),
+            reason = verbund_errors::chain(&error)
+        ))
     })
 }
 
-/// Accepts the certificate of a CA that the root signed elsewhere. Returns its defects that do not make it useless.
+/// Accepts the certificate of a CA that the root signed elsewhere. Returns its defects that do not
+/// make it useless.
 fn accept(keys: &Path, answer: &Path) -> Result<Vec<CertificateIssue>, Failure> {
     Ok(SiteKeys::accept_authority(keys, read(answer)?, OffsetDateTime::now_utc())?.1)
 }
@@ -96,14 +112,15 @@ pub struct CaOptions {
     pub custody: Option<TokenUri>,
 }
 
-/// Has the root sign another certificate for the same CA. Others trust the CA by its key, so neither an approval nor a
-/// connection is needed. This also helps if all certificates have expired.
+/// Has the root sign another certificate for the same CA. Others trust the CA by its key, so
+/// neither an approval nor a connection is needed. This also helps if all certificates have
+/// expired.
 ///
-/// It is not possible below an authority's PKI. There the federation knows the site by the CA's certificate itself, and
-/// uses the current one until it expires.
+/// It is not possible below an authority's PKI. There the federation knows the site by the CA's
+/// certificate itself, and uses the current one until it expires.
 ///
-/// Returns a request if the root is elsewhere. `None` means that there is a new certificate, and that the daemon should
-/// renew its own next.
+/// Returns a request if the root is elsewhere. `None` means that there is a new certificate, and
+/// that the daemon should renew its own next.
 pub fn renew(
     local: &LocalSite,
     options: &CaOptions,
@@ -118,7 +135,8 @@ pub fn renew(
         warn(&accept(&directory, answer)?, tell);
         return Ok(None);
     }
-    let unlocking = Unlocking::to_open(passphrases.of_site(local.config.as_ref(), tell), &directory)?;
+    let unlocking =
+        Unlocking::to_open(passphrases.of_site(local.config.as_ref(), tell), &directory)?;
     let mut keys = SiteKeys::open(&directory, unlocking.access())?;
     if keys.root_key_is_here() {
         keys.renew_ca(unlocking.access(), VALIDITY, OffsetDateTime::now_utc())?;
@@ -167,7 +185,8 @@ pub struct Ca {
 pub enum NextCa {
     /// The root is elsewhere. It has to sign this request, and the answer has to come back.
     Request(CaRequest),
-    /// Below an authority's PKI, the CA is the site's trust anchor. Coordinators have to agree to it, which also announces it.
+    /// Below an authority's PKI, the CA is the site's trust anchor. Coordinators have to agree to
+    /// it, which also announces it.
     Anchor(NextAnchor),
     /// The site announces the CA with this key.
     Announcement(KeyId, AuthorityStep),
@@ -200,7 +219,12 @@ impl Rotation {
             };
             (key_id(&other.key), phase)
         }));
-        all.extend(stored.iter().filter(|one| !self.knows(&one.id)).map(|one| (one.id, Phase::Unannounced)));
+        all.extend(
+            stored
+                .iter()
+                .filter(|one| !self.knows(&one.id))
+                .map(|one| (one.id, Phase::Unannounced)),
+        );
         let ca = |(key, phase)| {
             let key_is_here = stored.iter().any(|one| one.id == key);
             Ok(Ca { key, key_is_here, phase, valid_certificates: self.issued_by(&key)? })
@@ -216,16 +240,18 @@ impl Rotation {
     }
 
     /// Returns the CA that a step concerns: the one that is named, or the only one in that phase.
-    pub fn chosen(&self, named: Option<&HashPrefix>, phase: AuthorityPhase) -> Result<KeyId, Failure> {
+    pub fn chosen(
+        &self,
+        named: Option<&HashPrefix>,
+        phase: AuthorityPhase,
+    ) -> Result<KeyId, Failure> {
         if let Some(wanted) = named {
             let all = self.site.authorities.iter().map(|other| key_id(&other.key));
             let mut found = all.filter(|id| wanted.fits(&id.to_string()));
             return match (found.next(), found.next()) {
                 (Some(only), None) => Ok(only),
-                _ => {
-                    Err(Failure::new(t!("keys-rotate-no-ca", key = wanted.to_string()))
-                        .remedy(t!("keys-rotate-remedy")))
-                }
+                _ => Err(Failure::new(t!("keys-rotate-no-ca", key = wanted.to_string()))
+                    .remedy(t!("keys-rotate-remedy"))),
             };
         }
         let mut fitting = self.site.authorities.iter().filter(|other| other.phase == phase);
@@ -262,7 +288,8 @@ impl Rotation {
         let source = passphrases.of_site_beside_own(self.local.config.as_ref(), tell);
         let unlocking = Unlocking::to_add(source, &directory, options.custody.clone())?;
         let access = unlocking.access();
-        let unannounced = SiteKeys::authorities(&directory)?.into_iter().find(|one| !self.knows(&one.id));
+        let unannounced =
+            SiteKeys::authorities(&directory)?.into_iter().find(|one| !self.knows(&one.id));
         let new = match unannounced {
             Some(new) => new,
             None => {
@@ -282,7 +309,8 @@ impl Rotation {
             service::hand_over(&self.local.data_dir)?;
             return Ok(NextCa::Announcement(new.id, AuthorityStep::Prepare { certificate, proof }));
         }
-        let voucher = Voucher::Authority { endorsement: Der(keys.ca().signer().sign(&binding)?), proof };
+        let voucher =
+            Voucher::Authority { endorsement: Der(keys.ca().signer().sign(&binding)?), proof };
         let out = new.request.with_extension("json");
         if out.exists() {
             // Left by an earlier run. The new signatures are just as good.

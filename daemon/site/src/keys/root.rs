@@ -1,5 +1,5 @@
-//! Replaces the root of a site. The next one is created where the current one is kept, without a network if necessary.
-//! Coordinators agree to it, and at the end the site removes the former one.
+//! Replaces the root of a site. The next one is created where the current one is kept, without a
+//! network if necessary. Coordinators agree to it, and at the end the site removes the former one.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -28,7 +28,8 @@ pub struct NextAnchor {
     pub pin: String,
 }
 
-/// Creates the next root beside the current one, or in `custody`, and writes the request to the coordinators.
+/// Creates the next root beside the current one, or in `custody`, and writes the request to the
+/// coordinators.
 pub fn prepare(
     local: &LocalSite,
     custody: Option<TokenUri>,
@@ -38,7 +39,8 @@ pub fn prepare(
     tell: &mut dyn FnMut(&str),
 ) -> Result<NextAnchor, Failure> {
     let keys = local.keys();
-    let unlocking = Unlocking::of_root(passphrases.of_site(local.config.as_ref(), tell), &keys, custody)?;
+    let unlocking =
+        Unlocking::of_root(passphrases.of_site(local.config.as_ref(), tell), &keys, custody)?;
     let (present, next) = (unlocking.as_stored(), unlocking.access());
     let now = OffsetDateTime::now_utc();
     let made = SiteKeys::next_root(&keys, &present, &next, passphrase_cost(), valid, now)?;
@@ -49,13 +51,22 @@ pub fn prepare(
 }
 
 /// Writes the request to the coordinators.
-pub(super) fn hand_over(out: &Path, site: SiteName, certificate: Der, voucher: Voucher) -> Result<NextAnchor, Failure> {
+pub(super) fn hand_over(
+    out: &Path,
+    site: SiteName,
+    certificate: Der,
+    voucher: Voucher,
+) -> Result<NextAnchor, Failure> {
     let pin = CaCertificate::from_der(&certificate.0)?.spki_hash.to_string();
     let action = Action::ReplaceAnchor { site: site.clone(), certificate, voucher };
     let mut text = serde_json::to_vec_pretty(&action)?;
     text.push(b'\n');
     files::create(out, &text).map_err(|error| {
-        Failure::new(t!("file-unwritable", path = out.display().to_string(), reason = verbund_errors::chain(&error)))
+        Failure::new(t!(
+            "file-unwritable",
+            path = out.display().to_string(),
+            reason = verbund_errors::chain(&error)
+        ))
     })?;
     Ok(NextAnchor { site, file: out.to_owned(), pin })
 }
@@ -72,7 +83,8 @@ pub struct Anchor {
 }
 
 pub fn anchors(site: &Site) -> Result<Vec<Anchor>, Failure> {
-    let cas: Vec<KeyId> = site.authorities.iter().map(|ca| &ca.key).chain([&site.issuing_key]).map(key_id).collect();
+    let cas: Vec<KeyId> =
+        site.authorities.iter().map(|ca| &ca.key).chain([&site.issuing_key]).map(key_id).collect();
     let anchor = |der: &Der| {
         let anchor = CaCertificate::from_der(&der.0)?;
         let id = key_id(&anchor.key);
@@ -93,17 +105,23 @@ pub fn former(site: &Site) -> Result<Vec<Anchor>, Failure> {
 #[must_use]
 pub fn drop_root(site: &Site, key: KeyId) -> Change {
     let about = t!("about-replace-root", site = site.name.to_string());
-    let command = Command::RotateAuthority { site: site.name.clone(), step: AuthorityStep::DropRoot { key } };
+    let command =
+        Command::RotateAuthority { site: site.name.clone(), step: AuthorityStep::DropRoot { key } };
     Change { about, command, precondition: None }
 }
 
-/// Fails if the next trust anchor is a CA below an authority's PKI, which cannot be withdrawn as a root.
+/// Fails if the next trust anchor is a CA below an authority's PKI, which cannot be withdrawn as a
+/// root.
 pub fn check_withdrawable(site: &Site) -> Result<(), Failure> {
-    if anchors(site)?.iter().any(|anchor| anchor.is_next && anchor.is_ca) { Err(nothing()) } else { Ok(()) }
+    if anchors(site)?.iter().any(|anchor| anchor.is_next && anchor.is_ca) {
+        Err(nothing())
+    } else {
+        Ok(())
+    }
 }
 
-/// Withdraws the next root. Returns the change that removes it, or `None` if the coordinators have not agreed to it yet
-/// and only its file was deleted here. Fails if there is no next root.
+/// Withdraws the next root. Returns the change that removes it, or `None` if the coordinators have
+/// not agreed to it yet and only its file was deleted here. Fails if there is no next root.
 pub fn withdraw(site: &Site, keys: &Path) -> Result<Option<Change>, Failure> {
     match &site.succession {
         Some(succession) => Ok(Some(drop_root(site, succession.anchor))),

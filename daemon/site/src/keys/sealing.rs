@@ -1,5 +1,6 @@
-//! Replaces the sealing key of a site. Everything that was sealed for the former key is sealed again, by its authors or
-//! at a site that can open it. Until then the former key is kept, and the daemon opens with both.
+//! Replaces the sealing key of a site. Everything that was sealed for the former key is sealed
+//! again, by its authors or at a site that can open it. Until then the former key is kept, and the
+//! daemon opens with both.
 
 use std::path::Path;
 
@@ -18,7 +19,8 @@ use crate::passphrases::Passphrases;
 use crate::service;
 use crate::unlocking::Unlocking;
 
-/// Creates the next key, in `custody` or where the others are. Returns it with the change that announces it.
+/// Creates the next key, in `custody` or where the others are. Returns it with the change that
+/// announces it.
 pub fn prepare(
     site: &Site,
     local: &LocalSite,
@@ -26,7 +28,8 @@ pub fn prepare(
     passphrases: &Passphrases,
     tell: &mut dyn FnMut(&str),
 ) -> Result<(PublicKey, Change), Failure> {
-    let (source, keys) = (passphrases.of_site_beside_own(local.config.as_ref(), tell), local.keys());
+    let (source, keys) =
+        (passphrases.of_site_beside_own(local.config.as_ref(), tell), local.keys());
     let unlocking = Unlocking::to_add(source, &keys, custody)?;
     let key = SiteKeys::new_sealing(&keys, &unlocking.access(), passphrase_cost())?;
     // The daemon opens it as soon as the log names it.
@@ -36,8 +39,14 @@ pub fn prepare(
     Ok((key, Change { about, command, precondition: None }))
 }
 
-/// Puts the next key into use after it was announced. Returns what is still sealed for a former one.
-pub async fn settle(client: &Client, site: Site, keys: &Path, key: PublicKey) -> Result<Left, Failure> {
+/// Puts the next key into use after it was announced. Returns what is still sealed for a former
+/// one.
+pub async fn settle(
+    client: &Client,
+    site: Site,
+    keys: &Path,
+    key: PublicKey,
+) -> Result<Left, Failure> {
     SiteKeys::settle_sealing(keys)?;
     Left::read(client, &Site { sealing_key: key, ..site }).await
 }
@@ -64,7 +73,10 @@ pub struct Left {
 impl Left {
     async fn read(client: &Client, site: &Site) -> Result<Self, Failure> {
         let is_left = |sealed: &Sealed| {
-            sealed.recipients.get(&site.name).is_some_and(|recipient| recipient.key != site.sealing_key)
+            sealed
+                .recipients
+                .get(&site.name)
+                .is_some_and(|recipient| recipient.key != site.sealing_key)
         };
         let mut secrets: Vec<SealedSecret> = read_all(client, Kind::Secret).await?;
         secrets.retain(|secret| is_left(&secret.sealed));

@@ -55,13 +55,17 @@ pub async fn run(app: &App, args: &AuditList) -> Result<Exit, Failure> {
     sheet.map_or(Ok(()), super::not_there)?;
     let listing = match &args.file {
         Some(path) => listing::read_export(open(path)?, &filter, verbund_texts::lang())?,
-        None => listing::read(&*app.client()?, &RecordCache::default(), &filter, verbund_texts::lang()).await?,
+        None => {
+            listing::read(&*app.client()?, &RecordCache::default(), &filter, verbund_texts::lang())
+                .await?
+        }
     };
     if let Some(out) = &args.csv {
         write_sheet(out, &listing)?;
         return Ok(about(&listing));
     }
-    let value = json!({ "federation": listing.federation, "head": listing.head, "items": listing.items });
+    let value =
+        json!({ "federation": listing.federation, "head": listing.head, "items": listing.items });
     app.output.value(&value, || table(&listing.items).painted(app.output.paint()))?;
     Ok(about(&listing))
 }
@@ -87,7 +91,13 @@ fn about(listing: &Listing) -> Exit {
     }
     let sites = listing.signed_by.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
     let (name, federation) = (listing.name.to_string(), listing.federation.to_string());
-    say(&t!("audit-listed", ends = listing.head.index, sites = sites, name = name, federation = federation));
+    say(&t!(
+        "audit-listed",
+        ends = listing.head.index,
+        sites = sites,
+        name = name,
+        federation = federation
+    ));
     if let Anchored::Head(head) = listing.anchored {
         say(&format!("{}: {}", t!("warning-prefix"), t!("audit-anchor-head", index = head.index)));
         return Exit::Warnings;
@@ -105,7 +115,11 @@ fn table(entries: &[Recorded]) -> Table {
     ]);
     for entry in entries {
         let outcome = entry.came_of_it().unwrap_or_else(|| "-".to_owned());
-        let outcome = if entry.refused().is_some() { Cell::marked(Tone::Bad, outcome) } else { outcome.into() };
+        let outcome = if entry.refused().is_some() {
+            Cell::marked(Tone::Bad, outcome)
+        } else {
+            outcome.into()
+        };
         let author = entry.author.as_ref().map_or_else(|| "-".to_owned(), Author::shown);
         table.row(vec![
             entry.index.to_string().into(),

@@ -1,4 +1,5 @@
-//! `verbund audit report`: writes a report of an exclusion, from its reason to the open tasks, to print and file.
+//! `verbund audit report`: writes a report of an exclusion, from its reason to the open tasks, to
+//! print and file.
 
 use std::path::PathBuf;
 
@@ -32,15 +33,23 @@ pub async fn run(app: &App, args: &AuditReport) -> Result<Exit, Failure> {
         Some(path) => Report::of_export(open(path)?, &args.directive)?,
         None => Report::of(&*app.client()?, &args.directive).await?,
     };
-    verbund_config::files::create(&args.out, html(&report.exclusion, report.view.as_ref()).as_bytes())?;
-    let (path, open) = (args.out.display().to_string(), still_open(&report.exclusion, report.view.as_ref()));
+    verbund_config::files::create(
+        &args.out,
+        html(&report.exclusion, report.view.as_ref()).as_bytes(),
+    )?;
+    let (path, open) =
+        (args.out.display().to_string(), still_open(&report.exclusion, report.view.as_ref()));
     let (directive, index) = (report.exclusion.hash, report.exclusion.head.index);
     let value = json!({ "file": path, "directive": directive, "index": index, "open": open });
-    app.output.value(&value, || t!("report-written", file = path.as_str(), open = open.len()) + "\n")?;
+    app.output
+        .value(&value, || t!("report-written", file = path.as_str(), open = open.len()) + "\n")?;
     Ok(Exit::Ok)
 }
 
 /// Prints the command that writes a report of an exclusion.
 pub fn advise(number: u64) {
-    say(&t!("report-advice", command = format!("verbund audit report {number} --out directive-{number}.html")));
+    say(&t!(
+        "report-advice",
+        command = format!("verbund audit report {number} --out directive-{number}.html")
+    ));
 }

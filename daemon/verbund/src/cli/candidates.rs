@@ -50,7 +50,8 @@ pub fn algorithms() -> Vec<CompletionCandidate> {
     super::values::algorithms().iter().copied().map(CompletionCandidate::new).collect()
 }
 
-/// Contexts of this user. There are none if the file cannot be read, because completion cannot show errors.
+/// Contexts of this user. There are none if the file cannot be read, because completion cannot show
+/// errors.
 pub fn contexts() -> Vec<CompletionCandidate> {
     let path = Paths::from_environment().ok().map(|paths| paths.contexts());
     let contexts = path.and_then(|path| Contexts::read(&path).ok()).unwrap_or_default();

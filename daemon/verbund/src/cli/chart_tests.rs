@@ -1,4 +1,5 @@
-//! Checks the agent's chart: it renders the manifests of `deploy/kubernetes`, and its values become valid options.
+//! Checks the agent's chart: it renders the manifests of `deploy/kubernetes`, and its values become
+//! valid options.
 
 use std::collections::BTreeMap;
 use std::process::Command;
@@ -26,7 +27,9 @@ type Objects = BTreeMap<(String, String), Value>;
 
 fn objects(text: &str) -> Objects {
     let all: Vec<Value> = serde_saphyr::from_multiple(text).unwrap();
-    let name = |one: &Value| [&one["kind"], &one["metadata"]["name"]].map(|part| part.as_str().unwrap().to_owned());
+    let name = |one: &Value| {
+        [&one["kind"], &one["metadata"]["name"]].map(|part| part.as_str().unwrap().to_owned())
+    };
     all.into_iter().filter(|one| !one.is_null()).map(|one| (name(&one).into(), one)).collect()
 }
 
@@ -44,7 +47,8 @@ fn pod(objects: &Objects, agent: &str) -> Value {
 fn options(pod: &Value, addresses: [&str; 2]) -> ClusterAgent {
     let arguments = pod["containers"][0]["args"].as_array().unwrap().iter().map(|one| {
         let variables = ["$(VERBUND_AGENT_SERVICE_HOST)", "$(VERBUND_AGENT_2_SERVICE_HOST)"];
-        let filled = |text: String, (variable, address): (&str, &str)| text.replace(variable, address);
+        let filled =
+            |text: String, (variable, address): (&str, &str)| text.replace(variable, address);
         variables.into_iter().zip(addresses).fold(one.as_str().unwrap().to_owned(), filled)
     });
     parsed(&arguments.collect::<Vec<_>>())
@@ -75,20 +79,30 @@ fn chart_values_become_valid_agent_options() {
     .unwrap();
     let (first, second) = (pod(&objects, "verbund-agent"), pod(&objects, "verbund-agent-2"));
     assert_eq!(first["containers"][0]["image"], "r.example/verbund:2");
-    assert_eq!(second["containers"][0]["image"], "r.example/verbund:1", "the agents are updated one after the other");
+    assert_eq!(
+        second["containers"][0]["image"], "r.example/verbund:1",
+        "the agents are updated one after the other"
+    );
     let [one, other] = [&first, &second].map(|pod| options(pod, ["fd00::1", "fd00::2"]));
     assert_eq!(one.guard_desk, other.guard_desk);
     assert_eq!(one.guard_desk, ["[fd00::1]:7440", "[fd00::2]:7440"].map(|at| at.parse().unwrap()));
     assert!(one.guard_listen.unwrap().is_ipv6() && one.metrics_listen.unwrap().is_ipv6());
     assert_eq!(one.guard_image.as_deref(), Some("r.example/guard:1"));
-    assert!(one.guard_image_present && one.guard_user.0.is_none() && first["securityContext"]["runAsUser"].is_null());
+    assert!(
+        one.guard_image_present
+            && one.guard_user.0.is_none()
+            && first["securityContext"]["runAsUser"].is_null()
+    );
     let mounts = first["containers"][0]["volumeMounts"].as_array().unwrap();
     assert_eq!(one.images_to.as_deref(), Some("r.example/verbund"));
     assert_eq!(one.proxy_address.as_deref(), Some("proxy.example:3128"));
     assert_eq!(one.database_sources.len(), 2);
     assert_eq!(one.proxy_except, ["a.example", ".b.example"]);
-    for file in [one.registry_ca.unwrap(), one.images_login.unwrap(), one.proxy_credentials_file.unwrap()] {
-        let is_mounted = |mount: &Value| file.parent() == mount["mountPath"].as_str().map(std::path::Path::new);
+    for file in
+        [one.registry_ca.unwrap(), one.images_login.unwrap(), one.proxy_credentials_file.unwrap()]
+    {
+        let is_mounted =
+            |mount: &Value| file.parent() == mount["mountPath"].as_str().map(std::path::Path::new);
         assert!(mounts.iter().any(is_mounted), "{}", file.display());
     }
 }
@@ -103,12 +117,14 @@ fn missing_and_misspelt_values_are_reported() {
         let refusal = rendered(values).unwrap_err();
         assert!(refusal.contains(words), "{refusal}");
     }
-    let elsewhere = helm(&["template", "verbund-agent", CHART, "--set", "image=a", "--kube-version", "1.33"]);
+    let elsewhere =
+        helm(&["template", "verbund-agent", CHART, "--set", "image=a", "--kube-version", "1.33"]);
     assert!(elsewhere.unwrap_err().contains("--namespace verbund-system"));
 }
 
 #[test]
 fn chart_has_the_version_of_the_program() {
-    let chart: Value = serde_saphyr::from_str(include_str!("../../../../deploy/chart/Chart.yaml")).unwrap();
+    let chart: Value =
+        serde_saphyr::from_str(include_str!("../../../../deploy/chart/Chart.yaml")).unwrap();
     assert_eq!([&chart["version"], &chart["appVersion"]], [env!("CARGO_PKG_VERSION"); 2]);
 }

@@ -1,5 +1,5 @@
-//! `-` in place of a file means standard input or output. Arguments that do not support it reject it, so that no file gets
-//! this name.
+//! `-` in place of a file means standard input or output. Arguments that do not support it reject
+//! it, so that no file gets this name.
 
 use std::any::TypeId;
 use std::path::PathBuf;
@@ -44,11 +44,18 @@ pub fn misplaced(command: &Command, matches: &ArgMatches) -> Option<String> {
 
 fn within(command: &Command, matches: &ArgMatches, id: &str) -> Option<String> {
     let is_dash = |name: &str| {
-        matches.try_get_raw(name).ok().flatten().is_some_and(|mut values| values.any(|value| value == "-"))
+        matches
+            .try_get_raw(name)
+            .ok()
+            .flatten()
+            .is_some_and(|mut values| values.any(|value| value == "-"))
     };
-    let files = command.get_arguments().filter(|arg| arg.get_value_parser().type_id() == TypeId::of::<PathBuf>());
-    let mut wrong =
-        files.filter(|arg| !ACCEPT_DASH.contains(&argument_id(arg, id).as_str()) && is_dash(arg.get_id().as_str()));
+    let files = command
+        .get_arguments()
+        .filter(|arg| arg.get_value_parser().type_id() == TypeId::of::<PathBuf>());
+    let mut wrong = files.filter(|arg| {
+        !ACCEPT_DASH.contains(&argument_id(arg, id).as_str()) && is_dash(arg.get_id().as_str())
+    });
     if let Some(arg) = wrong.next() {
         return Some(arg.to_string());
     }
@@ -62,7 +69,10 @@ mod tests {
 
     fn found(line: &str) -> Option<String> {
         let command = super::super::command();
-        let matches = command.clone().try_get_matches_from(line.split(' ')).unwrap_or_else(|error| panic!("{error}"));
+        let matches = command
+            .clone()
+            .try_get_matches_from(line.split(' '))
+            .unwrap_or_else(|error| panic!("{error}"));
         misplaced(&command, &matches)
     }
 
@@ -99,7 +109,9 @@ mod tests {
     fn arguments_that_accept_dash_exist() {
         fn collect(command: &Command, id: &str, all: &mut Vec<String>) {
             all.extend(command.get_arguments().map(|arg| argument_id(arg, id)));
-            command.get_subcommands().for_each(|child| collect(child, &format!("{id}-{}", child.get_name()), all));
+            command
+                .get_subcommands()
+                .for_each(|child| collect(child, &format!("{id}-{}", child.get_name()), all));
         }
         let mut all = Vec::new();
         collect(&super::super::command(), "help", &mut all);

@@ -9,15 +9,28 @@ const GROUPS: &[(&str, &[&str])] = &[
     (
         "help-group-workloads",
         &[
-            "plan", "apply", "delete", "move", "failover", "drill", "secret", "create", "update", "close", "order",
-            "portal",
+            "plan", "apply", "delete", "move", "failover", "drill", "secret", "create", "update",
+            "close", "order", "portal",
         ],
     ),
     (
         "help-group-members",
-        &["approve", "reject", "submit", "invite", "suspend", "resume", "exclude", "coordinator", "federation"],
+        &[
+            "approve",
+            "reject",
+            "submit",
+            "invite",
+            "suspend",
+            "resume",
+            "exclude",
+            "coordinator",
+            "federation",
+        ],
     ),
-    ("help-group-node", &["found", "join", "leave", "serve", "check", "node", "cluster", "keys", "backup"]),
+    (
+        "help-group-node",
+        &["found", "join", "leave", "serve", "check", "node", "cluster", "keys", "backup"],
+    ),
     ("help-group-desk", &["context", "completion"]),
 ];
 
@@ -30,7 +43,8 @@ pub fn grouped(root: Command) -> Command {
         command.hide(is_hidden)
     });
     let find = |name: &str| root.get_subcommands().find(|command| command.get_name() == name);
-    let width = GROUPS.iter().flat_map(|(_, names)| *names).map(|name| name.len()).max().unwrap_or(0);
+    let width =
+        GROUPS.iter().flat_map(|(_, names)| *names).map(|name| name.len()).max().unwrap_or(0);
     let mut text = String::new();
     for (heading, names) in GROUPS {
         text += &format!("{header}{}:{header:#}\n", verbund_texts::text(heading, &[]));
@@ -68,7 +82,12 @@ mod tests {
     #[test]
     fn main_help_shows_groups_and_options() {
         let help = super::super::command().render_help().to_string();
-        for part in [&verbund_texts::text("help-group-node", &[]), "  failover ", "--context", &t!("help-options")] {
+        for part in [
+            &verbund_texts::text("help-group-node", &[]),
+            "  failover ",
+            "--context",
+            &t!("help-options"),
+        ] {
             assert!(help.contains(part), "{part}: {help}");
         }
     }

@@ -43,7 +43,8 @@ fn with_usage(mut command: Command) -> Command {
     command.override_usage(usage).mut_subcommands(with_usage)
 }
 
-/// Prefix for the ids of flags that are settings, because a setting may have the name of an argument.
+/// Prefix for the ids of flags that are settings, because a setting may have the name of an
+/// argument.
 const SETTING: &str = "setting:";
 
 /// Returns the id of the flag for a setting.
@@ -66,7 +67,9 @@ fn with_settings(mut root: Command) -> Command {
     };
     let flags = || flags().filter(|flag| flag.get_long() != Some("passphrase-source"));
     root = root.mut_subcommand("serve", |serve| serve.args(flags()));
-    for (parent, child) in [("check", "config"), ("check", "network"), ("node", "config"), ("node", "firewall-rules")] {
+    for (parent, child) in
+        [("check", "config"), ("check", "network"), ("node", "config"), ("node", "firewall-rules")]
+    {
         root = root.mut_subcommand(parent, |p| p.mut_subcommand(child, |c| c.args(flags())));
     }
     root
@@ -81,7 +84,8 @@ fn localise(command: Command, words: &str) -> Command {
     let id = command_id(words);
     let about = verbund_texts::text(&id, &[]);
     // Lists of commands show the first sentence.
-    let (short, is_long) = about.split_once(". ").map_or((about.as_str(), false), |(first, _)| (first, true));
+    let (short, is_long) =
+        about.split_once(". ").map_or((about.as_str(), false), |(first, _)| (first, true));
     let command = if is_long { command.long_about(about.clone()) } else { command };
 
     let mut position = 0;
@@ -96,7 +100,10 @@ fn localise(command: Command, words: &str) -> Command {
         .mut_args(|arg| {
             // Under a heading of their own, clap would sort positional arguments by name.
             position += 1;
-            localise_argument(if arg.is_positional() { arg.display_order(position) } else { arg }, &id)
+            localise_argument(
+                if arg.is_positional() { arg.display_order(position) } else { arg },
+                &id,
+            )
         })
         .arg(
             Arg::new("help")
@@ -120,16 +127,20 @@ fn localise(command: Command, words: &str) -> Command {
 }
 
 fn localise_argument(arg: Arg, id: &str) -> Arg {
-    let text = if arg.get_id() == ACCEPT { accepted(&arg) } else { help_text(&argument_id(&arg, id)) };
+    let text =
+        if arg.get_id() == ACCEPT { accepted(&arg) } else { help_text(&argument_id(&arg, id)) };
     let takes_value = matches!(arg.get_action(), ArgAction::Set | ArgAction::Append);
-    let names = arg.get_value_names().map(|names| names.iter().map(|name| value_name(name)).collect::<Vec<_>>());
+    let names = arg
+        .get_value_names()
+        .map(|names| names.iter().map(|name| value_name(name)).collect::<Vec<_>>());
     let arg = arg.help(text);
     let arg = match names {
         Some(names) => arg.value_names(names),
         None => arg,
     };
     // The texts name values and defaults themselves; clap would do it in English.
-    let arg = if takes_value { arg.hide_possible_values(true).hide_default_value(true) } else { arg };
+    let arg =
+        if takes_value { arg.hide_possible_values(true).hide_default_value(true) } else { arg };
     if arg.get_help_heading().is_some() {
         return arg;
     }
@@ -145,7 +156,9 @@ fn localise_argument(arg: Arg, id: &str) -> Arg {
 /// Describes each value of `--accept` that the command supports.
 fn accepted(arg: &Arg) -> String {
     let values = arg.get_possible_values();
-    let meanings = values.iter().map(|value| verbund_texts::text(&format!("help-accept-{}", value.get_name()), &[]));
+    let meanings = values
+        .iter()
+        .map(|value| verbund_texts::text(&format!("help-accept-{}", value.get_name()), &[]));
     meanings.collect::<Vec<_>>().join(" ")
 }
 
@@ -185,7 +198,11 @@ pub(super) fn argument_id(arg: &Arg, command: &str) -> String {
     }
     // A common option can have another text for a command where it means something else.
     let own = format!("{command}_{name}");
-    if GLOBAL.contains(&name.as_str()) && !verbund_texts::exists(&own) { format!("help_{name}") } else { own }
+    if GLOBAL.contains(&name.as_str()) && !verbund_texts::exists(&own) {
+        format!("help_{name}")
+    } else {
+        own
+    }
 }
 
 /// Options with the same meaning in most commands.

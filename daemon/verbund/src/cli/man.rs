@@ -22,8 +22,13 @@ pub fn run(directory: &Path) -> Result<Exit, Failure> {
 /// Writes the pages of a command and of all its visible subcommands.
 fn write(command: &Command, directory: &Path) -> std::io::Result<()> {
     fs::create_dir_all(directory)?;
-    command.get_subcommands().filter(|child| !child.is_hide_set()).try_for_each(|child| write(child, directory))?;
-    let page = Man::new(command.clone()).source(concat!("verbund ", env!("CARGO_PKG_VERSION"))).manual("Verbund");
+    command
+        .get_subcommands()
+        .filter(|child| !child.is_hide_set())
+        .try_for_each(|child| write(child, directory))?;
+    let page = Man::new(command.clone())
+        .source(concat!("verbund ", env!("CARGO_PKG_VERSION")))
+        .manual("Verbund");
     let mut text = Vec::new();
     page.render(&mut text)?;
     fs::write(directory.join(page.get_filename()), with_headings(&String::from_utf8_lossy(&text)))

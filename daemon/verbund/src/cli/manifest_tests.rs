@@ -22,7 +22,8 @@ fn all(kind: &str) -> Vec<Value> {
 
 /// Returns the pod of the first agent. The second one has the same.
 fn pod() -> Value {
-    let pods: Vec<Value> = all("Deployment").iter().map(|one| one["spec"]["template"]["spec"].clone()).collect();
+    let pods: Vec<Value> =
+        all("Deployment").iter().map(|one| one["spec"]["template"]["spec"].clone()).collect();
     assert_eq!(pods.len(), 2, "one agent is active, and one is the standby");
     assert_eq!(pods[0], pods[1]);
     pods[0].clone()
@@ -56,14 +57,18 @@ fn arguments() -> Vec<String> {
         let variable = format!("$({name}_SERVICE_HOST)");
         args = args.into_iter().map(|arg| arg.replace(&variable, &address(number))).collect();
     }
-    assert!(args.iter().all(|arg| !arg.contains("$(")), "Kubernetes does not set every variable: {args:?}");
+    assert!(
+        args.iter().all(|arg| !arg.contains("$(")),
+        "Kubernetes does not set every variable: {args:?}"
+    );
     args
 }
 
 #[test]
 fn aggregated_roles_leave_their_rules_to_kubernetes() {
     let rights: Vec<Value> = serde_saphyr::from_multiple(RIGHTS).unwrap();
-    let aggregated: Vec<&Value> = rights.iter().filter(|one| one["aggregationRule"].is_object()).collect();
+    let aggregated: Vec<&Value> =
+        rights.iter().filter(|one| one["aggregationRule"].is_object()).collect();
     assert!(!aggregated.is_empty());
     // With server-side apply, the user would claim a field that a controller owns.
     assert!(aggregated.iter().all(|role| role.get("rules").is_none()), "{aggregated:?}");
@@ -80,7 +85,10 @@ fn agent_options_are_valid() {
     assert_eq!(run.guard_image.as_deref(), container["image"].as_str());
     let listen = run.guard_listen.expect("the agent must listen for guards");
     let desk = named(&container["ports"], "name", "guard-desk");
-    assert_eq!((desk["containerPort"].as_u64(), desk["protocol"].as_str()), (Some(listen.port().into()), Some("UDP")));
+    assert_eq!(
+        (desk["containerPort"].as_u64(), desk["protocol"].as_str()),
+        (Some(listen.port().into()), Some("UDP"))
+    );
     let mut desks = Vec::new();
     for (number, (service, agent)) in all("Service").iter().zip(all("Deployment")).enumerate() {
         assert_eq!(
@@ -88,7 +96,10 @@ fn agent_options_are_valid() {
             "each agent needs its own Service"
         );
         let port = &service["spec"]["ports"][0];
-        assert_eq!((port["targetPort"].as_str(), port["protocol"].as_str()), (Some("guard-desk"), Some("UDP")));
+        assert_eq!(
+            (port["targetPort"].as_str(), port["protocol"].as_str()),
+            (Some("guard-desk"), Some("UDP"))
+        );
         desks.push(format!("{}:{}", address(number), port["port"]));
     }
     assert_eq!(
@@ -98,11 +109,17 @@ fn agent_options_are_valid() {
     );
     assert!(run.leader_elect);
     let metrics = named(&container["ports"], "name", "metrics");
-    assert_eq!(metrics["containerPort"].as_u64(), run.metrics_listen.map(|listen| listen.port().into()));
+    assert_eq!(
+        metrics["containerPort"].as_u64(),
+        run.metrics_listen.map(|listen| listen.port().into())
+    );
     for probe in ["livenessProbe", "readinessProbe"] {
         assert_eq!(container[probe]["httpGet"]["port"], "metrics");
     }
-    assert_eq!(pod["enableServiceLinks"], true, "otherwise, Kubernetes does not set the Service's variable");
+    assert_eq!(
+        pod["enableServiceLinks"], true,
+        "otherwise, Kubernetes does not set the Service's variable"
+    );
     // The parser does reject unknown options.
     let mut wrong = arguments();
     wrong.push("--config=/etc/verbund/agent.toml".to_owned());
@@ -120,16 +137,27 @@ fn agent_files_are_mounted() {
         (mount["readOnly"] == true, volume)
     };
     let (read_only, state) = volume(run.data_dir.to_str().unwrap());
-    assert!(!read_only && state["emptyDir"].is_object(), "a persistent volume would bind the pod to a node: {state}");
+    assert!(
+        !read_only && state["emptyDir"].is_object(),
+        "a persistent volume would bind the pod to a node: {state}"
+    );
     let (read_only, enrolment) = volume(run.enrolment.unwrap().to_str().unwrap());
-    assert!(read_only && enrolment["secret"]["secretName"].is_string() && enrolment["secret"]["items"].is_null());
+    assert!(
+        read_only
+            && enrolment["secret"]["secretName"].is_string()
+            && enrolment["secret"]["items"].is_null()
+    );
 
-    let variable = |name: &str| named(&container["env"], "name", name)["value"].as_str().unwrap().to_owned();
-    let PassphraseSource::Credential(credential) = variable("VERBUND_PASSPHRASE_SOURCE").parse().unwrap() else {
+    let variable =
+        |name: &str| named(&container["env"], "name", name)["value"].as_str().unwrap().to_owned();
+    let PassphraseSource::Credential(credential) =
+        variable("VERBUND_PASSPHRASE_SOURCE").parse().unwrap()
+    else {
         panic!("the passphrase must be a credential, because files in a pod do not have mode 0600");
     };
     let (read_only, passphrase) = volume(&variable("CREDENTIALS_DIRECTORY"));
-    // Each key of the Secret becomes a file with that name. The manual creates the Secret with this key.
+    // Each key of the Secret becomes a file with that name. The manual creates the Secret with this
+    // key.
     assert!(read_only && passphrase["secret"]["items"].is_null(), "{passphrase}");
     let made = format!("--from-file={}=", credential.as_str());
     assert!(include_str!("../../../../deploy/docs/en/clusters.md").contains(&made));
@@ -158,9 +186,10 @@ fn manual_names_the_files_of_the_agent() {
     Enrolment::make_key(folder.path(), &passphrase, cheap).unwrap();
     let files = ["agent.json", "keys/agent.key"];
     assert!(folder.path().join(files[1]).is_file());
-    for handbook in
-        [include_str!("../../../../deploy/docs/de/cluster.md"), include_str!("../../../../deploy/docs/en/clusters.md")]
-    {
+    for handbook in [
+        include_str!("../../../../deploy/docs/de/cluster.md"),
+        include_str!("../../../../deploy/docs/en/clusters.md"),
+    ] {
         for file in files {
             assert!(handbook.contains(&format!("--from-file=DIR/{file}")), "{file}");
         }
@@ -176,14 +205,19 @@ fn manual_names_the_files_of_the_agent() {
 #[test]
 fn openshift_patches_let_the_cluster_choose_users() {
     let overlay: Value =
-        serde_saphyr::from_str(include_str!("../../../../deploy/openshift/kustomization.yaml")).unwrap();
-    let patches: Vec<Value> = serde_saphyr::from_str(overlay["patches"][0]["patch"].as_str().unwrap()).unwrap();
+        serde_saphyr::from_str(include_str!("../../../../deploy/openshift/kustomization.yaml"))
+            .unwrap();
+    let patches: Vec<Value> =
+        serde_saphyr::from_str(overlay["patches"][0]["patch"].as_str().unwrap()).unwrap();
     let mut args = arguments();
     assert_eq!(parsed(&args).guard_user.0.map(u32::from), Some(65532));
     for patch in patches {
         match patch["value"].as_str() {
             Some(argument) => args.push(argument.to_owned()),
-            None => assert!(all("Deployment")[0].pointer(patch["path"].as_str().unwrap()).is_some(), "{patch}"),
+            None => assert!(
+                all("Deployment")[0].pointer(patch["path"].as_str().unwrap()).is_some(),
+                "{patch}"
+            ),
         }
     }
     assert_eq!(parsed(&args).guard_user.0, None);

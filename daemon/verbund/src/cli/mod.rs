@@ -1,4 +1,5 @@
-//! Parses the command line. The help is in the message files, under ids that [`localise`] derives from the command.
+//! Parses the command line. The help is in the message files, under ids that [`localise`] derives
+//! from the command.
 
 pub mod candidates;
 pub mod completion;
@@ -59,7 +60,13 @@ pub struct Global {
     pub stale: bool,
     #[arg(long, global = true, value_name = "TIME")]
     pub deadline: Option<Span>,
-    #[arg(long, global = true, env = "VERBUND_PASSPHRASE_SOURCE", value_name = "SOURCE", hide_env = true)]
+    #[arg(
+        long,
+        global = true,
+        env = "VERBUND_PASSPHRASE_SOURCE",
+        value_name = "SOURCE",
+        hide_env = true
+    )]
     pub passphrase_source: Option<PassphraseSource>,
 }
 

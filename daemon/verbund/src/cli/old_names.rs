@@ -1,5 +1,5 @@
-//! Rewrites command lines of earlier releases, such as `site approve nord`, to today's, such as `approve site nord`.
-//! Old commands without an exact equivalent are hidden commands instead.
+//! Rewrites command lines of earlier releases, such as `site approve nord`, to today's, such as
+//! `approve site nord`. Old commands without an exact equivalent are hidden commands instead.
 
 use std::ffi::OsString;
 
@@ -78,7 +78,8 @@ const RENAMED: &[(&str, &str)] = &[
     ("workload standby", "describe standby"),
 ];
 
-/// Commands whose parent has the same options. These count for the command, as in `check --config FILE network`.
+/// Commands whose parent has the same options. These count for the command, as in
+/// `check --config FILE network`.
 const INHERITING: &[&str] = &["check config", "check network"];
 
 /// Old flags, with today's value of `--accept`.
@@ -92,7 +93,9 @@ const FLAGS: &[(&str, &str)] = &[
 /// Returns the command line with today's names and flags.
 pub fn rewritten(root: &Command, mut arguments: Vec<OsString>) -> Vec<OsString> {
     let mut names = RENAMED.iter().copied().chain(INHERITING.iter().map(|name| (*name, *name)));
-    if let Some((places, new)) = names.find_map(|(old, new)| Some((places(root, &arguments, old)?, new))) {
+    if let Some((places, new)) =
+        names.find_map(|(old, new)| Some((places(root, &arguments, old)?, new)))
+    {
         // Options between the old words end up behind the new ones.
         for place in places.iter().rev() {
             arguments.remove(*place);
@@ -110,7 +113,8 @@ pub fn rewritten(root: &Command, mut arguments: Vec<OsString>) -> Vec<OsString> 
     arguments
 }
 
-/// Returns the positions of the words of a command's name. Returns `None` if another command was typed.
+/// Returns the positions of the words of a command's name. Returns `None` if another command was
+/// typed.
 fn places(root: &Command, arguments: &[OsString], name: &str) -> Option<Vec<usize>> {
     let (mut command, mut places, mut at) = (root, Vec::new(), 1);
     for word in name.split(' ') {
@@ -136,14 +140,16 @@ fn innermost<'a>(root: &'a Command, arguments: &[OsString]) -> &'a Command {
 
 /// Returns the first position from `at` that has neither an option of the command nor its value.
 fn behind_options(command: &Command, arguments: &[OsString], mut at: usize) -> usize {
-    while let Some(length) = arguments.get(at).and_then(|typed| option_length(command, &typed.to_string_lossy())) {
+    while let Some(length) =
+        arguments.get(at).and_then(|typed| option_length(command, &typed.to_string_lossy()))
+    {
         at += length;
     }
     at
 }
 
-/// Returns how many arguments an option takes up with its value. Returns `None` if the command does not have the option,
-/// and for `--help`, which is about the words before it.
+/// Returns how many arguments an option takes up with its value. Returns `None` if the command does
+/// not have the option, and for `--help`, which is about the words before it.
 fn option_length(command: &Command, typed: &str) -> Option<usize> {
     let mut options = command.get_arguments().filter(|option| option.get_id() != "help");
     let (option, has_value) = if let Some(long) = typed.strip_prefix("--") {
@@ -162,10 +168,14 @@ fn option_length(command: &Command, typed: &str) -> Option<usize> {
 fn old_flags(command: &Command) -> impl Iterator<Item = (&'static str, &'static str)> + use<> {
     let accept = command.get_arguments().find(|option| option.get_id() == ACCEPT);
     let losses = accept.map(Arg::get_possible_values).unwrap_or_default();
-    FLAGS.iter().copied().filter(move |(_, loss)| losses.iter().any(|known| known.get_name() == *loss))
+    FLAGS
+        .iter()
+        .copied()
+        .filter(move |(_, loss)| losses.iter().any(|known| known.get_name() == *loss))
 }
 
-/// Adds hidden copies of commands and flags under their old names, so that shells complete old command lines too.
+/// Adds hidden copies of commands and flags under their old names, so that shells complete old
+/// command lines too.
 pub fn with_old_names(root: Command) -> Command {
     RENAMED.iter().fold(with_old_flags(root), |root, (old, new)| match find(&root, new).cloned() {
         Some(command) => with_hidden(root, old, command),
@@ -174,13 +184,16 @@ pub fn with_old_names(root: Command) -> Command {
 }
 
 fn with_old_flags(command: Command) -> Command {
-    let flags = old_flags(&command).map(|(flag, _)| Arg::new(flag).long(flag).action(ArgAction::SetTrue).hide(true));
+    let flags = old_flags(&command)
+        .map(|(flag, _)| Arg::new(flag).long(flag).action(ArgAction::SetTrue).hide(true));
     command.args(flags).mut_subcommands(with_old_flags)
 }
 
 fn with_hidden(parent: Command, name: &str, command: Command) -> Command {
     match name.split_once(' ') {
-        Some((group, rest)) => parent.mut_subcommand(group, |group| with_hidden(group, rest, command)),
+        Some((group, rest)) => {
+            parent.mut_subcommand(group, |group| with_hidden(group, rest, command))
+        }
         None => parent.subcommand(command.name(name.to_owned()).hide(true)),
     }
 }

@@ -19,7 +19,13 @@ pub struct Confirm {
 /// Path of the configuration.
 #[derive(Args, Clone)]
 pub struct ConfigFile {
-    #[arg(id = "config", long = "config", env = "VERBUND_CONFIG", value_name = "FILE", hide_env = true)]
+    #[arg(
+        id = "config",
+        long = "config",
+        env = "VERBUND_CONFIG",
+        value_name = "FILE",
+        hide_env = true
+    )]
     pub file: Option<PathBuf>,
 }
 
@@ -49,7 +55,8 @@ pub fn losses(known: &'static [Loss]) -> impl TypedValueParser<Value = Loss> {
         .try_map(|name| known.iter().copied().find(|loss| loss.name() == name).ok_or(name))
 }
 
-/// Adds `-n` and `--org` for an organisation, and `-y` for `--yes`, to a command and its subcommands.
+/// Adds `-n` and `--org` for an organisation, and `-y` for `--yes`, to a command and its
+/// subcommands.
 pub fn with_short_options(command: Command) -> Command {
     let has_yes = command.get_arguments().any(|arg| arg.get_long() == Some("yes"));
     let runs_alone = !command.is_subcommand_required_set();
@@ -62,7 +69,8 @@ pub fn with_short_options(command: Command) -> Command {
     });
     if runs_alone && !has_yes {
         // Scripts can use `--yes` with every command.
-        command = command.arg(Arg::new("yes").short('y').long("yes").action(ArgAction::SetTrue).hide(true));
+        command = command
+            .arg(Arg::new("yes").short('y').long("yes").action(ArgAction::SetTrue).hide(true));
     }
 
     command.mut_subcommands(with_short_options)

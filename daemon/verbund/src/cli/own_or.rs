@@ -1,4 +1,5 @@
-//! Commands whose first word is either an argument, as in `get sites`, or a subcommand, as in `get events`.
+//! Commands whose first word is either an argument, as in `get sites`, or a subcommand, as in
+//! `get events`.
 
 use clap::{ArgMatches, Args, Command, Error, FromArgMatches, Subcommand};
 

@@ -1,4 +1,5 @@
-//! Checks that commands are valid and have help texts, and that texts mention only existing commands.
+//! Checks that commands are valid and have help texts, and that texts mention only existing
+//! commands.
 
 use clap::Command;
 
@@ -8,7 +9,10 @@ use super::*;
 fn walk(command: &Command, words: &str, visit: &mut impl FnMut(&str)) {
     let id = command_id(words);
     visit(&id);
-    for argument in command.get_arguments().filter(|a| !["help", "version", "accept"].contains(&a.get_id().as_str())) {
+    for argument in command
+        .get_arguments()
+        .filter(|a| !["help", "version", "accept"].contains(&a.get_id().as_str()))
+    {
         visit(&argument_id(argument, &id));
     }
     for child in command.get_subcommands() {
@@ -31,7 +35,11 @@ fn commands_and_options_have_help_texts() {
     });
     missing.sort();
     missing.dedup();
-    assert!(missing.is_empty(), "{}", missing.iter().map(|id| format!("\n{id} = ")).collect::<String>());
+    assert!(
+        missing.is_empty(),
+        "{}",
+        missing.iter().map(|id| format!("\n{id} = ")).collect::<String>()
+    );
 }
 
 #[test]
@@ -40,10 +48,17 @@ fn common_options_can_have_their_own_help() {
     let node = root.find_subcommand_mut("node").unwrap().find_subcommand_mut("add").unwrap();
     let help = node.render_help().to_string();
     assert!(
-        help.contains(&verbund_texts::text("help-node-add_data-dir", &[])) && !help.contains("/var/lib/verbund"),
+        help.contains(&verbund_texts::text("help-node-add_data-dir", &[]))
+            && !help.contains("/var/lib/verbund"),
         "{help}"
     );
-    let help = root.find_subcommand_mut("keys").unwrap().find_subcommand_mut("init").unwrap().render_help().to_string();
+    let help = root
+        .find_subcommand_mut("keys")
+        .unwrap()
+        .find_subcommand_mut("init")
+        .unwrap()
+        .render_help()
+        .to_string();
     assert!(help.contains("/var/lib/verbund"), "{help}");
 }
 
@@ -56,7 +71,11 @@ fn help_is_in_the_language_of_the_process() {
         .unwrap()
         .render_help()
         .to_string();
-    assert!(help.contains("--fingerprint") && help.contains(&verbund_texts::text("help-approve-site", &[])), "{help}");
+    assert!(
+        help.contains("--fingerprint")
+            && help.contains(&verbund_texts::text("help-approve-site", &[])),
+        "{help}"
+    );
     assert!(!help.contains("Print help\n"), "{help}");
 }
 
@@ -74,7 +93,8 @@ fn texts(directory: &std::path::Path, end: &str, all: &mut Vec<(String, String)>
 
 /// Returns the words after `verbund` in a text that can belong to a command's name.
 fn named(rest: &str) -> Vec<&str> {
-    let is_word = |word: &str| !word.is_empty() && word.chars().all(|c| c.is_ascii_lowercase() || c == '-');
+    let is_word =
+        |word: &str| !word.is_empty() && word.chars().all(|c| c.is_ascii_lowercase() || c == '-');
     let (mut words, mut all) = (Vec::new(), rest.split(' ').filter(|word| !word.is_empty()));
     while let Some(word) = all.next() {
         if word == "--context" {
@@ -99,16 +119,28 @@ fn commands_in_texts_exist() {
     let mut all = Vec::new();
     texts(&here.join("../texts/i18n"), "ftl", &mut all);
     texts(&here.join("../../deploy/docs"), "md", &mut all);
-    all.push(("README.md".to_owned(), std::fs::read_to_string(here.join("../../README.md")).unwrap()));
+    all.push((
+        "README.md".to_owned(),
+        std::fs::read_to_string(here.join("../../README.md")).unwrap(),
+    ));
     let mut sources = Vec::new();
     ["daemon", "agents", "pki", "raft", "ui"]
         .iter()
         .for_each(|folder| texts(&here.join("../..").join(folder), "rs", &mut sources));
     // Tests and `cli` also contain the commands of earlier releases.
-    sources.retain(|(path, _)| !["/tests/", "tests.rs", "/verbund/src/cli/"].iter().any(|part| path.contains(part)));
+    sources.retain(|(path, _)| {
+        !["/tests/", "tests.rs", "/verbund/src/cli/"].iter().any(|part| path.contains(part))
+    });
     all.extend(sources.into_iter().map(|(path, text)| {
-        let code: Vec<&str> = text.split("#[cfg(test)]").next().unwrap_or_default().lines().collect();
-        (path, code.into_iter().filter(|line| !line.trim_start().starts_with("//")).collect::<Vec<_>>().join("\n"))
+        let code: Vec<&str> =
+            text.split("#[cfg(test)]").next().unwrap_or_default().lines().collect();
+        (
+            path,
+            code.into_iter()
+                .filter(|line| !line.trim_start().starts_with("//"))
+                .collect::<Vec<_>>()
+                .join("\n"),
+        )
     }));
     let root = command();
     // The main help does not list these, but texts may mention them.
@@ -120,8 +152,10 @@ fn commands_in_texts_exist() {
             for (at, _) in line.match_indices("verbund ") {
                 // Otherwise it is a path, a name or a part of a word.
                 let before = &line[..at];
-                let prose = ["of ", "von ", "-u ", "grant "].iter().any(|word| before.ends_with(word));
-                let begins = !prose && before.chars().next_back().is_none_or(|c| " `\"„(»".contains(c));
+                let prose =
+                    ["of ", "von ", "-u ", "grant "].iter().any(|word| before.ends_with(word));
+                let begins =
+                    !prose && before.chars().next_back().is_none_or(|c| " `\"„(»".contains(c));
                 let words = if begins { named(&line[at + "verbund ".len()..]) } else { Vec::new() };
                 let mut command = &root;
                 for word in words {

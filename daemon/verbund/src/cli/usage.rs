@@ -10,42 +10,72 @@ use verbund_texts::t;
 
 use super::{value_name, values};
 
-/// Explains the error of a command line and suggests the one that was probably meant. Returns `None` for help and version,
-/// and for errors without a text here.
+/// Explains the error of a command line and suggests the one that was probably meant. Returns
+/// `None` for help and version, and for errors without a text here.
 #[must_use]
 pub fn explain(error: &clap::Error, arguments: &[OsString]) -> Option<String> {
-    let typed = Typed(arguments.iter().skip(1).map(|word| word.to_string_lossy().into_owned()).collect());
+    let typed =
+        Typed(arguments.iter().skip(1).map(|word| word.to_string_lossy().into_owned()).collect());
     let part = |kind| error.get(kind).map(ToString::to_string).unwrap_or_default();
     if let Some((problem, remedy)) = typed.explain(error.kind(), &part) {
         return Some(format!("{}: {problem}\n  {remedy}", t!("error-prefix")));
     }
     let problem = match error.kind() {
-        ErrorKind::InvalidSubcommand => t!("usage-command", got = part(ContextKind::InvalidSubcommand)),
+        ErrorKind::InvalidSubcommand => {
+            t!("usage-command", got = part(ContextKind::InvalidSubcommand))
+        }
         ErrorKind::UnknownArgument => t!("usage-argument", got = part(ContextKind::InvalidArg)),
-        ErrorKind::MissingRequiredArgument => t!("usage-missing", what = part(ContextKind::InvalidArg)),
+        ErrorKind::MissingRequiredArgument => {
+            t!("usage-missing", what = part(ContextKind::InvalidArg))
+        }
         ErrorKind::InvalidValue => {
             let (got, argument) = (part(ContextKind::InvalidValue), part(ContextKind::InvalidArg));
             if got.is_empty() {
                 let problem = t!("usage-empty", argument = argument);
-                return Some(format!("{}: {problem}\n  {}", t!("error-prefix"), t!("usage-remedy")));
+                return Some(format!(
+                    "{}: {problem}\n  {}",
+                    t!("error-prefix"),
+                    t!("usage-remedy")
+                ));
             }
-            t!("usage-value", got = got, argument = argument, allowed = part(ContextKind::ValidValue))
+            t!(
+                "usage-value",
+                got = got,
+                argument = argument,
+                allowed = part(ContextKind::ValidValue)
+            )
         }
         ErrorKind::ValueValidation => {
             let (got, argument) = (part(ContextKind::InvalidValue), part(ContextKind::InvalidArg));
-            let reason = std::error::Error::source(error).map(verbund_errors::chain).unwrap_or_default();
-            t!("usage-invalid", got = got, argument = argument, reason = verbund_texts::form(&reason))
+            let reason =
+                std::error::Error::source(error).map(verbund_errors::chain).unwrap_or_default();
+            t!(
+                "usage-invalid",
+                got = got,
+                argument = argument,
+                reason = verbund_texts::form(&reason)
+            )
         }
         // clap takes another word after kind and name for a subcommand.
         ErrorKind::ArgumentConflict if part(ContextKind::InvalidArg).is_empty() => {
             t!("usage-argument", got = part(ContextKind::InvalidSubcommand))
         }
         ErrorKind::ArgumentConflict => {
-            t!("usage-conflict", one = part(ContextKind::InvalidArg), other = part(ContextKind::PriorArg))
+            t!(
+                "usage-conflict",
+                one = part(ContextKind::InvalidArg),
+                other = part(ContextKind::PriorArg)
+            )
         }
-        ErrorKind::MissingSubcommand => t!("usage-no-command", got = part(ContextKind::InvalidSubcommand)),
+        ErrorKind::MissingSubcommand => {
+            t!("usage-no-command", got = part(ContextKind::InvalidSubcommand))
+        }
         ErrorKind::TooManyValues => {
-            t!("usage-many", got = part(ContextKind::InvalidValue), argument = part(ContextKind::InvalidArg))
+            t!(
+                "usage-many",
+                got = part(ContextKind::InvalidValue),
+                argument = part(ContextKind::InvalidArg)
+            )
         }
         ErrorKind::TooFewValues | ErrorKind::WrongNumberOfValues | ErrorKind::NoEquals => {
             t!("usage-empty", argument = part(ContextKind::InvalidArg))
@@ -53,20 +83,25 @@ pub fn explain(error: &clap::Error, arguments: &[OsString]) -> Option<String> {
         ErrorKind::InvalidUtf8 => t!("usage-encoding"),
         _ => return None,
     };
-    let near = [ContextKind::SuggestedSubcommand, ContextKind::SuggestedArg, ContextKind::SuggestedValue];
+    let near =
+        [ContextKind::SuggestedSubcommand, ContextKind::SuggestedArg, ContextKind::SuggestedValue];
     // The last suggestion is the most similar one.
     let root = super::command();
     let parent = typed.command(&root);
-    let is_shown = |name: &&String| parent.find_subcommand(name.as_str()).is_none_or(|command| !command.is_hide_set());
+    let is_shown = |name: &&String| {
+        parent.find_subcommand(name.as_str()).is_none_or(|command| !command.is_hide_set())
+    };
     let nearest = |kind| match error.get(kind)? {
         ContextValue::Strings(all) => all.iter().rfind(is_shown).cloned(),
         one => Some(one.to_string()),
     };
-    let got = [ContextKind::InvalidSubcommand, ContextKind::InvalidArg, ContextKind::InvalidValue].map(part);
+    let got = [ContextKind::InvalidSubcommand, ContextKind::InvalidArg, ContextKind::InvalidValue]
+        .map(part);
     // clap also suggests options that are hardly similar, such as --plain-secrets for --namespace.
     let bare = |word: &str| word.trim_start_matches('-').to_owned();
-    let is_similar =
-        |near: &String| !near.is_empty() && got.iter().any(|got| values::is_similar(&bare(got), &bare(near)));
+    let is_similar = |near: &String| {
+        !near.is_empty() && got.iter().any(|got| values::is_similar(&bare(got), &bare(near)))
+    };
     let near = near.into_iter().filter_map(nearest).find(is_similar);
     let remedy = match near {
         Some(near) => match got.iter().find_map(|got| typed.with(got, &[&near])) {
@@ -98,8 +133,8 @@ const IN_CLUSTERS: &[&str] = &[
     "pvc",
 ];
 
-/// Commands of kubectl and their replacements here. Further arguments are kept, unless the replacement ends with `--help`
-/// or a name.
+/// Commands of kubectl and their replacements here. Further arguments are kept, unless the
+/// replacement ends with `--help` or a name.
 const HABITS: &[(&[&str], &str)] = &[
     (&["config", "current-context"], "context show"),
     (&["config", "get-contexts"], "context list"),
@@ -127,7 +162,11 @@ struct Typed(Vec<String>);
 
 impl Typed {
     /// Explains common mistakes, and how to correct them.
-    fn explain(&self, kind: ErrorKind, part: &dyn Fn(ContextKind) -> String) -> Option<(String, String)> {
+    fn explain(
+        &self,
+        kind: ErrorKind,
+        part: &dyn Fn(ContextKind) -> String,
+    ) -> Option<(String, String)> {
         let (argument, got) = (part(ContextKind::InvalidArg), part(ContextKind::InvalidValue));
         match kind {
             ErrorKind::InvalidSubcommand => {
@@ -146,16 +185,21 @@ impl Typed {
             }
             ErrorKind::ValueValidation => {
                 if let Some(command) = self.apart(&argument, &got) {
-                    return Some((t!("usage-argument", got = got), t!("usage-near-command", command = command)));
+                    return Some((
+                        t!("usage-argument", got = got),
+                        t!("usage-near-command", command = command),
+                    ));
                 }
-                let remedy = (argument == placeholder("KIND")).then(|| self.instead_of_kind(&got))??;
+                let remedy =
+                    (argument == placeholder("KIND")).then(|| self.instead_of_kind(&got))??;
                 Some((t!("usage-kind", got = got), remedy))
             }
             _ => None,
         }
     }
 
-    /// Replaces one word of the command line by others. Returns `None` if that word was not typed alone.
+    /// Replaces one word of the command line by others. Returns `None` if that word was not typed
+    /// alone.
     fn with(&self, word: &str, others: &[&str]) -> Option<String> {
         let at = self.0.iter().position(|typed| typed == word)?;
         let words = self.0[..at].iter().map(String::as_str).chain(others.iter().copied());
@@ -164,7 +208,9 @@ impl Typed {
 
     /// Returns the command that does what the typed one does in kubectl.
     fn instead_of_habit(&self) -> Option<String> {
-        let begins = |habit: &[&str]| self.0.len() >= habit.len() && self.0.iter().zip(habit).all(|(a, b)| a == b);
+        let begins = |habit: &[&str]| {
+            self.0.len() >= habit.len() && self.0.iter().zip(habit).all(|(a, b)| a == b)
+        };
         let (habit, instead) = HABITS.iter().find(|(habit, _)| begins(habit))?;
         let is_whole = instead.ends_with("NAME") || instead.ends_with("--help");
         let rest = self.0.iter().skip(habit.len()).filter(|_| !is_whole);
@@ -195,7 +241,8 @@ impl Typed {
         Some(t!("usage-near-command", command = command))
     }
 
-    /// Moves an option and its value to the end of the command line. Returns `None` if the command does not have that option.
+    /// Moves an option and its value to the end of the command line. Returns `None` if the command
+    /// does not have that option.
     fn behind_its_command(&self, at: usize) -> Option<String> {
         let (option, end) = (self.0.get(at..at + 2)?, self.0.get(at + 2..)?);
         let others = Self([&self.0[..at], end].concat());
@@ -208,7 +255,8 @@ impl Typed {
         has_it.then(|| line(others.0.iter().chain(option).map(String::as_str)))
     }
 
-    /// Returns the command line with kind and name as two words, or with the name alone where a kind is not expected.
+    /// Returns the command line with kind and name as two words, or with the name alone where a
+    /// kind is not expected.
     fn apart(&self, argument: &str, got: &str) -> Option<String> {
         let (kind, name) = got.split_once('/')?;
         if argument == placeholder("WORKLOAD") {
@@ -233,15 +281,20 @@ impl Typed {
         let file = value_name("FILE");
         let takes_file = |arg: &&Arg| {
             let names = arg.get_value_names().unwrap_or_default();
-            !arg.is_positional() && arg.get_id() != "config" && names.iter().any(|name| *name == file.as_str())
+            !arg.is_positional()
+                && arg.get_id() != "config"
+                && names.iter().any(|name| *name == file.as_str())
         };
         let mut options = command.get_arguments().filter(takes_file);
         let (option, None) = (options.next()?, options.next()) else { return None };
-        option.get_short().map(|short| format!("-{short}")).or_else(|| Some(format!("--{}", option.get_long()?)))
+        option
+            .get_short()
+            .map(|short| format!("-{short}"))
+            .or_else(|| Some(format!("--{}", option.get_long()?)))
     }
 
-    /// Returns what to type instead of a kind that does not exist. Returns `None` if another kind has a similar name, or if
-    /// nothing fits.
+    /// Returns what to type instead of a kind that does not exist. Returns `None` if another kind
+    /// has a similar name, or if nothing fits.
     fn instead_of_kind(&self, got: &str) -> Option<String> {
         let singular = got.strip_suffix('s').unwrap_or(got);
         if got == "all" {
@@ -256,8 +309,9 @@ impl Typed {
         let root = super::command();
         let plural = format!("{singular}s");
         let below = |words: &str, parent: &clap::Command| {
-            let mut named =
-                [got, singular, plural.as_str()].into_iter().filter_map(|name| parent.find_subcommand(name));
+            let mut named = [got, singular, plural.as_str()]
+                .into_iter()
+                .filter_map(|name| parent.find_subcommand(name));
             let command = named.find(|command| !command.is_hide_set())?;
             Some(t!("usage-near-command", command = format!("{words} {}", command.get_name())))
         };
@@ -266,7 +320,9 @@ impl Typed {
             return Some(near);
         }
         let next = self.0.iter().skip_while(|typed| *typed != got).nth(1);
-        let command = self.with(got, &["workload", got]).filter(|_| next.is_none_or(|next| next.starts_with('-')))?;
+        let command = self
+            .with(got, &["workload", got])
+            .filter(|_| next.is_none_or(|next| next.starts_with('-')))?;
         Some(t!("usage-near-command", command = command))
     }
 }
@@ -278,7 +334,8 @@ mod tests {
     fn explained(arguments: &[&str]) -> String {
         let error = super::super::command().try_get_matches_from(arguments).unwrap_err();
         let arguments: Vec<OsString> = arguments.iter().map(OsString::from).collect();
-        explain(&error, &arguments).unwrap_or_else(|| panic!("{:?} has no explanation", error.kind()))
+        explain(&error, &arguments)
+            .unwrap_or_else(|| panic!("{:?} has no explanation", error.kind()))
     }
 
     #[test]
@@ -304,9 +361,10 @@ mod tests {
     fn only_similar_options_are_suggested() {
         let near = explained(&["verbund", "cluster", "add", "nord-1", "--codinates", "1,2"]);
         assert!(near.contains("--coordinates 1,2"), "{near}");
-        for typed in
-            [&["verbund", "approve", "nord", "--code", "1"][..], &["verbund", "create", "task", "a", "--title", "b"]]
-        {
+        for typed in [
+            &["verbund", "approve", "nord", "--code", "1"][..],
+            &["verbund", "create", "task", "a", "--title", "b"],
+        ] {
             let text = explained(typed);
             assert!(!text.contains("Did you mean"), "{text}");
         }
@@ -316,8 +374,14 @@ mod tests {
     fn a_file_without_its_option_is_explained() {
         for (typed, wanted) in [
             (&["verbund", "apply", "kfz.yaml"][..], "\"verbund apply -f kfz.yaml\""),
-            (&["verbund", "--context", "nord", "apply", "my docs/a.yaml"], "apply -f 'my docs/a.yaml'\""),
-            (&["verbund", "backup", "create", "daily.backup"], "backup create --out daily.backup\""),
+            (
+                &["verbund", "--context", "nord", "apply", "my docs/a.yaml"],
+                "apply -f 'my docs/a.yaml'\"",
+            ),
+            (
+                &["verbund", "backup", "create", "daily.backup"],
+                "backup create --out daily.backup\"",
+            ),
         ] {
             let text = explained(typed);
             assert!(text.contains(wanted), "{text}");
@@ -354,8 +418,14 @@ mod tests {
             (&["verbund", "why", "workload", "kfz"], "\"verbund why kfz\""),
             (&["verbund", "get", "workloads", "-A"], "\"verbund get workloads\""),
             (&["verbund", "get", "all"], "\"verbund get workloads\""),
-            (&["verbund", "-n", "dataport", "get", "workloads"], "\"verbund get workloads -n dataport\""),
-            (&["verbund", "apply", "-f", "a", "--dry-run=server"], "\"verbund apply -f a --dry-run\""),
+            (
+                &["verbund", "-n", "dataport", "get", "workloads"],
+                "\"verbund get workloads -n dataport\"",
+            ),
+            (
+                &["verbund", "apply", "-f", "a", "--dry-run=server"],
+                "\"verbund apply -f a --dry-run\"",
+            ),
             (&["verbund", "apply", "-f", "a", "--namespace", "kfz"], "--org"),
             (&["verbund", "secret", "set", "db", "--from-literal", "a=b"], "--from-env-file"),
         ] {

@@ -1,5 +1,5 @@
-//! Checks the manual against this program: its links lead to pages, its commands and documents are valid, and every
-//! alarm and warning of the status is explained on the page about failures.
+//! Checks the manual against this program: its links lead to pages, its commands and documents are
+//! valid, and every alarm and warning of the status is explained on the page about failures.
 
 mod pairs;
 mod reference;
@@ -38,7 +38,8 @@ fn page(name: &str) -> String {
     fs::read_to_string(root().join("deploy/docs").join(name)).unwrap()
 }
 
-/// Returns each line of a page. In a block of code, it has the block's language, which is empty for an indented block.
+/// Returns each line of a page. In a block of code, it has the block's language, which is empty for
+/// an indented block.
 fn lines(text: &str) -> impl Iterator<Item = (Option<&str>, &str)> {
     let (mut fence, mut before) = (None, "");
     text.lines().filter_map(move |line| {
@@ -47,7 +48,8 @@ fn lines(text: &str) -> impl Iterator<Item = (Option<&str>, &str)> {
             fence = if fence.is_some() { None } else { Some(of) };
             return None;
         }
-        let indented = line.starts_with("    ") && (before.is_empty() || before.starts_with("    "));
+        let indented =
+            line.starts_with("    ") && (before.is_empty() || before.starts_with("    "));
         before = line;
         Some((fence.or(indented.then_some("")), line))
     })
@@ -56,7 +58,10 @@ fn lines(text: &str) -> impl Iterator<Item = (Option<&str>, &str)> {
 /// Returns GitHub's anchor for a heading.
 fn anchor(heading: &str) -> String {
     let kept = heading.to_lowercase();
-    kept.chars().filter(|c| c.is_alphanumeric() || " -_".contains(*c)).map(|c| if c == ' ' { '-' } else { c }).collect()
+    kept.chars()
+        .filter(|c| c.is_alphanumeric() || " -_".contains(*c))
+        .map(|c| if c == ' ' { '-' } else { c })
+        .collect()
 }
 
 #[test]
@@ -74,8 +79,10 @@ fn every_link_has_a_target() {
             }
             found += 1;
             let (file, place) = target.split_once('#').unwrap_or((target, ""));
-            let file = if file.is_empty() { path.clone() } else { path.parent().unwrap().join(file) };
-            let leads = place.is_empty() || fs::read_to_string(&file).is_ok_and(|text| anchors(&text).contains(place));
+            let file =
+                if file.is_empty() { path.clone() } else { path.parent().unwrap().join(file) };
+            let leads = place.is_empty()
+                || fs::read_to_string(&file).is_ok_and(|text| anchors(&text).contains(place));
             if !file.exists() || !leads {
                 wrong.push(format!("{}: {target}", path.display()));
             }
@@ -106,15 +113,21 @@ fn words(line: &str) -> Vec<String> {
     words
 }
 
-/// Returns true if the reader must fill in the value. That includes files with public keys, which the parser would read.
+/// Returns true if the reader must fill in the value. That includes files with public keys, which
+/// the parser would read.
 fn is_to_be_filled_in(value: &str) -> bool {
-    value.contains(|c: char| c.is_ascii_uppercase() || "…<$".contains(c)) || value.ends_with(".key.pub")
+    value.contains(|c: char| c.is_ascii_uppercase() || "…<$".contains(c))
+        || value.ends_with(".key.pub")
 }
 
 /// Returns the command line without checks of values.
 fn lenient(command: clap::Command) -> clap::Command {
     let text = |argument: clap::Arg| {
-        if argument.get_action().takes_values() { argument.value_parser(ValueParser::string()) } else { argument }
+        if argument.get_action().takes_values() {
+            argument.value_parser(ValueParser::string())
+        } else {
+            argument
+        }
     };
     command.mut_args(text).mut_subcommands(lenient)
 }
@@ -130,7 +143,8 @@ impl Program {
         Self { lenient: lenient(cli::command()), whole: cli::command() }
     }
 
-    /// Fails if a command, its options or its values are wrong. Ignores values that the reader must fill in.
+    /// Fails if a command, its options or its values are wrong. Ignores values that the reader must
+    /// fill in.
     fn understands(&self, words: &[String]) -> Result<(), clap::Error> {
         self.lenient.clone().try_get_matches_from(words)?;
         match self.whole.clone().try_get_matches_from(words) {
@@ -168,13 +182,19 @@ fn commands() -> Vec<(PathBuf, String)> {
 fn every_command_line_is_valid() {
     let (commands, program) = (commands(), Program::new());
     // An ellipsis replaces what the reader knows already.
-    let whole = commands.iter().filter(|(_, line)| !words(line).iter().any(|word| word.contains('…')));
+    let whole =
+        commands.iter().filter(|(_, line)| !words(line).iter().any(|word| word.contains('…')));
     let wrong = whole.filter_map(|(path, line)| {
         let error = program.understands(&words(line)).err()?;
         Some(format!("{}: {line}\n{error}", path.display()))
     });
     let wrong: Vec<String> = wrong.collect();
-    assert!(commands.len() > 100 && wrong.is_empty(), "{} commands\n{}", commands.len(), wrong.join("\n"));
+    assert!(
+        commands.len() > 100 && wrong.is_empty(),
+        "{} commands\n{}",
+        commands.len(),
+        wrong.join("\n")
+    );
     let mistyped = words("verbund exclude site ost --raeson \"x y\"   # a comment");
     assert_eq!(mistyped.last().unwrap(), "x y");
     assert!(program.understands(&mistyped).is_err());
@@ -186,8 +206,13 @@ fn every_command_line_is_valid() {
 fn commands_within_sentences_exist() {
     let (mut found, mut wrong, program) = (0, Vec::new(), Program::new());
     for (path, text) in pages() {
-        let prose = lines(&text).filter(|(code, _)| code.is_none()).map(|(_, line)| line).collect::<Vec<_>>().join(" ");
-        for span in prose.split('`').skip(1).step_by(2).filter(|span| span.starts_with("verbund ")) {
+        let prose = lines(&text)
+            .filter(|(code, _)| code.is_none())
+            .map(|(_, line)| line)
+            .collect::<Vec<_>>()
+            .join(" ");
+        for span in prose.split('`').skip(1).step_by(2).filter(|span| span.starts_with("verbund "))
+        {
             if span.contains(['[', '…', '(']) {
                 continue;
             }
@@ -216,8 +241,12 @@ fn documents() -> Vec<(PathBuf, String)> {
             let (bare, indent) = (line.trim_start(), line.len() - line.trim_start().len());
             match &mut block {
                 None if bare == "```yaml" => block = Some((indent, String::new())),
-                Some(_) if bare == "```" => all.extend(block.take().map(|(_, text)| (path.clone(), text))),
-                Some((indent, text)) => *text += &format!("{}\n", line.get(*indent..).unwrap_or_default()),
+                Some(_) if bare == "```" => {
+                    all.extend(block.take().map(|(_, text)| (path.clone(), text)))
+                }
+                Some((indent, text)) => {
+                    *text += &format!("{}\n", line.get(*indent..).unwrap_or_default())
+                }
                 None => {}
             }
         }
@@ -225,8 +254,8 @@ fn documents() -> Vec<(PathBuf, String)> {
     all
 }
 
-/// Reads YAML like `verbund apply`, but without the files that it names, or like the daemon its configuration. Returns what it
-/// is, or `None` if it is for other programs. Fails if it is wrong.
+/// Reads YAML like `verbund apply`, but without the files that it names, or like the daemon its
+/// configuration. Returns what it is, or `None` if it is for other programs. Fails if it is wrong.
 fn accepted_as(text: &str) -> Result<Option<&'static str>, String> {
     if text.starts_with("# prometheus.yml") {
         return Ok(None);
@@ -242,13 +271,21 @@ fn accepted_as(text: &str) -> Result<Option<&'static str>, String> {
         if let Some(read) = named {
             return read.map(|()| Some("configuration")).map_err(|failure| failure.to_string());
         }
-        let sources =
-            verbund_config::Sources { file: Some(file.path().to_owned()), environment: &|_| None, flags: Vec::new() };
-        return verbund_config::load(&sources).map(|_| Some("configuration")).map_err(|errors| errors.to_string());
+        let sources = verbund_config::Sources {
+            file: Some(file.path().to_owned()),
+            environment: &|_| None,
+            flags: Vec::new(),
+        };
+        return verbund_config::load(&sources)
+            .map(|_| Some("configuration"))
+            .map_err(|errors| errors.to_string());
     }
     let origin = Origin { directory: Path::new("."), organisation: None, clusters: &[] };
     for mut document in yaml::documents(text)? {
-        if !document["apiVersion"].as_str().is_some_and(|version| version.starts_with("verbund.de/")) {
+        if !document["apiVersion"]
+            .as_str()
+            .is_some_and(|version| version.starts_with("verbund.de/"))
+        {
             manifests::documents(vec![document])?;
             continue;
         }
@@ -268,15 +305,21 @@ fn accepted_as(text: &str) -> Result<Option<&'static str>, String> {
 fn every_document_is_accepted() {
     let all = documents();
     let results: Vec<_> = all.iter().map(|(path, text)| (path, text, accepted_as(text))).collect();
-    let wrong = results
-        .iter()
-        .filter_map(|(path, text, result)| Some(format!("{}: {}\n{text}", path.display(), result.as_ref().err()?)));
+    let wrong = results.iter().filter_map(|(path, text, result)| {
+        Some(format!("{}: {}\n{text}", path.display(), result.as_ref().err()?))
+    });
     let wrong: Vec<String> = wrong.collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
     for kind in ["configuration", "document"] {
-        assert!(results.iter().filter(|(_, _, result)| *result == Ok(Some(kind))).count() >= 2, "{kind}");
+        assert!(
+            results.iter().filter(|(_, _, result)| *result == Ok(Some(kind))).count() >= 2,
+            "{kind}"
+        );
     }
-    assert!(accepted_as("apiVersion: verbund.de/v1\nkind: Evidence\nmetadata: {name: x}\nspec: {}\n").is_err());
+    assert!(
+        accepted_as("apiVersion: verbund.de/v1\nkind: Evidence\nmetadata: {name: x}\nspec: {}\n")
+            .is_err()
+    );
     assert!(accepted_as("lisen: {}\n").is_err());
 }
 
@@ -303,24 +346,38 @@ const NO_NOTICES: [&str; 2] = ["revocation-list", "issuing-ca"];
 fn notices() -> BTreeSet<String> {
     let serve = Path::new(env!("CARGO_MANIFEST_DIR")).join("../serve/src");
     let mut names = BTreeSet::new();
-    for file in fs::read_dir(serve).unwrap().map(|entry| entry.unwrap().path()).filter(|path| path.is_file()) {
+    for file in fs::read_dir(serve)
+        .unwrap()
+        .map(|entry| entry.unwrap().path())
+        .filter(|path| path.is_file())
+    {
         let text = fs::read_to_string(file).unwrap();
         let code = text.split("#[cfg(test)]").next().unwrap();
         if !code.contains("Notice") {
             continue;
         }
-        let parts = code.lines().filter(|line| !line.trim_start().starts_with("//")).map(|line| line.split('"'));
+        let parts = code
+            .lines()
+            .filter(|line| !line.trim_start().starts_with("//"))
+            .map(|line| line.split('"'));
         let texts = parts.flat_map(|parts| {
             let parts: Vec<&str> = parts.collect();
             // Ids of messages look the same.
             let texts = parts.chunks(2).zip(parts.chunks(2).skip(1)).map(|(before, _)| before);
-            texts.filter(|before| !before[0].ends_with(concat!("t!", "("))).map(|before| before[1]).collect::<Vec<_>>()
+            texts
+                .filter(|before| !before[0].ends_with(concat!("t!", "(")))
+                .map(|before| before[1])
+                .collect::<Vec<_>>()
         });
         let is_name = |text: &&str| {
             text.contains('-')
-                && text.split('-').all(|word| !word.is_empty() && word.bytes().all(|b| b.is_ascii_lowercase()))
+                && text
+                    .split('-')
+                    .all(|word| !word.is_empty() && word.bytes().all(|b| b.is_ascii_lowercase()))
         };
-        names.extend(texts.filter(is_name).filter(|name| !NO_NOTICES.contains(name)).map(str::to_owned));
+        names.extend(
+            texts.filter(is_name).filter(|name| !NO_NOTICES.contains(name)).map(str::to_owned),
+        );
     }
     names.insert(verbund_api::status::NO_LEASE.to_owned());
     names.extend([verbund_join::CA_ENDED, verbund_join::client::CLOCKS_DIFFER].map(str::to_owned));
@@ -331,18 +388,27 @@ fn notices() -> BTreeSet<String> {
 fn failures_page_explains_every_alarm_and_warning() {
     let (alarms, notices, program) = (alarms(), notices(), Program::new());
     assert!(alarms.contains("fork") && alarms.len() >= 12, "{alarms:?}");
-    assert!(notices.contains("clocks-differ") && notices.contains("no-voter") && notices.len() >= 20, "{notices:?}");
+    assert!(
+        notices.contains("clocks-differ") && notices.contains("no-voter") && notices.len() >= 20,
+        "{notices:?}"
+    );
     for name in ["de/stoerungen.md", "en/failures.md"] {
         let text = page(name);
         for notice in alarms.union(&notices) {
-            let Some(row) = text.lines().find(|line| line.starts_with(&format!("| `{notice}` |"))) else {
+            let Some(row) = text.lines().find(|line| line.starts_with(&format!("| `{notice}` |")))
+            else {
                 let harmless = text.contains(&format!("`{notice}` ("));
                 assert!(harmless && !alarms.contains(notice), "{name} has no row for {notice}");
                 continue;
             };
-            assert!(verbund_site::check::number_of(notice).is_some(), "`verbund check` has no number for {notice}");
-            let commands = row.split('`').skip(1).step_by(2).filter(|span| span.starts_with("verbund "));
-            let commands: Vec<_> = commands.map(|command| (command, program.understands(&words(command)))).collect();
+            assert!(
+                verbund_site::check::number_of(notice).is_some(),
+                "`verbund check` has no number for {notice}"
+            );
+            let commands =
+                row.split('`').skip(1).step_by(2).filter(|span| span.starts_with("verbund "));
+            let commands: Vec<_> =
+                commands.map(|command| (command, program.understands(&words(command)))).collect();
             assert!(!commands.is_empty(), "{name} has no command for {notice}");
             for (command, understood) in commands {
                 assert!(understood.is_ok(), "{name}: {command}: {understood:?}");

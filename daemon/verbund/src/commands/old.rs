@@ -1,4 +1,5 @@
-//! Commands of earlier releases without an exact equivalent today. They work, but the help does not list them.
+//! Commands of earlier releases without an exact equivalent today. They work, but the help does not
+//! list them.
 
 use clap::Subcommand;
 use verbund_client::exit::Exit;
@@ -6,8 +7,8 @@ use verbund_client::failure::Failure;
 
 use crate::app::App;
 use crate::members::{
-    crypto, directive, evidence, exception, finding, invitation, org, policy, proposal, recover, role, site, task,
-    upgrade, user,
+    crypto, directive, evidence, exception, finding, invitation, org, policy, proposal, recover,
+    role, site, task, upgrade, user,
 };
 use crate::resources::{get, watch};
 use crate::workloads::{agent, consent, moves, ticket, workload};

@@ -1,5 +1,5 @@
-//! `verbund get coordinators` and `verbund coordinator`: show which coordinators can decide and until when, extend
-//! the validity of your key, and replace coordinators.
+//! `verbund get coordinators` and `verbund coordinator`: show which coordinators can decide and
+//! until when, extend the validity of your key, and replace coordinators.
 
 pub mod appoint;
 mod lost;
@@ -107,7 +107,10 @@ async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
     let keys = federation.as_ref().map(|one| one.coordinators.keys.clone()).unwrap_or_default();
     let appointments = client.list_stale(Kind::Appointment).await?;
     let names = CoordinatorNames::read(client).await;
-    let shown = Shown { appointments, ..shown(&status.coordinators, (&keys, client.known_key()), &names, status.now) };
+    let shown = Shown {
+        appointments,
+        ..shown(&status.coordinators, (&keys, client.known_key()), &names, status.now)
+    };
     app.output.value(&shown, || screen(&shown, app.output.paint()))?;
     if let Some(federation) = &federation
         && let Some(who) = Readers::read(client, federation).await?.lacking(None)
@@ -121,11 +124,17 @@ fn screen(shown: &Shown, paint: Paint) -> String {
     let mut text = format!("{}\n{}\n", table(shown).painted(paint), sum(shown));
     for appointment in &shown.appointments {
         let hash: String = appointment.metadata.name.chars().take(12).collect();
-        let sites = appointment.status["sites"].as_object().map(|sites| sites.keys().cloned().collect::<Vec<_>>());
+        let sites = appointment.status["sites"]
+            .as_object()
+            .map(|sites| sites.keys().cloned().collect::<Vec<_>>());
         let sites = sites.unwrap_or_default().join(", ");
         text += &match appoint::effective(appointment) {
-            Some(effective) => t!("appoint-listed", hash = hash, sites = sites, effective = effective),
-            None if appointment.status["stopped"] == true => t!("appoint-listed-stopped", hash = hash),
+            Some(effective) => {
+                t!("appoint-listed", hash = hash, sites = sites, effective = effective)
+            }
+            None if appointment.status["stopped"] == true => {
+                t!("appoint-listed-stopped", hash = hash)
+            }
             None => t!("appoint-listed-open", hash = hash, sites = sites),
         };
         text.push('\n');
@@ -153,8 +162,11 @@ mod tests {
             expires: expires * DAY,
             leaves: (expires + 180) * DAY,
         };
-        let coordinators =
-            Coordinators { version: 3, threshold: 2, keys: vec![key(0xaa, 400), key(0xbb, 150), key(0xcc, 100)] };
+        let coordinators = Coordinators {
+            version: 3,
+            threshold: 2,
+            keys: vec![key(0xaa, 400), key(0xbb, 150), key(0xcc, 100)],
+        };
         let shown = shown(&coordinators, (&[], None), &CoordinatorNames::default(), 100 * DAY);
         let standings: Vec<Standing> = shown.coordinators.iter().map(|one| one.standing).collect();
         assert_eq!(standings, [Standing::Lives, Standing::Expires, Standing::Lapsed]);
@@ -165,7 +177,10 @@ mod tests {
             lines[3].contains(&local(280 * DAY)),
             "the date until which the key counts for exclusions is missing: {text}"
         );
-        assert!(text.contains(&t!("coordinator-sum", living = 2_usize, all = 3_usize, need = 2_u32)), "{text}");
+        assert!(
+            text.contains(&t!("coordinator-sum", living = 2_usize, all = 3_usize, need = 2_u32)),
+            "{text}"
+        );
         let value = serde_json::to_value(&shown).unwrap();
         assert_eq!(value["coordinators"][2]["standing"], "lapsed");
         assert_eq!(value["coordinators"][2]["expires"], 100 * DAY);

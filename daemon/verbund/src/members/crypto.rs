@@ -1,5 +1,5 @@
-//! `verbund describe crypto` and `verbund federation set-crypto`: show the crypto profile in force, and propose a new
-//! one after checking which nodes support it.
+//! `verbund describe crypto` and `verbund federation set-crypto`: show the crypto profile in force,
+//! and propose a new one after checking which nodes support it.
 
 mod words;
 
@@ -12,7 +12,9 @@ use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource, say};
 use verbund_model::crypto::CryptoPlan;
-use verbund_model::resource::{Action, CryptoAbility, CryptoProfile, Group, Node, NodeStanding, NotUpwards, Suite};
+use verbund_model::resource::{
+    Action, CryptoAbility, CryptoProfile, Group, Node, NodeStanding, NotUpwards, Suite,
+};
 use verbund_model::view::Kind;
 use verbund_model::{Algorithm, Command, NodeId, SiteName};
 use verbund_operations::changes::change;
@@ -87,11 +89,15 @@ pub async fn describe_crypto(app: &App) -> Result<Exit, Failure> {
 
 pub async fn set_crypto(app: &App, wanted: FederationSetCrypto) -> Result<Exit, Failure> {
     let client = app.client()?;
-    if wanted.dry_run { plan(app, &client, wanted.change).await } else { apply(app, &client, wanted).await }
+    if wanted.dry_run {
+        plan(app, &client, wanted.change).await
+    } else {
+        apply(app, &client, wanted).await
+    }
 }
 
-/// Returns the profile in force, and the log index at which it took effect. `None` if it has applied since the
-/// founding.
+/// Returns the profile in force, and the log index at which it took effect. `None` if it has
+/// applied since the founding.
 async fn current(client: &Client) -> Result<(CryptoProfile, Option<u64>), Failure> {
     let mut found = (CryptoProfile::default(), None);
     for resource in client.list(Kind::CryptoProfile).await?.value {
@@ -126,7 +132,8 @@ fn screen(shown: &Shown) -> String {
     let mut text = words::profile(&shown.profile, shown.since);
     let mut table = Table::new(vec![t!("column-node"), t!("column-site"), t!("crypto-can")]);
     for ShownNode { node, site, can } in &shown.nodes {
-        let can = can.as_ref().map_or_else(|| t!("crypto-silent"), |can| listed(can.groups.iter().rev()));
+        let can =
+            can.as_ref().map_or_else(|| t!("crypto-silent"), |can| listed(can.groups.iter().rev()));
         table.row(vec![node.to_string(), site.to_string(), can]);
     }
     text.push('\n');
@@ -137,7 +144,9 @@ fn screen(shown: &Shown) -> String {
 fn next(old: &CryptoProfile, wanted: CryptoChange) -> Result<CryptoProfile, Failure> {
     let CryptoChange { groups, suites, authors } = wanted;
     if groups.is_empty() && suites.is_empty() && authors.is_empty() {
-        return Err(Failure::usage(t!("crypto-nothing-named")).remedy(t!("crypto-nothing-named-remedy")));
+        return Err(
+            Failure::usage(t!("crypto-nothing-named")).remedy(t!("crypto-nothing-named-remedy"))
+        );
     }
     Ok(CryptoProfile {
         version: old.version.saturating_add(1),
@@ -153,8 +162,8 @@ async fn plan(app: &App, client: &Client, wanted: CryptoChange) -> Result<Exit, 
     Ok(exit_of(&plan))
 }
 
-/// Returns 0 if nothing changes, 5 if something changes and all nodes support it, and 3 if the change is impossible or a node
-/// does not support it.
+/// Returns 0 if nothing changes, 5 if something changes and all nodes support it, and 3 if the
+/// change is impossible or a node does not support it.
 const fn exit_of(plan: &CryptoPlan) -> Exit {
     match plan.downwards {
         Some(NotUpwards::Same) => Exit::Ok,
@@ -178,8 +187,8 @@ async fn apply(app: &App, client: &Client, wanted: FederationSetCrypto) -> Resul
     app.change(client, change(about, Command::Propose { action })).await
 }
 
-/// Fails if the change would cut off a node that is not in `leave_behind`. The state machine checks the same, but only once
-/// other coordinators have approved.
+/// Fails if the change would cut off a node that is not in `leave_behind`. The state machine checks
+/// the same, but only once other coordinators have approved.
 fn check(plan: &CryptoPlan, leave_behind: &BTreeSet<NodeId>) -> Result<(), Failure> {
     if !plan.quorum {
         return Err(Failure::new(t!("crypto-no-quorum")).exit_with(Exit::CheckFailed));
@@ -193,7 +202,8 @@ fn check(plan: &CryptoPlan, leave_behind: &BTreeSet<NodeId>) -> Result<(), Failu
     if unnamed.is_empty() {
         return Ok(());
     }
-    let flags = unnamed.iter().map(|node| format!("--leave-behind {node}")).collect::<Vec<_>>().join(" ");
+    let flags =
+        unnamed.iter().map(|node| format!("--leave-behind {node}")).collect::<Vec<_>>().join(" ");
     Err(Failure::new(t!("crypto-cut-off", nodes = unnamed.join(", ")))
         .remedy(t!("crypto-cut-off-remedy", flags = flags))
         .exit_with(Exit::CheckFailed))

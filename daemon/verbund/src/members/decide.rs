@@ -1,5 +1,5 @@
-//! `verbund approve`, `reject` and `submit`: find out what kind of thing a name belongs to, and run the command for
-//! it.
+//! `verbund approve`, `reject` and `submit`: find out what kind of thing a name belongs to, and run
+//! the command for it.
 
 use std::path::{Path, PathBuf};
 
@@ -97,7 +97,8 @@ pub async fn approve(app: &App, Approve { what, site, confirm }: Approve) -> Res
     let Some(what) = what else { return list(app).await };
     let what = without_kind(&what);
     let path = Path::new(what);
-    // Only files, because `cluster add nord` and others create directories that may have the same name.
+    // Only files, because `cluster add nord` and others create directories that may have the same
+    // name.
     if path.is_file() || looks_like_file(what) {
         return if is_appointment(path)? {
             super::coordinator::appoint::approve_appointment(
@@ -105,31 +106,52 @@ pub async fn approve(app: &App, Approve { what, site, confirm }: Approve) -> Res
                 ApproveAppointment { file: path.to_owned(), site, confirm },
             )
         } else {
-            super::directive::run(app, DirectiveCommand::Sign { file: path.to_owned(), confirm }).await
+            super::directive::run(app, DirectiveCommand::Sign { file: path.to_owned(), confirm })
+                .await
         };
     }
 
     match find(&*app.client()?, what, "approve").await? {
-        Subject::Proposal(hash) => super::proposal::run(app, ProposalCommand::Approve { hash, confirm }).await,
+        Subject::Proposal(hash) => {
+            super::proposal::run(app, ProposalCommand::Approve { hash, confirm }).await
+        }
         Subject::Site(site) => {
-            super::site::approve_site(app, ApproveSite { site, code: None, hash: None, fingerprint: None, confirm })
+            super::site::approve_site(
+                app,
+                ApproveSite { site, code: None, hash: None, fingerprint: None, confirm },
+            )
+            .await
+        }
+        Subject::Exception(name) => {
+            super::exception::approve_exception(app, ApproveException { name, confirm }).await
+        }
+        Subject::Evidence(name) => {
+            super::evidence::approve_evidence(app, ApproveEvidence { name, reason: None, confirm })
                 .await
         }
-        Subject::Exception(name) => super::exception::approve_exception(app, ApproveException { name, confirm }).await,
-        Subject::Evidence(name) => {
-            super::evidence::approve_evidence(app, ApproveEvidence { name, reason: None, confirm }).await
+        Subject::Order(name) => {
+            crate::services::order::approve_order(app, ApproveOrder { name, confirm }).await
         }
-        Subject::Order(name) => crate::services::order::approve_order(app, ApproveOrder { name, confirm }).await,
         Subject::Appointment(_) => Err(Failure::usage(t!("approve-appointment"))),
     }
 }
 
-/// Lists what waits for an approval, each with its command. Exits with 8 if some of it waits for this person.
+/// Lists what waits for an approval, each with its command. Exits with 8 if some of it waits for
+/// this person.
 async fn list(app: &App) -> Result<Exit, Failure> {
-    let Waiting { sites, proposals, exceptions, evidence, orders, .. } = Waiting::read(&*app.client()?).await;
-    let orders = orders.into_iter().filter(|(due, _)| *due == Due::Approval).map(|(_, waits)| waits);
-    let all: Vec<Waits> = sites.into_iter().chain(proposals).chain(exceptions).chain(evidence).chain(orders).collect();
-    let commands: Vec<_> = all.iter().map(|one| json!({ "waits": one.text, "command": one.command })).collect();
+    let Waiting { sites, proposals, exceptions, evidence, orders, .. } =
+        Waiting::read(&*app.client()?).await;
+    let orders =
+        orders.into_iter().filter(|(due, _)| *due == Due::Approval).map(|(_, waits)| waits);
+    let all: Vec<Waits> = sites
+        .into_iter()
+        .chain(proposals)
+        .chain(exceptions)
+        .chain(evidence)
+        .chain(orders)
+        .collect();
+    let commands: Vec<_> =
+        all.iter().map(|one| json!({ "waits": one.text, "command": one.command })).collect();
     app.output.value(&commands, || match all.as_slice() {
         [] => t!("approve-nothing") + "\n",
         all => all.iter().map(|one| one.line() + "\n").collect(),
@@ -141,7 +163,11 @@ pub async fn reject(app: &App, Reject { what, reason, confirm }: Reject) -> Resu
     let client = app.client()?;
     let subject = find(&client, without_kind(&what), "reject").await?;
     let command = format!("verbund reject {} --reason TEXT", subject.words());
-    let reason = || reason.clone().ok_or_else(|| Failure::usage(t!("reject-reason", command = command.as_str())));
+    let reason = || {
+        reason
+            .clone()
+            .ok_or_else(|| Failure::usage(t!("reject-reason", command = command.as_str())))
+    };
 
     match subject {
         Subject::Proposal(hash) => {
@@ -149,19 +175,39 @@ pub async fn reject(app: &App, Reject { what, reason, confirm }: Reject) -> Resu
             super::proposal::run(app, ProposalCommand::Withdraw { hash, confirm }).await
         }
         Subject::Appointment(hash) => {
-            super::coordinator::appoint::reject_appointment(app, RejectAppointment { hash, site: None }).await
+            super::coordinator::appoint::reject_appointment(
+                app,
+                RejectAppointment { hash, site: None },
+            )
+            .await
         }
         Subject::Site(site) => {
-            super::site::reject_site(app, RejectSite { site, reason: reason()?, hash: None, confirm }).await
+            super::site::reject_site(
+                app,
+                RejectSite { site, reason: reason()?, hash: None, confirm },
+            )
+            .await
         }
         Subject::Exception(name) => {
-            super::exception::reject_exception(app, RejectException { name, reason: reason()?, confirm }).await
+            super::exception::reject_exception(
+                app,
+                RejectException { name, reason: reason()?, confirm },
+            )
+            .await
         }
         Subject::Order(name) => {
-            crate::services::order::reject_order(app, Declining { name, reason: reason()?, confirm }).await
+            crate::services::order::reject_order(
+                app,
+                Declining { name, reason: reason()?, confirm },
+            )
+            .await
         }
         Subject::Evidence(name) => {
-            super::evidence::reject_evidence(app, RejectEvidence { name, reason: reason()?, confirm }).await
+            super::evidence::reject_evidence(
+                app,
+                RejectEvidence { name, reason: reason()?, confirm },
+            )
+            .await
         }
     }
 }
@@ -185,7 +231,9 @@ fn without_kind(what: &str) -> &str {
 }
 
 fn looks_like_file(what: &str) -> bool {
-    what == "-" || what.contains('/') || Path::new(what).extension().is_some_and(|end| end == "json")
+    what == "-"
+        || what.contains('/')
+        || Path::new(what).extension().is_some_and(|end| end == "json")
 }
 
 fn is_appointment(path: &Path) -> Result<bool, Failure> {
@@ -195,7 +243,8 @@ fn is_appointment(path: &Path) -> Result<bool, Failure> {
     Ok(AppointmentFile::from_bytes(read_argument(path, MAX_FILE)?.as_bytes()).is_ok())
 }
 
-/// Finds what has this name. Fails if there is nothing, or several things. Then the error lists a command for each.
+/// Finds what has this name. Fails if there is nothing, or several things. Then the error lists a
+/// command for each.
 async fn find(client: &Client, what: &str, verb: &str) -> Result<Subject, Failure> {
     let (mut found, hash) = (Vec::new(), what.parse::<HashPrefix>().ok());
     if let Some(hash) = &hash {
@@ -207,16 +256,25 @@ async fn find(client: &Client, what: &str, verb: &str) -> Result<Subject, Failur
             let fits = listed.iter().any(|one| hash.fits(&one.metadata.name));
             found.extend(fits.then(|| subject(hash.clone())));
             // Coordinators compare the hash of a directive by telephone, so they may type that one.
-            let of_directive =
-                listed.iter().find(|one| directive_hash(one).is_some_and(|of| hash.fits(&of.to_string())));
-            found.extend(of_directive.and_then(|one| one.metadata.name.parse().ok()).map(Subject::Proposal));
+            let of_directive = listed
+                .iter()
+                .find(|one| directive_hash(one).is_some_and(|of| hash.fits(&of.to_string())));
+            found.extend(
+                of_directive.and_then(|one| one.metadata.name.parse().ok()).map(Subject::Proposal),
+            );
         }
     }
     let waiting = admission::waiting(client).await?;
     let is_request = |request: &&Admission| {
-        request.request.site.as_str() == what || hash.as_ref().is_some_and(|hash| hash.fits(&request.hash.to_string()))
+        request.request.site.as_str() == what
+            || hash.as_ref().is_some_and(|hash| hash.fits(&request.hash.to_string()))
     };
-    found.extend(waiting.iter().find(is_request).map(|admission| Subject::Site(admission.request.site.clone())));
+    found.extend(
+        waiting
+            .iter()
+            .find(is_request)
+            .map(|admission| Subject::Site(admission.request.site.clone())),
+    );
     if let Ok(name) = what.parse::<ExceptionName>()
         && client.get(Kind::Exception, what).await?.is_some()
     {
@@ -239,9 +297,12 @@ async fn find(client: &Client, what: &str, verb: &str) -> Result<Subject, Failur
     }
     match (found.pop(), found.as_slice()) {
         (Some(only), []) => Ok(only),
-        (None, _) => Err(Failure::new(t!("decide-none", name = what)).remedy(t!("decide-none-remedy"))),
+        (None, _) => {
+            Err(Failure::new(t!("decide-none", name = what)).remedy(t!("decide-none-remedy")))
+        }
         (Some(last), others) => {
-            let commands = others.iter().chain([&last]).map(|one| format!("verbund {verb} {}", one.words()));
+            let commands =
+                others.iter().chain([&last]).map(|one| format!("verbund {verb} {}", one.words()));
             let commands = commands.collect::<Vec<_>>().join("\n  ");
             Err(Failure::usage(t!("decide-several", name = what))
                 .remedy(t!("decide-several-remedy", commands = commands)))
@@ -250,11 +311,16 @@ async fn find(client: &Client, what: &str, verb: &str) -> Result<Subject, Failur
 }
 
 /// Finds a sealed exclusion by its name, or by the hash of its directive.
-async fn sealed_exclusion(client: &Client, hash: HashPrefix) -> Result<Option<HashPrefix>, Failure> {
+async fn sealed_exclusion(
+    client: &Client,
+    hash: HashPrefix,
+) -> Result<Option<HashPrefix>, Failure> {
     if Draft::read(client).await?.iter().any(|draft| hash.fits(&draft.metadata.name)) {
         return Ok(Some(hash));
     }
-    let fits = |one: &&Proposal| drafted(one).is_some_and(|signed| hash.fits(&Directive::hash_of(signed).to_string()));
+    let fits = |one: &&Proposal| {
+        drafted(one).is_some_and(|signed| hash.fits(&Directive::hash_of(signed).to_string()))
+    };
     let readable = sealed::readable(client, &federation(client).await?).await;
     Ok(readable.iter().find(fits).and_then(|one| one.hash.to_string().parse().ok()))
 }

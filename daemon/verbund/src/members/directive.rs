@@ -1,4 +1,5 @@
-//! `verbund exclude`, `verbund get directives` and `verbund describe directive`: directives that m coordinators sign.
+//! `verbund exclude`, `verbund get directives` and `verbund describe directive`: directives that m
+//! coordinators sign.
 
 pub mod exclude;
 pub mod proposed;
@@ -89,12 +90,14 @@ async fn show(app: &App, wanted: &str) -> Result<Exit, Failure> {
 async fn show_held(app: &App, wanted: &str) -> Result<Exit, Failure> {
     let client = app.client()?;
     let Some(view) = held(&client, wanted).await? else {
-        return Err(Failure::new(t!("directive-none", directive = wanted)).remedy(t!("directive-none-remedy")));
+        return Err(Failure::new(t!("directive-none", directive = wanted))
+            .remedy(t!("directive-none-remedy")));
     };
     let directive = parse(&view.signed)?;
-    let text = directives::directive(&directive, &view.signed, &CoordinatorNames::read(&*client).await)
-        + "\n"
-        + &directives::receipts(&view).render();
+    let text =
+        directives::directive(&directive, &view.signed, &CoordinatorNames::read(&*client).await)
+            + "\n"
+            + &directives::receipts(&view).render();
     app.output.value(&view, || text)?;
     if !view.awaited.is_empty() || !view.recorded {
         say(&directives::open(&view));
@@ -105,7 +108,8 @@ async fn show_held(app: &App, wanted: &str) -> Result<Exit, Failure> {
 async fn list(app: &App) -> Result<Exit, Failure> {
     let views = app.client()?.directives().await?;
     if app.output.format() == Format::Name {
-        let names: String = views.iter().map(|view| format!("directives/{}\n", view.hash)).collect();
+        let names: String =
+            views.iter().map(|view| format!("directives/{}\n", view.hash)).collect();
         crate::output::print(&names)?;
         return Ok(Exit::Ok);
     }

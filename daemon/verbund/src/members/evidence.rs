@@ -1,5 +1,6 @@
-//! `verbund approve evidence` and `verbund reject evidence`: certificates and attestations of sites and clusters.
-//! Evidence is registered with `verbund apply`, and counts at once; coordinators accept or reject it.
+//! `verbund approve evidence` and `verbund reject evidence`: certificates and attestations of sites
+//! and clusters. Evidence is registered with `verbund apply`, and counts at once; coordinators
+//! accept or reject it.
 
 pub mod review;
 
@@ -48,7 +49,11 @@ pub async fn run(app: &App, command: EvidenceCommand) -> Result<Exit, Failure> {
         EvidenceCommand::Delete { name, confirm } => {
             let what = format!("evidence/{name}");
             app.confirm(&t!("confirm-delete", what = what.as_str()), confirm.yes)?;
-            app.change(&client, change(t!("about-delete", what = what), Command::DeleteEvidence { name })).await
+            app.change(
+                &client,
+                change(t!("about-delete", what = what), Command::DeleteEvidence { name }),
+            )
+            .await
         }
     }
 }

@@ -1,5 +1,5 @@
-//! `verbund create exception`, `verbund approve exception` and `verbund reject exception`: exceptions from a rule,
-//! with a reason and an end, approved by two coordinators.
+//! `verbund create exception`, `verbund approve exception` and `verbund reject exception`:
+//! exceptions from a rule, with a reason and an end, approved by two coordinators.
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCandidates;
@@ -34,7 +34,9 @@ pub async fn run(app: &App, command: ExceptionCommand) -> Result<Exit, Failure> 
     let client = app.client()?;
     match command {
         ExceptionCommand::List => print_list(app, &client, Kind::Exception).await,
-        ExceptionCommand::Show { name } => print_one(app, &client, Kind::Exception, name.as_str()).await,
+        ExceptionCommand::Show { name } => {
+            print_one(app, &client, Kind::Exception, name.as_str()).await
+        }
     }
 }
 
@@ -58,14 +60,16 @@ pub async fn approve_exception(app: &App, args: ApproveException) -> Result<Exit
     app.confirm(&t!("confirm-approve"), confirm.yes)?;
 
     let about = t!("about-approve-exception", name = name.to_string());
-    let accepted = client.write(about.clone(), Command::ApproveException { name: name.clone() }).await?;
+    let accepted =
+        client.write(about.clone(), Command::ApproveException { name: name.clone() }).await?;
     // The answer is the same for each approval, so the exception shows whether others are missing.
     let now = client.get(Kind::Exception, name.as_str()).await?;
     match now.as_ref().map(|read| waiting(&read.value)).transpose()?.flatten() {
         None => app.tell(&about, &accepted, None),
         Some(have) => {
             let command = format!("verbund approve exception {name}");
-            let text = t!("done-waiting", about = about, have = have, need = APPROVALS, command = command);
+            let text =
+                t!("done-waiting", about = about, have = have, need = APPROVALS, command = command);
             app.output.value(&accepted, || text + "\n")?;
             Ok(Exit::Waiting)
         }
@@ -92,9 +96,14 @@ pub async fn create_exception(app: &App, args: CreateException) -> Result<Exit, 
     let client = app.client()?;
 
     let about = t!("about-exception", name = name.to_string());
-    let command = Command::RequestException { name: name.clone(), rule, workload, reason, until: expires.0 };
+    let command =
+        Command::RequestException { name: name.clone(), rule, workload, reason, until: expires.0 };
     let exit = app.change(&client, change(about, command)).await?;
-    say(&t!("exception-next", need = APPROVALS, command = format!("verbund approve exception {name}")));
+    say(&t!(
+        "exception-next",
+        need = APPROVALS,
+        command = format!("verbund approve exception {name}")
+    ));
     Ok(exit)
 }
 

@@ -1,6 +1,6 @@
-//! `verbund create finding`, `verbund get findings` and `verbund describe finding`: weaknesses of sites. Details that
-//! help an attacker are sealed before they leave this process. Only the sites for which they were sealed can open
-//! them.
+//! `verbund create finding`, `verbund get findings` and `verbund describe finding`: weaknesses of
+//! sites. Details that help an attacker are sealed before they leave this process. Only the sites
+//! for which they were sealed can open them.
 
 use std::collections::BTreeSet;
 use std::io::{IsTerminal as _, stdout};
@@ -81,7 +81,11 @@ pub async fn run(app: &App, command: FindingCommand) -> Result<Exit, Failure> {
         FindingCommand::Delete { name, confirm } => {
             let what = format!("findings/{name}");
             app.confirm(&t!("confirm-delete", what = what.as_str()), confirm.yes)?;
-            app.change(&client, change(t!("about-delete", what = what), Command::DeleteFinding { name })).await
+            app.change(
+                &client,
+                change(t!("about-delete", what = what), Command::DeleteFinding { name }),
+            )
+            .await
         }
     }
 }
@@ -111,18 +115,25 @@ async fn seal(client: &Client, report: &CreateFinding, details: &Path) -> Result
     crate::workloads::secret::recipients::show(&to);
     let what = What::Finding { site: &report.site, name: &report.name, summary: &report.summary };
     // The federation comes from the context, not from the answer of a daemon.
-    Ok(seal_secret(&SealingContext { federation: &client.context().federation, what, revision: 1 }, &values, &to)?)
+    Ok(seal_secret(
+        &SealingContext { federation: &client.context().federation, what, revision: 1 },
+        &values,
+        &to,
+    )?)
 }
 
-/// Lists all findings, with the former members that know the details. Those weaknesses must be fixed first.
+/// Lists all findings, with the former members that know the details. Those weaknesses must be
+/// fixed first.
 async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
     let is_table = app.output.format() == Format::Table;
-    let findings: Vec<ReportedFinding> = if is_table { read_all(client, Kind::Finding).await? } else { Vec::new() };
+    let findings: Vec<ReportedFinding> =
+        if is_table { read_all(client, Kind::Finding).await? } else { Vec::new() };
     if findings.is_empty() {
         return print_list(app, client, Kind::Finding).await;
     }
     let sites: Vec<Site> = read_all(client, Kind::Site).await?;
-    let gone: BTreeSet<&SiteName> = sites.iter().filter(|site| !site.standing.is_member()).map(|s| &s.name).collect();
+    let gone: BTreeSet<&SiteName> =
+        sites.iter().filter(|site| !site.standing.is_member()).map(|s| &s.name).collect();
     let mut table = Table::new(vec![
         t!("column-name"),
         t!("column-site"),
@@ -176,7 +187,11 @@ async fn open(app: &App, client: &Client, open: &FindingOpen) -> Result<Exit, Fa
     let keys = keys_directory(&open.data_dir);
     let keys = SiteKeys::open(&keys, Unlocking::to_open(app.passphrase(), &keys)?.access())?;
     let what = What::Finding { site: &about, name: &name, summary: &summary };
-    let context = SealingContext { federation: &client.context().federation, what, revision: sealed.revision };
+    let context = SealingContext {
+        federation: &client.context().federation,
+        what,
+        revision: sealed.revision,
+    };
     let values = open_secret(&*keys.opener_of(&sealed), &site, &context, &sealed)?;
     for (_, details) in values.iter() {
         write(details)?;
@@ -184,7 +199,8 @@ async fn open(app: &App, client: &Client, open: &FindingOpen) -> Result<Exit, Fa
     Ok(Exit::Ok)
 }
 
-/// Writes the details unchanged to a file or pipe. For a terminal, removes control characters, because another site wrote them.
+/// Writes the details unchanged to a file or pipe. For a terminal, removes control characters,
+/// because another site wrote them.
 fn write(details: &[u8]) -> Result<(), Failure> {
     if !stdout().is_terminal() {
         return print_bytes(details);

@@ -1,4 +1,5 @@
-//! `verbund invite`, `verbund get invitations` and `verbund delete invitation`: invitations of sites.
+//! `verbund invite`, `verbund get invitations` and `verbund delete invitation`: invitations of
+//! sites.
 
 use std::path::{Path, PathBuf};
 
@@ -13,9 +14,13 @@ use verbund_config::files;
 use verbund_identity::{InvitationToken, key_id};
 use verbund_keys::files::is_free;
 use verbund_keys::{Signer as _, SoftwareKey};
-use verbund_model::resource::{API_NETWORK, Address, Federation, Millis, Node, NodeStanding, OrgRole, Site};
+use verbund_model::resource::{
+    API_NETWORK, Address, Federation, Millis, Node, NodeStanding, OrgRole, Site,
+};
 use verbund_model::view::Kind;
-use verbund_model::{Accepted, Algorithm, Command, Hash, KeyId, OrgName, PublicKey, SiteName, UserId};
+use verbund_model::{
+    Accepted, Algorithm, Command, Hash, KeyId, OrgName, PublicKey, SiteName, UserId,
+};
 use verbund_operations::changes::change;
 use verbund_operations::documents::moment::Until;
 use verbund_operations::documents::prefix::HashPrefix;
@@ -72,7 +77,9 @@ pub enum InvitationCommand {
 pub async fn run(app: &App, command: InvitationCommand) -> Result<Exit, Failure> {
     let client = app.client()?;
     match command {
-        InvitationCommand::List => crate::resources::get::print_list(app, &client, Kind::Invitation).await,
+        InvitationCommand::List => {
+            crate::resources::get::print_list(app, &client, Kind::Invitation).await
+        }
         InvitationCommand::Revoke { id } => {
             let found = by_prefix(&client, Kind::Invitation, &id).await?;
             let id: KeyId = found.metadata.name.parse()?;
@@ -82,7 +89,8 @@ pub async fn run(app: &App, command: InvitationCommand) -> Result<Exit, Failure>
     }
 }
 
-/// Invites a site. The one-time key is created here, and leaves this process only in the invitation.
+/// Invites a site. The one-time key is created here, and leaves this process only in the
+/// invitation.
 pub async fn invite(app: &App, invite: Invite) -> Result<Exit, Failure> {
     let client = app.client()?;
     let Federation { name, generation, .. } = federation(&client).await?;
@@ -117,10 +125,16 @@ pub async fn invite(app: &App, invite: Invite) -> Result<Exit, Failure> {
     let text = token.to_text();
     // Write the file before the request, so that the one-time key is not lost if the answer is.
     let id = key_id(key.public_key());
-    let path =
-        invite.out.clone().unwrap_or_else(|| client.paths().pending().join(format!("invitation-{}", id.0.short())));
+    let path = invite
+        .out
+        .clone()
+        .unwrap_or_else(|| client.paths().pending().join(format!("invitation-{}", id.0.short())));
     files::create(&path, format!("{text}\n").as_bytes()).map_err(|error| {
-        Failure::new(t!("file-unwritable", path = path.display().to_string(), reason = verbund_errors::chain(&error)))
+        Failure::new(t!(
+            "file-unwritable",
+            path = path.display().to_string(),
+            reason = verbund_errors::chain(&error)
+        ))
     })?;
     let about = t!("about-invite", site = invite.site.to_string());
     kept(&path, client.write(about, command).await)?;
@@ -137,15 +151,16 @@ pub async fn invite(app: &App, invite: Invite) -> Result<Exit, Failure> {
 fn show(app: &App, text: &str, id: &KeyId, expires: Millis) -> Result<(), Failure> {
     match app.output.format() {
         crate::output::Format::Json | crate::output::Format::Yaml => {
-            let value = json!({ "id": id.to_string(), "invitation": text, "expires": utc(expires) });
+            let value =
+                json!({ "id": id.to_string(), "invitation": text, "expires": utc(expires) });
             app.output.value(&value, String::new)
         }
         _ => print(&format!("{text}\n")),
     }
 }
 
-/// Deletes the file if the federation has rejected the invitation. If the outcome is unknown, keeps the file, and the error
-/// names it.
+/// Deletes the file if the federation has rejected the invitation. If the outcome is unknown, keeps
+/// the file, and the error names it.
 fn kept(path: &Path, written: Result<Accepted, Failure>) -> Result<Accepted, Failure> {
     written.map_err(|failure| {
         if failure.exit() == Exit::Unknown {
@@ -157,36 +172,43 @@ fn kept(path: &Path, written: Result<Accepted, Failure>) -> Result<Accepted, Fai
     })
 }
 
-/// Returns the addresses for a joining site, and the pin of the site there. By default that is the site that answers,
-/// otherwise the one to which the addresses in `said` belong.
+/// Returns the addresses for a joining site, and the pin of the site there. By default that is the
+/// site that answers, otherwise the one to which the addresses in `said` belong.
 async fn contacts(client: &Client, said: Vec<Address>) -> Result<(Vec<Address>, Hash), Failure> {
     let mut nodes: Vec<Node> = read_all(client, Kind::Node).await?;
     nodes.retain(|node| node.standing == NodeStanding::Active);
-    let is_said = |address: &Address| said.iter().any(|said| said.authority() == address.authority());
+    let is_said =
+        |address: &Address| said.iter().any(|said| said.authority() == address.authority());
     let site = if said.is_empty() {
         Some(client.status().await?.site)
     } else {
         nodes.iter().find(|node| node.addresses.iter().any(is_said)).map(|node| node.site.clone())
     };
     let sites: Vec<Site> = read_all(client, Kind::Site).await?;
-    let pin = pin_of(sites.iter().find(|one| Some(&one.name) == site.as_ref()), client.context().pin)?;
+    let pin =
+        pin_of(sites.iter().find(|one| Some(&one.name) == site.as_ref()), client.context().pin)?;
     if !said.is_empty() {
         return Ok((said, pin));
     }
     let own = nodes.into_iter().filter(|node| Some(&node.site) == site.as_ref());
-    let contacts: Vec<Address> = own.flat_map(|node| node.addresses).filter(|a| a.network != API_NETWORK).collect();
+    let contacts: Vec<Address> =
+        own.flat_map(|node| node.addresses).filter(|a| a.network != API_NETWORK).collect();
     if contacts.is_empty() {
         let site = site.map(|site| site.to_string()).unwrap_or_default();
-        return Err(Failure::usage(t!("invite-no-contact", site = site)).remedy(t!("invite-no-contact-remedy")));
+        return Err(Failure::usage(t!("invite-no-contact", site = site))
+            .remedy(t!("invite-no-contact-remedy")));
     }
     Ok((contacts, pin))
 }
 
-/// Returns the pin of a site's trust anchor. That is the context's pin if the site has it or is unknown.
+/// Returns the pin of a site's trust anchor. That is the context's pin if the site has it or is
+/// unknown.
 fn pin_of(site: Option<&Site>, pinned: Hash) -> Result<Hash, Failure> {
     let anchors = site.map(|site| site.anchors.as_slice()).unwrap_or_default();
-    let pins =
-        anchors.iter().map(|anchor| Ok(Pin::of_certificate(&anchor.0)?.0)).collect::<Result<Vec<_>, Failure>>()?;
+    let pins = anchors
+        .iter()
+        .map(|anchor| Ok(Pin::of_certificate(&anchor.0)?.0))
+        .collect::<Result<Vec<_>, Failure>>()?;
     // The first anchor will be valid longest.
     Ok(pins.first().copied().filter(|_| !pins.contains(&pinned)).unwrap_or(pinned))
 }
@@ -205,7 +227,9 @@ mod tests {
         assert_eq!(failure.exit(), Exit::Unknown);
         let text = failure.to_string();
         assert!(
-            path.exists() && text.contains(&path.display().to_string()) && text.contains("verbund retry y"),
+            path.exists()
+                && text.contains(&path.display().to_string())
+                && text.contains("verbund retry y"),
             "{text}"
         );
         assert!(kept(&path, Ok(Accepted::Changed { version: 1 })).is_ok() && path.exists());

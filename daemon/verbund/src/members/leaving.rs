@@ -1,5 +1,6 @@
-//! `verbund leave`: a site or an organisation leaves the federation. First its workloads move away. Then its data is
-//! exported to a file, and its keys, nodes and votes are removed. Each step can be repeated.
+//! `verbund leave`: a site or an organisation leaves the federation. First its workloads move away.
+//! Then its data is exported to a file, and its keys, nodes and votes are removed. Each step can be
+//! repeated.
 
 use std::path::PathBuf;
 
@@ -63,7 +64,8 @@ pub async fn run(
             return Ok(Exit::Unknown);
         }
     }
-    let name = leaver.site.as_ref().map_or_else(|| leaver.organisation.to_string(), ToString::to_string);
+    let name =
+        leaver.site.as_ref().map_or_else(|| leaver.organisation.to_string(), ToString::to_string);
     let out = options.out.unwrap_or_else(|| PathBuf::from(format!("{name}-export.json")));
     let count = leaver.export(client, &out).await?;
     say(&t!("leave-exported", count = count, file = out.display().to_string()));

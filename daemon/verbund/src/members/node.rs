@@ -1,5 +1,5 @@
-//! `verbund node add`, `away`, `back` and `replace`, `verbund update node` and `verbund delete node`: nodes of your
-//! site, and the replacement of a lost voter.
+//! `verbund node add`, `away`, `back` and `replace`, `verbund update node` and
+//! `verbund delete node`: nodes of your site, and the replacement of a lost voter.
 
 use std::path::{Path, PathBuf};
 
@@ -76,7 +76,9 @@ pub async fn run(app: &App, command: NodeCommand) -> Result<Exit, Failure> {
     let client = app.client()?;
 
     let (about, command) = match command {
-        NodeCommand::List => return crate::resources::get::print_list(app, &client, Kind::Node).await,
+        NodeCommand::List => {
+            return crate::resources::get::print_list(app, &client, Kind::Node).await;
+        }
         NodeCommand::Add { site, data_dir, ca_dir, addresses, config } => {
             // The printed commands must work in any directory.
             let data_dir = std::path::absolute(data_dir)?;
@@ -102,15 +104,22 @@ pub async fn run(app: &App, command: NodeCommand) -> Result<Exit, Failure> {
             say(&outlook.text());
             outlook.check(accept_quorum_loss)?;
             app.confirm(&t!("confirm-node-away", node = node.to_string()), confirm.yes)?;
-            return app.change(&client, outlook.announcement(&client, accept_quorum_loss).await?).await;
+            return app
+                .change(&client, outlook.announcement(&client, accept_quorum_loss).await?)
+                .await;
         }
         NodeCommand::Back { node } => {
             let (kind, name) = (Kind::NodeAbsence, node.to_string());
             // The absence may have ended by itself, which a script cannot know.
             if client.get(kind, &name).await?.is_none() {
-                let version = client.get(Kind::Node, &name).await?.map(|read| read.value.metadata.resource_version);
+                let version = client
+                    .get(Kind::Node, &name)
+                    .await?
+                    .map(|read| read.value.metadata.resource_version);
                 let version = version.ok_or_else(|| away::unknown(node))?;
-                app.output.value(&Accepted::Unchanged { version }, || t!("away-none", node = name.as_str()) + "\n")?;
+                app.output.value(&Accepted::Unchanged { version }, || {
+                    t!("away-none", node = name.as_str()) + "\n"
+                })?;
                 return Ok(Exit::Ok);
             }
             (t!("about-node-back", node = name.as_str()), Command::Delete { kind, name })
@@ -124,12 +133,20 @@ pub async fn run(app: &App, command: NodeCommand) -> Result<Exit, Failure> {
             // The log rejects a node that is not in the list, with the reason.
             let question = match lost::known(&status, lost) {
                 Some((site, heard)) => {
-                    t!("confirm-replace-voter-of", node = node.as_str(), site = site.to_string(), heard = heard)
+                    t!(
+                        "confirm-replace-voter-of",
+                        node = node.as_str(),
+                        site = site.to_string(),
+                        heard = heard
+                    )
                 }
                 None => t!("confirm-replace-voter", node = node.as_str()),
             };
             app.confirm(&question, confirm.yes)?;
-            (t!("about-replace-voter", node = node), Command::Propose { action: Action::ReplaceVoter { lost } })
+            (
+                t!("about-replace-voter", node = node),
+                Command::Propose { action: Action::ReplaceVoter { lost } },
+            )
         }
     };
 
@@ -149,7 +166,8 @@ pub async fn update_node(app: &App, args: UpdateNode) -> Result<Exit, Failure> {
     let UpdateNode { node, addresses } = args;
     let client = app.client()?;
 
-    let (about, lacks_address) = (t!("about-update-node", node = node.to_string()), addresses.is_empty());
+    let (about, lacks_address) =
+        (t!("about-update-node", node = node.to_string()), addresses.is_empty());
     let exit = app.change(&client, change(about, Command::UpdateNode { node, addresses })).await?;
     if lacks_address {
         say(&t!("node-without-address", node = node.to_string()));
@@ -158,11 +176,16 @@ pub async fn update_node(app: &App, args: UpdateNode) -> Result<Exit, Failure> {
 }
 
 /// Adds a node to your site. Returns its id, if it was admitted.
-pub async fn add(app: &App, client: &Client, new: New<'_>) -> Result<(Exit, Option<NodeId>), Failure> {
+pub async fn add(
+    app: &App,
+    client: &Client,
+    new: New<'_>,
+) -> Result<(Exit, Option<NodeId>), Failure> {
     let (data_dir, root) = (new.data_dir, keys_directory(new.ca_dir).join("root.key"));
     let change = prepare(client, new, &app.passphrases(), &mut say).await?;
     let about = change.about.clone();
-    let lacks_address = matches!(&change.command, Command::AddNode { addresses, .. } if addresses.is_empty());
+    let lacks_address =
+        matches!(&change.command, Command::AddNode { addresses, .. } if addresses.is_empty());
     let accepted = client.write_if(change).await?;
     let exit = app.tell(&about, &accepted, None)?;
     let Accepted::Admitted { node } = accepted else { return Ok((exit, None)) };

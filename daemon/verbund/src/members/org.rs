@@ -1,5 +1,5 @@
-//! `verbund create org`, `verbund create administrator`, `verbund update org` and `verbund describe org`:
-//! organisations and their administrators.
+//! `verbund create org`, `verbund create administrator`, `verbund update org` and
+//! `verbund describe org`: organisations and their administrators.
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCandidates;
@@ -30,7 +30,8 @@ use crate::cli::{Confirm, candidates};
 use crate::output::Format;
 
 /// Default roles of a new organisation. Each of them allows its users to do something.
-const ROLES: [OrgRole; 3] = [OrgRole::Plattformbetreiber, OrgRole::Softwarebetreiber, OrgRole::CloudServiceKunde];
+const ROLES: [OrgRole; 3] =
+    [OrgRole::Plattformbetreiber, OrgRole::Softwarebetreiber, OrgRole::CloudServiceKunde];
 
 /// `org`: hidden commands of earlier releases.
 #[derive(Subcommand)]
@@ -42,8 +43,9 @@ pub enum OrgCommand {
     },
 }
 
-/// Creates the organisation of an invited site if it does not exist. Fails if there is no administrator's key for that, or if
-/// the organisation exists and the key does not belong to one of its users.
+/// Creates the organisation of an invited site if it does not exist. Fails if there is no
+/// administrator's key for that, or if the organisation exists and the key does not belong to one
+/// of its users.
 pub async fn ensure(client: &Client, name: &OrgName, new: NewOrganisation) -> Result<(), Failure> {
     if client.get(Kind::Organisation, name.as_str()).await?.is_some() {
         let Some(key) = new.administrator_key else { return Ok(()) };
@@ -57,9 +59,8 @@ pub async fn ensure(client: &Client, name: &OrgName, new: NewOrganisation) -> Re
             .remedy(t!("invite-other-key-remedy", organisation = name.to_string())));
     }
     let Some(administrator_key) = new.administrator_key else {
-        return Err(
-            Failure::new(t!("invite-no-org", organisation = name.to_string())).remedy(t!("invite-no-org-remedy"))
-        );
+        return Err(Failure::new(t!("invite-no-org", organisation = name.to_string()))
+            .remedy(t!("invite-no-org-remedy")));
     };
     let administrator = match new.administrator {
         Some(administrator) => administrator,
@@ -84,7 +85,9 @@ pub async fn ensure(client: &Client, name: &OrgName, new: NewOrganisation) -> Re
 pub async fn run(app: &App, command: OrgCommand) -> Result<Exit, Failure> {
     let client = app.client()?;
     match command {
-        OrgCommand::List => crate::resources::get::print_list(app, &client, Kind::Organisation).await,
+        OrgCommand::List => {
+            crate::resources::get::print_list(app, &client, Kind::Organisation).await
+        }
         OrgCommand::Show { name } => show(app, &client, &name).await,
     }
 }
@@ -134,10 +137,21 @@ pub async fn create_org(app: &App, args: CreateOrg) -> Result<Exit, Failure> {
     let display_name = display_name.unwrap_or_else(|| organisation.clone());
     let roles = if roles.is_empty() { ROLES.to_vec() } else { roles }.into_iter().collect();
     let command = match parent {
-        None => Command::CreateOrganisation { name, display_name, roles, administrator, administrator_key },
-        Some(parent) => {
-            Command::CreateSubOrganisation { parent, name, display_name, roles, administrator, administrator_key }
-        }
+        None => Command::CreateOrganisation {
+            name,
+            display_name,
+            roles,
+            administrator,
+            administrator_key,
+        },
+        Some(parent) => Command::CreateSubOrganisation {
+            parent,
+            name,
+            display_name,
+            roles,
+            administrator,
+            administrator_key,
+        },
     };
     let exit = app.change(&client, change(about, command)).await?;
     say(&t!("org-next", name = organisation));
@@ -156,8 +170,13 @@ pub struct ExcludeOrg {
 pub async fn exclude_org(app: &App, args: ExcludeOrg) -> Result<Exit, Failure> {
     let ExcludeOrg { name, options } = args;
 
-    let (reason, accept_quorum_loss) = (options.reason.clone(), options.accept.contains(&Loss::QuorumLoss));
-    let wanted = WantedExclusion::ExcludeOrganisation { organisation: name.clone(), reason, accept_quorum_loss };
+    let (reason, accept_quorum_loss) =
+        (options.reason.clone(), options.accept.contains(&Loss::QuorumLoss));
+    let wanted = WantedExclusion::ExcludeOrganisation {
+        organisation: name.clone(),
+        reason,
+        accept_quorum_loss,
+    };
     super::directive::exclude(app, wanted, options, name.as_str()).await
 }
 
@@ -239,7 +258,13 @@ async fn appoint_administrator(
     let need = federation(client).await?.coordinators.threshold;
     let (whose, who) = (organisation.to_string(), user.to_string());
     let (of, name, digits) = (whose.as_str(), who.as_str(), fingerprint(&key));
-    say(&t!("appoint-administrator-means", user = name, organisation = of, key = digits, need = need));
+    say(&t!(
+        "appoint-administrator-means",
+        user = name,
+        organisation = of,
+        key = digits,
+        need = need
+    ));
     app.confirm(&t!("confirm-appoint-administrator"), confirm.yes)?;
     let about = t!("about-appoint-administrator", user = who, organisation = whose);
     let action = Action::AppointAdministrator { organisation, user, key };
@@ -248,7 +273,8 @@ async fn appoint_administrator(
 
 /// Shows an organisation. The text output also contains its contact.
 async fn show(app: &App, client: &Client, name: &OrgName) -> Result<Exit, Failure> {
-    let exit = crate::resources::get::print_one(app, client, Kind::Organisation, name.as_str()).await?;
+    let exit =
+        crate::resources::get::print_one(app, client, Kind::Organisation, name.as_str()).await?;
     if app.output.format() == Format::Table
         && let Some(read) = client.get(Kind::Contact, name.as_str()).await?
     {
@@ -259,8 +285,8 @@ async fn show(app: &App, client: &Client, name: &OrgName) -> Result<Exit, Failur
     Ok(exit)
 }
 
-/// Changes either the name and contact of an organisation, or its roles. The former is up to its administrator, the latter to
-/// those who grant roles.
+/// Changes either the name and contact of an organisation, or its roles. The former is up to its
+/// administrator, the latter to those who grant roles.
 async fn update(
     app: &App,
     client: &Client,
@@ -268,10 +294,13 @@ async fn update(
     (display_name, contact): (Option<String>, Option<String>),
     (add, remove): (&[OrgRole], &[OrgRole]),
 ) -> Result<Exit, Failure> {
-    let (says, roles) = (display_name.is_some() || contact.is_some(), !add.is_empty() || !remove.is_empty());
+    let (says, roles) =
+        (display_name.is_some() || contact.is_some(), !add.is_empty() || !remove.is_empty());
     if says == roles {
         let problem = if says { t!("org-update-both") } else { t!("org-update-nothing") };
-        return Err(Failure::usage(problem).remedy(t!("org-update-remedy", name = name.to_string())));
+        return Err(
+            Failure::usage(problem).remedy(t!("org-update-remedy", name = name.to_string()))
+        );
     }
     let about = t!("about-update-org", name = name.to_string());
     if says {

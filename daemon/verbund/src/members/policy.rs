@@ -1,5 +1,5 @@
-//! `verbund federation set-policy` and `verbund delete policy`: propose a change of a policy, which m coordinators
-//! must approve.
+//! `verbund federation set-policy` and `verbund delete policy`: propose a change of a policy, which
+//! m coordinators must approve.
 
 use std::path::PathBuf;
 
@@ -35,9 +35,12 @@ pub enum PolicyCommand {
 pub async fn run(app: &App, command: PolicyCommand) -> Result<Exit, Failure> {
     let client = app.client()?;
     let (about, action) = match command {
-        PolicyCommand::List => return crate::resources::get::print_list(app, &client, Kind::Policy).await,
+        PolicyCommand::List => {
+            return crate::resources::get::print_list(app, &client, Kind::Policy).await;
+        }
         PolicyCommand::Show { name } => {
-            return crate::resources::get::print_one(app, &client, Kind::Policy, name.as_str()).await;
+            return crate::resources::get::print_one(app, &client, Kind::Policy, name.as_str())
+                .await;
         }
         PolicyCommand::Delete { name, confirm } => {
             app.confirm(&t!("confirm-delete", what = format!("policies/{name}")), confirm.yes)?;
@@ -64,8 +67,13 @@ pub async fn set_policy(app: &App, args: FederationSetPolicy) -> Result<Exit, Fa
     let [document] = documents.as_slice() else {
         return Err(Failure::usage(t!("policy-one-document", count = documents.len())));
     };
-    let document = Document::from_value(document).ok_or_else(|| Failure::usage(t!("policy-no-document")))?;
+    let document =
+        Document::from_value(document).ok_or_else(|| Failure::usage(t!("policy-no-document")))?;
 
     let about = t!("about-set-policy", name = name.to_string());
-    app.change(&client, change(about, Command::Propose { action: Action::SetPolicy { name, document } })).await
+    app.change(
+        &client,
+        change(about, Command::Propose { action: Action::SetPolicy { name, document } }),
+    )
+    .await
 }

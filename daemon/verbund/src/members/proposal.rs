@@ -1,5 +1,5 @@
-//! `verbund approve`, `verbund reject` and `verbund describe proposal`: proposals that several coordinators must
-//! approve.
+//! `verbund approve`, `verbund reject` and `verbund describe proposal`: proposals that several
+//! coordinators must approve.
 
 use clap::Subcommand;
 use verbund_client::exit::Exit;
@@ -14,7 +14,9 @@ use verbund_operations::members::coordinators::CoordinatorNames;
 use verbund_operations::members::directive;
 use verbund_operations::members::directive::proposed::withdrawal;
 use verbund_operations::members::directive::sealed::Draft;
-use verbund_operations::members::proposal::{act, agreement, awaits_taker, federation, heard, still_waiting};
+use verbund_operations::members::proposal::{
+    act, agreement, awaits_taker, federation, heard, still_waiting,
+};
 use verbund_operations::resource::by_prefix;
 use verbund_texts::t;
 use verbund_view::proposals::{details, facts};
@@ -49,16 +51,27 @@ pub enum ProposalCommand {
 pub async fn run(app: &App, command: ProposalCommand) -> Result<Exit, Failure> {
     let client = app.client()?;
     match command {
-        ProposalCommand::List => crate::resources::get::print_list(app, &client, Kind::Proposal).await,
+        ProposalCommand::List => {
+            crate::resources::get::print_list(app, &client, Kind::Proposal).await
+        }
         ProposalCommand::Show { hash } => show(app, &client, &hash).await,
         ProposalCommand::Approve { hash, confirm } => {
             let (resource, proposal) = find(&client, &hash).await?;
-            if !proposal.done && client.known_key().is_some_and(|own| proposal.approvals.contains(&own)) {
+            if !proposal.done
+                && client.known_key().is_some_and(|own| proposal.approvals.contains(&own))
+            {
                 say(&t!("approve-again"));
             }
             if directive::drafted(&proposal).is_some() {
                 not_overtaken(&client, &proposal).await?;
-                return proposed::approve(app, &client, &federation(&client).await?, &proposal, &confirm).await;
+                return proposed::approve(
+                    app,
+                    &client,
+                    &federation(&client).await?,
+                    &proposal,
+                    &confirm,
+                )
+                .await;
             }
             say(&describe(&client, &resource, &proposal).await?);
             if !proposal.done {
@@ -99,7 +112,10 @@ async fn approve(app: &App, client: &Client, proposal: &Proposal) -> Result<Exit
     if matches!(accepted, Accepted::Waiting { .. }) {
         if let Some(organisation) = awaits_taker(client, subject).await? {
             let command = format!("verbund approve {}", subject.short());
-            let text = || t!("hand-over-taker", organisation = organisation.to_string(), command = command) + "\n";
+            let text = || {
+                t!("hand-over-taker", organisation = organisation.to_string(), command = command)
+                    + "\n"
+            };
             return app.output.value(&accepted, text).map(|()| Exit::Waiting);
         }
         return app.tell(&about, &accepted, None);
@@ -108,14 +124,16 @@ async fn approve(app: &App, client: &Client, proposal: &Proposal) -> Result<Exit
     Ok(Exit::Ok)
 }
 
-/// Fails if the context's key has not approved the proposal: there is nothing to withdraw, and the proposal keeps waiting.
+/// Fails if the context's key has not approved the proposal: there is nothing to withdraw, and the
+/// proposal keeps waiting.
 pub async fn check_withdrawable(client: &Client, hash: &HashPrefix) -> Result<(), Failure> {
     let (_, proposal) = find(client, hash).await?;
     let approved = client.known_key().is_none_or(|own| proposal.approvals.contains(&own));
     if approved || proposal.done || directive::drafted(&proposal).is_some() {
         return Ok(());
     }
-    Err(Failure::new(t!("reject-not-approved", hash = proposal.hash.short())).remedy(t!("reject-not-approved-remedy")))
+    Err(Failure::new(t!("reject-not-approved", hash = proposal.hash.short()))
+        .remedy(t!("reject-not-approved-remedy")))
 }
 
 /// Finds the proposal whose hash has this prefix, or opens the sealed exclusion with such a name.
@@ -123,7 +141,13 @@ async fn find(client: &Client, hash: &HashPrefix) -> Result<(Resource, Proposal)
     let drafts = Draft::read(client).await?;
     let resource = match drafts.iter().find(|draft| hash.fits(&draft.metadata.name)) {
         // A coordinator can claim any name for a draft, so it must not hide a proposal.
-        Some(draft) if !client.list_stale(Kind::Proposal).await?.iter().any(|one| hash.fits(&one.metadata.name)) => {
+        Some(draft)
+            if !client
+                .list_stale(Kind::Proposal)
+                .await?
+                .iter()
+                .any(|one| hash.fits(&one.metadata.name)) =>
+        {
             draft.open(client, &federation(client).await?).await?
         }
         _ => by_prefix(client, Kind::Proposal, hash).await?,
@@ -132,7 +156,8 @@ async fn find(client: &Client, hash: &HashPrefix) -> Result<(Resource, Proposal)
     Ok((resource, proposal))
 }
 
-/// Fails if a proposed directive can no longer be signed. The error contains the command that creates it again.
+/// Fails if a proposed directive can no longer be signed. The error contains the command that
+/// creates it again.
 async fn not_overtaken(client: &Client, proposal: &Proposal) -> Result<(), Failure> {
     match directive::overtaken(proposal, &directive::recorded(client).await) {
         Some((what, command)) => Err(Failure::new(t!("proposal-overtaken", what = what))
@@ -142,7 +167,11 @@ async fn not_overtaken(client: &Client, proposal: &Proposal) -> Result<(), Failu
 }
 
 /// Describes a proposal in full, so that coordinators can read it before they sign.
-async fn describe(client: &Client, resource: &Resource, proposal: &Proposal) -> Result<String, Failure> {
+async fn describe(
+    client: &Client,
+    resource: &Resource,
+    proposal: &Proposal,
+) -> Result<String, Failure> {
     let federation = federation(client).await?;
     let names = CoordinatorNames::read(client).await;
     let mut text = text(&federation, &names, resource, proposal)?;
@@ -175,7 +204,8 @@ mod tests {
     fn federation() -> Federation {
         let keys: Vec<String> = (0..3)
             .map(|_| {
-                let key = verbund_keys::SoftwareKey::generate(verbund_model::Algorithm::P384).unwrap();
+                let key =
+                    verbund_keys::SoftwareKey::generate(verbund_model::Algorithm::P384).unwrap();
                 verbund_keys::Signer::public_key(&key).to_string()
             })
             .collect();
@@ -203,15 +233,27 @@ mod tests {
         let id = |n: usize| key_id(&federation.coordinators.keys[n]);
         let shown = |approvals: &[KeyId], done| {
             let resource = proposal(approvals, done);
-            text(&federation, &CoordinatorNames::default(), &resource, &from_resource(&resource).unwrap()).unwrap()
+            text(
+                &federation,
+                &CoordinatorNames::default(),
+                &resource,
+                &from_resource(&resource).unwrap(),
+            )
+            .unwrap()
         };
         let one = shown(&[id(1)], false);
         assert!(one.contains("0.3") && !one.contains("lost"), "{one}");
         assert!(one.contains(&t!("proposal-waiting", have = 1_usize, need = 2_usize)), "{one}");
-        assert!(one.contains(&capitals(&t!("column-proposer"))) && one.contains(&id(1).0.short()), "{one}");
+        assert!(
+            one.contains(&capitals(&t!("column-proposer"))) && one.contains(&id(1).0.short()),
+            "{one}"
+        );
         // Approvals of former coordinators do not count.
         let stranger = shown(&[id(0), KeyId::default()], false);
-        assert!(stranger.contains(&t!("proposal-waiting", have = 1_usize, need = 2_usize)), "{stranger}");
+        assert!(
+            stranger.contains(&t!("proposal-waiting", have = 1_usize, need = 2_usize)),
+            "{stranger}"
+        );
         assert!(!stranger.contains(&KeyId::default().0.short()), "{stranger}");
         let both = shown(&[id(0), id(2)], true);
         assert!(both.contains(&id(0).0.short()) && both.contains(&id(2).0.short()), "{both}");

@@ -59,7 +59,8 @@ pub struct FederationRecover {
     pub confirm: Confirm,
 }
 
-/// A site that does not answer, with the reason to continue without it: `nord=destroyed` or `nord=fork-risk-accepted`.
+/// A site that does not answer, with the reason to continue without it: `nord=destroyed` or
+/// `nord=fork-risk-accepted`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AbsentSite {
     pub site: SiteName,
@@ -102,13 +103,14 @@ async fn gather(app: &App) -> Result<Assessment, Failure> {
     let client = app.client()?;
     let federation = client.context().federation;
     let endpoints = client.endpoints();
-    let ask = endpoints
-        .iter()
-        .map(|endpoint| async move { (endpoint, tokio::time::timeout(ANSWER_TIMEOUT, endpoint.log_end()).await) });
+    let ask = endpoints.iter().map(|endpoint| async move {
+        (endpoint, tokio::time::timeout(ANSWER_TIMEOUT, endpoint.log_end()).await)
+    });
     let mut asked: FuturesUnordered<_> = ask.collect();
     let mut views: Vec<LogEndView> = Vec::new();
     while let Some((endpoint, answer)) = asked.next().await {
-        let silent = |reason: String| say(&t!("recover-silent", site = endpoint.name(), reason = reason));
+        let silent =
+            |reason: String| say(&t!("recover-silent", site = endpoint.name(), reason = reason));
         match answer {
             Ok(Ok(view)) if view.signed.end.federation == federation => views.push(view),
             Ok(Ok(_)) => silent(t!("recover-other-federation")),
@@ -116,7 +118,8 @@ async fn gather(app: &App) -> Result<Assessment, Failure> {
             Err(_) => silent(t!("client-deadline", seconds = ANSWER_TIMEOUT.as_secs())),
         }
     }
-    assess(views).ok_or_else(|| Failure::new(t!("recover-nobody")).remedy(t!("client-unreachable-remedy")))
+    assess(views)
+        .ok_or_else(|| Failure::new(t!("recover-nobody")).remedy(t!("client-unreachable-remedy")))
 }
 
 #[cfg(test)]

@@ -23,7 +23,9 @@ pub enum RoleCommand {
 pub async fn run(app: &App, command: RoleCommand) -> Result<Exit, Failure> {
     let client = app.client()?;
     match command {
-        RoleCommand::List => crate::resources::get::print_list(app, &client, Kind::RoleBinding).await,
+        RoleCommand::List => {
+            crate::resources::get::print_list(app, &client, Kind::RoleBinding).await
+        }
     }
 }
 

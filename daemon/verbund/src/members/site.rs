@@ -1,5 +1,5 @@
-//! `verbund get sites`, `verbund describe site`, `verbund approve site` and `verbund reject site`: sites and their
-//! admission.
+//! `verbund get sites`, `verbund describe site`, `verbund approve site` and `verbund reject site`:
+//! sites and their admission.
 
 mod replace;
 
@@ -21,7 +21,9 @@ use verbund_operations::action::Loss;
 use verbund_operations::changes::change;
 use verbund_operations::documents::prefix::HashPrefix;
 use verbund_operations::members::admission::{self, waiting};
-use verbund_operations::members::fingerprint::{Fingerprint, LEAST_DIGITS, check_fingerprint, of_request, of_site};
+use verbund_operations::members::fingerprint::{
+    Fingerprint, LEAST_DIGITS, check_fingerprint, of_request, of_site,
+};
 use verbund_operations::members::proposal::{self, still_waiting};
 use verbund_operations::members::suspension::Members;
 use verbund_operations::resource::{self, by_prefix};
@@ -89,7 +91,8 @@ pub struct ExcludeSite {
 pub async fn exclude_site(app: &App, args: ExcludeSite) -> Result<Exit, Failure> {
     let ExcludeSite { site, options } = args;
 
-    let (reason, accept_quorum_loss) = (options.reason.clone(), options.accept.contains(&Loss::QuorumLoss));
+    let (reason, accept_quorum_loss) =
+        (options.reason.clone(), options.accept.contains(&Loss::QuorumLoss));
     let wanted = WantedExclusion::ExcludeSite { site: site.clone(), reason, accept_quorum_loss };
     super::directive::exclude(app, wanted, options, site.as_str()).await
 }
@@ -205,7 +208,11 @@ async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
     let waiting = waiting(client).await?;
     if !waiting.is_empty() {
         let federation = proposal::federation(client).await?;
-        crate::output::print(&format!("\n{}\n{}", t!("site-waiting"), requests(&federation, &waiting).render()))?;
+        crate::output::print(&format!(
+            "\n{}\n{}",
+            t!("site-waiting"),
+            requests(&federation, &waiting).render()
+        ))?;
         say(&t!("site-waiting-next"));
     }
     Ok(exit)
@@ -235,12 +242,15 @@ fn requests(federation: &Federation, waiting: &[Admission]) -> Table {
 
 /// Shows the requests of a site that is not admitted yet.
 async fn show_waiting(app: &App, client: &Client, name: &SiteName) -> Result<Exit, Failure> {
-    let waiting: Vec<Admission> = waiting(client).await?.into_iter().filter(|a| a.request.site == *name).collect();
+    let waiting: Vec<Admission> =
+        waiting(client).await?.into_iter().filter(|a| a.request.site == *name).collect();
     if waiting.is_empty() {
         return Err(resource::missing(client, Kind::Site, name.as_str()).await);
     }
     let federation = proposal::federation(client).await?;
-    let mut text = t!("site-not-yet", site = name.to_string()) + "\n" + &requests(&federation, &waiting).render();
+    let mut text = t!("site-not-yet", site = name.to_string())
+        + "\n"
+        + &requests(&federation, &waiting).render();
     for admission in &waiting {
         text += &format!("\n{}", describe(admission, &of_request(&admission.request)?));
     }
@@ -255,7 +265,8 @@ async fn show(app: &App, client: &Client, name: &SiteName) -> Result<Exit, Failu
     };
     let site: Site = from_resource(&read.value)?;
     let fingerprints = of_site(&site)?;
-    let named: Vec<_> = fingerprints.iter().map(|f| json!({ "key": f.name, "sha256": f.hash })).collect();
+    let named: Vec<_> =
+        fingerprints.iter().map(|f| json!({ "key": f.name, "sha256": f.hash })).collect();
     let value = json!({ "resource": read.value, "fingerprints": named });
     let pin = fingerprints.first().map(|f| f.hash.to_string()).unwrap_or_default();
     app.output.value(&value, || {
@@ -310,12 +321,14 @@ async fn approve(
             app.confirm(&t!("approve-question", site = site.to_string()), confirm.yes)?;
         }
         None => {
-            let read_out = app.ask(&t!("approve-ask", site = site.to_string()), &t!("approve-ask-remedy"))?;
+            let read_out =
+                app.ask(&t!("approve-ask", site = site.to_string()), &t!("approve-ask-remedy"))?;
             say(&admission::check(client, &admission, &read_out.parse()?).await?);
         }
     }
     let about = t!("about-approve-site", site = site.to_string());
-    let accepted = client.write(about.clone(), Command::Approve { subject: admission.hash }).await?;
+    let accepted =
+        client.write(about.clone(), Command::Approve { subject: admission.hash }).await?;
     let accepted = still_waiting(client, admission.hash, accepted).await?;
     let exit = app.tell(&about, &accepted, Some(format!("verbund approve site {site}")))?;
     if matches!(accepted, Accepted::Admitted { .. }) {
@@ -337,13 +350,23 @@ async fn refuse(
     say(&applicant(client, &admission).await?);
     app.confirm(&t!("refuse-question", site = site.to_string()), confirm.yes)?;
     let about = t!("about-refuse-site", site = site.to_string());
-    let exit = app.change(client, change(about, Command::RefuseAdmission { request: admission.hash, reason })).await?;
-    say(&t!("refuse-next", site = site.to_string(), organisation = admission.request.organisation.to_string()));
+    let exit = app
+        .change(client, change(about, Command::RefuseAdmission { request: admission.hash, reason }))
+        .await?;
+    say(&t!(
+        "refuse-next",
+        site = site.to_string(),
+        organisation = admission.request.organisation.to_string()
+    ));
     Ok(exit)
 }
 
 /// Finds the only open request of the site, or the one with this hash.
-async fn wanted(client: &Client, site: &SiteName, hash: Option<&HashPrefix>) -> Result<Admission, Failure> {
+async fn wanted(
+    client: &Client,
+    site: &SiteName,
+    hash: Option<&HashPrefix>,
+) -> Result<Admission, Failure> {
     let mut of_site: Vec<Admission> = match hash {
         // With a hash, the request need not be open.
         Some(hash) => {
@@ -354,7 +377,8 @@ async fn wanted(client: &Client, site: &SiteName, hash: Option<&HashPrefix>) -> 
     of_site.retain(|admission: &Admission| admission.request.site == *site);
     match (of_site.pop(), of_site.as_slice()) {
         (Some(only), []) => Ok(only),
-        (None, _) => Err(Failure::new(t!("approve-none", site = site.to_string())).remedy(t!("approve-none-remedy"))),
+        (None, _) => Err(Failure::new(t!("approve-none", site = site.to_string()))
+            .remedy(t!("approve-none-remedy"))),
         (Some(_), _) => {
             let all = client.list(Kind::Admission).await?.value;
             let requests = choices(&all, site)?.render().trim_end().replace('\n', "\n  ");
@@ -366,7 +390,8 @@ async fn wanted(client: &Client, site: &SiteName, hash: Option<&HashPrefix>) -> 
 
 /// Returns the open requests of a site, with the details in which they differ.
 fn choices(admissions: &[Resource], site: &SiteName) -> Result<Table, Failure> {
-    let heads = [t!("column-request"), t!("column-created"), t!("column-land"), t!("column-node-key")];
+    let heads =
+        [t!("column-request"), t!("column-created"), t!("column-land"), t!("column-node-key")];
     let mut table = Table::new(heads.to_vec());
     for resource in admissions {
         let admission: Admission = from_resource(resource)?;
@@ -389,7 +414,11 @@ async fn applicant(client: &Client, admission: &Admission) -> Result<String, Fai
     if let Some(read) = client.get(Kind::Organisation, name.as_str()).await? {
         let organisation: Organisation = from_resource(&read.value)?;
         facts.fact(t!("column-display-name"), organisation.display_name);
-        let roles = read.value.spec["roles"].as_array().into_iter().flatten().filter_map(serde_json::Value::as_str);
+        let roles = read.value.spec["roles"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter_map(serde_json::Value::as_str);
         facts.fact(t!("column-roles"), roles.collect::<Vec<_>>().join(", "));
     }
     Ok(facts.render())
@@ -410,14 +439,24 @@ mod tests {
 
     use super::*;
 
-    fn resource(kind: Kind, name: &str, spec: serde_json::Value, status: serde_json::Value) -> Resource {
+    fn resource(
+        kind: Kind,
+        name: &str,
+        spec: serde_json::Value,
+        status: serde_json::Value,
+    ) -> Resource {
         let at = "2026-11-22T16:04:31.000Z";
         let metadata = json!({ "name": name, "resourceVersion": 1, "created": at, "changed": at });
         let whole = json!({ "apiVersion": "verbund.de/v1", "kind": kind, "metadata": metadata, "spec": spec, "status": status });
         serde_json::from_value(whole).unwrap()
     }
 
-    fn admission(hash: &str, site: &str, admitted: serde_json::Value, refused: serde_json::Value) -> Resource {
+    fn admission(
+        hash: &str,
+        site: &str,
+        admitted: serde_json::Value,
+        refused: serde_json::Value,
+    ) -> Resource {
         let key = |algorithm| SoftwareKey::generate(algorithm).unwrap().public_key().to_string();
         let request = json!({
             "site": site, "organisation": "dataport", "land": "DE-SH", "anchors": [], "issuingCertificate": "",
@@ -438,7 +477,12 @@ mod tests {
             // Asked twice, and the other request was approved.
             admission("bb", "nord", json!(null), json!(null)),
             admission("cc", "ost", json!(null), json!(null)),
-            admission("dd", "west", json!(null), json!({ "by": "00".repeat(32), "reason": "nein" })),
+            admission(
+                "dd",
+                "west",
+                json!(null),
+                json!({ "by": "00".repeat(32), "reason": "nein" }),
+            ),
         ];
         let nord = [resource(Kind::Site, "nord", json!({}), json!(null))];
         let open = open_requests(&all, &nord).unwrap();
@@ -450,10 +494,15 @@ mod tests {
     #[test]
     fn requests_of_one_site_are_distinguishable() {
         let all = ["aa", "bb", "cc"].map(|hash| admission(hash, "ost", json!(null), json!(null)));
-        let refused = admission("dd", "ost", json!(null), json!({ "by": "00".repeat(32), "reason": "nein" }));
-        let table = choices(&[&all[..], &[refused]].concat(), &"ost".parse().unwrap()).unwrap().render();
+        let refused =
+            admission("dd", "ost", json!(null), json!({ "by": "00".repeat(32), "reason": "nein" }));
+        let table =
+            choices(&[&all[..], &[refused]].concat(), &"ost".parse().unwrap()).unwrap().render();
         assert_eq!(table.lines().count(), 4, "{table}");
         let row = table.lines().nth(1).unwrap();
-        assert!(row.starts_with(&"aa".repeat(6)) && row.contains("2026-11-22") && row.contains("DE-SH"), "{row}");
+        assert!(
+            row.starts_with(&"aa".repeat(6)) && row.contains("2026-11-22") && row.contains("DE-SH"),
+            "{row}"
+        );
     }
 }

@@ -29,7 +29,12 @@ pub struct Suspend {
 }
 
 /// Shows which workloads would move, asks for confirmation, and suspends the members.
-pub async fn suspend(app: &App, client: &Client, members: Members, options: Suspend) -> Result<Exit, Failure> {
+pub async fn suspend(
+    app: &App,
+    client: &Client,
+    members: Members,
+    options: Suspend,
+) -> Result<Exit, Failure> {
     let mut moved: Vec<Moved> = Vec::new();
     let likes = likes(&members);
     let is_one = likes.len() == 1;
@@ -56,7 +61,11 @@ async fn wanted(client: &Client, members: Members, options: Suspend) -> Result<C
     let about = t!("about-suspend", members = members.listed());
     let (organisations, sites) = (members.organisations.len(), members.sites.len());
     if options.reason.is_none() && options.until.is_none() && organisations + sites == 1 {
-        let organisation = members.organisations.into_iter().next().map(|name| Command::SuspendOrganisation { name });
+        let organisation = members
+            .organisations
+            .into_iter()
+            .next()
+            .map(|name| Command::SuspendOrganisation { name });
         let site = members.sites.into_iter().next().map(|name| Command::SuspendSite { name });
         let command = organisation.or(site).ok_or_else(|| Failure::internal("nobody is named"))?;
         return Ok(change(about, command));
@@ -79,8 +88,9 @@ fn likes(members: &Members) -> Vec<WantedExclusion> {
     members.organisations.iter().map(organisation).chain(members.sites.iter().map(site)).collect()
 }
 
-/// Lists the workloads that move. Shows their targets only if a single member is suspended, because workloads of several
-/// members may compete for the same space. Workloads without another place stay.
+/// Lists the workloads that move. Shows their targets only if a single member is suspended, because
+/// workloads of several members may compete for the same space. Workloads without another place
+/// stay.
 fn moves(workloads: &[Moved], is_one: bool) -> String {
     let mut heads = vec![t!("column-workload"), t!("column-from")];
     heads.extend(is_one.then(|| t!("column-to")));
@@ -106,7 +116,11 @@ mod tests {
             json!({ "workload": workload, "organisation": "o", "from": ["ost-1"], "active": true, "to": to,
                 "waiting": null, "fits": !to.is_empty(), "protection": "parallel" })
         };
-        let all = serde_json::from_value::<Vec<Moved>>(json!([moved("kfz", &["nord-1"]), moved("wiki", &[])])).unwrap();
+        let all = serde_json::from_value::<Vec<Moved>>(json!([
+            moved("kfz", &["nord-1"]),
+            moved("wiki", &[])
+        ]))
+        .unwrap();
         let text = moves(&all, true);
         let lines: Vec<&str> = text.lines().collect();
         assert!(lines[1].starts_with("kfz") && lines[1].ends_with("nord-1"), "{text}");

@@ -1,5 +1,5 @@
-//! `verbund describe timings` and `verbund federation set-timings`: the duration of leases, the time until a site
-//! counts as lost, and how long a failover takes with them.
+//! `verbund describe timings` and `verbund federation set-timings`: the duration of leases, the
+//! time until a site counts as lost, and how long a failover takes with them.
 
 use clap::Args;
 use clap_complete::ArgValueCandidates;
@@ -19,7 +19,8 @@ use verbund_view::Table;
 use crate::app::App;
 use crate::cli::{Confirm, candidates};
 
-/// Time for the voters' statements, the verdict and the activation elsewhere, after lease and margin, in milliseconds.
+/// Time for the voters' statements, the verdict and the activation elsewhere, after lease and
+/// margin, in milliseconds.
 const ACTIVATION: u64 = 2_000;
 
 /// `federation set-timings`: values without an option are those of the profile, or stay the same.
@@ -48,7 +49,8 @@ pub struct FederationSetTimings {
 struct Shown<'a> {
     #[serde(flatten)]
     in_force: &'a TimingsInForce,
-    /// How long a daemon may take for an announced restart before its site counts as lost, in milliseconds.
+    /// How long a daemon may take for an announced restart before its site counts as lost, in
+    /// milliseconds.
     restart: u64,
     /// `null` if the durations are the federation's own.
     profile: Option<TimingsProfile>,
@@ -58,7 +60,11 @@ pub async fn describe_timings(app: &App) -> Result<Exit, Failure> {
     let client = app.client()?;
     let current = current(&client).await?;
 
-    let shown = Shown { in_force: &current, restart: current.timings.restart(), profile: current.timings.profile() };
+    let shown = Shown {
+        in_force: &current,
+        restart: current.timings.restart(),
+        profile: current.timings.profile(),
+    };
     app.output.value(&shown, || screen(&current.timings, Some(&current)))?;
     Ok(Exit::Ok)
 }
@@ -120,7 +126,8 @@ fn check(timings: &Timings) -> Result<(), Failure> {
 /// Returns how safe timings may still stop workloads that ran well before.
 fn warnings(before: &Timings, after: &Timings) -> Vec<String> {
     let shorter = (after.lease < before.lease).then(|| t!("timings-lease-shorter"));
-    let ends_first = (after.lease <= after.unreachable_after).then(|| t!("timings-lease-ends-first"));
+    let ends_first =
+        (after.lease <= after.unreachable_after).then(|| t!("timings-lease-ends-first"));
     shorter.into_iter().chain(ends_first).collect()
 }
 
@@ -129,7 +136,10 @@ fn screen(timings: &Timings, in_force: Option<&TimingsInForce>) -> String {
     let mut table = Table::plain();
     table.row(vec![t!("timings-lease"), ms(timings.lease)]);
     let least = timings.least_margin().unwrap_or(u64::MAX);
-    table.row(vec![t!("timings-margin-row"), t!("timings-margin-value", margin = timings.margin, least = least)]);
+    table.row(vec![
+        t!("timings-margin-row"),
+        t!("timings-margin-value", margin = timings.margin, least = least),
+    ]);
     table.row(vec![t!("timings-drift-row"), t!("timings-drift-value", drift = timings.drift)]);
     table.row(vec![t!("timings-unreachable"), ms(timings.unreachable_after)]);
     table.row(vec![t!("timings-restart"), format!("{} ms", timings.restart())]);
@@ -142,7 +152,8 @@ fn screen(timings: &Timings, in_force: Option<&TimingsInForce>) -> String {
     let sum = u64::from(timings.lease) + u64::from(timings.margin) + ACTIVATION;
     let seconds = |ms: u64| format!("{}.{}", ms / 1_000, ms % 1_000 / 100);
     let text = table.render();
-    let profile = timings.profile().map_or_else(|| t!("timings-own"), |profile| profile.to_string());
+    let profile =
+        timings.profile().map_or_else(|| t!("timings-own"), |profile| profile.to_string());
     format!(
         "{text}\n{}: {profile}\n{}\n",
         t!("timings-profile"),
@@ -197,9 +208,11 @@ mod tests {
         let timings = changed(Timings::default(), set.clone()).unwrap();
         assert_eq!(timings, Timings { lease: 20_000, drift: 1, ..Timings::default() });
 
-        // Options override a profile, and a profile does not weaken the protection against a lying voter.
+        // Options override a profile, and a profile does not weaken the protection against a lying
+        // voter.
         let (strict, profile) = (Timings { one_liar: true, ..timings }, TimingsProfile::Standard);
-        let timings = changed(strict, FederationSetTimings { profile: Some(profile), ..set }).unwrap();
+        let timings =
+            changed(strict, FederationSetTimings { profile: Some(profile), ..set }).unwrap();
         assert_eq!(timings, Timings { lease: 20_000, drift: 1, one_liar: true, ..profile.into() });
     }
 }

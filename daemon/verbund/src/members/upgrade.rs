@@ -61,7 +61,8 @@ pub async fn upgrade(app: &App, args: FederationUpgrade) -> Result<Exit, Failure
     let question = described(&formats, format) + &t!("confirm-upgrade", format = format);
     app.confirm(&question, confirm.yes)?;
     let action = Action::SwitchOn { format };
-    app.change(&client, change(t!("about-upgrade", format = format), Command::Propose { action })).await
+    app.change(&client, change(t!("about-upgrade", format = format), Command::Propose { action }))
+        .await
 }
 
 fn plan(app: &App, formats: &Formats) -> Result<Exit, Failure> {
@@ -75,14 +76,16 @@ fn screen(formats: &Formats) -> String {
         let known = node.known.map_or_else(|| t!("upgrade-silent"), |known| known.to_string());
         table.row(vec![node.node.to_string(), node.site.to_string(), known]);
     }
-    let next = waits(formats).unwrap_or_else(|| t!("upgrade-nothing", format = formats.switched_on));
+    let next =
+        waits(formats).unwrap_or_else(|| t!("upgrade-nothing", format = formats.switched_on));
     let changes = possible(formats).map(|format| described(formats, format)).unwrap_or_default();
     format!("{}\n{next}\n{changes}", table.render())
 }
 
 /// Describes what an approval of `format` changes, and which known formats it leaves out.
 fn described(formats: &Formats, format: u32) -> String {
-    let mut lines: String = changes(formats, format).iter().map(|change| format!("  {change}\n")).collect();
+    let mut lines: String =
+        changes(formats, format).iter().map(|change| format!("  {change}\n")).collect();
     if let Some(newest) = formats.newest().filter(|newest| *newest > format) {
         lines += &format!("{}\n", t!("upgrade-more", newest = newest));
     }
@@ -107,7 +110,9 @@ mod tests {
     #[test]
     fn next_format_waits_for_every_node() {
         let ready = formats(1, [Some(2), Some(2)]);
-        assert!(lacking(&ready, 2).is_none() && screen(&ready).contains("verbund federation upgrade"));
+        assert!(
+            lacking(&ready, 2).is_none() && screen(&ready).contains("verbund federation upgrade")
+        );
         for known in [Some(1), None] {
             let waiting = formats(1, [Some(2), known]);
             assert!(lacking(&waiting, 2).is_some_and(|text| text.contains(": 0.2 (nord)")));
@@ -118,7 +123,10 @@ mod tests {
     #[test]
     fn one_approval_covers_all_later_formats() {
         let screen = screen(&formats(6, [Some(9), Some(9)]));
-        assert!(screen.contains("all formats up to 9") && !screen.contains("not included"), "{screen}");
+        assert!(
+            screen.contains("all formats up to 9") && !screen.contains("not included"),
+            "{screen}"
+        );
     }
 
     #[test]

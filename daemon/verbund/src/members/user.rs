@@ -34,7 +34,9 @@ pub enum UserCommand {
 pub async fn run(app: &App, command: UserCommand) -> Result<Exit, Failure> {
     let client = app.client()?;
     let (about, command) = match command {
-        UserCommand::List => return crate::resources::get::print_list(app, &client, Kind::User).await,
+        UserCommand::List => {
+            return crate::resources::get::print_list(app, &client, Kind::User).await;
+        }
         UserCommand::Delete { user, organisation, confirm } => {
             let name = format!("{organisation}.{user}");
             app.confirm(&t!("confirm-delete", what = name.as_str()), confirm.yes)?;
@@ -116,9 +118,16 @@ struct Registered {
 }
 
 /// Registers a key and prints its id, which identifies the author of signatures.
-async fn register(app: &App, client: &Client, about: String, command: Command, key: KeyId) -> Result<Exit, Failure> {
+async fn register(
+    app: &App,
+    client: &Client,
+    about: String,
+    command: Command,
+    key: KeyId,
+) -> Result<Exit, Failure> {
     let accepted = client.write_if(change(about.clone(), command)).await?;
-    let text = format!("{}\n{}\n", outcome(&about, &accepted, None), t!("user-key", id = key.to_string()));
+    let text =
+        format!("{}\n{}\n", outcome(&about, &accepted, None), t!("user-key", id = key.to_string()));
     app.output.value(&Registered { accepted, key }, || text)?;
     Ok(Exit::Ok)
 }

@@ -1,4 +1,5 @@
-//! Prints results to standard output: human-readable tables, or JSON, YAML or names for programs. Messages go to standard error.
+//! Prints results to standard output: human-readable tables, or JSON, YAML or names for programs.
+//! Messages go to standard error.
 
 mod format;
 
@@ -59,7 +60,9 @@ impl Output {
     /// Prints one resource.
     pub fn resource(&self, resource: &Resource) -> Result<(), Failure> {
         match self.format {
-            Format::Table | Format::Wide | Format::Csv => print(&of_resources(std::slice::from_ref(resource)).render()),
+            Format::Table | Format::Wide | Format::Csv => {
+                print(&of_resources(std::slice::from_ref(resource)).render())
+            }
             Format::Name => print(&format!("{}\n", name(resource))),
             Format::Json | Format::Yaml => self.structured(resource),
         }
@@ -80,7 +83,11 @@ impl Output {
     }
 
     /// Prints any value: as text, also with `-o name`, or as JSON or YAML.
-    pub fn value<T: Serialize>(&self, value: &T, text: impl FnOnce() -> String) -> Result<(), Failure> {
+    pub fn value<T: Serialize>(
+        &self,
+        value: &T,
+        text: impl FnOnce() -> String,
+    ) -> Result<(), Failure> {
         match self.format {
             Format::Table | Format::Wide | Format::Csv | Format::Name => print(&text()),
             Format::Json | Format::Yaml => self.structured(value),
@@ -88,10 +95,16 @@ impl Output {
     }
 
     /// Prints one item of a stream: a line of JSON, a YAML document, or the text.
-    pub fn item<T: Serialize>(&self, value: &T, text: impl FnOnce() -> String) -> Result<(), Failure> {
+    pub fn item<T: Serialize>(
+        &self,
+        value: &T,
+        text: impl FnOnce() -> String,
+    ) -> Result<(), Failure> {
         match self.format {
             Format::Table | Format::Wide | Format::Csv | Format::Name => print(&text()),
-            Format::Json => print(&format!("{}\n", serde_json::to_string(value).map_err(Failure::internal)?)),
+            Format::Json => {
+                print(&format!("{}\n", serde_json::to_string(value).map_err(Failure::internal)?))
+            }
             Format::Yaml => print(&format!("---\n{}", yaml(value)?)),
         }
     }
@@ -123,7 +136,12 @@ pub fn print(text: &str) -> Result<(), Failure> {
 pub fn print_bytes(bytes: &[u8]) -> Result<(), Failure> {
     let mut out = io::stdout().lock();
     out.write_all(bytes).and_then(|()| out.flush()).map_err(|error| {
-        // The reader has closed the pipe, as in `verbund get … | head`. That needs no error message.
-        if error.kind() == io::ErrorKind::BrokenPipe { Failure::silent() } else { Failure::internal(error) }
+        // The reader has closed the pipe, as in `verbund get … | head`. That needs no error
+        // message.
+        if error.kind() == io::ErrorKind::BrokenPipe {
+            Failure::silent()
+        } else {
+            Failure::internal(error)
+        }
     })
 }

@@ -47,7 +47,11 @@ pub async fn run(app: &App, delete: Delete) -> Result<Exit, Failure> {
         return order::delete(app, &client, delete).await;
     }
 
-    let owner = Filter { organisation: delete.organisation, workload: delete.workload, ..Filter::default() };
+    let owner = Filter {
+        organisation: delete.organisation,
+        workload: delete.workload,
+        ..Filter::default()
+    };
     let name = if is_digest(delete.kind) {
         let prefix: HashPrefix = delete.name.parse().map_err(Failure::usage)?;
         by_prefix(&client, delete.kind, &prefix).await?.metadata.name

@@ -36,7 +36,10 @@ pub struct Describe {
     pub data_dir: Option<PathBuf>,
 }
 
-pub async fn run(app: &App, Describe { get, details, data_dir }: Describe) -> Result<Exit, Failure> {
+pub async fn run(
+    app: &App,
+    Describe { get, details, data_dir }: Describe,
+) -> Result<Exit, Failure> {
     let Get { kind, name: Some(name), watch, filter, .. } = get.clone() else {
         return super::get::run(app, get).await;
     };
@@ -49,13 +52,25 @@ pub async fn run(app: &App, Describe { get, details, data_dir }: Describe) -> Re
     }
 
     match kind {
-        Kind::Site => crate::members::site::run(app, SiteCommand::Show { site: name.parse()? }).await,
-        Kind::Workload => {
-            crate::workloads::workload::run(app, WorkloadCommand::Show { name: name.parse()?, watch }).await
+        Kind::Site => {
+            crate::members::site::run(app, SiteCommand::Show { site: name.parse()? }).await
         }
-        Kind::Cluster => crate::workloads::cluster::run(app, ClusterCommand::Show { name: name.parse()? }).await,
-        Kind::Directive => crate::members::directive::run(app, DirectiveCommand::Show { directive: name }).await,
-        Kind::Finding => crate::members::finding::run(app, FindingCommand::Show { name: name.parse()? }).await,
+        Kind::Workload => {
+            crate::workloads::workload::run(
+                app,
+                WorkloadCommand::Show { name: name.parse()?, watch },
+            )
+            .await
+        }
+        Kind::Cluster => {
+            crate::workloads::cluster::run(app, ClusterCommand::Show { name: name.parse()? }).await
+        }
+        Kind::Directive => {
+            crate::members::directive::run(app, DirectiveCommand::Show { directive: name }).await
+        }
+        Kind::Finding => {
+            crate::members::finding::run(app, FindingCommand::Show { name: name.parse()? }).await
+        }
         Kind::Proposal => {
             let hash = name.parse().map_err(Failure::usage)?;
             crate::members::proposal::run(app, ProposalCommand::Show { hash }).await
@@ -65,8 +80,11 @@ pub async fn run(app: &App, Describe { get, details, data_dir }: Describe) -> Re
             let Some((workload, name)) = whole.split_once('.') else {
                 return Err(Failure::usage(t!("delete-secret-name", name = name)));
             };
-            crate::workloads::secret::run(app, SecretCommand::Show { name: name.parse()?, workload: workload.parse()? })
-                .await
+            crate::workloads::secret::run(
+                app,
+                SecretCommand::Show { name: name.parse()?, workload: workload.parse()? },
+            )
+            .await
         }
         _ => one(app, &*app.client()?, kind, &full_name(kind, &name, &filter)).await,
     }
@@ -77,7 +95,11 @@ async fn open(app: &App, kind: Kind, name: &str, data_dir: PathBuf) -> Result<Ex
     if kind != Kind::Finding {
         return Err(Failure::usage(t!("describe-details-only")));
     }
-    crate::members::finding::run(app, FindingCommand::Open(FindingOpen { name: name.parse()?, data_dir })).await
+    crate::members::finding::run(
+        app,
+        FindingCommand::Open(FindingOpen { name: name.parse()?, data_dir }),
+    )
+    .await
 }
 
 async fn one(app: &App, client: &Client, kind: Kind, name: &str) -> Result<Exit, Failure> {
@@ -85,7 +107,9 @@ async fn one(app: &App, client: &Client, kind: Kind, name: &str) -> Result<Exit,
         let prefix: HashPrefix = name.parse().map_err(Failure::usage)?;
         by_prefix(client, kind, &prefix).await?
     } else {
-        let Some(read) = client.get(kind, name).await? else { return Err(missing(client, kind, name).await) };
+        let Some(read) = client.get(kind, name).await? else {
+            return Err(missing(client, kind, name).await);
+        };
         read.value
     };
     if let Some(text) = crate::services::order::show::described(client, &resource).await? {
@@ -121,7 +145,8 @@ fn facts(resource: &Resource) -> Table {
 }
 
 fn fields(path: &str, value: &Value, row: &mut impl FnMut(String, String)) {
-    let below = |name: &str| if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") };
+    let below =
+        |name: &str| if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") };
     let is_plain = |value: &Value| !value.is_object() && !value.is_array();
     match value {
         Value::Null => {}
@@ -131,7 +156,10 @@ fn fields(path: &str, value: &Value, row: &mut impl FnMut(String, String)) {
             row(path.to_owned(), items.iter().map(text).collect::<Vec<_>>().join(", "));
         }
         Value::Array(items) => {
-            items.iter().enumerate().for_each(|(at, value)| fields(&format!("{path}[{at}]"), value, row));
+            items
+                .iter()
+                .enumerate()
+                .for_each(|(at, value)| fields(&format!("{path}[{at}]"), value, row));
         }
         plain => row(path.to_owned(), text(plain)),
     }

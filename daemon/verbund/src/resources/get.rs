@@ -103,9 +103,13 @@ pub async fn run(app: &App, get: Get) -> Result<Exit, Failure> {
     }
 }
 
-/// Adds the directives that are in force without the log to a table. Output for programs contains only resources of
-/// the state, so these directives are mentioned beside it.
-async fn add_unrecorded(app: &App, client: &Client, directives: &mut Vec<Resource>) -> Result<(), Failure> {
+/// Adds the directives that are in force without the log to a table. Output for programs contains
+/// only resources of the state, so these directives are mentioned beside it.
+async fn add_unrecorded(
+    app: &App,
+    client: &Client,
+    directives: &mut Vec<Resource>,
+) -> Result<(), Failure> {
     let more = unrecorded(client, directives).await?;
     if app.output.format() == Format::Table {
         directives.extend(more);
@@ -118,7 +122,8 @@ async fn add_unrecorded(app: &App, client: &Client, directives: &mut Vec<Resourc
     Ok(())
 }
 
-/// Joins the parts of a name: `db` of the workload `kfz` is the secret `kfz.db`, `anna` of `dataport` the user `dataport.anna`.
+/// Joins the parts of a name: `db` of the workload `kfz` is the secret `kfz.db`, `anna` of
+/// `dataport` the user `dataport.anna`.
 pub fn full_name(kind: Kind, name: &str, filter: &Filter) -> String {
     let owner = match kind {
         Kind::Secret => filter.workload.as_ref().map(ToString::to_string),
@@ -132,17 +137,31 @@ pub fn full_name(kind: Kind, name: &str, filter: &Filter) -> String {
 async fn fuller_list(app: &App, kind: Kind, filter: &Filter) -> Result<Option<Exit>, Failure> {
     let workload = filter.workload.clone();
     if filter.open && kind != Kind::Incident {
-        return Err(Failure::usage(t!("get-filter", option = "--open", kind = Kind::Incident.plural())));
+        return Err(Failure::usage(t!(
+            "get-filter",
+            option = "--open",
+            kind = Kind::Incident.plural()
+        )));
     }
     if filter.to_rotate && kind != Kind::Secret {
-        return Err(Failure::usage(t!("get-filter", option = "--to-rotate", kind = Kind::Secret.plural())));
+        return Err(Failure::usage(t!(
+            "get-filter",
+            option = "--to-rotate",
+            kind = Kind::Secret.plural()
+        )));
     }
     if filter.month.is_some() && kind != Kind::Statement {
-        return Err(Failure::usage(t!("get-filter", option = "--month", kind = Kind::Statement.plural())));
+        return Err(Failure::usage(t!(
+            "get-filter",
+            option = "--month",
+            kind = Kind::Statement.plural()
+        )));
     }
     let is_wide = app.output.is_wide() && filter.organisation.is_none();
     let exit = match kind {
-        Kind::Incident if filter.open => ticket::incident(app, IncidentCommand::List { workload, all: false }).await?,
+        Kind::Incident if filter.open => {
+            ticket::incident(app, IncidentCommand::List { workload, all: false }).await?
+        }
         Kind::Secret if is_wide || filter.to_rotate => {
             secret::run(app, SecretCommand::List { workload, to_rotate: filter.to_rotate }).await?
         }
@@ -157,10 +176,16 @@ async fn fuller_list(app: &App, kind: Kind, filter: &Filter) -> Result<Option<Ex
 }
 
 /// Keeps only resources that belong to the organisation and workload of the filter.
-async fn keep(client: &Client, resources: &mut Vec<Resource>, filter: &Filter) -> Result<(), Failure> {
+async fn keep(
+    client: &Client,
+    resources: &mut Vec<Resource>,
+    filter: &Filter,
+) -> Result<(), Failure> {
     if let Some(workload) = &filter.workload {
         let is_of = |one: &Resource, field: &str| one.spec[field] == workload.as_str();
-        resources.retain(|one| is_of(one, "workload") || is_of(one, "order") || one.metadata.name == workload.as_str());
+        resources.retain(|one| {
+            is_of(one, "workload") || is_of(one, "order") || one.metadata.name == workload.as_str()
+        });
     }
     if let Some(month) = filter.month {
         resources.retain(|one| one.spec["month"] == month.to_string());
@@ -181,7 +206,8 @@ async fn keep(client: &Client, resources: &mut Vec<Resource>, filter: &Filter) -
         is_own(one)
             || (matches!(one.kind, Kind::Order | Kind::Statement)
                 && parties.iter().any(|party| **party == organisation.as_str()))
-            || (matches!(one.kind, Kind::Organisation | Kind::Contact) && name == organisation.as_str())
+            || (matches!(one.kind, Kind::Organisation | Kind::Contact)
+                && name == organisation.as_str())
             || (one.kind == Kind::Placement && own.contains(&(Kind::Workload, name.clone())))
             || lies_there(one, Kind::Site, "site")
             || lies_there(one, Kind::Workload, "workload")
@@ -224,34 +250,59 @@ async fn print_sorted(
     Ok(Exit::Ok)
 }
 
-/// Adds to resources what the state does not record. A stale state has an `age`, and statements do not count that time.
-async fn complete(client: &Client, kind: Kind, resources: &mut [Resource], age: Option<u64>) -> Result<(), Failure> {
+/// Adds to resources what the state does not record. A stale state has an `age`, and statements do
+/// not count that time.
+async fn complete(
+    client: &Client,
+    kind: Kind,
+    resources: &mut [Resource],
+    age: Option<u64>,
+) -> Result<(), Failure> {
     note_silence(client, kind, resources).await;
     let now = now().saturating_sub(age.unwrap_or(0));
-    resources.iter_mut().filter(|_| kind == Kind::Statement).try_for_each(|one| statement::refresh(one, now))
+    resources
+        .iter_mut()
+        .filter(|_| kind == Kind::Statement)
+        .try_for_each(|one| statement::refresh(one, now))
 }
 
-/// Marks sites, clusters, workloads and placements that do not answer. The state contains only their last report.
+/// Marks sites, clusters, workloads and placements that do not answer. The state contains only
+/// their last report.
 async fn note_silence(client: &Client, kind: Kind, resources: &mut [Resource]) {
-    if resources.is_empty() || !matches!(kind, Kind::Site | Kind::Cluster | Kind::Workload | Kind::Placement) {
+    if resources.is_empty()
+        || !matches!(kind, Kind::Site | Kind::Cluster | Kind::Workload | Kind::Placement)
+    {
         return;
     }
     let silences = Silences::ask(client).await;
-    let placements = if kind == Kind::Workload { client.all(Kind::Placement).await } else { Ok(Vec::new()) };
-    let placements = placements.unwrap_or_default().into_iter().map(|one| (one.metadata.name.clone(), one));
+    let placements =
+        if kind == Kind::Workload { client.all(Kind::Placement).await } else { Ok(Vec::new()) };
+    let placements =
+        placements.unwrap_or_default().into_iter().map(|one| (one.metadata.name.clone(), one));
     let placements: BTreeMap<String, Arc<Resource>> = placements.collect();
-    resources.iter_mut().for_each(|resource| silences.note(resource, |name| placements.get(name).cloned()));
+    resources
+        .iter_mut()
+        .for_each(|resource| silences.note(resource, |name| placements.get(name).cloned()));
 }
 
 /// Prints one resource.
-pub async fn print_one(app: &App, client: &Client, kind: Kind, name: &str) -> Result<Exit, Failure> {
+pub async fn print_one(
+    app: &App,
+    client: &Client,
+    kind: Kind,
+    name: &str,
+) -> Result<Exit, Failure> {
     let Some(mut read) = client.get(kind, name).await? else {
         return Err(missing(client, kind, name).await);
     };
     complete(client, kind, std::slice::from_mut(&mut read.value), read.age).await?;
     match app.output.format() {
-        Format::Csv => return order::show::print_csv(client, &[read.value]).await.map(|()| Exit::Ok),
-        Format::Json | Format::Yaml if kind == Kind::Order => order::show::unseal(client, &mut read.value).await?,
+        Format::Csv => {
+            return order::show::print_csv(client, &[read.value]).await.map(|()| Exit::Ok);
+        }
+        Format::Json | Format::Yaml if kind == Kind::Order => {
+            order::show::unseal(client, &mut read.value).await?
+        }
         _ => {}
     }
     app.output.resource(&read.value)?;
@@ -259,7 +310,12 @@ pub async fn print_one(app: &App, client: &Client, kind: Kind, name: &str) -> Re
 }
 
 /// Prints resources as they are, then each one again when it changes, until Ctrl-C.
-async fn follow(app: &App, client: &Client, kind: Kind, name: Option<&str>) -> Result<Exit, Failure> {
+async fn follow(
+    app: &App,
+    client: &Client,
+    kind: Kind,
+    name: Option<&str>,
+) -> Result<Exit, Failure> {
     let wanted = |found: &str| name.is_none_or(|name| name == found);
     let each = |item| {
         let resource = match item {

@@ -50,7 +50,11 @@ pub fn line(event: &Event, paint: Paint) -> String {
     let mut table = Table::plain();
     let resource = &event.resource;
     let name = format!("{}/{}", resource.kind.plural(), resource.metadata.name);
-    table.row(vec![format!("{}.{}", event.index, event.part).into(), Cell::marked(tone, word), name.into()]);
+    table.row(vec![
+        format!("{}.{}", event.index, event.part).into(),
+        Cell::marked(tone, word),
+        name.into(),
+    ]);
     table.painted(paint)
 }
 
@@ -59,6 +63,10 @@ pub fn line(event: &Event, paint: Paint) -> String {
 pub fn row(resource: &Resource) -> String {
     let mut table = Table::plain();
     let name = format!("{}/{}", resource.kind.plural(), resource.metadata.name);
-    table.row(vec![resource.metadata.resource_version.to_string(), name, resource.spec.to_string()]);
+    table.row(vec![
+        resource.metadata.resource_version.to_string(),
+        name,
+        resource.spec.to_string(),
+    ]);
     table.render()
 }

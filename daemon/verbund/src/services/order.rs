@@ -1,4 +1,5 @@
-//! The steps of an order: `verbund order`, `approve order`, `reject order`, `delete order` and `create order-key`.
+//! The steps of an order: `verbund order`, `approve order`, `reject order`, `delete order` and
+//! `create order-key`.
 
 pub mod show;
 
@@ -83,11 +84,18 @@ pub async fn run(app: &App, command: OrderCommand) -> Result<Exit, Failure> {
         OrderCommand::Serve { file } => serve(app, &file).await,
         OrderCommand::Fulfil(options) => fulfil(app, &client, options).await,
         OrderCommand::Report { name, unit, quantity, month } => {
-            app.change(&client, order::change(&name, OrderStep::Usage { unit, quantity, month })).await
+            app.change(&client, order::change(&name, OrderStep::Usage { unit, quantity, month }))
+                .await
         }
         OrderCommand::Terminate(Declining { name, reason, confirm }) => {
-            give_notice(app, &client, Found::read(&client, &name).await?, OrderStep::Terminate { reason }, confirm.yes)
-                .await
+            give_notice(
+                app,
+                &client,
+                Found::read(&client, &name).await?,
+                OrderStep::Terminate { reason },
+                confirm.yes,
+            )
+            .await
         }
     }
 }
@@ -130,7 +138,10 @@ pub async fn create_order_key(app: &App, args: CreateOrderKey) -> Result<Exit, F
     Ok(if report.held { Exit::Ok } else { Exit::Waiting })
 }
 
-pub async fn reject_order(app: &App, Declining { name, reason, confirm }: Declining) -> Result<Exit, Failure> {
+pub async fn reject_order(
+    app: &App,
+    Declining { name, reason, confirm }: Declining,
+) -> Result<Exit, Failure> {
     let client = app.client()?;
 
     let found = Found::read(&client, &name).await?;
@@ -157,21 +168,31 @@ pub async fn delete(app: &App, client: &Client, delete: Delete) -> Result<Exit, 
 pub async fn warn_of_orders(client: &Client, entry: &CatalogueName) {
     let is_open = |order: &Order| !order.state.is_final();
     // A site of an earlier release does not know orders.
-    let open = client.selected(Kind::Order, &format!("spec.entry={entry}"), is_open).await.unwrap_or_default();
+    let open = client
+        .selected(Kind::Order, &format!("spec.entry={entry}"), is_open)
+        .await
+        .unwrap_or_default();
     if !open.is_empty() {
         say(&t!("order-entry-has-orders", count = open.len()));
     }
 }
 
 /// Ends an order, and says when its service stops.
-async fn give_notice(app: &App, client: &Client, found: Found, step: OrderStep, yes: bool) -> Result<Exit, Failure> {
+async fn give_notice(
+    app: &App,
+    client: &Client,
+    found: Found,
+    step: OrderStep,
+    yes: bool,
+) -> Result<Exit, Failure> {
     let order = &found.order;
     if order.state == OrderState::Active && !order.provider_excluded {
         let (_, offer) = catalogue::offer(client, &order.entry, Some(&order.version)).await?;
         say(&offers::periods(offer.terms));
     }
-    let changes = matches!(order.state, OrderState::Waiting | OrderState::Providing | OrderState::Active)
-        || (order.provider_excluded && !order.state.is_final());
+    let changes =
+        matches!(order.state, OrderState::Waiting | OrderState::Providing | OrderState::Active)
+            || (order.provider_excluded && !order.state.is_final());
     app.confirm(&t!("confirm-end-order", order = order.name.as_str()), yes || !changes)?;
     let exit = app.change(client, found.step(step)).await?;
     let after = Found::read(client, &order.name).await?.order;
@@ -219,10 +240,15 @@ async fn fulfil(
             _ = tokio::signal::ctrl_c() => return Err(Failure::new(t!("order-interrupted")).exit_with(Exit::Unknown)),
         }
     } else {
-        let (access, mut found) = (access.as_deref().map(read_access).transpose()?, Found::read(client, &name).await?);
+        let (access, mut found) =
+            (access.as_deref().map(read_access).transpose()?, Found::read(client, &name).await?);
         match Due::of(&found.order, now()) {
-            Some(Due::Stopping) => app.confirm(&t!("confirm-order-stopped", order = name.as_str()), confirm.yes)?,
-            Some(Due::Clearing) => app.confirm(&t!("confirm-order-cleared", order = name.as_str()), confirm.yes)?,
+            Some(Due::Stopping) => {
+                app.confirm(&t!("confirm-order-stopped", order = name.as_str()), confirm.yes)?
+            }
+            Some(Due::Clearing) => {
+                app.confirm(&t!("confirm-order-cleared", order = name.as_str()), confirm.yes)?
+            }
             _ => {}
         }
         fulfil::by_hand(client, &mut found, access.as_ref()).await?
@@ -246,6 +272,10 @@ fn read_access(path: &Path) -> Result<Access, Failure> {
         [Value::Object(all)] if !all.is_empty() && all.values().all(is_plain) => {
             Ok(all.iter().map(|(name, value)| (name.clone(), orders::value(value))).collect())
         }
-        _ => Err(Failure::new(t!("file-form", path = path.display().to_string(), reason = t!("order-access-form")))),
+        _ => Err(Failure::new(t!(
+            "file-form",
+            path = path.display().to_string(),
+            reason = t!("order-access-form")
+        ))),
     }
 }

@@ -23,11 +23,13 @@ pub struct Portal {
 pub async fn run(app: &App, portal: Portal) -> Result<Exit, Failure> {
     let Some(path) = portal.config else {
         let new = NewSecret::generate();
-        app.output
-            .value(&new, || t!("portal-new-secret", secret = new.secret.as_str(), hash = new.hash.as_str()) + "\n")?;
+        app.output.value(&new, || {
+            t!("portal-new-secret", secret = new.secret.as_str(), hash = new.hash.as_str()) + "\n"
+        })?;
         return Ok(Exit::Ok);
     };
-    let (config, contexts) = (PortalConfig::read(&path)?, Contexts::read(&app.paths()?.contexts())?);
+    let (config, contexts) =
+        (PortalConfig::read(&path)?, Contexts::read(&app.paths()?.contexts())?);
     let client = |context: &str| {
         let (name, context) = contexts.choose(Some(context))?;
         Ok(app.client_of(name, context.clone(), app.paths()?))

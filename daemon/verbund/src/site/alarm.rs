@@ -1,5 +1,5 @@
-//! `verbund node clear-alarms`: clears the alarms of a node, on that node's machine. The alarms are in the data
-//! directory.
+//! `verbund node clear-alarms`: clears the alarms of a node, on that node's machine. The alarms are
+//! in the data directory.
 
 use std::time::Duration;
 
@@ -27,7 +27,10 @@ pub struct NodeClearAlarms {
     pub confirm: Confirm,
 }
 
-pub async fn clear(app: &App, NodeClearAlarms { site, confirm }: NodeClearAlarms) -> Result<Exit, Failure> {
+pub async fn clear(
+    app: &App,
+    NodeClearAlarms { site, confirm }: NodeClearAlarms,
+) -> Result<Exit, Failure> {
     let data_dir = site.local()?.data_dir;
     let alarms = KeptAlarms::of(&data_dir.join("state"));
     let failed = |error: std::io::Error| {
@@ -37,7 +40,8 @@ pub async fn clear(app: &App, NodeClearAlarms { site, confirm }: NodeClearAlarms
     };
     let raised = alarms.all().map_err(failed)?;
     if raised.is_empty() {
-        app.output.value(&json!({ "cleared": raised, "done": true }), || t!("alarms-none") + "\n")?;
+        app.output
+            .value(&json!({ "cleared": raised, "done": true }), || t!("alarms-none") + "\n")?;
         return Ok(Exit::Ok);
     }
     raised.iter().for_each(|alarm| say(&status::notice(&verbund_serve::alarm_notice(alarm))));

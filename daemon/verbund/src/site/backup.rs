@@ -1,5 +1,5 @@
-//! `verbund backup`: creates, verifies and restores backups. A backup contains the replicated state with the audit
-//! log that led to it.
+//! `verbund backup`: creates, verifies and restores backups. A backup contains the replicated state
+//! with the audit log that led to it.
 
 mod restore;
 

@@ -1,5 +1,5 @@
-//! `verbund keys ceremony`: writes the script and the minutes of a key ceremony as Markdown, to print. Does not use
-//! any key.
+//! `verbund keys ceremony`: writes the script and the minutes of a key ceremony as Markdown, to
+//! print. Does not use any key.
 
 use std::path::PathBuf;
 
@@ -28,7 +28,13 @@ pub struct KeysCeremony {
     pub site: SiteName,
     #[arg(long, value_name = "NAME")]
     pub federation: SiteName,
-    #[arg(long, value_name = "DIR", env = "VERBUND_DATA_DIR", hide_env = true, default_value = "/var/lib/verbund")]
+    #[arg(
+        long,
+        value_name = "DIR",
+        env = "VERBUND_DATA_DIR",
+        hide_env = true,
+        default_value = "/var/lib/verbund"
+    )]
     pub data_dir: PathBuf,
     #[arg(long, value_name = "URL")]
     pub pki_url: Option<Publication>,
@@ -72,13 +78,17 @@ fn script(ceremony: &KeysCeremony, language: Lang) -> Result<String, Failure> {
         (CeremonyKind::NextRoot, Lang::De) => include_str!("../../ceremony/next-root.de.md"),
         (CeremonyKind::NextRoot, Lang::En) => include_str!("../../ceremony/next-root.en.md"),
     };
-    // The pin of an existing root is printed, for comparison. That of a new root is filled in by hand.
+    // The pin of an existing root is printed, for comparison. That of a new root is filled in by
+    // hand.
     let known = match ceremony.kind {
         CeremonyKind::Root => None,
-        CeremonyKind::Ca | CeremonyKind::NextRoot => anchor_pin(&keys_directory(&ceremony.data_dir))?,
+        CeremonyKind::Ca | CeremonyKind::NextRoot => {
+            anchor_pin(&keys_directory(&ceremony.data_dir))?
+        }
     };
     let pin = known.map_or_else(|| "_".repeat(64), |pin| groups(&pin.to_string()));
-    let options = ceremony.pki_url.as_ref().map(|url| format!(" --pki-url {url}")).unwrap_or_default();
+    let options =
+        ceremony.pki_url.as_ref().map(|url| format!(" --pki-url {url}")).unwrap_or_default();
     let directory = ceremony.data_dir.display().to_string();
     let names = witnesses(ceremony);
     let values = [
@@ -89,11 +99,15 @@ fn script(ceremony: &KeysCeremony, language: Lang) -> Result<String, Failure> {
         ("directory", directory),
         ("options", options),
         ("pin", pin),
-        ("witnesses", rows(&names, |name| format!("| {} | {name} | [ ] | |", t!("ceremony-witness")))),
+        (
+            "witnesses",
+            rows(&names, |name| format!("| {} | {name} | [ ] | |", t!("ceremony-witness"))),
+        ),
         ("signatures", rows(&names, |name| format!("| {name} | {} | | |", t!("ceremony-witness")))),
     ];
-    let filled =
-        values.iter().fold(template.to_owned(), |text, (name, value)| text.replace(&format!("{{{{{name}}}}}"), value));
+    let filled = values.iter().fold(template.to_owned(), |text, (name, value)| {
+        text.replace(&format!("{{{{{name}}}}}"), value)
+    });
     Ok(filled)
 }
 
@@ -103,7 +117,8 @@ fn witnesses(ceremony: &KeysCeremony) -> Vec<String> {
         return vec![String::new(); WITNESSES];
     }
     // Names must not break the Markdown table.
-    let plain = |name: &String| name.chars().filter(|c| !c.is_control() && *c != '|').take(80).collect();
+    let plain =
+        |name: &String| name.chars().filter(|c| !c.is_control() && *c != '|').take(80).collect();
     ceremony.witnesses.iter().map(plain).collect()
 }
 
@@ -137,7 +152,11 @@ mod tests {
                 assert!(!text.contains("{{") && !text.contains("}}"), "{text}");
                 assert!(text.contains("nord.dvc") && text.contains("/nowhere/nord"), "{text}");
                 assert!(text.contains("Erika Muster") && text.contains("| abc |"), "{text}");
-                assert!(text.contains("openssl") && text.lines().all(|line| line.chars().count() <= 140), "{text}");
+                assert!(
+                    text.contains("openssl")
+                        && text.lines().all(|line| line.chars().count() <= 140),
+                    "{text}"
+                );
             }
         }
     }
@@ -148,8 +167,10 @@ mod tests {
         for language in [Lang::De, Lang::En] {
             for kind in CeremonyKind::value_variants().iter().copied() {
                 let text = script(&ceremony(kind, &[]), language).unwrap();
-                for line in text.lines().map(str::trim).filter(|line| line.starts_with("verbund ")) {
-                    let parsed = crate::cli::command().try_get_matches_from(line.split_whitespace());
+                for line in text.lines().map(str::trim).filter(|line| line.starts_with("verbund "))
+                {
+                    let parsed =
+                        crate::cli::command().try_get_matches_from(line.split_whitespace());
                     assert!(parsed.is_ok(), "{line}: {:?}", parsed.err());
                     seen += 1;
                 }

@@ -1,5 +1,5 @@
-//! `verbund check`: finds what prevents a site from being founded or joining, and what causes problems later. Each
-//! finding has a permanent number and a remedy.
+//! `verbund check`: finds what prevents a site from being founded or joining, and what causes
+//! problems later. Each finding has a permanent number and a remedy.
 
 mod explain;
 mod words;
@@ -59,8 +59,9 @@ pub async fn run(app: &App, check: Check, matches: &ArgMatches) -> Result<Exit, 
     let lang = if app.output.format() == Format::Table { verbund_texts::lang() } else { Lang::En };
     let all = verbund_texts::in_language(|| lang, all(app, &check, matches)).await?;
     let worst = all.iter().map(|one| one.verdict).max().unwrap_or(Verdict::Ok);
-    app.output
-        .value(&serde_json::json!({ "verdict": worst, "checks": all }), || screen(&all, worst, app.output.paint()))?;
+    app.output.value(&serde_json::json!({ "verdict": worst, "checks": all }), || {
+        screen(&all, worst, app.output.paint())
+    })?;
     Ok(match worst {
         Verdict::Ok => Exit::Ok,
         Verdict::Warning => Exit::Warnings,
@@ -75,11 +76,16 @@ async fn all(app: &App, check: &Check, matches: &ArgMatches) -> Result<Vec<Check
         if let Some(new) = NewSite::wanted(check.config.file.as_deref(), None)? {
             // Check the configuration that founding or joining would write.
             let default_address = [DEFAULT_ADDRESS.parse().map_err(Failure::internal)?];
-            let config = new.planned(if check.addresses.is_empty() { &default_address } else { &check.addresses })?;
+            let config = new.planned(if check.addresses.is_empty() {
+                &default_address
+            } else {
+                &check.addresses
+            })?;
             all.extend(before(&config, None, &check.peers, is_service).await);
         } else {
             match gather(app, &check.config, matches) {
-                Ok(loaded) => all.extend(before(&loaded.config, Some(&loaded), &check.peers, is_service).await),
+                Ok(loaded) => all
+                    .extend(before(&loaded.config, Some(&loaded), &check.peers, is_service).await),
                 Err(failure) => all.push(Finding::failed(301, failure)),
             }
         }
@@ -92,7 +98,9 @@ async fn all(app: &App, check: &Check, matches: &ArgMatches) -> Result<Vec<Check
         }
         match app.client() {
             Ok(client) => all.extend(node(&client).await),
-            Err(failure) => all.push(Finding { verdict: Verdict::Warning, ..Finding::failed(401, failure) }),
+            Err(failure) => {
+                all.push(Finding { verdict: Verdict::Warning, ..Finding::failed(401, failure) })
+            }
         }
     }
     all.sort_by_key(|one| one.number);
@@ -117,14 +125,16 @@ fn screen(all: &[Checked], worst: Verdict, paint: Paint) -> String {
             Verdict::Warning => paint.paint(Tone::Warning, "!"),
             Verdict::Failed => paint.paint(Tone::Bad, "✗"),
         };
-        let indented = |text: &str| text.lines().map(str::trim).collect::<Vec<_>>().join("\n        ");
+        let indented =
+            |text: &str| text.lines().map(str::trim).collect::<Vec<_>>().join("\n        ");
         text += &format!("  {mark} {} {}\n", one.number, indented(&one.found));
         if let Some(remedy) = &one.remedy {
             text += &format!("        {}\n", indented(remedy));
         }
     }
     if let Some(first) = all.iter().find(|one| one.verdict == worst && worst != Verdict::Ok) {
-        text += &format!("{}\n", paint.paint(Tone::Faint, &t!("check-explain", number = first.number)));
+        text +=
+            &format!("{}\n", paint.paint(Tone::Faint, &t!("check-explain", number = first.number)));
     }
     text
 }
@@ -146,7 +156,10 @@ mod tests {
         ];
         let text = screen(&all, Verdict::Failed, Paint::new(false));
         let lines: Vec<&str> = text.lines().collect();
-        assert_eq!(lines[1..5], ["  ✓ 101 fine", "  ✗ 201 first", "        second", "        do it"]);
+        assert_eq!(
+            lines[1..5],
+            ["  ✓ 101 fine", "  ✗ 201 first", "        second", "        do it"]
+        );
         assert!(lines[5].contains("verbund check --explain 201"), "{text}");
     }
 }

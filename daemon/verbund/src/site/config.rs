@@ -1,5 +1,5 @@
-//! `verbund check config`, `verbund node config` and `verbund serve`: check and show the configuration of the daemon,
-//! and start the daemon with it.
+//! `verbund check config`, `verbund node config` and `verbund serve`: check and show the
+//! configuration of the daemon, and start the daemon with it.
 
 use clap::parser::ValueSource;
 use clap::{ArgMatches, Args};
@@ -46,7 +46,9 @@ pub fn node_config(app: &App, file: ConfigFile, matches: &ArgMatches) -> Result<
 pub async fn serve(app: &App, file: &ConfigFile, matches: &ArgMatches) -> Result<Exit, Failure> {
     let loaded = gather(app, file, matches)?;
     match verbund_serve::run(loaded.config).await {
-        Err(error) if error.refuses_secret() => Err(Failure::from(error).exit_with(Exit::SecretRefused)),
+        Err(error) if error.refuses_secret() => {
+            Err(Failure::from(error).exit_with(Exit::SecretRefused))
+        }
         other => Ok(other.map(|()| Exit::Ok)?),
     }
 }
@@ -54,7 +56,8 @@ pub async fn serve(app: &App, file: &ConfigFile, matches: &ArgMatches) -> Result
 /// Reads the configuration from file, environment and flags.
 pub fn gather(app: &App, file: &ConfigFile, matches: &ArgMatches) -> Result<Loaded, Failure> {
     let mut flags = flags(matches);
-    // This option exists for every command, and has the same variable as the setting. `load` reads the variable itself.
+    // This option exists for every command, and has the same variable as the setting. `load` reads
+    // the variable itself.
     if let Some(source) = &app.global.passphrase_source
         && is_source_said(matches)
     {
@@ -65,17 +68,27 @@ pub fn gather(app: &App, file: &ConfigFile, matches: &ArgMatches) -> Result<Load
     let loaded = load(&sources).map_err(|errors| Failure::new(errors.to_string()))?;
     for hidden in &loaded.hidden {
         let (name, place) = (hidden.by.to_string(), hidden.source.to_string());
-        let text = t!("config-hidden", field = hidden.field, by = name, source = place, value = hidden.text.as_str());
+        let text = t!(
+            "config-hidden",
+            field = hidden.field,
+            by = name,
+            source = place,
+            value = hidden.text.as_str()
+        );
         say(&format!("{}: {text}", t!("warning-prefix")));
     }
     Ok(loaded)
 }
 
-/// Reads the configuration of this machine's node. Fails like [`gather`], and if nothing is configured: users would take the
-/// defaults for the settings of this site.
+/// Reads the configuration of this machine's node. Fails like [`gather`], and if nothing is
+/// configured: users would take the defaults for the settings of this site.
 pub fn gather_said(app: &App, file: &ConfigFile, matches: &ArgMatches) -> Result<Loaded, Failure> {
     let loaded = gather(app, file, matches)?;
-    if loaded.is_said { Ok(loaded) } else { Err(Failure::usage(nothing_read()).remedy(t!("config-none-remedy"))) }
+    if loaded.is_said {
+        Ok(loaded)
+    } else {
+        Err(Failure::usage(nothing_read()).remedy(t!("config-none-remedy")))
+    }
 }
 
 fn nothing_read() -> String {
@@ -98,7 +111,8 @@ fn innermost(mut matches: &ArgMatches) -> &ArgMatches {
 fn flags(matches: &ArgMatches) -> Vec<(&'static str, Vec<String>)> {
     let innermost = innermost(matches);
     let given = |path: &'static str| {
-        let values = innermost.try_get_many::<String>(&crate::cli::setting_id(path)).ok().flatten()?;
+        let values =
+            innermost.try_get_many::<String>(&crate::cli::setting_id(path)).ok().flatten()?;
         Some((path, values.cloned().collect()))
     };
     FIELDS.iter().filter_map(|field| given(field.path)).collect()
@@ -119,12 +133,20 @@ fn show(app: &App, settings: &Settings) -> Result<Exit, Failure> {
         })
         .collect();
     app.output.value(&values, || {
-        let mut table =
-            Table::new(vec![t!("config-column-setting"), t!("config-column-value"), t!("config-column-source")]);
+        let mut table = Table::new(vec![
+            t!("config-column-setting"),
+            t!("config-column-value"),
+            t!("config-column-source"),
+        ]);
         for (field, values) in settings.iter() {
-            let source =
-                values.first().map_or_else(|| t!("config-source-default"), |setting| setting.source.to_string());
-            table.row(vec![field.path.to_owned(), listed(values.iter().map(|setting| &setting.text)), source]);
+            let source = values
+                .first()
+                .map_or_else(|| t!("config-source-default"), |setting| setting.source.to_string());
+            table.row(vec![
+                field.path.to_owned(),
+                listed(values.iter().map(|setting| &setting.text)),
+                source,
+            ]);
         }
         table.render()
     })?;

@@ -75,7 +75,8 @@ pub async fn run(app: &App, command: ContextCommand) -> Result<Exit, Failure> {
         ContextCommand::List => list(app, &Contexts::read(&path)?),
         ContextCommand::Show { name } => {
             let contexts = Contexts::read(&path)?;
-            let (name, context) = contexts.choose(name.as_deref().or(app.global.context.as_deref()))?;
+            let (name, context) =
+                contexts.choose(name.as_deref().or(app.global.context.as_deref()))?;
             show(app, name, context)
         }
         ContextCommand::Use { name } => {
@@ -90,9 +91,17 @@ pub async fn run(app: &App, command: ContextCommand) -> Result<Exit, Failure> {
             let replaced = is_there(&path, &name)?;
             Contexts::change(&path, |contexts| contexts.add(&name, context.clone(), replace))?;
             let name = name.as_str();
-            say(&if replaced { t!("context-replaced", name = name) } else { t!("context-added", name = name) });
+            say(&if replaced {
+                t!("context-replaced", name = name)
+            } else {
+                t!("context-added", name = name)
+            });
             for site in context.unknown_others(verbund_client::now()) {
-                say(&format!("{}: {}", t!("warning-prefix"), t!("context-other-unknown", name = name, site = site)));
+                say(&format!(
+                    "{}: {}",
+                    t!("warning-prefix"),
+                    t!("context-other-unknown", name = name, site = site)
+                ));
             }
             Ok(Exit::Ok)
         }
@@ -100,7 +109,11 @@ pub async fn run(app: &App, command: ContextCommand) -> Result<Exit, Failure> {
             let (pem, until) = app.client()?.certificate().await?;
             let path = out.display().to_string();
             verbund_config::files::replace(&out, pem.as_bytes()).map_err(|error| {
-                Failure::new(t!("file-unwritable", path = path.as_str(), reason = verbund_errors::chain(&error)))
+                Failure::new(t!(
+                    "file-unwritable",
+                    path = path.as_str(),
+                    reason = verbund_errors::chain(&error)
+                ))
             })?;
             say(&t!("context-certificate", path = path, until = local(until)));
             Ok(Exit::Ok)
@@ -157,7 +170,9 @@ fn build(add: ContextAdd, old: Option<Context>) -> Result<Context, Failure> {
         _ => add.addresses,
     };
     let (Some(federation), Some(pin), false) = (federation, pin, addresses.is_empty()) else {
-        return Err(Failure::usage(t!("context-incomplete")).remedy(t!("context-incomplete-remedy")));
+        return Err(
+            Failure::usage(t!("context-incomplete")).remedy(t!("context-incomplete-remedy"))
+        );
     };
     // What the context has learned about other sites is valid only for the same federation and pin.
     let learned = learned.filter(|_| known == Some((federation, pin)));
@@ -166,11 +181,16 @@ fn build(add: ContextAdd, old: Option<Context>) -> Result<Context, Failure> {
 
 fn list(app: &App, contexts: &Contexts) -> Result<Exit, Failure> {
     app.output.value(contexts, || {
-        let mut table =
-            Table::new(vec![String::new(), t!("column-name"), t!("column-federation"), t!("column-addresses")]);
+        let mut table = Table::new(vec![
+            String::new(),
+            t!("column-name"),
+            t!("column-federation"),
+            t!("column-addresses"),
+        ]);
         for (name, context) in &contexts.contexts {
             let mark = if contexts.current.as_ref() == Some(name) { "*" } else { "" };
-            let addresses = context.addresses.iter().map(ToString::to_string).collect::<Vec<_>>().join(",");
+            let addresses =
+                context.addresses.iter().map(ToString::to_string).collect::<Vec<_>>().join(",");
             table.row(vec![mark.to_owned(), name.clone(), context.federation.0.short(), addresses]);
         }
         table.render()
@@ -190,7 +210,8 @@ fn show(app: &App, name: &str, context: &Context) -> Result<Exit, Failure> {
         let key = context.key.as_ref().map_or_else(|| "-".to_owned(), ToString::to_string);
         table.fact(t!("column-key"), key);
         for site in context.other_sites(verbund_client::now()) {
-            let addresses = site.addresses.iter().map(|a| a.authority()).collect::<Vec<_>>().join(", ");
+            let addresses =
+                site.addresses.iter().map(|a| a.authority()).collect::<Vec<_>>().join(", ");
             table.fact(t!("column-other-site"), format!("{}: {addresses}", site.name));
         }
         for site in context.unknown_others(verbund_client::now()) {

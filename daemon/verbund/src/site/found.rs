@@ -15,7 +15,9 @@ use verbund_model::{OrgName, PublicKey, SiteName, UserId};
 use verbund_operations::documents::values;
 use verbund_operations::shell::quoted;
 use verbund_site::first_context::FirstContext;
-use verbund_site::found::{Coordinators, Description, Founding, NewFederation, Options, Organisation, Site};
+use verbund_site::found::{
+    Coordinators, Description, Founding, NewFederation, Options, Organisation, Site,
+};
 use verbund_site::next_step;
 use verbund_texts::t;
 use verbund_view::Tone;
@@ -112,7 +114,8 @@ fn tell(app: &App, founded: NewFederation) -> Result<Exit, Failure> {
     let coordinators = &genesis.coordinators;
     let (m, n) = (coordinators.threshold, coordinators.keys.len());
     app.output.value(&value, || {
-        let id = app.output.paint().paint(Tone::Strong, &verbund_texts::groups(&federation.to_string()));
+        let id =
+            app.output.paint().paint(Tone::Strong, &verbund_texts::groups(&federation.to_string()));
         t!("found-done", name = name.as_str(), site = site.as_str(), m = m, n = n)
             + &format!("\n\n    {id}\n    {federation}\n\n")
     })?;
@@ -132,12 +135,17 @@ fn tell(app: &App, founded: NewFederation) -> Result<Exit, Failure> {
             KeyReference::File(path) => quoted(&path.display().to_string()),
             KeyReference::Pkcs11(_) => only.public_key.to_string(),
         };
-        say(&format!("{}: {}", t!("warning-prefix"), t!("found-alone", context = only.name.as_str(), key = key)));
+        say(&format!(
+            "{}: {}",
+            t!("warning-prefix"),
+            t!("found-alone", context = only.name.as_str(), key = key)
+        ));
     }
     say(&t!("found-next-serve", command = next_step::serve(config.as_deref(), &data_dir)));
     let others = n > contexts.iter().filter(|first| is_coordinator(first)).count();
     let shown = next_step::shown(api.as_ref());
-    let administrator = contexts.iter().find(|first| !is_coordinator(first)).map(|first| first.name.clone());
+    let administrator =
+        contexts.iter().find(|first| !is_coordinator(first)).map(|first| first.name.clone());
     match (contexts.first().map(|first| first.name.clone()), pin) {
         (Some(name), Some(pin)) => {
             for first in contexts {
@@ -149,7 +157,12 @@ fn tell(app: &App, founded: NewFederation) -> Result<Exit, Failure> {
                 say(&t!("next-administrator", organisation = organisation, context = context));
             }
         }
-        _ => say(&t!("found-next-add", directory = quoted(&directory), site = site, api = shown.as_str())),
+        _ => say(&t!(
+            "found-next-add",
+            directory = quoted(&directory),
+            site = site,
+            api = shown.as_str()
+        )),
     }
     if others {
         let pin = pin.map(|pin| pin.to_string()).unwrap_or_default();

@@ -67,19 +67,27 @@ pub fn run(app: &App, init: KeysInit) -> Result<Exit, Failure> {
 fn join_command(config: Option<&Path>, keys: &Path) -> String {
     let named = match config {
         Some(path) => format!("--config {}", quoted(&path.display().to_string())),
-        None => format!("--data-dir {}", quoted(&keys.parent().unwrap_or(keys).display().to_string())),
+        None => {
+            format!("--data-dir {}", quoted(&keys.parent().unwrap_or(keys).display().to_string()))
+        }
     };
     let [invitation, file] = ["INVITATION", "FILE"].map(value_name);
     format!("verbund join {invitation} {named} --land LAND --key file:{file}")
 }
 
-fn tell_accepted(app: &App, pin: Option<Hash>, issues: &[CertificateIssue]) -> Result<Exit, Failure> {
+fn tell_accepted(
+    app: &App,
+    pin: Option<Hash>,
+    issues: &[CertificateIssue],
+) -> Result<Exit, Failure> {
     for issue in issues {
         say(&format!("{}: {issue}", t!("warning-prefix")));
     }
     let issues: Vec<String> = issues.iter().map(CertificateIssue::to_string).collect();
     let value = json!({ "pin": pin.map(|pin| pin.to_string()), "findings": issues });
-    app.output.value(&value, || t!("init-accepted", pin = pin.map(|p| p.to_string()).unwrap_or_default()) + "\n")?;
+    app.output.value(&value, || {
+        t!("init-accepted", pin = pin.map(|p| p.to_string()).unwrap_or_default()) + "\n"
+    })?;
     Ok(if issues.is_empty() { Exit::Ok } else { Exit::Warnings })
 }
 
@@ -93,8 +101,11 @@ fn state_word(state: State) -> (&'static str, String) {
 }
 
 fn describe(report: &InitReport, keys: &Path, pin: Option<Hash>) -> serde_json::Value {
-    let pieces: serde_json::Map<String, serde_json::Value> =
-        report.pieces.iter().map(|(piece, state)| (piece.to_string(), state_word(*state).0.into())).collect();
+    let pieces: serde_json::Map<String, serde_json::Value> = report
+        .pieces
+        .iter()
+        .map(|(piece, state)| (piece.to_string(), state_word(*state).0.into()))
+        .collect();
     json!({
         "trustDomain": report.trust_domain.to_string(),
         "directory": keys.display().to_string(),
@@ -108,7 +119,8 @@ fn report_text(report: &InitReport, pin: Option<Hash>) -> String {
     for (piece, state) in &report.pieces {
         table.row(vec![piece.to_string(), state_word(*state).1]);
     }
-    let mut text = t!("init-site", domain = report.trust_domain.to_string()) + "\n" + &table.render();
+    let mut text =
+        t!("init-site", domain = report.trust_domain.to_string()) + "\n" + &table.render();
     if let Some(pin) = pin {
         text += &(t!("init-pin", pin = pin.to_string()) + "\n");
     }

@@ -1,5 +1,5 @@
-//! `verbund join`: asks for the invitation, sends the request for admission, waits for the approval, and prints the
-//! next steps.
+//! `verbund join`: asks for the invitation, sends the request for admission, waits for the
+//! approval, and prints the next steps.
 
 use std::io::IsTerminal as _;
 use std::path::PathBuf;
@@ -60,7 +60,8 @@ pub async fn run(app: &App, mut args: Join) -> Result<Exit, Failure> {
         None => ask_for_invitation(app, &mut args)?,
     };
     let organisation = token.organisation.to_string();
-    let timeout = if args.no_wait { Duration::ZERO } else { args.wait.map_or(DEFAULT_WAIT, |wait| wait.0) };
+    let timeout =
+        if args.no_wait { Duration::ZERO } else { args.wait.map_or(DEFAULT_WAIT, |wait| wait.0) };
     let options = Options {
         token,
         data_dir: args.data_dir,
@@ -93,7 +94,8 @@ pub async fn run(app: &App, mut args: Join) -> Result<Exit, Failure> {
     }
 }
 
-/// Creates the user's key if necessary, and asks for the invitation. A coordinator needs the key to create the invitation.
+/// Creates the user's key if necessary, and asks for the invitation. A coordinator needs the key to
+/// create the invitation.
 fn ask_for_invitation(app: &App, args: &mut Join) -> Result<InvitationToken, Failure> {
     let mut more = Vec::new();
     if let Some(path) = own_key(args.key.as_deref(), &app.passphrase())? {
@@ -118,9 +120,9 @@ fn tell(app: &App, joined: AdmittedSite, organisation: &str) -> Result<Exit, Fai
     let AdmittedSite { enrolment, pin, data_dir, config, api, first } = joined;
     let (site, node, directory) =
         (enrolment.site.to_string(), enrolment.node.to_string(), data_dir.display().to_string());
-    let value =
-        json!({ "federation": enrolment.federation.to_string(), "site": site, "node": node, "dataDir": directory });
-    app.output.value(&value, || t!("join-done", site = site.as_str(), node = node.as_str()) + "\n")?;
+    let value = json!({ "federation": enrolment.federation.to_string(), "site": site, "node": node, "dataDir": directory });
+    app.output
+        .value(&value, || t!("join-done", site = site.as_str(), node = node.as_str()) + "\n")?;
     say(&t!("join-next-serve", command = next_step::serve(config.as_deref(), &data_dir)));
     match (first, pin) {
         (Some(first), Some(pin)) => {

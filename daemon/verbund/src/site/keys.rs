@@ -1,4 +1,5 @@
-//! `verbund keys`: creates and lists keys of users, coordinators and agents, in files and in tokens.
+//! `verbund keys`: creates and lists keys of users, coordinators and agents, in files and in
+//! tokens.
 
 mod backup;
 mod certificates;
@@ -45,7 +46,12 @@ pub enum KeysCommand {
     New {
         #[arg(long, value_enum, value_name = "KIND", default_value = "user")]
         kind: KeyKind,
-        #[arg(long, value_name = "FILE", required_unless_present = "custody", conflicts_with = "custody")]
+        #[arg(
+            long,
+            value_name = "FILE",
+            required_unless_present = "custody",
+            conflicts_with = "custody"
+        )]
         out: Option<PathBuf>,
         #[arg(long, value_name = "URI")]
         custody: Option<TokenUri>,
@@ -95,7 +101,9 @@ pub async fn run(app: &App, command: KeysCommand) -> Result<Exit, Failure> {
         KeysCommand::New { kind: KeyKind::Agent, out: Some(out), .. } => {
             crate::workloads::agent::run(app, AgentCommand::Init { data_dir: out }).await
         }
-        KeysCommand::New { kind: KeyKind::Agent, .. } => Err(Failure::usage(t!("keys-agent-in-file"))),
+        KeysCommand::New { kind: KeyKind::Agent, .. } => {
+            Err(Failure::usage(t!("keys-agent-in-file")))
+        }
         KeysCommand::New { kind, out: Some(out), .. } => new(app, kind, &out),
         KeysCommand::New { kind, custody: Some(uri), .. } => new_in_token(app, kind, &uri),
         // clap requires one of the two options.
@@ -132,8 +140,14 @@ fn next(kind: KeyKind) -> String {
 
 fn new(app: &App, kind: KeyKind, out: &Path) -> Result<Exit, Failure> {
     let file = keys::new(out, label(kind), &app.passphrase())?;
-    say(&t!("keys-made", path = out.display().to_string(), public = public_file(out).display().to_string()));
-    app.output.value(&describe(&StoredKey::Sealed(file.clone())), || format!("{}\n", file.public_key()))?;
+    say(&t!(
+        "keys-made",
+        path = out.display().to_string(),
+        public = public_file(out).display().to_string()
+    ));
+    app.output.value(&describe(&StoredKey::Sealed(file.clone())), || {
+        format!("{}\n", file.public_key())
+    })?;
     say(&t!("keys-fingerprint", fingerprint = fingerprint(file.public_key())));
     say(&next(kind));
     Ok(Exit::Ok)
@@ -176,7 +190,8 @@ fn list(app: &App, directory: &Path) -> Result<Exit, Failure> {
     let keys = keys::in_directory(directory)?;
     let descriptions: Vec<_> = keys.iter().map(describe).collect();
     app.output.value(&descriptions, || {
-        let heads = [t!("column-file"), t!("column-kind"), t!("column-id"), t!("keys-column-custody")];
+        let heads =
+            [t!("column-file"), t!("column-kind"), t!("column-id"), t!("keys-column-custody")];
         let mut table = Table::new(heads.to_vec());
         for key in &keys {
             let id = key_id(key.public_key()).to_string();
@@ -206,12 +221,24 @@ fn list_token(app: &App, uri: &TokenUri) -> Result<Exit, Failure> {
         if keys.is_empty() {
             return t!("keys-token-empty", token = uri.token.as_str()) + "\n";
         }
-        let heads = [t!("keys-column-object"), t!("column-kind"), t!("column-id"), t!("keys-column-protection")];
+        let heads = [
+            t!("keys-column-object"),
+            t!("column-kind"),
+            t!("column-id"),
+            t!("keys-column-protection"),
+        ];
         let mut table = Table::new(heads.to_vec());
         for key in &keys {
-            let id = key.public.as_ref().map(|public| key_id(public).to_string()).unwrap_or_default();
-            let protection = if key.protected { t!("keys-protected") } else { t!("keys-unprotected") };
-            table.row(vec![key.uri.object.clone().unwrap_or_default(), key.kind.clone(), id, protection]);
+            let id =
+                key.public.as_ref().map(|public| key_id(public).to_string()).unwrap_or_default();
+            let protection =
+                if key.protected { t!("keys-protected") } else { t!("keys-unprotected") };
+            table.row(vec![
+                key.uri.object.clone().unwrap_or_default(),
+                key.kind.clone(),
+                id,
+                protection,
+            ]);
         }
         table.render()
     })?;

@@ -1,5 +1,5 @@
-//! `verbund node firewall-rules` and `verbund check network`: list the connections that this node needs, and test
-//! them.
+//! `verbund node firewall-rules` and `verbund check network`: list the connections that this node
+//! needs, and test them.
 
 use clap::ArgMatches;
 use serde::Serialize;
@@ -30,25 +30,37 @@ struct Connection {
     purpose: String,
 }
 
-pub async fn check_network(app: &App, file: ConfigFile, matches: &ArgMatches) -> Result<Exit, Failure> {
+pub async fn check_network(
+    app: &App,
+    file: ConfigFile,
+    matches: &ArgMatches,
+) -> Result<Exit, Failure> {
     let config = gather_said(app, &file, matches)?.config;
     check(app, &config, &Peers::read(app.client().ok().as_deref(), &config).await?).await
 }
 
-pub async fn firewall_rules(app: &App, file: ConfigFile, matches: &ArgMatches) -> Result<Exit, Failure> {
+pub async fn firewall_rules(
+    app: &App,
+    file: ConfigFile,
+    matches: &ArgMatches,
+) -> Result<Exit, Failure> {
     let config = gather_said(app, &file, matches)?.config;
     let peers = Peers::read(app.client().ok().as_deref(), &config).await?;
     say(&t!("network-source", source = peers.source.as_str()));
     // Output for programs does not depend on the language.
     let connections = matrix(&config, &peers, Lang::En);
-    app.output.value(&connections, || table(&matrix(&config, &peers, verbund_texts::lang())).render())?;
+    app.output
+        .value(&connections, || table(&matrix(&config, &peers, verbund_texts::lang())).render())?;
     Ok(Exit::Ok)
 }
 
 fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
     let word = |id| verbund_texts::text_in(lang, id, &[]);
-    let own =
-        peers.own_site.as_ref().or(config.site.as_ref()).map_or_else(|| word("network-here"), ToString::to_string);
+    let own = peers
+        .own_site
+        .as_ref()
+        .or(config.site.as_ref())
+        .map_or_else(|| word("network-here"), ToString::to_string);
     let any = word("network-any");
     let mut all = Vec::new();
     let inbound = |from: &str, to: &std::net::SocketAddr, protocol, purpose| Connection {
@@ -62,9 +74,19 @@ fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
     for listener in &config.listen.peers {
         for peer in &peers.all {
             let from = format!("{} ({})", peer.site, peer.node);
-            all.push(inbound(&from, listener, "TCP, TLS 1.3 (HTTP/2, mutual)", word("network-peers")));
+            all.push(inbound(
+                &from,
+                listener,
+                "TCP, TLS 1.3 (HTTP/2, mutual)",
+                word("network-peers"),
+            ));
         }
-        all.push(inbound(&any, listener, "TCP, TLS 1.3 (HTTP/2, verbund-join)", word("network-join")));
+        all.push(inbound(
+            &any,
+            listener,
+            "TCP, TLS 1.3 (HTTP/2, verbund-join)",
+            word("network-join"),
+        ));
     }
     let admin = word("network-admin-from");
     all.extend(
@@ -75,16 +97,34 @@ fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
             .map(|l| inbound(&admin, l, "TCP, TLS 1.3 (HTTP/2, HTTP/1.1)", word("network-admin"))),
     );
     let agents = word("network-agents-from");
-    let agent = |l: &std::net::SocketAddr| inbound(&agents, l, "TCP, TLS 1.3 (HTTP/2)", word("network-agents"));
+    let agent = |l: &std::net::SocketAddr| {
+        inbound(&agents, l, "TCP, TLS 1.3 (HTTP/2)", word("network-agents"))
+    };
     all.extend(config.listen.agents.iter().map(agent));
     let monitor = word("network-metrics-from");
-    all.extend(config.listen.metrics.iter().map(|l| inbound(&monitor, l, "TCP, HTTP/1.1", word("network-metrics"))));
-    all.extend(config.listen.pki.iter().map(|l| inbound(&any, l, "TCP, HTTP/1.1", word("network-pki"))));
-    let bundle = |l: &std::net::SocketAddr| inbound(&any, l, "TCP, TLS 1.3 (HTTP/2, HTTP/1.1)", word("network-bundle"));
+    all.extend(
+        config
+            .listen
+            .metrics
+            .iter()
+            .map(|l| inbound(&monitor, l, "TCP, HTTP/1.1", word("network-metrics"))),
+    );
+    all.extend(
+        config.listen.pki.iter().map(|l| inbound(&any, l, "TCP, HTTP/1.1", word("network-pki"))),
+    );
+    let bundle = |l: &std::net::SocketAddr| {
+        inbound(&any, l, "TCP, TLS 1.3 (HTTP/2, HTTP/1.1)", word("network-bundle"))
+    };
     all.extend(config.listen.bundle.iter().map(bundle));
     for protocol in ["UDP, DNS", "TCP, DNS"] {
         let resolvers = word("network-names-from");
-        all.extend(config.listen.names.iter().map(|l| inbound(&resolvers, l, protocol, word("network-names"))));
+        all.extend(
+            config
+                .listen
+                .names
+                .iter()
+                .map(|l| inbound(&resolvers, l, protocol, word("network-names"))),
+        );
     }
     let outbound = |to: String, port, protocol, purpose| Connection {
         direction: "out",
@@ -111,10 +151,13 @@ fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
         all.push(outbound(to, syslog.address.port, "TCP, TLS (RFC 5425)", word("network-syslog")));
     }
     for zone in peers.zones.iter().filter(|_| !config.update_key_files.is_empty()) {
-        let Some(server) = zone.updates.as_ref().and_then(|updates| updates.server.parse::<Address>().ok()) else {
+        let Some(server) =
+            zone.updates.as_ref().and_then(|updates| updates.server.parse::<Address>().ok())
+        else {
             continue;
         };
-        let purpose = verbund_texts::within(lang, || t!("network-updates", zone = zone.name.to_string()));
+        let purpose =
+            verbund_texts::within(lang, || t!("network-updates", zone = zone.name.to_string()));
         all.push(outbound(server.host, server.port, "TCP, DNS (RFC 2136, TSIG)", purpose));
     }
     let site = peers.own_site.as_ref().or(config.site.as_ref());
@@ -122,17 +165,21 @@ fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
     all
 }
 
-/// Returns the connection to a database, if it begins or ends in a cluster of `site`. It does not pass this node.
+/// Returns the connection to a database, if it begins or ends in a cluster of `site`. It does not
+/// pass this node.
 fn replication(database: &DatabaseConnection, site: &SiteName, lang: Lang) -> Option<Connection> {
     let DatabaseConnection { workload, from, to, address } = database;
-    let (direction, _) = [("in", &to.0), ("out", &from.0)].into_iter().find(|(_, end)| *end == site)?;
+    let (direction, _) =
+        [("in", &to.0), ("out", &from.0)].into_iter().find(|(_, end)| *end == site)?;
     Some(Connection {
         direction,
         from: format!("{} ({})", from.0, from.1),
         to: format!("{} ({}, {})", to.0, to.1, address.host),
         port: address.port,
         protocol: "TCP, TLS (PostgreSQL, mutual)",
-        purpose: verbund_texts::within(lang, || t!("network-database", workload = workload.to_string())),
+        purpose: verbund_texts::within(lang, || {
+            t!("network-database", workload = workload.to_string())
+        }),
     })
 }
 
@@ -156,11 +203,17 @@ fn table(connections: &[Connection]) -> Table {
 async fn check(app: &App, config: &Config, peers: &Peers) -> Result<Exit, Failure> {
     let all = peers.call(config).await?;
     app.output.value(&all, || {
-        let mut table =
-            Table::new(vec![t!("column-site"), t!("column-node"), t!("column-addresses"), t!("column-result")]);
+        let mut table = Table::new(vec![
+            t!("column-site"),
+            t!("column-node"),
+            t!("column-addresses"),
+            t!("column-result"),
+        ]);
         for tried in &all {
             let result = match (&tried.problem, tried.clock_ahead) {
-                (None, None) => Cell::marked(Tone::Good, t!("network-works", millis = tried.millis)),
+                (None, None) => {
+                    Cell::marked(Tone::Good, t!("network-works", millis = tried.millis))
+                }
                 (None, Some(ahead)) => Cell::marked(Tone::Warning, format!("! {}", apart(ahead))),
                 // Connections fail if the clocks differ by minutes.
                 (Some(_), Some(ahead)) => Cell::marked(Tone::Bad, format!("✗ {}", apart(ahead))),
@@ -178,7 +231,9 @@ async fn check(app: &App, config: &Config, peers: &Peers) -> Result<Exit, Failur
     for peer in peers.all.iter().filter(|peer| peer.addresses.is_empty()) {
         say(&t!("network-closed", site = peer.site.to_string(), node = peer.node.to_string()));
     }
-    let reached = |peer: &PeerNode| peer.addresses.is_empty() || all.iter().any(|t| t.node == peer.node && t.works);
+    let reached = |peer: &PeerNode| {
+        peer.addresses.is_empty() || all.iter().any(|t| t.node == peer.node && t.works)
+    };
     let all_is_well = all.iter().all(|tried| tried.works && tried.clock_ahead.is_none());
     Ok(match (peers.all.iter().all(reached), all_is_well) {
         (true, true) => Exit::Ok,
@@ -205,22 +260,34 @@ mod tests {
     fn replication_is_listed_at_both_of_its_sites() {
         let place = |site: &str| (site.parse().unwrap(), format!("{site}-1").parse().unwrap());
         let (workload, address) = ("fach".parse().unwrap(), "192.0.2.1:31432".parse().unwrap());
-        let database = DatabaseConnection { workload, from: place("sued"), to: place("nord"), address };
+        let database =
+            DatabaseConnection { workload, from: place("sued"), to: place("nord"), address };
         let at = |site: &str| replication(&database, &site.parse().unwrap(), Lang::En);
         let inbound = at("nord").unwrap();
-        assert_eq!((inbound.direction, inbound.to.as_str(), inbound.port), ("in", "nord (nord-1, 192.0.2.1)", 31432));
+        assert_eq!(
+            (inbound.direction, inbound.to.as_str(), inbound.port),
+            ("in", "nord (nord-1, 192.0.2.1)", 31432)
+        );
         assert_eq!(at("sued").unwrap().direction, "out");
         assert_eq!(at("ost"), None);
     }
 
     #[test]
     fn matrix_lists_every_listener() {
-        let binds: Vec<&str> =
-            verbund_config::FIELDS.iter().map(|field| field.path).filter(|path| path.starts_with("listen.")).collect();
-        let flags = (7100_u16..).zip(&binds).map(|(port, path)| (*path, vec![format!("10.0.0.1:{port}")])).collect();
+        let binds: Vec<&str> = verbund_config::FIELDS
+            .iter()
+            .map(|field| field.path)
+            .filter(|path| path.starts_with("listen."))
+            .collect();
+        let flags = (7100_u16..)
+            .zip(&binds)
+            .map(|(port, path)| (*path, vec![format!("10.0.0.1:{port}")]))
+            .collect();
         let sources = verbund_config::Sources { file: None, environment: &|_| None, flags };
-        let config = verbund_config::load(&sources).unwrap_or_else(|errors| panic!("{errors}")).config;
-        let ports: Vec<u16> = matrix(&config, &Peers::default(), Lang::En).iter().map(|one| one.port).collect();
+        let config =
+            verbund_config::load(&sources).unwrap_or_else(|errors| panic!("{errors}")).config;
+        let ports: Vec<u16> =
+            matrix(&config, &Peers::default(), Lang::En).iter().map(|one| one.port).collect();
         for (port, path) in (7100_u16..).zip(binds) {
             assert!(ports.contains(&port), "{path} is missing: {ports:?}");
         }

@@ -55,7 +55,8 @@ pub async fn run(app: &App) -> Result<Exit, Failure> {
         }
         table.painted(app.output.paint())
     })?;
-    let fine = needed.is_empty() && losses.iter().all(|loss| loss.can_be_lost && loss.without_standby.is_empty());
+    let fine = needed.is_empty()
+        && losses.iter().all(|loss| loss.can_be_lost && loss.without_standby.is_empty());
     Ok(if fine { Exit::Ok } else { Exit::Warnings })
 }
 

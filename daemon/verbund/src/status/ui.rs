@@ -20,5 +20,9 @@ pub struct Ui {
 pub async fn run(app: &App, args: Ui) -> Result<Exit, Failure> {
     let (context, settings) = app.context()?;
     let client = app.client_of(&context, settings, app.paths()?);
-    verbund_ui::run(client, Options { context, port: args.port, opens_browser: !args.no_browser, print }).await
+    verbund_ui::run(
+        client,
+        Options { context, port: args.port, opens_browser: !args.no_browser, print },
+    )
+    .await
 }

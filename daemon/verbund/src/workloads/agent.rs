@@ -1,4 +1,5 @@
-//! `verbund cluster agent`: runs the agent of a cluster, with Kubernetes or with a simulated cluster.
+//! `verbund cluster agent`: runs the agent of a cluster, with Kubernetes or with a simulated
+//! cluster.
 
 mod monitoring;
 
@@ -10,8 +11,8 @@ use std::sync::Arc;
 use clap::{Args, Subcommand};
 use monitoring::Stage;
 use verbund_agent::{
-    Agent, AgentConfig, AnchorStore, Clock as _, Connection, Enrolment, Parts, SessionStore, SystemClock,
-    answer_questions, serve_guards,
+    Agent, AgentConfig, AnchorStore, Clock as _, Connection, Enrolment, Parts, SessionStore,
+    SystemClock, answer_questions, serve_guards,
 };
 use verbund_agent_core::{Driver, PullPolicy};
 use verbund_agent_kube::{Election, KubeDriver, Registries, SiteRegistry};
@@ -80,9 +81,21 @@ pub struct ClusterAgent {
     pub proxy_except: Vec<String>,
     #[arg(long, value_name = "ADDRESS")]
     pub metrics_listen: Option<SocketAddr>,
-    #[arg(long, value_name = "LEVEL", env = "VERBUND_LOG_LEVEL", hide_env = true, default_value = "info")]
+    #[arg(
+        long,
+        value_name = "LEVEL",
+        env = "VERBUND_LOG_LEVEL",
+        hide_env = true,
+        default_value = "info"
+    )]
     pub log_level: LogLevel,
-    #[arg(long, value_name = "FORMAT", env = "VERBUND_LOG_FORMAT", hide_env = true, default_value = "text")]
+    #[arg(
+        long,
+        value_name = "FORMAT",
+        env = "VERBUND_LOG_FORMAT",
+        hide_env = true,
+        default_value = "text"
+    )]
     pub log_format: LogFormat,
 }
 
@@ -141,11 +154,16 @@ pub async fn serve(app: &App, options: &ClusterAgent) -> Result<Exit, Failure> {
         token_file: options.token_file.clone(),
     };
     let client = verbund_agent_kube::connect(&way).await.map_err(failed)?;
-    let election = options.leader_elect.then(|| Election::new(client.clone(), identity(), AnchorStore::file(&folder)));
+    let election = options
+        .leader_elect
+        .then(|| Election::new(client.clone(), identity(), AnchorStore::file(&folder)));
     if let Some(election) = &election {
         election.take_over().await?;
     }
-    let images_to = options.images_to.as_deref().map(|to| SiteRegistry::new(to, options.images_login.as_deref()));
+    let images_to = options
+        .images_to
+        .as_deref()
+        .map(|to| SiteRegistry::new(to, options.images_login.as_deref()));
     let images_to = images_to.transpose().map_err(failed)?;
     let registries = Some(Arc::new(registries(options, images_to.as_ref())?));
     // The login is read again for each image, so the agent can start without it.
@@ -154,15 +172,23 @@ pub async fn serve(app: &App, options: &ClusterAgent) -> Result<Exit, Failure> {
     {
         tracing::error!(%error, "cannot use the login for the site's registry; copying no images until it is corrected");
     }
-    let driver_options =
-        verbund_agent_kube::Options { registries, images_to, ..verbund_agent_kube::Options::default() };
+    let driver_options = verbund_agent_kube::Options {
+        registries,
+        images_to,
+        ..verbund_agent_kube::Options::default()
+    };
     let driver = KubeDriver::start(client, driver_options);
     run_agent(options, &folder, enrolment, signer, Arc::new(driver), election).await
 }
 
 /// Returns the client for registries. It reaches the registry of the site without the proxy.
-fn registries(options: &ClusterAgent, of_site: Option<&SiteRegistry>) -> Result<Registries, Failure> {
-    let proxy = |address| web::proxy(address, options.proxy_credentials_file.clone(), &options.proxy_except);
+fn registries(
+    options: &ClusterAgent,
+    of_site: Option<&SiteRegistry>,
+) -> Result<Registries, Failure> {
+    let proxy = |address| {
+        web::proxy(address, options.proxy_credentials_file.clone(), &options.proxy_except)
+    };
     let mut proxy = options.proxy_address.as_deref().map(proxy).transpose()?;
     if let (Some(proxy), Some(registry)) = (&mut proxy, of_site) {
         registry.bypass(proxy);
@@ -171,29 +197,35 @@ fn registries(options: &ClusterAgent, of_site: Option<&SiteRegistry>) -> Result<
     Registries::new(options.registry_ca.as_deref(), proxy).map_err(failed)
 }
 
-/// Returns a name that no other agent of the cluster has: the host name, which is the pod's name in Kubernetes, and a random
-/// number for this start.
+/// Returns a name that no other agent of the cluster has: the host name, which is the pod's name in
+/// Kubernetes, and a random number for this start.
 fn identity() -> String {
     let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
     format!("{}_{:08x}", host.trim(), rand::random::<u32>())
 }
 
-/// First and longest delay before another request for a certificate. The daemon may still be starting.
+/// First and longest delay before another request for a certificate. The daemon may still be
+/// starting.
 const RETRY_DELAY: std::time::Duration = std::time::Duration::from_millis(100);
 const MAX_RETRY_DELAY: std::time::Duration = std::time::Duration::from_secs(2);
 
 /// How often to look at a simulated cluster.
 const LOOK_INTERVAL: std::time::Duration = std::time::Duration::from_millis(20);
 
-/// Logs which workloads start and stop serving in the simulated cluster. There is no other way to see that.
+/// Logs which workloads start and stop serving in the simulated cluster. There is no other way to
+/// see that.
 async fn log_serving_workloads(simulated: Simulated) {
     let mut before = std::collections::BTreeMap::new();
     loop {
         let now = simulated.serving();
-        for (workload, epoch) in before.iter().filter(|(workload, epoch)| now.get(*workload) != Some(*epoch)) {
+        for (workload, epoch) in
+            before.iter().filter(|(workload, epoch)| now.get(*workload) != Some(*epoch))
+        {
             tracing::info!(%workload, epoch, "workload stopped serving in the simulated cluster");
         }
-        for (workload, epoch) in now.iter().filter(|(workload, epoch)| before.get(*workload) != Some(*epoch)) {
+        for (workload, epoch) in
+            now.iter().filter(|(workload, epoch)| before.get(*workload) != Some(*epoch))
+        {
             tracing::info!(%workload, epoch, "workload serves in the simulated cluster");
         }
         before = now;
@@ -238,10 +270,16 @@ async fn run_agent<D: Driver>(
         }
     }
     let sessions = SessionStore::in_folder(folder);
-    let parts =
-        Parts { driver: driver.clone(), uplink: connection.link.clone(), signer: signer.clone(), clock, sessions };
+    let parts = Parts {
+        driver: driver.clone(),
+        uplink: connection.link.clone(),
+        signer: signer.clone(),
+        clock,
+        sessions,
+    };
     let agent = Agent::new(config, parts);
-    let (guards, answering) = (guards(options.guard_listen, &agent, signer).await?, agent.answering());
+    let (guards, answering) =
+        (guards(options.guard_listen, &agent, signer).await?, agent.answering());
     tracing::info!(%cluster, "agent active");
     stage.send_replace(Stage::Works(agent.monitor()));
     verbund_serve::ready();
@@ -276,10 +314,12 @@ fn complete_settings(settings: &mut verbund_agent_core::Settings, options: &Clus
     settings.guard_user = options.guard_user.0.map(u32::from);
     let desks: Vec<String> = options.guard_desk.iter().map(SocketAddr::to_string).collect();
     settings.guard_desk = desks.join(",");
-    settings.database_sources = options.database_sources.iter().map(|network| network.trunc().to_string()).collect();
+    settings.database_sources =
+        options.database_sources.iter().map(|network| network.trunc().to_string()).collect();
 }
 
-/// Opens the socket for guards, if there is an address. The returned future answers them and ends only with an error.
+/// Opens the socket for guards, if there is an address. The returned future answers them and ends
+/// only with an error.
 async fn guards<D: Driver, U: verbund_agent::Uplink>(
     listen: Option<SocketAddr>,
     agent: &Agent<D, U>,
@@ -308,9 +348,13 @@ async fn connect(
     let mut wait = RETRY_DELAY;
     loop {
         let (dialer, anchors) = (Dialer::default(), AnchorStore::in_folder(folder));
-        match Connection::open(enrolment.clone(), signer.clone(), clock.clone(), dialer, anchors).await {
+        match Connection::open(enrolment.clone(), signer.clone(), clock.clone(), dialer, anchors)
+            .await
+        {
             Ok(connection) => return connection,
-            Err(error) => tracing::warn!(%error, "cannot get a certificate from the site's daemons; retrying"),
+            Err(error) => {
+                tracing::warn!(%error, "cannot get a certificate from the site's daemons; retrying")
+            }
         }
 
         tokio::time::sleep(wait).await;

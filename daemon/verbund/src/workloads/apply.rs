@@ -15,7 +15,9 @@ use verbund_model::{Accepted, OrgName, WorkloadName};
 use verbund_operations::action::Loss;
 use verbund_operations::documents::document::Origin;
 use verbund_operations::shell::quoted;
-use verbund_operations::workloads::apply::{self, Applied, FileDocument, How, RequestedChanges, in_files};
+use verbund_operations::workloads::apply::{
+    self, Applied, FileDocument, How, RequestedChanges, in_files,
+};
 use verbund_operations::workloads::placing;
 use verbund_operations::workloads::standby::outgrown::unfit_standbys;
 use verbund_texts::t;
@@ -41,7 +43,8 @@ pub struct Files {
 /// Writes the options as users type them.
 impl fmt::Display for Files {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let files = self.files.iter().map(|file| format!("-f {}", quoted(&file.display().to_string())));
+        let files =
+            self.files.iter().map(|file| format!("-f {}", quoted(&file.display().to_string())));
         let recursive = self.recursive.then(|| "-R".to_owned());
         f.write_str(&files.chain(recursive).collect::<Vec<_>>().join(" "))
     }
@@ -85,12 +88,17 @@ pub struct Apply {
 pub async fn run(app: &App, apply: Apply) -> Result<Exit, Failure> {
     if apply.dry_run {
         let Apply { files, organisation, secrets, .. } = apply;
-        let plan = Plan { of: Render { files, organisation }, secrets, server: false, render: false };
+        let plan =
+            Plan { of: Render { files, organisation }, secrets, server: false, render: false };
         return super::plan::run(app, plan).await;
     }
     let documents = in_files(&apply.files.files, apply.files.recursive)?;
     let clusters = clusters(app, &documents).await?;
-    let origin = Origin { directory: Path::new("."), organisation: apply.organisation.as_ref(), clusters: &clusters };
+    let origin = Origin {
+        directory: Path::new("."),
+        organisation: apply.organisation.as_ref(),
+        clusters: &clusters,
+    };
     let requested = RequestedChanges::read(documents, origin, &mut say)?;
     let workloads = requested.workloads().count();
     if apply.plan.is_some() && workloads != 1 {
@@ -100,7 +108,8 @@ pub async fn run(app: &App, apply: Apply) -> Result<Exit, Failure> {
     requested.check(&client).await?;
     volumes::agree_to_apply(app, &client, requested.workloads(), &apply).await?;
     let emergency = apply.urgency.emergency();
-    let how = How { plan: apply.plan, secrets: apply.secrets.how(), emergency: emergency.as_deref() };
+    let how =
+        How { plan: apply.plan, secrets: apply.secrets.how(), emergency: emergency.as_deref() };
     let all = requested.carry_out(&client, &how, &mut say).await?;
     let is_applied = |one: &&Applied| one.kind == Kind::Workload && one.result.is_ok();
     let applied = all.iter().filter(is_applied).filter_map(|one| one.name.parse().ok()).collect();
@@ -114,11 +123,15 @@ pub async fn run(app: &App, apply: Apply) -> Result<Exit, Failure> {
 async fn say_unplaced(client: &Client, applied: &BTreeSet<WorkloadName>) {
     let placements: Result<Vec<Placement>, Failure> = match applied.first() {
         None => return,
-        Some(only) if applied.len() == 1 => placing::placement(client, only).await.map(Vec::from_iter),
+        Some(only) if applied.len() == 1 => {
+            placing::placement(client, only).await.map(Vec::from_iter)
+        }
         Some(_) => read_all(client, Kind::Placement).await,
     };
     let placements = placements.unwrap_or_default();
-    let is_unplaced = |one: &&Placement| one.waiting == Some(Waiting::NotPlaceable) && applied.contains(&one.workload);
+    let is_unplaced = |one: &&Placement| {
+        one.waiting == Some(Waiting::NotPlaceable) && applied.contains(&one.workload)
+    };
     for one in placements.iter().filter(is_unplaced) {
         let workload = one.workload.to_string();
         match one.copies.iter().filter(|copy| copy.role == CopyRole::Active).count() {
@@ -128,7 +141,8 @@ async fn say_unplaced(client: &Client, applied: &BTreeSet<WorkloadName>) {
     }
 }
 
-/// Returns the federation's clusters if there is a chart to render for them. Returns none without a context.
+/// Returns the federation's clusters if there is a chart to render for them. Returns none without a
+/// context.
 pub async fn clusters(app: &App, documents: &[FileDocument]) -> Result<Vec<Cluster>, Failure> {
     if !documents.iter().any(|document| document.value["spec"]["chart"].is_object()) {
         return Ok(Vec::new());
@@ -146,7 +160,13 @@ fn report(app: &App, all: Vec<Applied>) -> Result<Exit, Failure> {
         match &result {
             Ok(Accepted::Waiting { subject, have, need }) => {
                 let command = format!("verbund approve {subject}");
-                say(&t!("done-waiting", about = name.as_str(), have = *have, need = *need, command = command));
+                say(&t!(
+                    "done-waiting",
+                    about = name.as_str(),
+                    have = *have,
+                    need = *need,
+                    command = command
+                ));
                 exit = worse(exit, Exit::Waiting);
             }
             Ok(_) => {}
@@ -162,7 +182,8 @@ fn report(app: &App, all: Vec<Applied>) -> Result<Exit, Failure> {
     Ok(exit)
 }
 
-/// Returns the more serious exit code: an unknown outcome before a failure, and a failure before waiting.
+/// Returns the more serious exit code: an unknown outcome before a failure, and a failure before
+/// waiting.
 fn worse(a: Exit, b: Exit) -> Exit {
     let rank = |exit| match exit {
         Exit::Ok => 0,

@@ -1,5 +1,5 @@
-//! `verbund get clusters`, `verbund describe cluster`, `verbund cluster cordon` and `uncordon`: clusters with the
-//! measurements of their agents and their copies of workloads.
+//! `verbund get clusters`, `verbund describe cluster`, `verbund cluster cordon` and `uncordon`:
+//! clusters with the measurements of their agents and their copies of workloads.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -90,7 +90,11 @@ pub async fn update_cluster(app: &App, args: UpdateCluster) -> Result<Exit, Fail
     for (network, address) in address {
         all.addresses.entry(network).or_default().insert(address);
     }
-    app.change(&client, change(about, Command::Apply { resource: WrittenResource::ClusterAddresses(all) })).await
+    app.change(
+        &client,
+        change(about, Command::Apply { resource: WrittenResource::ClusterAddresses(all) }),
+    )
+    .await
 }
 
 async fn show(app: &App, client: &Client, name: &ClusterName) -> Result<Exit, Failure> {
@@ -110,7 +114,8 @@ async fn show(app: &App, client: &Client, name: &ClusterName) -> Result<Exit, Fa
     let held: Vec<_> = copies.iter().map(|placement| &placement.workload).collect();
     let silences = Silences::ask(client).await;
     let silence = silences.of_cluster(name).map(silence::value);
-    let value = json!({ "resource": resource, "lease": lease, "workloads": held, "silence": silence });
+    let value =
+        json!({ "resource": resource, "lease": lease, "workloads": held, "silence": silence });
     let text = screen(&resource, lease.as_ref(), &copies, &silences)?;
     app.output.value(&value, || text)?;
     Ok(Exit::Ok)
@@ -126,12 +131,19 @@ fn screen(
     let lease: Option<Lease> = lease.map(from_resource).transpose()?;
     let mut text = facts(&cluster, lease.as_ref(), silences).render();
     if !placements.is_empty() {
-        let mut table =
-            Table::new(vec![t!("column-workload"), t!("column-copy"), t!("column-epoch"), t!("column-state")]);
+        let mut table = Table::new(vec![
+            t!("column-workload"),
+            t!("column-copy"),
+            t!("column-epoch"),
+            t!("column-state"),
+        ]);
         for placement in placements {
             for copy in placement.copies.iter().filter(|copy| copy.cluster == cluster.name) {
-                let state =
-                    if copy.role == CopyRole::Standby { "-".to_owned() } else { placing::state(copy, silences) };
+                let state = if copy.role == CopyRole::Standby {
+                    "-".to_owned()
+                } else {
+                    placing::state(copy, silences)
+                };
                 let name = placement.workload.to_string();
                 table.row(vec![name, placing::role(copy.role), copy.epoch.to_string(), state]);
             }

@@ -1,4 +1,5 @@
-//! `verbund cluster add` and `enrol`: register a cluster of your site, and write the file that its agent needs.
+//! `verbund cluster add` and `enrol`: register a cluster of your site, and write the file that its
+//! agent needs.
 
 use std::path::PathBuf;
 
@@ -7,7 +8,9 @@ use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::say;
 use verbund_keys::Asking;
-use verbund_model::resource::{ApiKind, Confidentiality, Coordinates, Network, Operator, Schutzbedarf, Stage, Zone};
+use verbund_model::resource::{
+    ApiKind, Confidentiality, Coordinates, Network, Operator, Schutzbedarf, Stage, Zone,
+};
 use verbund_model::{ClusterName, SiteName};
 use verbund_operations::documents::values::coordinates;
 use verbund_operations::workloads::cluster::{self, Description, New, register};

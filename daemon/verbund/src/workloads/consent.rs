@@ -1,5 +1,5 @@
-//! `verbund create consent` and `verbund delete consent`: a customer allows that sites process its data (Rahmenwerk
-//! 4.2).
+//! `verbund create consent` and `verbund delete consent`: a customer allows that sites process its
+//! data (Rahmenwerk 4.2).
 
 use clap::{Args, Subcommand};
 use verbund_client::exit::Exit;
@@ -28,10 +28,15 @@ pub enum ConsentCommand {
 pub async fn run(app: &App, command: ConsentCommand) -> Result<Exit, Failure> {
     let client = app.client()?;
     let (about, command) = match command {
-        ConsentCommand::List => return crate::resources::get::print_list(app, &client, Kind::Consent).await,
+        ConsentCommand::List => {
+            return crate::resources::get::print_list(app, &client, Kind::Consent).await;
+        }
         ConsentCommand::Withdraw { workload, confirm } => {
             app.confirm(&t!("confirm-withdraw", workload = workload.to_string()), confirm.yes)?;
-            (t!("about-withdraw", workload = workload.to_string()), Command::WithdrawConsent { workload })
+            (
+                t!("about-withdraw", workload = workload.to_string()),
+                Command::WithdrawConsent { workload },
+            )
         }
     };
     app.change(&client, change(about, command)).await

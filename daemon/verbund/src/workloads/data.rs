@@ -52,7 +52,8 @@ pub fn screen(workload: &WorkloadName, found: &Result<Vec<CopyData>, String>) ->
             }
             for row in cells(data, copy.role.is_some()) {
                 rows += 1;
-                table.row([copy.cluster.to_string(), role.clone()].into_iter().chain(row).collect());
+                table
+                    .row([copy.cluster.to_string(), role.clone()].into_iter().chain(row).collect());
             }
         }
     }
@@ -67,7 +68,8 @@ pub fn screen(workload: &WorkloadName, found: &Result<Vec<CopyData>, String>) ->
     text
 }
 
-/// Returns the rows of one cluster. Without a copy there, even an empty namespace has a row, because it can be deleted.
+/// Returns the rows of one cluster. Without a copy there, even an empty namespace has a row,
+/// because it can be deleted.
 fn cells(data: &WorkloadData, has_copy: bool) -> Vec<[String; 4]> {
     let none = || "-".to_owned();
     let state = |phase: &Option<String>| match phase {
@@ -87,23 +89,42 @@ fn cells(data: &WorkloadData, has_copy: bool) -> Vec<[String; 4]> {
 }
 
 /// Deletes the data that a workload left on a cluster when it moved away.
-pub async fn clear(app: &App, workload: &WorkloadName, cluster: &ClusterName, yes: bool) -> Result<Exit, Failure> {
+pub async fn clear(
+    app: &App,
+    workload: &WorkloadName,
+    cluster: &ClusterName,
+    yes: bool,
+) -> Result<Exit, Failure> {
     let client = app.client()?;
     // A deleted workload may have left data, too.
     let replication = match client.get(Kind::Workload, workload.as_str()).await? {
         Some(read) => database::replication(&client, &from_resource(&read.value)?).await?,
         None => None,
     };
-    let kept = replication.as_ref().and_then(|replication| replication.copies.get(cluster)).filter(|copy| copy.kept);
+    let kept = replication
+        .as_ref()
+        .and_then(|replication| replication.copies.get(cluster))
+        .filter(|copy| copy.kept);
     let placement = placing::placement(&client, workload).await?;
     let (name, place) = (workload.to_string(), cluster.to_string());
-    let copy = placement.iter().flat_map(|placement| &placement.copies).find(|copy| copy.cluster == *cluster);
-    let is_detached = replication.as_ref().is_some_and(|log| log.serving && log.follower().is_none());
+    let copy = placement
+        .iter()
+        .flat_map(|placement| &placement.copies)
+        .find(|copy| copy.cluster == *cluster);
+    let is_detached =
+        replication.as_ref().is_some_and(|log| log.serving && log.follower().is_none());
     if let Some(copy) = copy.filter(|copy| copy.role != CopyRole::Standby || !is_detached) {
         let role = placing::role(copy.role);
-        return Err(Failure::new(t!("clear-wanted", workload = name, cluster = place, role = role)));
+        return Err(Failure::new(t!(
+            "clear-wanted",
+            workload = name,
+            cluster = place,
+            role = role
+        )));
     }
-    let unknown = |reason: String| Failure::new(t!("clear-unknown", cluster = cluster.to_string(), reason = reason));
+    let unknown = |reason: String| {
+        Failure::new(t!("clear-unknown", cluster = cluster.to_string(), reason = reason))
+    };
     let Some(data) = at(&client, workload, cluster).await.map_err(unknown)? else {
         say(&t!("clear-nothing", workload = name, cluster = place));
         return Ok(Exit::Ok);
@@ -119,39 +140,57 @@ pub async fn clear(app: &App, workload: &WorkloadName, cluster: &ClusterName, ye
     app.confirm(&t!("confirm-clear", workload = name.as_str(), cluster = place.as_str()), yes)?;
     let epoch = placement.as_ref().map_or(0, |placement| placement.epoch);
     let clearing = Clearing { workload: workload.clone(), cluster: cluster.clone(), epoch };
-    let answers: Answers<WorkloadData> = query::ask(&client, &Question::Clear(clearing), Some(cluster)).await?;
+    let answers: Answers<WorkloadData> =
+        query::ask(&client, &Question::Clear(clearing), Some(cluster)).await?;
     taken(answers).map_err(unknown)?;
     let gone = is_gone(&client, workload, cluster, copy.is_some()).await;
-    app.output.value(&json!({ "workload": workload, "cluster": cluster, "removed": data, "gone": gone }), || {
-        let command = format!("verbund describe workload {workload}");
-        let text = if gone && copy.is_some() {
-            t!("clear-done-standby", workload = name, cluster = place)
-        } else if gone {
-            t!("clear-done", workload = name, cluster = place)
-        } else {
-            t!("clear-begun", workload = name, cluster = place, command = command)
-        };
-        text + "\n"
-    })?;
+    app.output.value(
+        &json!({ "workload": workload, "cluster": cluster, "removed": data, "gone": gone }),
+        || {
+            let command = format!("verbund describe workload {workload}");
+            let text = if gone && copy.is_some() {
+                t!("clear-done-standby", workload = name, cluster = place)
+            } else if gone {
+                t!("clear-done", workload = name, cluster = place)
+            } else {
+                t!("clear-begun", workload = name, cluster = place, command = command)
+            };
+            text + "\n"
+        },
+    )?;
     Ok(if gone { Exit::Ok } else { Exit::Unknown })
 }
 
 fn list_losses(workload: &str, cluster: &str, data: &WorkloadData) {
     say(&t!("clear-loses", workload = workload, cluster = cluster));
-    let objects: Vec<String> = data.objects.iter().map(|object| format!("  {}", named(object))).collect();
-    say(&if objects.is_empty() { format!("  {}", t!("data-namespace-only")) } else { objects.join("\n") });
+    let objects: Vec<String> =
+        data.objects.iter().map(|object| format!("  {}", named(object))).collect();
+    say(&if objects.is_empty() {
+        format!("  {}", t!("data-namespace-only"))
+    } else {
+        objects.join("\n")
+    });
     if let Some(ago) = left(data) {
         say(&t!("clear-left", ago = ago));
     }
 }
 
-/// Waits up to a minute until the data is gone. A standby gets a new database at once, so there it waits until the agent no
-/// longer reports a failure.
-async fn is_gone(client: &Client, workload: &WorkloadName, cluster: &ClusterName, is_standby: bool) -> bool {
+/// Waits up to a minute until the data is gone. A standby gets a new database at once, so there it
+/// waits until the agent no longer reports a failure.
+async fn is_gone(
+    client: &Client,
+    workload: &WorkloadName,
+    cluster: &ClusterName,
+    is_standby: bool,
+) -> bool {
     let is_given_up = async || {
-        let is_kept = |copy: &PlacedCopy| copy.cluster == *cluster && matches!(copy.phase, CopyPhase::Failed { .. });
+        let is_kept = |copy: &PlacedCopy| {
+            copy.cluster == *cluster && matches!(copy.phase, CopyPhase::Failed { .. })
+        };
         let placement = placing::placement(client, workload).await;
-        placement.is_ok_and(|placement| placement.is_none_or(|placement| !placement.copies.iter().any(is_kept)))
+        placement.is_ok_and(|placement| {
+            placement.is_none_or(|placement| !placement.copies.iter().any(is_kept))
+        })
     };
     for _ in 0..MAX_POLLS {
         if (is_standby && is_given_up().await) || at(client, workload, cluster).await == Ok(None) {
@@ -169,7 +208,11 @@ mod tests {
     use super::*;
 
     fn copy(cluster: &str, role: Value, found: Value) -> CopyData {
-        let failed = if found.is_null() { json!({ "reason": "silent", "detail": "x" }) } else { Value::Null };
+        let failed = if found.is_null() {
+            json!({ "reason": "silent", "detail": "x" })
+        } else {
+            Value::Null
+        };
         let whole = json!({ "cluster": cluster, "site": "nord", "role": role, "found": found, "failed": failed });
         serde_json::from_value(whole).unwrap()
     }
@@ -190,7 +233,8 @@ mod tests {
             copy("west-1", Value::Null, Value::Null),
         ];
         let text = screen(&workload, &Ok(found));
-        let row = |cluster: &str| text.lines().find(|line| line.starts_with(cluster)).map(str::to_owned);
+        let row =
+            |cluster: &str| text.lines().find(|line| line.starts_with(cluster)).map(str::to_owned);
         let left = row("nord-1").unwrap();
         for part in ["PersistentVolumeClaim data", "1Gi", "fast", "Bound", &t!("data-left")] {
             assert!(left.contains(part), "{part}: {text}");

@@ -70,7 +70,9 @@ pub async fn run(app: &App, args: ClusterDrain) -> Result<Exit, Failure> {
         match drained.staying().count() {
             0 => t!("drain-done", cluster = cluster) + "\n",
             count => {
-                t!("drain-left", cluster = cluster, count = count) + "\n" + &staying(&drained.copies, &again(&args))
+                t!("drain-left", cluster = cluster, count = count)
+                    + "\n"
+                    + &staying(&drained.copies, &again(&args))
             }
         }
     })?;
@@ -88,7 +90,11 @@ pub async fn uncordon(app: &App, args: ClusterUncordon) -> Result<Exit, Failure>
     if !away.is_empty() {
         say(&t!("drain-back-title", cluster = name.as_str()));
         for placement in away.iter().filter_map(|placed| placed.placement.as_ref()) {
-            say(&format!("  {}: {}", placement.workload, placing::line(placement, &Silences::default())));
+            say(&format!(
+                "  {}: {}",
+                placement.workload,
+                placing::line(placement, &Silences::default())
+            ));
         }
     }
     if args.agreed.dry_run {
@@ -128,10 +134,14 @@ pub async fn uncordon(app: &App, args: ClusterUncordon) -> Result<Exit, Failure>
 }
 
 fn agreement(urgency: &Urgency, agreed: &Agreed) -> Agreement {
-    Agreement { emergency: urgency.emergency(), start_empty: agreed.accept.contains(&Loss::EmptyVolumes) }
+    Agreement {
+        emergency: urgency.emergency(),
+        start_empty: agreed.accept.contains(&Loss::EmptyVolumes),
+    }
 }
 
-/// Asks on a terminal whether workloads may start with empty volumes. If the user declines, only these workloads stay.
+/// Asks on a terminal whether workloads may start with empty volumes. If the user declines, only
+/// these workloads stay.
 fn starts_empty(app: &App, copies: &[CopyMove], agreed: &Agreed) -> bool {
     let with_volumes = copies.iter().filter(|copy| copy.without.is_some() && copy.stays.is_none());
     let names: Vec<&WorkloadName> = with_volumes.map(|copy| &copy.workload).collect();
@@ -172,11 +182,23 @@ fn preview(drain: &Drain, paint: Paint) -> String {
     if drain.copies.is_empty() {
         return t!("drain-empty", cluster = cluster) + "\n";
     }
-    let mut table = Table::new(vec![t!("column-workload"), t!("column-copy"), t!("column-to"), t!("column-course")]);
+    let mut table = Table::new(vec![
+        t!("column-workload"),
+        t!("column-copy"),
+        t!("column-to"),
+        t!("column-course"),
+    ]);
     for copy in &drain.copies {
-        let course = copy.reason().map_or_else(|| copy.course.text().into(), |reason| Cell::marked(Tone::Bad, reason));
+        let course = copy
+            .reason()
+            .map_or_else(|| copy.course.text().into(), |reason| Cell::marked(Tone::Bad, reason));
         let to = copy.to.as_ref().map_or_else(|| "-".to_owned(), ClusterName::to_string);
-        table.row(vec![copy.workload.to_string().into(), placing::role(copy.role).into(), to.into(), course]);
+        table.row(vec![
+            copy.workload.to_string().into(),
+            placing::role(copy.role).into(),
+            to.into(),
+            course,
+        ]);
     }
     let mut text = t!("drain-title", cluster = cluster) + "\n" + &table.painted(paint);
     for copy in &drain.copies {
@@ -196,7 +218,11 @@ fn staying(copies: &[CopyMove], again: &str) -> String {
     let mut text = String::new();
     for copy in copies {
         if let (Some(reason), Some(remedy)) = (copy.reason(), copy.remedy(again)) {
-            text += &format!("  {} ({}): {reason}\n    {remedy}\n", copy.workload, placing::role(copy.role));
+            text += &format!(
+                "  {} ({}): {reason}\n    {remedy}\n",
+                copy.workload,
+                placing::role(copy.role)
+            );
         }
     }
     text

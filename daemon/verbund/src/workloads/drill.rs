@@ -1,5 +1,6 @@
-//! `verbund drill`: practises a failover to the standby. Shows the plan, carries it out, waits until the standby
-//! serves and the old copy has stopped, and writes a report with the measured times.
+//! `verbund drill`: practises a failover to the standby. Shows the plan, carries it out, waits
+//! until the standby serves and the old copy has stopped, and writes a report with the measured
+//! times.
 
 use std::io::IsTerminal as _;
 use std::path::PathBuf;
@@ -49,7 +50,10 @@ pub struct Drill {
 
 pub async fn run(app: &App, args: Drill) -> Result<Exit, Failure> {
     let client = app.client()?;
-    let proxy = args.proxy_address.as_deref().map(|at| web::proxy(at, args.proxy_credentials_file.clone(), &[]));
+    let proxy = args
+        .proxy_address
+        .as_deref()
+        .map(|at| web::proxy(at, args.proxy_credentials_file.clone(), &[]));
     let proxy = proxy.transpose()?;
     let service = args.url.as_deref().map(|url| Service::new(url, proxy)).transpose()?;
     if let Some(service) = &service {
@@ -61,7 +65,12 @@ pub async fn run(app: &App, args: Drill) -> Result<Exit, Failure> {
     let plan = preview.plan.as_ref().ok_or_else(|| Failure::internal("a drill has no plan"))?;
     moves::show(&preview);
     say(&predicted(&preview.before.workload));
-    let losses = moves::agree(app, &preview, &t!("confirm-drill", workload = name.to_string()), &args.agreed)?;
+    let losses = moves::agree(
+        app,
+        &preview,
+        &t!("confirm-drill", workload = name.to_string()),
+        &args.agreed,
+    )?;
 
     let visitors = service.map(Service::measure);
     let accepted = moves::submit(&client, &preview, &losses).await?;
@@ -74,7 +83,11 @@ pub async fn run(app: &App, args: Drill) -> Result<Exit, Failure> {
         let before = report.seen.len();
         let more = report.note(placement, elapsed);
         if report.seen.len() > before {
-            say(&format!("{:>8}  {}", format!("+{elapsed} ms"), placing::line(placement, &Silences::default())));
+            say(&format!(
+                "{:>8}  {}",
+                format!("+{elapsed} ms"),
+                placing::line(placement, &Silences::default())
+            ));
         }
         Ok(more)
     };
@@ -93,7 +106,10 @@ pub async fn run(app: &App, args: Drill) -> Result<Exit, Failure> {
         Failure::new(t!("file-unwritable", path = path.display().to_string(), reason = reason))
     })?;
     if watched.is_none() {
-        say(&t!("progress-interrupted", command = format!("verbund describe workload {name} --watch")));
+        say(&t!(
+            "progress-interrupted",
+            command = format!("verbund describe workload {name} --watch")
+        ));
     }
     app.output.value(&report, || table(&report).render())?;
     say(&t!("drill-report", path = path.display().to_string()));
@@ -107,19 +123,34 @@ pub async fn run(app: &App, args: Drill) -> Result<Exit, Failure> {
     Ok(exit)
 }
 
-/// Moves the workload back if an option requires it or the user agrees. Otherwise prints the command for that.
-async fn offer_failback(app: &App, client: &Client, drill: &Preview, args: &Drill) -> Result<(), Failure> {
-    let question = if drill.missing_volumes().is_some() { t!("volumes-drill-failback") } else { t!("drill-failback") };
+/// Moves the workload back if an option requires it or the user agrees. Otherwise prints the
+/// command for that.
+async fn offer_failback(
+    app: &App,
+    client: &Client,
+    drill: &Preview,
+    args: &Drill,
+) -> Result<(), Failure> {
+    let question = if drill.missing_volumes().is_some() {
+        t!("volumes-drill-failback")
+    } else {
+        t!("drill-failback")
+    };
     let may_ask = !args.agreed.yes && std::io::stdin().is_terminal();
     let is_wanted = args.failback || (may_ask && app.confirm(&question, false).is_ok());
     if !is_wanted {
-        say(&t!("drill-failback-later", command = format!("verbund move {} --back", args.workload)));
+        say(&t!(
+            "drill-failback-later",
+            command = format!("verbund move {} --back", args.workload)
+        ));
         return Ok(());
     }
 
     // The way back needs no consent to empty volumes, because the workload returns to its data.
     let agreed = Agreed { yes: true, dry_run: false, accept: vec![Loss::EmptyVolumes] };
-    moves::carry_out(app, client, request(args, Move::Failback), &agreed, &Follow::default()).await.map(drop)
+    moves::carry_out(app, client, request(args, Move::Failback), &agreed, &Follow::default())
+        .await
+        .map(drop)
 }
 
 fn request(args: &Drill, how: Move) -> Request {

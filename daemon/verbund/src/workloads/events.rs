@@ -32,7 +32,8 @@ pub struct GetEvents {
 pub async fn run(app: &App, events: GetEvents) -> Result<Exit, Failure> {
     let client = app.client()?;
     let question = Question::Events(events.workload.clone());
-    let answers: Answers<ClusterEvent> = query::ask(&client, &question, events.cluster.as_ref()).await?;
+    let answers: Answers<ClusterEvent> =
+        query::ask(&client, &question, events.cluster.as_ref()).await?;
     if !events.watch {
         app.output.value(&answers, || screen(&answers, app.output.paint()))?;
         return Ok(super::answers::tell(&answers));
@@ -62,14 +63,23 @@ async fn watch(
     let mut seen: BTreeMap<(ClusterName, String, String, String), (u64, u32)> = BTreeMap::new();
     let mut failed = Vec::new();
     loop {
-        let silent: Vec<ClusterName> =
-            answers.copies.iter().filter(|copy| copy.failed.is_some()).map(|copy| copy.cluster.clone()).collect();
+        let silent: Vec<ClusterName> = answers
+            .copies
+            .iter()
+            .filter(|copy| copy.failed.is_some())
+            .map(|copy| copy.cluster.clone())
+            .collect();
         // Report a failure only when it begins, not in each round.
         answers.copies.iter().filter(|copy| !failed.contains(&copy.cluster)).for_each(tell_failed);
         failed = silent;
         for copy in &answers.copies {
             for event in copy.found.iter().flatten() {
-                let key = (copy.cluster.clone(), event.object.clone(), event.reason.clone(), event.message.clone());
+                let key = (
+                    copy.cluster.clone(),
+                    event.object.clone(),
+                    event.reason.clone(),
+                    event.message.clone(),
+                );
                 let now = (event.time, event.count);
                 if seen.insert(key, now) == Some(now) {
                     continue;

@@ -30,7 +30,10 @@ pub async fn confirm_stopped(app: &App, args: ClusterConfirmStopped) -> Result<E
     let client = app.client()?;
     let (name, at) = (workload.to_string(), cluster.to_string());
     say(&t!("fence-means", workload = name.as_str(), cluster = at.as_str()));
-    app.confirm(&t!("confirm-fence", workload = name.as_str(), cluster = at.as_str(), epoch = epoch), confirm.yes)?;
+    app.confirm(
+        &t!("confirm-fence", workload = name.as_str(), cluster = at.as_str(), epoch = epoch),
+        confirm.yes,
+    )?;
     let about = t!("about-fence", workload = name, cluster = at);
     app.change(&client, change(about, Command::ConfirmFence { workload, cluster, epoch })).await
 }

@@ -8,7 +8,8 @@ use clap::Subcommand;
 use verbund_client::failure::Failure;
 use verbund_texts::t;
 
-/// Names under which a copy of this program is a guard. Agents start it as `/verbund-guard/guard run -- …`.
+/// Names under which a copy of this program is a guard. Agents start it as
+/// `/verbund-guard/guard run -- …`.
 const NAMES: [&str; 2] = ["guard", "verbund-guard"];
 
 /// `guard`
@@ -37,8 +38,8 @@ fn is_guard(path: &Path) -> bool {
     path.file_name().and_then(OsStr::to_str).is_some_and(|name| NAMES.contains(&name))
 }
 
-/// Behaves like the program `verbund-guard` with the same arguments. Must run without an async runtime and other threads.
-/// Fails if the name of a copy would not make it a guard.
+/// Behaves like the program `verbund-guard` with the same arguments. Must run without an async
+/// runtime and other threads. Fails if the name of a copy would not make it a guard.
 pub fn run(command: GuardCommand) -> Result<ExitCode, Failure> {
     let arguments = match command {
         GuardCommand::Run { any_process, program } => {
@@ -62,8 +63,15 @@ mod tests {
     #[test]
     fn program_name_selects_the_guard() {
         let with = |name: &str| called(&[name.into(), "run".into(), "--".into(), "sh".into()]);
-        assert_eq!(with("/verbund-guard/guard"), Some(vec!["run".into(), "--".into(), "sh".into()]));
+        assert_eq!(
+            with("/verbund-guard/guard"),
+            Some(vec!["run".into(), "--".into(), "sh".into()])
+        );
         assert!(with("verbund-guard").is_some());
-        assert!(with("/usr/bin/verbund").is_none() && with("/guard/verbund").is_none() && called(&[]).is_none());
+        assert!(
+            with("/usr/bin/verbund").is_none()
+                && with("/guard/verbund").is_none()
+                && called(&[]).is_none()
+        );
     }
 }

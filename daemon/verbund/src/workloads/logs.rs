@@ -52,7 +52,8 @@ pub async fn run(app: &App, logs: Logs) -> Result<Exit, Failure> {
         since: logs.since.map(|since| now().saturating_sub(since.millis())),
         previous: logs.previous,
     };
-    let answers: Answers<LogLine> = query::ask(&client, &Question::Logs(query.clone()), logs.cluster.as_ref()).await?;
+    let answers: Answers<LogLine> =
+        query::ask(&client, &Question::Logs(query.clone()), logs.cluster.as_ref()).await?;
     if !logs.follow {
         app.output.value(&answers, || screen(app, &answers))?;
         return Ok(super::answers::tell(&answers));
@@ -75,7 +76,8 @@ fn shown(app: &App, cluster: &ClusterName, line: &LogLine) -> String {
     format!("{} {}\n", app.output.paint().paint(Tone::Faint, &from), clean_line(&line.text))
 }
 
-/// Repeatedly requests new lines from each copy, and sometimes looks for new copies. Ends only with an error.
+/// Repeatedly requests new lines from each copy, and sometimes looks for new copies. Ends only with
+/// an error.
 async fn follow(
     app: &App,
     client: &Client,

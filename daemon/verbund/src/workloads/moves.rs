@@ -1,5 +1,6 @@
-//! `verbund move` and `verbund failover`: show what will happen and what may be lost, ask for confirmation, and wait
-//! until the move is complete. The rules are in [`verbund_operations::workloads::moves`].
+//! `verbund move` and `verbund failover`: show what will happen and what may be lost, ask for
+//! confirmation, and wait until the move is complete. The rules are in
+//! [`verbund_operations::workloads::moves`].
 
 use clap::Args;
 use verbund_client::exit::Exit;
@@ -101,7 +102,8 @@ pub struct Failback {
 
 pub async fn run(app: &App, args: Move) -> Result<Exit, Failure> {
     let how = if args.to.is_some() { How::Relocate } else { How::Failback };
-    let request = Request { workload: args.workload, how, to: args.to, emergency: args.urgency.emergency() };
+    let request =
+        Request { workload: args.workload, how, to: args.to, emergency: args.urgency.emergency() };
     carry_out(app, &*app.client()?, request, &args.agreed, &args.follow).await
 }
 
@@ -111,7 +113,8 @@ pub async fn failback(app: &App, args: Failback) -> Result<Exit, Failure> {
 }
 
 pub async fn failover(app: &App, args: Failover) -> Result<Exit, Failure> {
-    let request = Request { workload: args.workload, how: How::Failover, to: args.to, emergency: None };
+    let request =
+        Request { workload: args.workload, how: How::Failover, to: args.to, emergency: None };
     carry_out(app, &*app.client()?, request, &args.agreed, &args.follow).await
 }
 
@@ -136,7 +139,10 @@ pub async fn carry_out(
 
     if follow.no_wait {
         let exit = app.tell(&preview.about(), &accepted, None)?;
-        say(&t!("progress-later", command = format!("verbund describe workload {workload} --watch")));
+        say(&t!(
+            "progress-later",
+            command = format!("verbund describe workload {workload} --watch")
+        ));
         return Ok(exit);
     }
     say(&t!("progress-begun", about = preview.about()));
@@ -153,10 +159,16 @@ pub fn show(preview: &Preview) {
     preview.risks.iter().for_each(|risk| say(&risk.text()));
 }
 
-/// Asks whether to move, and returns the losses that the user has accepted. Fails without asking if `--accept` is missing.
-pub fn agree(app: &App, preview: &Preview, question: &str, agreed: &Agreed) -> Result<Vec<Loss>, Failure> {
-    // Empty volumes have a question of their own. The answer or `--yes` accepts the loss of the standby, because scripts
-    // of earlier releases have no flag for it.
+/// Asks whether to move, and returns the losses that the user has accepted. Fails without asking if
+/// `--accept` is missing.
+pub fn agree(
+    app: &App,
+    preview: &Preview,
+    question: &str,
+    agreed: &Agreed,
+) -> Result<Vec<Loss>, Failure> {
+    // Empty volumes have a question of their own. The answer or `--yes` accepts the loss of the
+    // standby, because scripts of earlier releases have no flag for it.
     let losses = [agreed.accept.as_slice(), &[Loss::EmptyVolumes, Loss::NoStandby]].concat();
     preview.change(&losses).map_err(|error| error.explain(not_accepted))?;
 
@@ -164,23 +176,35 @@ pub fn agree(app: &App, preview: &Preview, question: &str, agreed: &Agreed) -> R
     Ok(losses)
 }
 
-pub async fn submit(client: &Client, preview: &Preview, losses: &[Loss]) -> Result<Accepted, Failure> {
+pub async fn submit(
+    client: &Client,
+    preview: &Preview,
+    losses: &[Loss],
+) -> Result<Accepted, Failure> {
     moves::submit(client, preview, losses).await.map_err(|error| error.explain(not_accepted))
 }
 
 fn not_accepted(risk: Risk) -> Failure {
     match risk {
         Risk::CopyMayRun(clusters) => {
-            Failure::new(t!("failover-alive", clusters = listed(clusters))).remedy(t!("failover-alive-remedy"))
+            Failure::new(t!("failover-alive", clusters = listed(clusters)))
+                .remedy(t!("failover-alive-remedy"))
         }
-        Risk::MissingRows(successor) => Failure::new(t!("failover-rows", cluster = successor.cluster.to_string()))
-            .remedy(t!("failover-rows-remedy")),
-        other => Failure::new(other.text()).remedy(t!("accept-remedy", loss = other.loss().map_or("", Loss::name))),
+        Risk::MissingRows(successor) => {
+            Failure::new(t!("failover-rows", cluster = successor.cluster.to_string()))
+                .remedy(t!("failover-rows-remedy"))
+        }
+        other => Failure::new(other.text())
+            .remedy(t!("accept-remedy", loss = other.loss().map_or("", Loss::name))),
     }
 }
 
 /// Returns the log index from which the placement shows the move.
-pub async fn version(client: &Client, workload: &WorkloadName, accepted: &Accepted) -> Result<u64, Failure> {
+pub async fn version(
+    client: &Client,
+    workload: &WorkloadName,
+    accepted: &Accepted,
+) -> Result<u64, Failure> {
     match accepted {
         Accepted::Changed { version } | Accepted::Unchanged { version } => Ok(*version),
         _ => Ok(client.get(Kind::Placement, workload.as_str()).await?.map_or(0, |read| read.index)),
@@ -190,7 +214,8 @@ pub async fn version(client: &Client, workload: &WorkloadName, accepted: &Accept
 /// Describes the planned placement.
 fn planned(before: &PlacedWorkload, dry: &DryRun) -> String {
     let after = &dry.plan.placement;
-    let mut text = t!("move-plan", workload = before.workload.name.to_string(), index = dry.index) + "\n";
+    let mut text =
+        t!("move-plan", workload = before.workload.name.to_string(), index = dry.index) + "\n";
     for row in difference(before.placement.as_ref(), after).render().lines() {
         text += &format!("  {row}\n");
     }

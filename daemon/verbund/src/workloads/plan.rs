@@ -1,5 +1,5 @@
-//! `verbund plan`: shows what `verbund apply` would do with workloads, and prints the id with which exactly this plan
-//! can be applied.
+//! `verbund plan`: shows what `verbund apply` would do with workloads, and prints the id with which
+//! exactly this plan can be applied.
 
 mod server;
 
@@ -49,7 +49,11 @@ pub async fn run(app: &App, plan: Plan) -> Result<Exit, Failure> {
     }
     let documents = apply::in_files(&plan.of.files.files, plan.of.files.recursive)?;
     let clusters = super::apply::clusters(app, &documents).await?;
-    let origin = Origin { directory: Path::new("."), organisation: plan.of.organisation.as_ref(), clusters: &clusters };
+    let origin = Origin {
+        directory: Path::new("."),
+        organisation: plan.of.organisation.as_ref(),
+        clusters: &clusters,
+    };
     let (workloads, others) = apply::workloads(documents, origin, &mut say)?;
     if others > 0 {
         say(&t!("plan-others", count = others));
@@ -63,7 +67,9 @@ pub async fn run(app: &App, plan: Plan) -> Result<Exit, Failure> {
         all.push(plan_one(&client, workload, &plan.secrets.how(), plan.server, &mut say).await?);
     }
     let values: Vec<Value> = all.iter().map(value).collect();
-    app.output.value(&values, || all.iter().map(|one| screen(one, &plan, app.output.paint())).collect())?;
+    app.output.value(&values, || {
+        all.iter().map(|one| screen(one, &plan, app.output.paint())).collect()
+    })?;
     if app.output.format() == crate::output::Format::Table && all.len() > 1 {
         print(&(t!("plan-each-alone") + "\n"))?;
     }
@@ -71,8 +77,11 @@ pub async fn run(app: &App, plan: Plan) -> Result<Exit, Failure> {
 }
 
 fn value(one: &Planned) -> Value {
-    let fields: Vec<Value> =
-        one.fields.iter().map(|c| json!({ "field": c.field, "before": c.before, "after": c.after })).collect();
+    let fields: Vec<Value> = one
+        .fields
+        .iter()
+        .map(|c| json!({ "field": c.field, "before": c.before, "after": c.after }))
+        .collect();
     let mut value = json!({
         "workload": one.workload.name, "plan": one.id, "index": one.dry.index, "fields": fields,
         "before": one.before, "after": one.dry.plan.placement, "changed": one.dry.plan.changed,
@@ -129,7 +138,10 @@ fn screen(one: &Planned, plan: &Plan, paint: Paint) -> String {
         text += &format!("\n{}\n", super::why::screen(&dry.plan.report, paint));
     }
     let without = MissingVolumes::of(&one.workload, one.before.as_ref(), &dry.plan.placement);
-    for line in without.iter().flat_map(|without| without.text().lines().map(str::to_owned).collect::<Vec<_>>()) {
+    for line in without
+        .iter()
+        .flat_map(|without| without.text().lines().map(str::to_owned).collect::<Vec<_>>())
+    {
         text += &format!("  {}\n", paint.paint(Tone::Warning, &line));
     }
     if let Some(not_now) = &dry.closed {
@@ -141,7 +153,11 @@ fn screen(one: &Planned, plan: &Plan, paint: Paint) -> String {
     text += &format!("  {}\n", t!("plan-id", id = one.id.to_string(), index = dry.index));
     if not_placeable(dry) {
         // An older daemon gives no reasons.
-        return if is_explained { text } else { text + &format!("  {}\n", t!("plan-why", workload = name)) };
+        return if is_explained {
+            text
+        } else {
+            text + &format!("  {}\n", t!("plan-why", workload = name))
+        };
     }
     let flags = [
         (without.is_some(), " --accept empty-volumes"),

@@ -13,8 +13,8 @@ use verbund_view::placements::copies;
 
 use crate::app::App;
 
-/// Shows the changes of a placement until the goal is reached. Ctrl-C ends only the display, and prints the command to
-/// continue it.
+/// Shows the changes of a placement until the goal is reached. Ctrl-C ends only the display, and
+/// prints the command to continue it.
 pub async fn follow(
     app: &App,
     client: &Client,

@@ -1,5 +1,5 @@
-//! `verbund secret`, `verbund get secrets` and `verbund describe secret`: secrets of workloads. Values are sealed in
-//! this process, for the sites that may run the workload.
+//! `verbund secret`, `verbund get secrets` and `verbund describe secret`: secrets of workloads.
+//! Values are sealed in this process, for the sites that may run the workload.
 
 pub mod recipients;
 mod seal;
@@ -66,14 +66,20 @@ pub async fn run(app: &App, command: SecretCommand) -> Result<Exit, Failure> {
             Some(directory) => seal::at_site(app, &client, &reseal, &directory).await,
             None => seal::reseal(app, &client, reseal).await,
         },
-        SecretCommand::List { workload, to_rotate } => list(app, &client, workload.as_ref(), to_rotate).await,
+        SecretCommand::List { workload, to_rotate } => {
+            list(app, &client, workload.as_ref(), to_rotate).await
+        }
         SecretCommand::Show { name, workload } => show(app, &client, &workload, &name).await,
         SecretCommand::Delete { name, workload, confirm } => {
             let what = format!("{workload}.{name}");
             app.confirm(&t!("confirm-delete", what = format!("secrets/{what}")), confirm.yes)?;
             let about = t!("about-delete-secret", secret = what);
             let command = Command::DeleteSecret { workload, name };
-            app.change(&client, Change { precondition: Some(Precondition::Exists), ..change(about, command) }).await
+            app.change(
+                &client,
+                Change { precondition: Some(Precondition::Exists), ..change(about, command) },
+            )
+            .await
         }
     }
 }
@@ -94,7 +100,12 @@ impl Known {
     fn of(secret: SealedSecret, former: &Former, taken: &BTreeSet<WorkloadName>) -> Self {
         let sites = former.knowing(&secret).into_iter().cloned().collect();
         let is_former = former.organisations.contains(&secret.organisation);
-        Self { sites, former: is_former, orphaned: is_former && !taken.contains(&secret.workload), secret }
+        Self {
+            sites,
+            former: is_former,
+            orphaned: is_former && !taken.contains(&secret.workload),
+            secret,
+        }
     }
 
     fn is_known(&self) -> bool {
@@ -103,20 +114,31 @@ impl Known {
 
     fn shown(&self) -> String {
         let sites = self.sites.iter().map(ToString::to_string);
-        let owner = if self.orphaned { t!("secret-owner-excluded") } else { t!("secret-former-owner") };
+        let owner =
+            if self.orphaned { t!("secret-owner-excluded") } else { t!("secret-former-owner") };
         listed(sites.chain(self.former.then_some(owner)))
     }
 }
 
 /// Returns the workloads whose owner is a member. Reads them only if an organisation was excluded.
 async fn taken(client: &Client, former: &Former) -> Result<BTreeSet<WorkloadName>, Failure> {
-    let workloads = if former.organisations.is_empty() { Vec::new() } else { client.list(Kind::Workload).await?.value };
+    let workloads = if former.organisations.is_empty() {
+        Vec::new()
+    } else {
+        client.list(Kind::Workload).await?.value
+    };
     let owned = workloads.iter().filter(|workload| !former.owns(workload));
     owned.map(|workload| Ok(workload.metadata.name.parse()?)).collect()
 }
 
-/// Lists all secrets, or only those that excluded members know. Returns a failed check if there are any of the latter.
-async fn list(app: &App, client: &Client, workload: Option<&WorkloadName>, to_rotate: bool) -> Result<Exit, Failure> {
+/// Lists all secrets, or only those that excluded members know. Returns a failed check if there are
+/// any of the latter.
+async fn list(
+    app: &App,
+    client: &Client,
+    workload: Option<&WorkloadName>,
+    to_rotate: bool,
+) -> Result<Exit, Failure> {
     let mut read = client.list(Kind::Secret).await?;
     let former = Former::read(client).await?;
     let taken = taken(client, &former).await?;
@@ -124,7 +146,9 @@ async fn list(app: &App, client: &Client, workload: Option<&WorkloadName>, to_ro
     let mut kept = Vec::new();
     for resource in std::mem::take(&mut read.value) {
         let known = Known::of(from_resource(&resource)?, &former, &taken);
-        if workload.is_none_or(|wanted| *wanted == known.secret.workload) && (!to_rotate || known.is_known()) {
+        if workload.is_none_or(|wanted| *wanted == known.secret.workload)
+            && (!to_rotate || known.is_known())
+        {
             rows.push(known);
             kept.push(resource);
         }
@@ -132,7 +156,11 @@ async fn list(app: &App, client: &Client, workload: Option<&WorkloadName>, to_ro
     if app.output.format() != Format::Table {
         app.output.resources(&kept, read.index)?;
     } else if rows.is_empty() {
-        say(&if to_rotate { t!("secret-none-to-rotate") } else { t!("resource-empty", kind = Kind::Secret.plural()) });
+        say(&if to_rotate {
+            t!("secret-none-to-rotate")
+        } else {
+            t!("resource-empty", kind = Kind::Secret.plural())
+        });
     } else {
         print(&table(&rows).render())?;
         to_do(&rows).iter().for_each(|text| say(text));
@@ -146,7 +174,8 @@ fn to_do(rows: &[Known]) -> Vec<String> {
     let orphaned: BTreeSet<&WorkloadName> =
         rows.iter().filter(|known| known.orphaned).map(|known| &known.secret.workload).collect();
     let rotate = (count > 0).then(|| t!("secret-to-rotate", count = count));
-    let delete = (!orphaned.is_empty()).then(|| t!("secret-orphaned", workloads = listed(orphaned)));
+    let delete =
+        (!orphaned.is_empty()).then(|| t!("secret-orphaned", workloads = listed(orphaned)));
     rotate.into_iter().chain(delete).collect()
 }
 
@@ -173,9 +202,16 @@ fn table(rows: &[Known]) -> Table {
     table
 }
 
-async fn show(app: &App, client: &Client, workload: &WorkloadName, name: &SecretName) -> Result<Exit, Failure> {
+async fn show(
+    app: &App,
+    client: &Client,
+    workload: &WorkloadName,
+    name: &SecretName,
+) -> Result<Exit, Failure> {
     let full = format!("{workload}.{name}");
-    let Some(read) = client.get(Kind::Secret, &full).await? else { return Err(none(Kind::Secret, &full)) };
+    let Some(read) = client.get(Kind::Secret, &full).await? else {
+        return Err(none(Kind::Secret, &full));
+    };
     if app.output.format() != Format::Table {
         app.output.resource(&read.value)?;
         return Ok(Exit::Ok);
@@ -195,7 +231,8 @@ async fn show(app: &App, client: &Client, workload: &WorkloadName, name: &Secret
     row(t!("column-exposed"), listed(&secret.exposed));
     row(t!("column-known-to-excluded"), known.shown());
     let mut text = table.render();
-    let mut table = Table::new(vec![t!("column-site"), t!("column-sealing-key"), t!("column-can-open")]);
+    let mut table =
+        Table::new(vec![t!("column-site"), t!("column-sealing-key"), t!("column-can-open")]);
     for (site, recipient) in &secret.sealed.recipients {
         let found = all.iter().find(|found| found.name == *site);
         let can_open = match found {
@@ -210,7 +247,10 @@ async fn show(app: &App, client: &Client, workload: &WorkloadName, name: &Secret
     if known.orphaned {
         to_do(&[known]).iter().for_each(|text| say(text));
     } else if known.is_known() {
-        say(&t!("secret-rotate-this", command = format!("verbund secret set {name} --workload {workload}")));
+        say(&t!(
+            "secret-rotate-this",
+            command = format!("verbund secret set {name} --workload {workload}")
+        ));
     }
     Ok(Exit::Ok)
 }
@@ -226,14 +266,21 @@ mod tests {
 
     #[test]
     fn secrets_known_to_excluded_members_are_marked() {
-        let former = Former { sites: ["ost".parse().unwrap()].into(), organisations: ["lgln".parse().unwrap()].into() };
+        let former = Former {
+            sites: ["ost".parse().unwrap()].into(),
+            organisations: ["lgln".parse().unwrap()].into(),
+        };
         let known = |organisation: &str, exposed: &[&str], taken: &[&str]| {
             let sealed = json!({ "revision": 1, "keys": ["password"], "recipients": {}, "ciphertext": "AQ==" });
             let secret = serde_json::from_value(json!({
                 "workload": "kfz", "name": "db", "organisation": organisation, "sealed": sealed, "valuesSince": 1,
                 "delegated": false, "exposed": exposed,
             }));
-            Known::of(secret.unwrap(), &former, &taken.iter().map(|name| name.parse().unwrap()).collect())
+            Known::of(
+                secret.unwrap(),
+                &former,
+                &taken.iter().map(|name| name.parse().unwrap()).collect(),
+            )
         };
         let (own, orphan, safe) = (
             known("dataport", &["nord", "ost"], &[]),
@@ -241,13 +288,20 @@ mod tests {
             known("dataport", &["nord"], &[]),
         );
         let taken = known("lgln", &["nord"], &["kfz"]);
-        assert!(taken.is_known() && taken.shown() == t!("secret-former-owner"), "{}", taken.shown());
+        assert!(
+            taken.is_known() && taken.shown() == t!("secret-former-owner"),
+            "{}",
+            taken.shown()
+        );
         assert_eq!(to_do(&[taken]), [t!("secret-to-rotate", count = 1_usize)]);
         assert_eq!([own.is_known(), orphan.is_known(), safe.is_known()], [true, true, false]);
         assert_eq!(own.shown(), "ost");
         assert_eq!(orphan.shown(), t!("secret-owner-excluded"));
         let texts = to_do(&[own, orphan, safe]);
         assert_eq!(texts[0], t!("secret-to-rotate", count = 1_usize));
-        assert!(texts[1].contains("kfz") && texts[1].contains("verbund delete workload"), "{texts:?}");
+        assert!(
+            texts[1].contains("kfz") && texts[1].contains("verbund delete workload"),
+            "{texts:?}"
+        );
     }
 }

@@ -1,5 +1,5 @@
-//! `verbund create change`, `verbund create incident`, and `verbund close` for both: changes under which workloads
-//! move, and incidents.
+//! `verbund create change`, `verbund create incident`, and `verbund close` for both: changes under
+//! which workloads move, and incidents.
 
 use clap::{Args, Subcommand};
 use verbund_client::exit::Exit;
@@ -58,10 +58,14 @@ pub async fn incident(app: &App, command: IncidentCommand) -> Result<Exit, Failu
     let client = app.client()?;
     match command {
         IncidentCommand::List { workload, all } => {
-            let wanted = |incident: &Resource| is_of(incident, workload.as_ref()) && (all || is_open(incident));
+            let wanted = |incident: &Resource| {
+                is_of(incident, workload.as_ref()) && (all || is_open(incident))
+            };
             list(app, &client, Kind::Incident, wanted).await
         }
-        IncidentCommand::Show { name } => print_one(app, &client, Kind::Incident, name.as_str()).await,
+        IncidentCommand::Show { name } => {
+            print_one(app, &client, Kind::Incident, name.as_str()).await
+        }
     }
 }
 
@@ -132,16 +136,25 @@ pub async fn create_incident(app: &App, args: CreateIncident) -> Result<Exit, Fa
 
     let about = t!("about-open-incident", name = name.to_string());
     let order = client.named::<Order>(Kind::Order, workload.as_str()).await.ok().flatten();
-    let own = client.own_organisation().await.filter(|own| order.is_some_and(|order| order.customer == *own));
+    let own = client
+        .own_organisation()
+        .await
+        .filter(|own| order.is_some_and(|order| order.customer == *own));
     let customer = customer.or(own);
-    app.change(&client, one(about, Command::OpenIncident { name, workload, reason, customer })).await
+    app.change(&client, one(about, Command::OpenIncident { name, workload, reason, customer }))
+        .await
 }
 
 fn is_of(resource: &Resource, workload: Option<&WorkloadName>) -> bool {
     workload.is_none_or(|workload| resource.spec["workload"] == workload.as_str())
 }
 
-async fn list(app: &App, client: &Client, kind: Kind, wanted: impl Fn(&Resource) -> bool) -> Result<Exit, Failure> {
+async fn list(
+    app: &App,
+    client: &Client,
+    kind: Kind,
+    wanted: impl Fn(&Resource) -> bool,
+) -> Result<Exit, Failure> {
     let mut read = client.list(kind).await?;
     read.value.retain(|resource| wanted(resource));
     if read.value.is_empty() && app.output.format() == crate::output::Format::Table {

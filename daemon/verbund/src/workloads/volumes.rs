@@ -13,9 +13,15 @@ use super::apply::Apply;
 use super::moves::Agreed;
 use crate::app::App;
 
-/// Asks in one question whether to move a workload and, if so, whether it may start with empty volumes. Fails if the user
-/// declines or has not agreed to empty volumes. With `--dry-run`, the command ends here without a message.
-pub fn agree(app: &App, question: &str, without: Option<&MissingVolumes>, agreed: &Agreed) -> Result<(), Failure> {
+/// Asks in one question whether to move a workload and, if so, whether it may start with empty
+/// volumes. Fails if the user declines or has not agreed to empty volumes. With `--dry-run`, the
+/// command ends here without a message.
+pub fn agree(
+    app: &App,
+    question: &str,
+    without: Option<&MissingVolumes>,
+    agreed: &Agreed,
+) -> Result<(), Failure> {
     if agreed.dry_run {
         return Err(Failure::silent());
     }
@@ -26,7 +32,8 @@ pub fn agree(app: &App, question: &str, without: Option<&MissingVolumes>, agreed
     }
 }
 
-/// Asks the same before workloads are applied, if that would move one. Fails like [`agree`], or if there is no plan.
+/// Asks the same before workloads are applied, if that would move one. Fails like [`agree`], or if
+/// there is no plan.
 pub async fn agree_to_apply(
     app: &App,
     client: &Client,
@@ -42,7 +49,8 @@ pub async fn agree_to_apply(
     Ok(())
 }
 
-/// Asks whether a workload may start with empty volumes. Without a terminal, fails and names the `flags` for that.
+/// Asks whether a workload may start with empty volumes. Without a terminal, fails and names the
+/// `flags` for that.
 fn ask(app: &App, without: &MissingVolumes, flags: &str) -> Result<(), Failure> {
     if !std::io::stdin().is_terminal() {
         return Err(not_agreed(without, flags));
@@ -51,6 +59,10 @@ fn ask(app: &App, without: &MissingVolumes, flags: &str) -> Result<(), Failure> 
 }
 
 fn not_agreed(without: &MissingVolumes, flags: &str) -> Failure {
-    let problem = t!("volumes-not-agreed", workload = without.workload.as_str(), objects = without.objects.as_str());
+    let problem = t!(
+        "volumes-not-agreed",
+        workload = without.workload.as_str(),
+        objects = without.objects.as_str()
+    );
     Failure::usage(problem).remedy(t!("volumes-not-agreed-remedy", flags = flags))
 }

@@ -1,5 +1,5 @@
-//! `verbund why`: shows for each cluster the rules that are not met, with the value found, the value required, and
-//! the standard behind the rule.
+//! `verbund why`: shows for each cluster the rules that are not met, with the value found, the
+//! value required, and the standard behind the rule.
 
 use clap::Args;
 use serde_json::{Value, json};
@@ -39,8 +39,7 @@ pub async fn run(app: &App, why: Why) -> Result<Exit, Failure> {
     }
     let workload = placing::workload(&client, &why.workload).await?;
     let volumes = claims::staying(&workload.spec);
-    let value =
-        json!({ "index": read.index, "report": report, "reasons": reasons(&report), "volumesThatStay": volumes });
+    let value = json!({ "index": read.index, "report": report, "reasons": reasons(&report), "volumesThatStay": volumes });
     app.output.value(&value, || screen(&report, app.output.paint()) + &volumes::note(&workload))?;
     let somewhere = report.clusters.iter().any(|one| one.fits() || one.holds.is_some());
     Ok(if somewhere { Exit::Ok } else { Exit::NotPlaceable })
@@ -56,7 +55,11 @@ fn reasons(report: &Report) -> Vec<Value> {
             "text": both(|| phrase(&reason.to_phrase())),
         })
     };
-    report.clusters.iter().flat_map(|cluster| failed(cluster).map(move |reason| one(cluster, reason))).collect()
+    report
+        .clusters
+        .iter()
+        .flat_map(|cluster| failed(cluster).map(move |reason| one(cluster, reason)))
+        .collect()
 }
 
 /// Lists the clusters, each with the rules that are not met.
@@ -67,7 +70,8 @@ pub fn screen(report: &Report, paint: Paint) -> String {
         return text + &t!("why-no-cluster") + "\n";
     }
     for cluster in &report.clusters {
-        let holds = cluster.holds.map(placing::role).map(|role| format!(" [{role}]")).unwrap_or_default();
+        let holds =
+            cluster.holds.map(placing::role).map(|role| format!(" [{role}]")).unwrap_or_default();
         let name = format!("{} ({}){holds}", cluster.cluster, cluster.site);
         let count = failed(cluster).count();
         let verdict = match cluster.score {
@@ -79,11 +83,20 @@ pub fn screen(report: &Report, paint: Paint) -> String {
         if count == 0 {
             continue;
         }
-        let mut table =
-            Table::new(vec![t!("column-standard"), t!("column-found"), t!("column-wanted"), t!("column-reason")]);
+        let mut table = Table::new(vec![
+            t!("column-standard"),
+            t!("column-found"),
+            t!("column-wanted"),
+            t!("column-reason"),
+        ]);
         for reason in failed(cluster) {
             let (found, wanted, text) = (reason.found(), reason.wanted(), reason.to_phrase());
-            table.row(vec![reason.standard().to_owned(), phrase(&found), phrase(&wanted), phrase(&text)]);
+            table.row(vec![
+                reason.standard().to_owned(),
+                phrase(&found),
+                phrase(&wanted),
+                phrase(&text),
+            ]);
         }
         for row in table.render().lines() {
             text += &format!("  {row}\n");

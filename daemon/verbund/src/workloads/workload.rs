@@ -1,5 +1,5 @@
-//! `verbund get workloads`, `verbund describe workload`, `verbund update workload` and `verbund plan --render`:
-//! workloads and their placement.
+//! `verbund get workloads`, `verbund describe workload`, `verbund update workload` and
+//! `verbund plan --render`: workloads and their placement.
 
 use std::path::Path;
 
@@ -120,13 +120,24 @@ pub async fn update_workload(app: &App, args: UpdateWorkload) -> Result<Exit, Fa
 }
 
 /// Proposes another operator for the workload of an excluded organisation.
-async fn hand_over(app: &App, name: WorkloadName, to: OrgName, confirm: &Confirm) -> Result<Exit, Failure> {
+async fn hand_over(
+    app: &App,
+    name: WorkloadName,
+    to: OrgName,
+    confirm: &Confirm,
+) -> Result<Exit, Failure> {
     let client = app.client()?;
     let secrets = secrets_of(&client, &name).await?;
     let (workload, organisation) = (name.to_string(), to.to_string());
     let need = federation(&client).await?.coordinators.threshold;
     let (of, to_whom) = (workload.as_str(), organisation.as_str());
-    say(&t!("hand-over-means", workload = of, organisation = to_whom, secrets = secrets, need = need));
+    say(&t!(
+        "hand-over-means",
+        workload = of,
+        organisation = to_whom,
+        secrets = secrets,
+        need = need
+    ));
     app.confirm(&t!("confirm-hand-over"), confirm.yes)?;
     let about = t!("about-hand-over", workload = workload, organisation = organisation);
     let action = Action::HandOverWorkload { workload: name, organisation: to };
@@ -139,8 +150,8 @@ pub async fn secrets_of(client: &Client, name: &WorkloadName) -> Result<usize, F
     Ok(secrets.iter().filter(|secret| secret.spec["workload"] == name.as_str()).count())
 }
 
-/// Prints workloads as they would be applied, with all manifests. Asks the federation only for the versions of its clusters,
-/// if there is a chart.
+/// Prints workloads as they would be applied, with all manifests. Asks the federation only for the
+/// versions of its clusters, if there is a chart.
 async fn render(app: &App, of: &Render) -> Result<Exit, Failure> {
     let documents = apply::in_files(&of.files.files, of.files.recursive)?;
     // Rendering also works without the federation.
@@ -148,7 +159,11 @@ async fn render(app: &App, of: &Render) -> Result<Exit, Failure> {
         say(&t!("chart-not-asked", reason = failure.to_string()));
         Vec::new()
     });
-    let origin = Origin { directory: Path::new("."), organisation: of.organisation.as_ref(), clusters: &clusters };
+    let origin = Origin {
+        directory: Path::new("."),
+        organisation: of.organisation.as_ref(),
+        clusters: &clusters,
+    };
     let (workloads, _) = apply::workloads(documents, origin, &mut say)?;
     if workloads.is_empty() {
         return Err(Failure::usage(t!("plan-nothing")));
@@ -185,12 +200,21 @@ async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
     ]);
     for resource in &workloads {
         let workload: Workload = from_resource(resource)?;
-        let placed = placements.iter().find(|placed| placed.metadata.name == resource.metadata.name);
+        let placed =
+            placements.iter().find(|placed| placed.metadata.name == resource.metadata.name);
         let placed: Option<Placement> = placed.map(from_resource).transpose()?;
-        let runs = placed.as_ref().map_or_else(|| t!("copy-none"), |placed| placing::line(placed, &silences));
+        let runs = placed
+            .as_ref()
+            .map_or_else(|| t!("copy-none"), |placed| placing::line(placed, &silences));
         let runs = if workload.deleting { t!("workload-deleting", runs = runs) } else { runs };
         let (name, organisation) = (workload.name.to_string(), workload.organisation.to_string());
-        table.row(vec![name, organisation, mode(&workload.spec.mode), workload.spec.priority.to_string(), runs]);
+        table.row(vec![
+            name,
+            organisation,
+            mode(&workload.spec.mode),
+            workload.spec.priority.to_string(),
+            runs,
+        ]);
     }
     crate::output::print(&table.render())?;
     Ok(Exit::Ok)
@@ -201,7 +225,8 @@ async fn show(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, F
     let resource = read.ok_or_else(|| none(Kind::Workload, name.as_str()))?.value;
     let placement = placing::placement(client, name).await?;
     let mut incidents = client.list(Kind::Incident).await?.value;
-    incidents.retain(|incident| incident.spec["workload"] == name.as_str() && ticket::is_open(incident));
+    incidents
+        .retain(|incident| incident.spec["workload"] == name.as_str() && ticket::is_open(incident));
     let stopping = match &placement {
         Some(placement) => unconfirmed(client, placement).await?,
         None => Vec::new(),
@@ -211,8 +236,9 @@ async fn show(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, F
         "resource": resource, "placement": placement, "unconfirmed": stopping, "incidents": incidents,
         "data": found.as_ref().ok(),
     });
-    let text = screen(&resource, placement.as_ref(), &Silences::ask(client).await, &stopping, &incidents)?
-        + &data::screen(name, &found);
+    let text =
+        screen(&resource, placement.as_ref(), &Silences::ask(client).await, &stopping, &incidents)?
+            + &data::screen(name, &found);
     app.output.value(&value, || text)?;
     Ok(Exit::Ok)
 }

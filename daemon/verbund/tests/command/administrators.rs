@@ -8,15 +8,28 @@ fn coordinators_appoint_an_administrator() {
     let cli = UserCli::new();
     let nord = Site::new(&cli, "nord");
     let _running = found(&cli, &nord);
-    let by =
-        |context: &str, arguments: &[&str]| cli.run(&[&["--lang", "en", "--context", context], arguments].concat());
+    let by = |context: &str, arguments: &[&str]| {
+        cli.run(&[&["--lang", "en", "--context", context], arguments].concat())
+    };
     let address = format!("127.0.0.1:{}", nord.admin);
     let context = |name: &str| {
         let (data, key) = (cli.text("nord/data"), format!("file:{}", cli.text(name)));
-        cli.run(&["context", "add", name, "--address", &address, "--data-dir", &data, "--key", &key]).expect(0);
+        cli.run(&[
+            "context",
+            "add",
+            name,
+            "--address",
+            &address,
+            "--data-dir",
+            &data,
+            "--key",
+            &key,
+        ])
+        .expect(0);
     };
     let federation = json(&by("one", &["get", "federations", "-o", "json"]).expect(0));
-    let first = federation["items"][0]["spec"]["coordinators"]["keys"][0].as_str().unwrap().to_owned();
+    let first =
+        federation["items"][0]["spec"]["coordinators"]["keys"][0].as_str().unwrap().to_owned();
     let second = cli.key("coordinator", "two");
     context("two");
     let two = [
@@ -36,12 +49,19 @@ fn coordinators_appoint_an_administrator() {
 
     // Coordinators cannot add a key as administrators do. The error names the command for them.
     let new = cli.key("user", "berta");
-    let said = by("one", &["user", "add-key", "anna", "--org", "dataport", "--key", &new]).expect(1);
+    let said =
+        by("one", &["user", "add-key", "anna", "--org", "dataport", "--key", &new]).expect(1);
     assert!(said.talk.contains("verbund create administrator dataport"), "{}", said.all());
-    let appoint = ["org", "appoint-administrator", "dataport", "--user", "berta", "--key", &new, "--yes"];
+    let appoint =
+        ["org", "appoint-administrator", "dataport", "--user", "berta", "--key", &new, "--yes"];
     by("one", &appoint).expect(8);
     let proposals = json(&by("two", &["get", "proposals", "-o", "json"]).expect(0));
-    let waits = proposals["items"].as_array().unwrap().iter().find(|one| one["status"]["done"] == false).unwrap();
+    let waits = proposals["items"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .find(|one| one["status"]["done"] == false)
+        .unwrap();
     let hash = &waits["metadata"]["name"].as_str().unwrap()[..12];
     let said = by("two", &["proposal", "show", hash]).expect(0);
     assert!(said.out.contains("appoints berta as an administrator of dataport"), "{}", said.all());
@@ -51,9 +71,10 @@ fn coordinators_appoint_an_administrator() {
     let said = by("anna", &["status"]);
     assert!(said.out.contains("administrator-appointed"), "{}", said.all());
     // The list ends at the last entry that a majority of sites has signed, which takes a moment.
-    cli.until(&["--lang", "en", "--context", "anna", "audit", "list", "--member", "dataport"], |said| {
-        said.out.contains("appoints berta as an administrator of dataport")
-    });
+    cli.until(
+        &["--lang", "en", "--context", "anna", "audit", "list", "--member", "dataport"],
+        |said| said.out.contains("appoints berta as an administrator of dataport"),
+    );
     context("berta");
     let keys = json(&by("berta", &["get", "keys", "-o", "json"]).expect(0));
     let is_lost = |key: &&serde_json::Value| key["spec"]["owner"]["user"]["user"] == "anna";

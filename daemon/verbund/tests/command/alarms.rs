@@ -12,9 +12,20 @@ fn fork() -> RaisedAlarm {
     let head = |node, byte| {
         let head = Head { index: 3, chain: Hash([byte; 32]), state: Hash([byte; 32]) };
         let federation = FederationId(Hash([0; 32]));
-        Box::new(SignedHead { federation, generation: 0, head, node: NodeId(node), signature: vec![1] })
+        Box::new(SignedHead {
+            federation,
+            generation: 0,
+            head,
+            node: NodeId(node),
+            signature: vec![1],
+        })
     };
-    RaisedAlarm { alarm: Alarm::Fork { index: 3, one: head(1, 1), other: head(2, 2) }, since: 1, times: 1, last: 1 }
+    RaisedAlarm {
+        alarm: Alarm::Fork { index: 3, one: head(1, 1), other: head(2, 2) },
+        since: 1,
+        times: 1,
+        last: 1,
+    }
 }
 
 #[test]
@@ -27,8 +38,16 @@ fn writes_continue_after_clearing_a_fork_alarm() {
     let running = nord.serve(&cli);
 
     let (key, data) = (cli.key("user", "paul"), cli.text("nord/data"));
-    let mut create = vec!["--lang", "en", "--context", "one", "org", "create", "amt", "--display-name", "Amt"];
-    create.extend(["--role", "plattformbetreiber", "--administrator", "paul", "--administrator-key", &key]);
+    let mut create =
+        vec!["--lang", "en", "--context", "one", "org", "create", "amt", "--display-name", "Amt"];
+    create.extend([
+        "--role",
+        "plattformbetreiber",
+        "--administrator",
+        "paul",
+        "--administrator-key",
+        &key,
+    ]);
     let said = cli.until(&create, |said| said.talk.contains("forked"));
     assert!(said.talk.contains("verbund node clear-alarms"), "{}", said.all());
 

@@ -1,5 +1,5 @@
-//! Sites serve everything to which their certificates refer, and trust bundles. They learn which certificates other sites
-//! have revoked.
+//! Sites serve everything to which their certificates refer, and trust bundles. They learn which
+//! certificates other sites have revoked.
 
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
@@ -8,7 +8,8 @@ use std::time::{Duration, Instant};
 
 use time::OffsetDateTime;
 use verbund_keys::{
-    Certificate, RevocationList, check_certificate, check_names, check_pointers, check_revocation, is_signed_by,
+    Certificate, RevocationList, check_certificate, check_names, check_pointers, check_revocation,
+    is_signed_by,
 };
 
 use crate::cli::UserCli;
@@ -28,12 +29,13 @@ impl Outside for Site {
         http(&format!("127.0.0.1:{}", self.pki), path)
     }
 
-    /// Sends a request to the bundle listener. Returns what openssl prints about the connection, with the answer. Like many
-    /// HTTP clients, openssl does not name a protocol (ALPN).
+    /// Sends a request to the bundle listener. Returns what openssl prints about the connection,
+    /// with the answer. Like many HTTP clients, openssl does not name a protocol (ALPN).
     fn tls(&self, cli: &UserCli, path: &str) -> String {
         let root = cli.text(&format!("{}/data/keys/root.pem", self.name));
         let at = format!("127.0.0.1:{}", self.bundle);
-        let arguments = ["s_client", "-connect", &at, "-CAfile", &root, "-showcerts", "-ign_eof", "-tls1_3"];
+        let arguments =
+            ["s_client", "-connect", &at, "-CAfile", &root, "-showcerts", "-ign_eof", "-tls1_3"];
         let mut child = Command::new("openssl")
             .args(arguments)
             .args(["-verify_return_error", "-purpose", "sslserver"])
@@ -50,7 +52,9 @@ impl Outside for Site {
 
     fn bundle_of(&self, cli: &UserCli, domain: &str) -> serde_json::Value {
         let shown = self.tls(cli, &format!("/bundle/{domain}"));
-        let (Some(start), Some(end)) = (shown.find("{\n"), shown.rfind('}')) else { panic!("{shown}") };
+        let (Some(start), Some(end)) = (shown.find("{\n"), shown.rfind('}')) else {
+            panic!("{shown}")
+        };
         json(&shown[start..=end])
     }
 
@@ -84,7 +88,11 @@ fn http(at: &str, path: &str) -> (u16, String, Vec<u8>) {
     let head = answer.windows(4).position(|window| window == b"\r\n\r\n").unwrap();
     let text = String::from_utf8_lossy(&answer[..head]).to_lowercase();
     let status = text.split_whitespace().nth(1).unwrap().parse().unwrap();
-    let kind = text.lines().find_map(|line| line.strip_prefix("content-type: ")).unwrap_or_default().to_owned();
+    let kind = text
+        .lines()
+        .find_map(|line| line.strip_prefix("content-type: "))
+        .unwrap_or_default()
+        .to_owned();
     (status, kind, answer[head + 4..].to_vec())
 }
 
@@ -102,7 +110,10 @@ fn certificates(text: &str) -> Vec<Certificate> {
     let blocks = text.split("-----BEGIN CERTIFICATE-----").skip(1);
     let pem = |block: &str| {
         let body = block.split("-----END CERTIFICATE-----").next().unwrap();
-        Certificate::from_pem(&format!("-----BEGIN CERTIFICATE-----{body}-----END CERTIFICATE-----\n")).unwrap()
+        Certificate::from_pem(&format!(
+            "-----BEGIN CERTIFICATE-----{body}-----END CERTIFICATE-----\n"
+        ))
+        .unwrap()
     };
     blocks.map(pem).collect()
 }
@@ -132,8 +143,8 @@ fn sites_serve_valid_bundles_and_revocation_lists() {
     assert_eq!(check_pointers(ca.der(), fetch).unwrap(), []);
     assert_eq!(check_revocation(leaf.der(), std::slice::from_ref(&list), now).unwrap(), []);
     assert_eq!(check_names(leaf.der(), &["127.0.0.1", "spiffe://nord.dvc/node/0.1"]).unwrap(), []);
-    let (status, kind, root) =
-        nord.get(ca.info().unwrap().issuer_urls[0].split_once(&format!(":{}", nord.pki)).unwrap().1);
+    let (status, kind, root) = nord
+        .get(ca.info().unwrap().issuer_urls[0].split_once(&format!(":{}", nord.pki)).unwrap().1);
     assert_eq!((status, kind.as_str()), (200, "application/pkix-cert"));
     assert!(is_signed_by(ca, &Certificate::from_der(root).unwrap()));
     assert_eq!(nord.get("/crl/00.crl").0, 404);
@@ -146,13 +157,18 @@ fn sites_serve_valid_bundles_and_revocation_lists() {
             assert_eq!(bundle["keys"].as_array().unwrap().len(), 1, "{bundle}");
             assert_eq!(bundle["keys"][0]["use"], "x509-svid");
             assert!(bundle["spiffe_sequence"].as_u64().unwrap() > 0);
-            let pem = std::fs::read_to_string(cli.path(&format!("{}/data/keys/root.pem", &domain[..4]))).unwrap();
+            let pem =
+                std::fs::read_to_string(cli.path(&format!("{}/data/keys/root.pem", &domain[..4])))
+                    .unwrap();
             let root: String = pem.lines().filter(|line| !line.starts_with('-')).collect();
             assert_eq!(bundle["keys"][0]["x5c"][0], root.as_str());
         }
         for path in ["/bundle/west.dvc", "/"] {
             let shown = site.tls(&cli, path);
-            assert!(shown.contains("404 Not Found") && shown.contains("nosniff"), "{path}: {shown}");
+            assert!(
+                shown.contains("404 Not Found") && shown.contains("nosniff"),
+                "{path}: {shown}"
+            );
         }
     }
 
@@ -162,27 +178,57 @@ fn sites_serve_valid_bundles_and_revocation_lists() {
     // anna gets a certificate to read. Once it is revoked, the lists of both sites contain it.
     cli.run(&["--context", "anna", "get", "sites"]).expect(0);
     let data = cli.text("nord/data");
-    let issued = json(&cli.run(&["keys", "issued", "--data-dir", &data, "-o", "json"]).expect(0).out);
-    let hers: Vec<_> =
-        issued.as_array().unwrap().iter().filter(|one| one["name"].as_str().unwrap().contains("/user/")).collect();
+    let issued =
+        json(&cli.run(&["keys", "issued", "--data-dir", &data, "-o", "json"]).expect(0).out);
+    let hers: Vec<_> = issued
+        .as_array()
+        .unwrap()
+        .iter()
+        .filter(|one| one["name"].as_str().unwrap().contains("/user/"))
+        .collect();
     let serial = hers.last().unwrap()["serial"].as_str().unwrap().to_owned();
-    let login = hers.last().unwrap()["name"].as_str().unwrap().rsplit('/').next().unwrap().to_owned();
-    let revoke = ["--lang", "en", "keys", "revoke", "--key", &login, "--reason", "key-compromise", "--data-dir", &data];
-    assert!(cli.run(&revoke).expect(2).talk.contains("--yes"), "without a terminal, the command needs --yes");
+    let login =
+        hers.last().unwrap()["name"].as_str().unwrap().rsplit('/').next().unwrap().to_owned();
+    let revoke = [
+        "--lang",
+        "en",
+        "keys",
+        "revoke",
+        "--key",
+        &login,
+        "--reason",
+        "key-compromise",
+        "--data-dir",
+        &data,
+    ];
+    assert!(
+        cli.run(&revoke).expect(2).talk.contains("--yes"),
+        "without a terminal, the command needs --yes"
+    );
     cli.run(&[&revoke[..], &["--yes"]].concat()).expect(0);
     let said = cli.run(&["--lang", "en", "keys", "issued", "--data-dir", &data]).expect(0);
     assert!(said.out.contains("revoked"), "{}", said.out);
-    let is_revoked = |list: &RevocationList| list.revoked().iter().any(|entry| entry.serial == serial_bytes(&serial));
+    let is_revoked = |list: &RevocationList| {
+        list.revoked().iter().any(|entry| entry.serial == serial_bytes(&serial))
+    };
     let newer = nord.list(&list_path, is_revoked);
     assert!(newer.number() > list.number(), "{} after {}", newer.number(), list.number());
     sued.list(&list_path, is_revoked);
     // An unknown serial number is an error, not a success without an effect.
-    let said = cli.run(&["--lang", "en", "keys", "revoke", "4a4a", "--yes", "--data-dir", &data]).expect(1);
+    let said = cli
+        .run(&["--lang", "en", "keys", "revoke", "4a4a", "--yes", "--data-dir", &data])
+        .expect(1);
     assert!(said.talk.contains("keys issued"), "{}", said.talk);
 
     // The firewall rules contain both listeners.
-    let said = cli.run(&["--lang", "en", "network", "matrix", "--config", &cli.text("nord.yaml")]).expect(0);
-    assert!(said.out.contains(&nord.pki.to_string()) && said.out.contains("SPIFFE"), "{}", said.out);
+    let said = cli
+        .run(&["--lang", "en", "network", "matrix", "--config", &cli.text("nord.yaml")])
+        .expect(0);
+    assert!(
+        said.out.contains(&nord.pki.to_string()) && said.out.contains("SPIFFE"),
+        "{}",
+        said.out
+    );
 
     // The revocation lists survive a restart, and their sequence numbers continue.
     drop((at_nord, at_sued));
@@ -200,26 +246,48 @@ fn excluded_site_has_an_empty_bundle() {
     let before = nord.bundle_of(&cli, "sued.dvc");
     assert_eq!(before["keys"].as_array().map(Vec::len), Some(1), "{before}");
     let file = cli.text("exclusion.json");
-    let exclude = ["--context", "one", "site", "exclude", "sued", "--reason", "sold its keys", "--out", &file, "--yes"];
+    let exclude = [
+        "--context",
+        "one",
+        "site",
+        "exclude",
+        "sued",
+        "--reason",
+        "sold its keys",
+        "--out",
+        &file,
+        "--yes",
+    ];
     cli.run(&exclude).expect(0);
     let said = cli.run(&["--context", "one", "directive", "submit", &file, "--wait", "20s"]);
     assert!(matches!(said.code, Some(0 | 4)), "{}", said.all());
     let after = nord.bundle_of(&cli, "sued.dvc");
     assert_eq!(after["keys"].as_array().map(Vec::len), Some(0), "{after}");
-    assert!(after["spiffe_sequence"].as_u64() > before["spiffe_sequence"].as_u64(), "{before} {after}");
+    assert!(
+        after["spiffe_sequence"].as_u64() > before["spiffe_sequence"].as_u64(),
+        "{before} {after}"
+    );
 }
 
 /// Returns an expired revocation list that a site's CA signed, with the CA's id and certificate.
 fn expired_list(cli: &UserCli, site: &Site) -> (verbund_model::KeyId, Vec<u8>, Vec<u8>) {
     let passphrase = verbund_keys::Passphrase::new("correct horse").unwrap();
-    let keys = verbund_keys::SiteKeys::open(&cli.path(&format!("{}/data/keys", site.name)), &passphrase).unwrap();
+    let keys =
+        verbund_keys::SiteKeys::open(&cli.path(&format!("{}/data/keys", site.name)), &passphrase)
+            .unwrap();
     let past = OffsetDateTime::now_utc() - Duration::from_secs(120);
     let list = keys.ca().issue_crl(1, &[], Duration::from_secs(1), past).unwrap();
     (keys.ca().id(), list.der().to_vec(), keys.ca().certificate().der().to_vec())
 }
 
-/// Stores a site's list in the data directory of a stopped node, in the place that earlier releases used.
-fn store_list(cli: &UserCli, at: &Site, of: &Site, (ca, list, issuer): &(verbund_model::KeyId, Vec<u8>, Vec<u8>)) {
+/// Stores a site's list in the data directory of a stopped node, in the place that earlier releases
+/// used.
+fn store_list(
+    cli: &UserCli,
+    at: &Site,
+    of: &Site,
+    (ca, list, issuer): &(verbund_model::KeyId, Vec<u8>, Vec<u8>),
+) {
     let base64 = |bytes: &[u8]| data_encoding::BASE64.encode(bytes);
     let stored = serde_json::json!({
         "trustDomain": format!("{}.dvc", of.name), "issuer": base64(issuer), "list": base64(list),
@@ -245,15 +313,20 @@ fn expired_revocation_list_blocks_access_until_renewed() {
     store_list(&cli, &nord, &sued, &of_sued);
     let at_nord = nord.serve(&cli);
     let status = ["--lang", "en", "--context", "one", "status"];
-    cli.until(&status, |said| said.out.contains("revocation list") && said.out.contains("sued.dvc"));
+    cli.until(&status, |said| {
+        said.out.contains("revocation list") && said.out.contains("sued.dvc")
+    });
     // sued starts again. nord accepts only its new list, and after that everything else, too.
     let at_sued = sued.serve(&cli);
     nord.list(&path, |list| list.number() > 1);
     cli.until(&status, |said| said.code.is_some() && !said.out.contains("revocation list"));
-    cli.until(&["--context", "sued", "get", "sites"], |said| said.code == Some(0) && !said.talk.contains("nord"));
+    cli.until(&["--context", "sued", "get", "sites"], |said| {
+        said.code == Some(0) && !said.talk.contains("nord")
+    });
     drop((at_nord, at_sued));
 
-    // nord has only an expired list of its own, and cannot sign a new one. Its API rejects requests with this reason.
+    // nord has only an expired list of its own, and cannot sign a new one. Its API rejects requests
+    // with this reason.
     let own = expired_list(&cli, &nord);
     store_list(&cli, &nord, &nord, &own);
     std::fs::write(cli.path(&format!("nord/data/keys/{}.crl", own.0)), &own.1).unwrap();

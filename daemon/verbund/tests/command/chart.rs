@@ -15,7 +15,10 @@ use crate::cli::{Said, UserCli};
 const FILES: [(&str, &str); 7] = [
     ("Chart.yaml", "apiVersion: v2\nname: kfz\nversion: 1.2.3\ndescription: Kfz-Zulassung\n"),
     ("values.yaml", "replicas: 1\nimage: registry.example/kfz\n"),
-    ("templates/_helpers.tpl", "{{- define \"kfz.labels\" -}}\napp: {{ .Release.Name }}\n{{- end -}}\n"),
+    (
+        "templates/_helpers.tpl",
+        "{{- define \"kfz.labels\" -}}\napp: {{ .Release.Name }}\n{{- end -}}\n",
+    ),
     (
         "templates/deployment.yaml",
         r#"apiVersion: apps/v1
@@ -78,7 +81,16 @@ impl Scene {
     }
 
     fn command(&self, lang: &str) -> Command {
-        self.cli.command(&["--lang", lang, "workload", "render", "-f", &self.cli.text("kfz.yaml"), "-o", "json"])
+        self.cli.command(&[
+            "--lang",
+            lang,
+            "workload",
+            "render",
+            "-f",
+            &self.cli.text("kfz.yaml"),
+            "-o",
+            "json",
+        ])
     }
 
     fn said(&self) -> Said {
@@ -91,7 +103,8 @@ impl Scene {
         document["spec"]["manifests"].as_array().unwrap().clone()
     }
 
-    /// Checks that the chart is rejected with these words. The time limit is high enough for a busy machine.
+    /// Checks that the chart is rejected with these words. The time limit is high enough for a busy
+    /// machine.
     #[track_caller]
     fn assert_rejected(&self, parts: &[&str]) {
         self.assert_rejected_within("600", parts);
@@ -118,11 +131,19 @@ fn chart_renders_to_manifests() {
     let scene = Scene::new();
     let found = scene.manifests();
     let kinds: Vec<_> = found.iter().map(|object| object["kind"].as_str().unwrap()).collect();
-    assert_eq!(kinds, ["CustomResourceDefinition", "Deployment"], "the chart's test and notes are not applied");
+    assert_eq!(
+        kinds,
+        ["CustomResourceDefinition", "Deployment"],
+        "the chart's test and notes are not applied"
+    );
     let deployment = &found[1];
-    // The document's values override the chart's. Release, namespace and Kubernetes version follow from the workload.
+    // The document's values override the chart's. Release, namespace and Kubernetes version follow
+    // from the workload.
     assert_eq!(deployment["spec"]["replicas"], 3);
-    assert_eq!(deployment["spec"]["template"]["spec"]["containers"][0]["image"], "registry.example/kfz");
+    assert_eq!(
+        deployment["spec"]["template"]["spec"]["containers"][0]["image"],
+        "registry.example/kfz"
+    );
     let metadata = &deployment["metadata"];
     assert_eq!((&metadata["name"], &metadata["namespace"]), (&json!("kfz-web"), &json!("kfz")));
     assert_eq!(metadata["labels"], json!({ "app": "kfz" }));
@@ -146,16 +167,22 @@ fn packed_chart_renders_the_same_objects() {
     let scene = Scene::new();
     let unpacked = scene.manifests();
     let (chart, out) = (scene.cli.text("chart"), scene.cli.text(""));
-    let packed = Command::new(helm().unwrap()).args(["package", &chart, "-d", &out]).output().unwrap();
+    let packed =
+        Command::new(helm().unwrap()).args(["package", &chart, "-d", &out]).output().unwrap();
     assert!(packed.status.success(), "{packed:?}");
     scene.document(json!({ "path": "kfz-1.2.3.tgz", "values": { "replicas": 3 } }));
     let found = scene.manifests();
-    let hash = HEXLOWER.encode(&Sha256::digest(std::fs::read(scene.cli.path("kfz-1.2.3.tgz")).unwrap()));
+    let hash =
+        HEXLOWER.encode(&Sha256::digest(std::fs::read(scene.cli.path("kfz-1.2.3.tgz")).unwrap()));
     assert_eq!(digest(&found[1]), format!("sha256:{hash}"));
     let bare = |objects: &[Value]| {
         let mut objects = objects.to_vec();
         for object in &mut objects {
-            object["metadata"]["annotations"].as_object_mut().unwrap().remove("chart.verbund.de/digest").unwrap();
+            object["metadata"]["annotations"]
+                .as_object_mut()
+                .unwrap()
+                .remove("chart.verbund.de/digest")
+                .unwrap();
         }
         objects
     };
@@ -166,10 +193,12 @@ fn packed_chart_renders_the_same_objects() {
 fn missing_helm_is_explained() {
     let scene = Scene::new();
     for (lang, words) in [("de", "helm wurde nicht gefunden"), ("en", "helm was not found")] {
-        let said = Said::from(scene.command(lang).env("PATH", "/nonexistent").output().unwrap()).expect(1);
+        let said =
+            Said::from(scene.command(lang).env("PATH", "/nonexistent").output().unwrap()).expect(1);
         assert!(said.talk.contains(words) && said.talk.contains("VERBUND_HELM"), "{}", said.all());
     }
-    let said: Said = scene.command("en").env("VERBUND_HELM", "/nonexistent/helm").output().unwrap().into();
+    let said: Said =
+        scene.command("en").env("VERBUND_HELM", "/nonexistent/helm").output().unwrap().into();
     assert!(said.expect(1).talk.contains("/nonexistent/helm"));
     // A helm in the `PATH` is found without the variable.
     let path = helm().unwrap().parent().unwrap().to_owned();
@@ -212,8 +241,7 @@ fn links_and_pipes_in_charts_are_rejected() {
 fn size_time_and_memory_of_charts_are_limited() {
     let scene = Scene::new();
     let bad = "templates/bad.yaml";
-    let object =
-        "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: c-{{ $i }}}\ndata: {x: '{{ repeat 100000 \"x\" }}'}\n";
+    let object = "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: c-{{ $i }}}\ndata: {x: '{{ repeat 100000 \"x\" }}'}\n";
     scene.file(bad, &format!("{{{{ range $i := until 200 }}}}\n{object}{{{{ end }}}}\n"));
     scene.assert_rejected(&["8 MiB"]);
     scene.file(bad, "{{ range until 100000 }}{{ range until 100000 }}{{ end }}{{ end }}\n");
@@ -250,14 +278,18 @@ fn rendering_a_chart_uses_no_network() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     listener.set_nonblocking(true).unwrap();
     let address = listener.local_addr().unwrap();
-    scene.file("values.schema.json", &json!({ "$ref": format!("http://{address}/schema.json") }).to_string());
+    scene.file(
+        "values.schema.json",
+        &json!({ "$ref": format!("http://{address}/schema.json") }).to_string(),
+    );
     let asked = |listener: &TcpListener| listener.accept().is_ok();
     assert_eq!(scene.manifests().len(), 2);
     assert!(!asked(&listener), "helm asked {address}");
     // Without Verbund, helm does fetch the URL. Otherwise this test would prove nothing.
     let mut control = Command::new(helm().unwrap());
     control.args(["template", "kfz", &scene.cli.text("chart")]).env("HOME", scene.cli.text(""));
-    let child = control.stdout(std::process::Stdio::null()).stderr(std::process::Stdio::null()).spawn();
+    let child =
+        control.stdout(std::process::Stdio::null()).stderr(std::process::Stdio::null()).spawn();
     let (mut child, begun) = (child.unwrap(), Instant::now());
     let mut seen = false;
     while !seen && begun.elapsed() < Duration::from_secs(30) {

@@ -10,7 +10,10 @@ use crate::cli::{UserCli, json, port};
 /// Returns the verdict and the texts of the finding with this number.
 fn found_under(checked: &Value, number: u64) -> (String, String) {
     let all = checked["checks"].as_array().unwrap();
-    let one = all.iter().find(|one| one["number"] == number).unwrap_or_else(|| panic!("no {number}: {checked}"));
+    let one = all
+        .iter()
+        .find(|one| one["number"] == number)
+        .unwrap_or_else(|| panic!("no {number}: {checked}"));
     let text = |name: &str| one[name].as_str().unwrap_or_default().to_owned();
     (text("verdict"), text("found") + "\n" + &text("remedy"))
 }
@@ -30,10 +33,20 @@ fn precheck_reports_a_port_in_use() {
     let said = cli.run(&[&["--lang", "de"], &check[..], &["--peer", &address]].concat()).expect(3);
     let (verdict, text) = found_under(&json(&said), 201);
     assert!(verdict == "failed" && text.contains(&address) && text.contains("in use"), "{text}");
-    assert_eq!(found_under(&json(&said), 203).0, "ok", "a process listens on this port: {}", said.all());
+    assert_eq!(
+        found_under(&json(&said), 203).0,
+        "ok",
+        "a process listens on this port: {}",
+        said.all()
+    );
     drop(taken);
-    let said = cli.run(&["--lang", "de", "check", "--pre", "--config", &config, "--peer", &address]);
-    assert!(said.out.contains("! 203 ") && said.out.contains("verbund check --explain"), "{}", said.all());
+    let said =
+        cli.run(&["--lang", "de", "check", "--pre", "--config", &config, "--peer", &address]);
+    assert!(
+        said.out.contains("! 203 ") && said.out.contains("verbund check --explain"),
+        "{}",
+        said.all()
+    );
     assert!(!cli.path("new").exists(), "the check must not create the data directory");
 }
 
@@ -60,7 +73,16 @@ fn findings_are_explained_in_both_languages() {
     for (lang, word) in [("de", "Platz schaffen"), ("en", "Free space")] {
         let said = cli.run(&["--lang", lang, "check", "--explain", "511"]).expect(0);
         let disk = cli.run(&["--lang", lang, "check", "--explain", "512"]).expect(0);
-        assert!(said.out.starts_with("511 unknown-format") && disk.out.contains(word), "{}", disk.all());
+        assert!(
+            said.out.starts_with("511 unknown-format") && disk.out.contains(word),
+            "{}",
+            disk.all()
+        );
     }
-    assert!(cli.run(&["--lang", "en", "check", "--explain", "7"]).expect(2).talk.contains("verbund check"));
+    assert!(
+        cli.run(&["--lang", "en", "check", "--explain", "7"])
+            .expect(2)
+            .talk
+            .contains("verbund check")
+    );
 }

@@ -29,7 +29,10 @@ fn help_lists_values_in_one_language() {
     }
     assert!(help(&["--lang", "de"]).contains("<BEFEHL>"));
     let join = help(&["--lang", "de", "join"]);
-    assert!(join.contains("[EINLADUNG]") && join.contains("<DATEI>") && !join.contains("INVITATION"), "{join}");
+    assert!(
+        join.contains("[EINLADUNG]") && join.contains("<DATEI>") && !join.contains("INVITATION"),
+        "{join}"
+    );
 }
 
 #[test]
@@ -57,7 +60,11 @@ fn missing_files_and_wrong_passphrases_are_explained() {
     let key = cli.text("anna.key");
     cli.key("user", "anna.key");
     let said = cli.run(&["--lang", "de", "keys", "show", "/nonexistent/key"]).expect(1);
-    assert!(said.talk.contains("nicht vorhanden") && !said.talk.contains("os error"), "{}", said.talk);
+    assert!(
+        said.talk.contains("nicht vorhanden") && !said.talk.contains("os error"),
+        "{}",
+        said.talk
+    );
     let said = cli.run(&["--lang", "de", "keys", "new", "--kind", "user", "--out", &key]).expect(1);
     assert!(said.talk.contains("gibt es schon"), "{}", said.talk);
     // Open a site's keys with a wrong passphrase.
@@ -66,12 +73,19 @@ fn missing_files_and_wrong_passphrases_are_explained() {
     cli.secret("passphrase", "wrong\n");
     let invitation = invitation(&cli);
     for (lang, words) in [("de", "falsche Passphrase"), ("en", "wrong passphrase")] {
-        let said = cli.run(&["--lang", lang, "join", &invitation, "--data-dir", &data, "--land", "DE-SH"]).expect(1);
-        assert!(said.talk.contains(words) && said.talk.contains("--passphrase-source"), "{}", said.talk);
+        let said = cli
+            .run(&["--lang", lang, "join", &invitation, "--data-dir", &data, "--land", "DE-SH"])
+            .expect(1);
+        assert!(
+            said.talk.contains(words) && said.talk.contains("--passphrase-source"),
+            "{}",
+            said.talk
+        );
     }
 }
 
-/// In `verbund keys new --out anna.key > anna.key.pub`, the shell creates the empty file before the program starts.
+/// In `verbund keys new --out anna.key > anna.key.pub`, the shell creates the empty file before the
+/// program starts.
 #[test]
 fn keys_new_replaces_an_empty_public_key_file() {
     let cli = UserCli::new();
@@ -79,7 +93,10 @@ fn keys_new_replaces_an_empty_public_key_file() {
     let mut command = cli.with_passphrase(&["keys", "new", "--out", &key]);
     command.stdout(std::fs::File::create(&public).unwrap());
     crate::cli::Said::from(command.output().unwrap()).expect(0);
-    assert_eq!(std::fs::read_to_string(public).unwrap(), cli.run(&["keys", "show", &key]).expect(0).out);
+    assert_eq!(
+        std::fs::read_to_string(public).unwrap(),
+        cli.run(&["keys", "show", &key]).expect(0).out
+    );
 }
 
 /// The directory may be the wrong one, or its disk not mounted. So nothing is created there.
@@ -88,7 +105,9 @@ fn empty_data_directory_is_rejected() {
     let cli = UserCli::new();
     std::fs::create_dir(cli.path("empty")).unwrap();
     for command in [&["keys", "issued"][..], &["keys", "revoke", "4a4a", "--yes"], &["serve"]] {
-        let said = cli.run(&[&["--lang", "en"], command, &["--data-dir", &cli.text("empty")]].concat()).expect(1);
+        let said = cli
+            .run(&[&["--lang", "en"], command, &["--data-dir", &cli.text("empty")]].concat())
+            .expect(1);
         assert!(said.talk.contains("its disk is mounted"), "{command:?}: {}", said.all());
     }
     assert_eq!(std::fs::read_dir(cli.path("empty")).unwrap().count(), 0);
@@ -136,32 +155,60 @@ fn passphrase_source_follows_the_documented_order() {
     let file = cli.text("verbund.yaml");
     cli.secret("verbund.yaml", "passphraseSource: file:/of/the/file\n");
     let config = |arguments: &[&str], variable: Option<&str>| {
-        let mut command = cli.command(&[&["-o", "json", "config"], arguments, &["--config", &file]].concat());
+        let mut command =
+            cli.command(&[&["-o", "json", "config"], arguments, &["--config", &file]].concat());
         variable.map(|value| command.env("VERBUND_PASSPHRASE_SOURCE", value));
         crate::cli::Said::from(command.output().unwrap())
     };
     let shown = |said: &crate::cli::Said| {
-        let all: serde_json::Value = serde_json::from_str(&said.out).unwrap_or_else(|_| panic!("{}", said.all()));
+        let all: serde_json::Value =
+            serde_json::from_str(&said.out).unwrap_or_else(|_| panic!("{}", said.all()));
         let setting = &all["passphraseSource"];
-        (setting["value"].as_str().unwrap().to_owned(), setting["source"].as_str().unwrap().to_owned())
+        (
+            setting["value"].as_str().unwrap().to_owned(),
+            setting["source"].as_str().unwrap().to_owned(),
+        )
     };
-    assert_eq!(shown(&config(&["show"], None)), ("file:/of/the/file".to_owned(), format!("{file}:1")));
+    assert_eq!(
+        shown(&config(&["show"], None)),
+        ("file:/of/the/file".to_owned(), format!("{file}:1"))
+    );
     // For the site's keys, the file overrides the variable, which is meant for users' keys.
     let said = config(&["show"], Some("env:X"));
-    assert_eq!(shown(&said), ("file:/of/the/file".to_owned(), format!("{file}:1")), "{}", said.all());
+    assert_eq!(
+        shown(&said),
+        ("file:/of/the/file".to_owned(), format!("{file}:1")),
+        "{}",
+        said.all()
+    );
     // The flag overrides both.
     for variable in [None, Some("env:X")] {
         let said = config(&["show", "--passphrase-source", "prompt"], variable);
-        assert_eq!(shown(&said), ("prompt".to_owned(), "--passphrase-source".to_owned()), "{}", said.all());
+        assert_eq!(
+            shown(&said),
+            ("prompt".to_owned(), "--passphrase-source".to_owned()),
+            "{}",
+            said.all()
+        );
     }
     // `config check` tries to read the passphrase file.
     let said = config(&["check"], None).expect(3);
-    assert!(said.talk.contains("/of/the/file") && said.talk.contains(&format!("{file}:1")), "{}", said.talk);
-    config(&["check", "--passphrase-source", &format!("file:{}", cli.text("passphrase"))], None).expect(0);
+    assert!(
+        said.talk.contains("/of/the/file") && said.talk.contains(&format!("{file}:1")),
+        "{}",
+        said.talk
+    );
+    config(&["check", "--passphrase-source", &format!("file:{}", cli.text("passphrase"))], None)
+        .expect(0);
     // Without the setting in the file, the variable applies.
     cli.secret("verbund.yaml", "site: nord\n");
     let said = config(&["show"], Some("env:X"));
-    assert_eq!(shown(&said), ("env:X".to_owned(), "VERBUND_PASSPHRASE_SOURCE".to_owned()), "{}", said.all());
+    assert_eq!(
+        shown(&said),
+        ("env:X".to_owned(), "VERBUND_PASSPHRASE_SOURCE".to_owned()),
+        "{}",
+        said.all()
+    );
 }
 
 #[test]
@@ -170,15 +217,23 @@ fn configured_passphrase_source_opens_the_sites_keys() {
     let (config, data) = (cli.text("verbund.yaml"), cli.text("data"));
     cli.secret("site-secret", "the passphrase of the site\n");
     let of_site = format!("file:{}", cli.text("site-secret"));
-    cli.secret("verbund.yaml", &format!("site: nord\ndataDir: {data}\npassphraseSource: {of_site}\n"));
+    cli.secret(
+        "verbund.yaml",
+        &format!("site: nord\ndataDir: {data}\npassphraseSource: {of_site}\n"),
+    );
     // The environment contains the source of a user's passphrase, which is a different one.
     cli.run(&["init", "--federation", "dvc", "--config", &config]).expect(0);
     let invitation = invitation(&cli);
     let join = ["--lang", "en", "join", &invitation, "--config", &config, "--land", "DE-SH"];
-    // The user's passphrase does not open the site's keys. As a flag, it overrides the configuration.
+    // The user's passphrase does not open the site's keys. As a flag, it overrides the
+    // configuration.
     let of_cli = format!("file:{}", cli.text("passphrase"));
     let said = cli.run(&[&join[..], &["--passphrase-source", &of_cli]].concat()).expect(1);
-    assert!(said.talk.contains("wrong passphrase") && !cli.path("data/join.json").exists(), "{}", said.talk);
+    assert!(
+        said.talk.contains("wrong passphrase") && !cli.path("data/join.json").exists(),
+        "{}",
+        said.talk
+    );
     // The passphrase from the configuration opens them. Only the contact does not answer.
     cli.run(&join).expect(1);
     assert!(cli.path("data/join.json").exists());
@@ -190,10 +245,15 @@ fn missing_configuration_is_reported() {
     if std::path::Path::new("/etc/verbund/verbund.yaml").exists() {
         return;
     }
-    for (lang, words) in [("en", "no configuration found"), ("de", "keine Konfiguration gefunden")] {
+    for (lang, words) in [("en", "no configuration found"), ("de", "keine Konfiguration gefunden")]
+    {
         // Operators would put a matrix of mere defaults into a firewall request.
         let said = cli.run(&["--lang", lang, "network", "matrix"]).expect(2);
-        assert!(said.talk.contains(words) && said.talk.contains("--config") && said.out.is_empty(), "{}", said.all());
+        assert!(
+            said.talk.contains(words) && said.talk.contains("--config") && said.out.is_empty(),
+            "{}",
+            said.all()
+        );
         let said = cli.run(&["--lang", lang, "config", "check"]).expect(4);
         assert!(said.talk.contains(words), "{}", said.all());
     }
@@ -210,12 +270,16 @@ fn json_and_yaml_do_not_depend_on_the_language() {
     let cli = UserCli::new();
     cli.key("user", "anna");
     let (data, config, key) = (cli.text("data"), cli.text("verbund.yaml"), cli.text("anna"));
-    cli.secret("verbund.yaml", &format!("site: nord\ndataDir: {data}\nadvertise: ['nord.example:7100']\n"));
+    cli.secret(
+        "verbund.yaml",
+        &format!("site: nord\ndataDir: {data}\nadvertise: ['nord.example:7100']\n"),
+    );
     cli.run(&["init", "--federation", "dvc", "--config", &config]).expect(0);
     let pin = "ab".repeat(32);
     let other = format!("sued={pin}");
     let (address, of_sued) = ("127.0.0.1:7101", "sued=127.0.0.1:7201");
-    let mut add = vec!["context", "add", "one", "--address", address, "--federation", &pin, "--pin", &pin];
+    let mut add =
+        vec!["context", "add", "one", "--address", address, "--federation", &pin, "--pin", &pin];
     add.extend(["--other", of_sued, "--other-pin", &other]);
     cli.run(&add).expect(0);
     let reference = format!("file:{key}");
@@ -268,11 +332,15 @@ fn every_command_has_a_manual_page_in_both_languages() {
         cli.bare(&["--lang", lang, "man", &cli.text(lang)]).expect(0);
         let page = |name: &str| std::fs::read_to_string(cli.path(lang).join(name)).unwrap();
         let approve = page("verbund-approve-site.1");
-        assert!(approve.contains(r"\-\-fingerprint") && approve.contains(&format!(".SH {heading}\n")), "{approve}");
+        assert!(
+            approve.contains(r"\-\-fingerprint") && approve.contains(&format!(".SH {heading}\n")),
+            "{approve}"
+        );
         // All pages to which a page refers exist.
         let (mut below, mut seen) = (vec!["verbund.1".to_owned()], 0);
         while let Some(name) = below.pop() {
-            let others = |line: &str| line.strip_suffix("(1)").map(|name| name.replace(r"\-", "-") + ".1");
+            let others =
+                |line: &str| line.strip_suffix("(1)").map(|name| name.replace(r"\-", "-") + ".1");
             below.extend(page(&name).lines().filter_map(others));
             seen += 1;
         }
@@ -280,16 +348,23 @@ fn every_command_has_a_manual_page_in_both_languages() {
         assert!(seen > 100, "{seen}");
     }
     let said = cli.bare(&["--lang", "de", "man", "/dev/null/man"]).expect(1);
-    assert!(said.talk.contains("/dev/null/man") && !said.talk.contains("os error"), "{}", said.talk);
+    assert!(
+        said.talk.contains("/dev/null/man") && !said.talk.contains("os error"),
+        "{}",
+        said.talk
+    );
 }
 
 #[test]
 fn key_file_outside_of_tests_is_costly_to_guess() {
     let cli = UserCli::new();
-    let mut command = cli.with_passphrase(&["keys", "new", "--kind", "user", "--out", &cli.text("key")]);
+    let mut command =
+        cli.with_passphrase(&["keys", "new", "--kind", "user", "--out", &cli.text("key")]);
     assert!(command.env_remove("VERBUND_TEST_WEAK_KEY_FILES").output().unwrap().status.success());
 
-    let file: serde_json::Value = serde_json::from_slice(&std::fs::read(cli.path("key")).unwrap()).unwrap();
-    let wanted = serde_json::json!({ "name": "argon2id", "memoryKib": 65_536, "passes": 3, "lanes": 4 });
+    let file: serde_json::Value =
+        serde_json::from_slice(&std::fs::read(cli.path("key")).unwrap()).unwrap();
+    let wanted =
+        serde_json::json!({ "name": "argon2id", "memoryKib": 65_536, "passes": 3, "lanes": 4 });
     assert_eq!(file["header"]["kdf"], wanted);
 }

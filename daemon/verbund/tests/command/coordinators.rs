@@ -1,4 +1,5 @@
-//! Valid keys of coordinators, and a key that has lapsed because it was last used thirteen months ago.
+//! Valid keys of coordinators, and a key that has lapsed because it was last used thirteen months
+//! ago.
 
 use verbund_identity::{Genesis, sha256};
 
@@ -10,8 +11,19 @@ fn log_format_is_upgraded_step_by_step() {
     let cli = UserCli::new();
     let nord = Site::new(&cli, "nord");
     let _running = founded_as(&cli, &nord, |genesis| Genesis { format: 1, ..genesis });
-    let one = |arguments: &[&str]| cli.run(&[&["--lang", "en", "--context", "one"], arguments].concat());
-    let rename = ["--lang", "en", "--context", "anna", "org", "update", "dataport", "--display-name", "Dataport"];
+    let one =
+        |arguments: &[&str]| cli.run(&[&["--lang", "en", "--context", "one"], arguments].concat());
+    let rename = [
+        "--lang",
+        "en",
+        "--context",
+        "anna",
+        "org",
+        "update",
+        "dataport",
+        "--display-name",
+        "Dataport",
+    ];
     let said = cli.run(&rename).expect(1);
     assert!(said.talk.contains("verbund federation upgrade"), "{}", said.all());
     for format in 2..=verbund_machine::FORMAT {
@@ -22,7 +34,9 @@ fn log_format_is_upgraded_step_by_step() {
     cli.run(&rename).expect(0);
     let in_use = format!("Log format {} is in use", verbund_machine::FORMAT);
     assert!(one(&["upgrade", "plan"]).expect(0).out.contains(&in_use));
-    assert!(one(&["upgrade", "apply", "--yes"]).expect(1).talk.contains("no node supports a newer one"));
+    assert!(
+        one(&["upgrade", "apply", "--yes"]).expect(1).talk.contains("no node supports a newer one")
+    );
 }
 
 #[test]
@@ -30,13 +44,27 @@ fn proving_a_key_extends_its_validity() {
     let cli = UserCli::new();
     let nord = Site::new(&cli, "nord");
     let _running = found(&cli, &nord);
-    let one = |arguments: &[&str]| cli.run(&[&["--lang", "en", "--context", "one", "coordinator"], arguments].concat());
+    let one = |arguments: &[&str]| {
+        cli.run(&[&["--lang", "en", "--context", "one", "coordinator"], arguments].concat())
+    };
     let said = one(&["list"]).expect(0);
-    assert!(said.out.contains("valid") && said.out.contains("1 of 1 coordinators can decide"), "{}", said.all());
+    assert!(
+        said.out.contains("valid") && said.out.contains("1 of 1 coordinators can decide"),
+        "{}",
+        said.all()
+    );
     let said = one(&["prove"]).expect(0);
     assert!(said.out.contains("The key is valid until"), "{}", said.all());
     // Sites cannot appoint coordinators while enough are left.
-    let said = one(&["appoint", "new", "--coordinator", &cli.key("coordinator", "c2"), "--threshold", "1"]).expect(3);
+    let said = one(&[
+        "appoint",
+        "new",
+        "--coordinator",
+        &cli.key("coordinator", "c2"),
+        "--threshold",
+        "1",
+    ])
+    .expect(3);
     assert!(said.talk.contains("verbund coordinator set"), "{}", said.all());
 }
 
@@ -46,23 +74,57 @@ fn new_federation_uses_the_newest_log_format() {
     let nord = Site::new(&cli, "nord");
     let _running = found(&cli, &nord);
     let said = cli.run(&["--lang", "en", "--context", "one", "upgrade", "plan"]).expect(0);
-    assert!(said.out.contains(&format!("Log format {} is in use", verbund_machine::FORMAT)), "{}", said.all());
+    assert!(
+        said.out.contains(&format!("Log format {} is in use", verbund_machine::FORMAT)),
+        "{}",
+        said.all()
+    );
 }
 
-/// Founds a federation with a date thirteen months ago. Its only coordinator has not been active since.
+/// Founds a federation with a date thirteen months ago. Its only coordinator has not been active
+/// since.
 fn founded_long_ago(cli: &UserCli, site: &Site) -> Running {
-    founded_as(cli, site, |genesis| Genesis { time: genesis.time - 400 * 24 * 3_600_000, ..genesis })
+    founded_as(cli, site, |genesis| Genesis {
+        time: genesis.time - 400 * 24 * 3_600_000,
+        ..genesis
+    })
 }
 
-/// Founds a federation and changes its genesis document. Also replaces the federation's id, which is the document's hash.
+/// Founds a federation and changes its genesis document. Also replaces the federation's id, which
+/// is the document's hash.
 fn founded_as(cli: &UserCli, site: &Site, change: impl FnOnce(Genesis) -> Genesis) -> Running {
     let (coordinator, anna) = (cli.key("coordinator", "c1"), cli.key("user", "anna"));
     let api = format!("api=127.0.0.1:{}", site.admin);
     let (data, config) = (cli.text("nord/data"), cli.text("nord.yaml"));
-    let mut found =
-        vec!["--context", "one", "found", "--timings", "quick", "--name", "dvc", "--threshold", "1", "--land", "DE-SH"];
-    found.extend(["--organisation", "dataport", "--role", "koordinierungsstelle", "--role", "plattformbetreiber"]);
-    found.extend(["--administrator", "anna", "--administrator-key", &anna, "--coordinator", &coordinator]);
+    let mut found = vec![
+        "--context",
+        "one",
+        "found",
+        "--timings",
+        "quick",
+        "--name",
+        "dvc",
+        "--threshold",
+        "1",
+        "--land",
+        "DE-SH",
+    ];
+    found.extend([
+        "--organisation",
+        "dataport",
+        "--role",
+        "koordinierungsstelle",
+        "--role",
+        "plattformbetreiber",
+    ]);
+    found.extend([
+        "--administrator",
+        "anna",
+        "--administrator-key",
+        &anna,
+        "--coordinator",
+        &coordinator,
+    ]);
     let peers = format!("127.0.0.1:{}", site.peers);
     found.extend(["--config", &config, "--address", &peers, "--address", &api]);
     let own = format!("file:{}", cli.text("c1"));
@@ -74,12 +136,19 @@ fn founded_as(cli: &UserCli, site: &Site, change: impl FnOnce(Genesis) -> Genesi
     for file in ["nord/data/enrolment.json", ".config/verbund/contexts.yaml"] {
         let text = std::fs::read_to_string(cli.path(file)).unwrap();
         assert!(text.contains(&id.to_string()), "{file}: {text}");
-        std::fs::write(cli.path(file), text.replace(&id.to_string(), &sha256(&changed).to_string())).unwrap();
+        std::fs::write(
+            cli.path(file),
+            text.replace(&id.to_string(), &sha256(&changed).to_string()),
+        )
+        .unwrap();
     }
     let running = site.serve(cli);
-    let (address, key) = (format!("127.0.0.1:{}", site.admin), format!("file:{}", cli.text("anna")));
-    cli.run(&["context", "add", "anna", "--address", &address, "--data-dir", &data, "--key", &key]).expect(0);
-    let bind = ["--context", "anna", "role", "bind", "anna", "plattformbetreiber", "--org", "dataport"];
+    let (address, key) =
+        (format!("127.0.0.1:{}", site.admin), format!("file:{}", cli.text("anna")));
+    cli.run(&["context", "add", "anna", "--address", &address, "--data-dir", &data, "--key", &key])
+        .expect(0);
+    let bind =
+        ["--context", "anna", "role", "bind", "anna", "plattformbetreiber", "--org", "dataport"];
     cli.until(&bind, |said| said.code == Some(0));
     running
 }
@@ -89,21 +158,28 @@ fn sites_appoint_coordinators_after_all_keys_lapsed() {
     let cli = UserCli::new();
     let (nord, numbers) = (Site::new(&cli, "nord"), port());
     let config = std::fs::read_to_string(cli.path("nord.yaml")).unwrap();
-    let config = config.replace("listen:\n", &format!("listen:\n  metrics: ['127.0.0.1:{numbers}']\n"));
+    let config =
+        config.replace("listen:\n", &format!("listen:\n  metrics: ['127.0.0.1:{numbers}']\n"));
     std::fs::write(cli.path("nord.yaml"), config).unwrap();
     let _running = founded_long_ago(&cli, &nord);
-    let by =
-        |context: &str, arguments: &[&str]| cli.run(&[&["--lang", "en", "--context", context], arguments].concat());
+    let by = |context: &str, arguments: &[&str]| {
+        cli.run(&[&["--lang", "en", "--context", context], arguments].concat())
+    };
     let said = by("one", &["coordinator", "list"]).expect(0);
     assert!(
-        said.out.contains("lapsed; for exclusions") && said.out.contains("0 of 1 coordinators can decide"),
+        said.out.contains("lapsed; for exclusions")
+            && said.out.contains("0 of 1 coordinators can decide"),
         "{}",
         said.all()
     );
     let said = by("one", &["coordinator", "prove"]).expect(1);
     assert!(said.talk.contains("lapsed"), "{}", said.all());
     let said = by("anna", &["status"]).expect(3);
-    assert!(said.out.contains("coordinators-too-few") && said.out.contains("coordinator appoint"), "{}", said.all());
+    assert!(
+        said.out.contains("coordinators-too-few") && said.out.contains("coordinator appoint"),
+        "{}",
+        said.all()
+    );
     let before = page(numbers, "/metrics");
     for line in [
         "verbund_alarm_active{alarm=\"coordinators-too-few\"} 1",
@@ -122,12 +198,35 @@ fn sites_appoint_coordinators_after_all_keys_lapsed() {
     std::fs::rename(cli.path("nord/data/keys/root.key"), medium.join("root.key")).unwrap();
     let appoint = |key: &str, file: &str| {
         let (key, file) = (cli.key("coordinator", key), cli.text(file));
-        let new = ["coordinator", "appoint", "new", "--coordinator", &key, "--threshold", "1", "--out", &file];
+        let new = [
+            "coordinator",
+            "appoint",
+            "new",
+            "--coordinator",
+            &key,
+            "--threshold",
+            "1",
+            "--out",
+            &file,
+        ];
         by("anna", &new).expect(8);
         by("anna", &["coordinator", "appoint", "submit", &file]).expect(2);
         let medium = cli.text("medium");
-        let said = cli.run(&["--lang", "en", "coordinator", "appoint", "sign", &file, "--data-dir", &medium, "--yes"]);
-        assert!(said.expect(0).talk.contains(&key), "the command must show each key before it signs");
+        let said = cli.run(&[
+            "--lang",
+            "en",
+            "coordinator",
+            "appoint",
+            "sign",
+            &file,
+            "--data-dir",
+            &medium,
+            "--yes",
+        ]);
+        assert!(
+            said.expect(0).talk.contains(&key),
+            "the command must show each key before it signs"
+        );
         let said = by("anna", &["coordinator", "appoint", "submit", &file, "-o", "json"]).expect(0);
         let value: serde_json::Value = serde_json::from_str(&said.out).unwrap();
         assert!(value["resource"]["status"]["effective"].is_string(), "{}", said.all());
@@ -135,12 +234,22 @@ fn sites_appoint_coordinators_after_all_keys_lapsed() {
     };
     let first = appoint("c2", "first.json");
     let said = by("anna", &["status"]).expect(3);
-    assert!(said.out.contains("coordinators-appointed") && said.out.contains(&first[..12]), "{}", said.all());
-    assert!(page(numbers, "/metrics").contains("verbund_alarm_active{alarm=\"coordinators-appointed\"} 1"));
+    assert!(
+        said.out.contains("coordinators-appointed") && said.out.contains(&first[..12]),
+        "{}",
+        said.all()
+    );
+    assert!(
+        page(numbers, "/metrics")
+            .contains("verbund_alarm_active{alarm=\"coordinators-appointed\"} 1")
+    );
 
-    // The former coordinator objects to the first appointment. The site itself withdraws the second one.
+    // The former coordinator objects to the first appointment. The site itself withdraws the second
+    // one.
     by("one", &["coordinator", "appoint", "object", &first[..8]]).expect(0);
-    assert!(by("one", &["coordinator", "list"]).expect(0).out.contains("stopped by the coordinators"));
+    assert!(
+        by("one", &["coordinator", "list"]).expect(0).out.contains("stopped by the coordinators")
+    );
     let second = appoint("c3", "second.json");
     by("anna", &["coordinator", "appoint", "withdraw", &second[..8], "--site", "nord"]).expect(0);
     assert!(!by("anna", &["status"]).expect(3).out.contains("coordinators-appointed"));

@@ -1,5 +1,5 @@
-//! Changes the crypto profile to only the hybrid key exchange while three sites write. No write fails. A node that does not
-//! support the new profile blocks the change.
+//! Changes the crypto profile to only the hybrid key exchange while three sites write. No write
+//! fails. A node that does not support the new profile blocks the change.
 
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
@@ -9,7 +9,9 @@ use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, Server
 use rustls::crypto::aws_lc_rs::kx_group::{SECP256R1, SECP256R1MLKEM768, SECP384R1};
 use rustls::crypto::{CryptoProvider, SupportedKxGroup, aws_lc_rs};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
-use rustls::{ClientConfig, ClientConnection, DigitallySignedStruct, NamedGroup, SignatureScheme, Stream};
+use rustls::{
+    ClientConfig, ClientConnection, DigitallySignedStruct, NamedGroup, SignatureScheme, Stream,
+};
 
 use crate::cli::load::Load;
 use crate::cli::sites::{Site, found, join};
@@ -54,9 +56,14 @@ impl ServerCertVerifier for AnyCertificate {
     }
 }
 
-/// Returns the key exchange group that a listener chooses from `groups`. Fails if it rejects all of them. In TLS 1.3, the
-/// client's handshake ends before the server can reject it, so this also reads an answer.
-fn agreed(port: u16, alpn: &str, groups: &[&'static dyn SupportedKxGroup]) -> std::io::Result<NamedGroup> {
+/// Returns the key exchange group that a listener chooses from `groups`. Fails if it rejects all of
+/// them. In TLS 1.3, the client's handshake ends before the server can reject it, so this also
+/// reads an answer.
+fn agreed(
+    port: u16,
+    alpn: &str,
+    groups: &[&'static dyn SupportedKxGroup],
+) -> std::io::Result<NamedGroup> {
     let provider = CryptoProvider { kx_groups: groups.to_vec(), ..aws_lc_rs::default_provider() };
     let mut config = ClientConfig::builder_with_provider(Arc::new(provider))
         .with_protocol_versions(&[&rustls::version::TLS13])
@@ -65,7 +72,8 @@ fn agreed(port: u16, alpn: &str, groups: &[&'static dyn SupportedKxGroup]) -> st
         .with_custom_certificate_verifier(Arc::new(AnyCertificate))
         .with_no_client_auth();
     config.alpn_protocols = vec![alpn.as_bytes().to_vec()];
-    let mut session = ClientConnection::new(Arc::new(config), "verbund.invalid".try_into().unwrap()).unwrap();
+    let mut session =
+        ClientConnection::new(Arc::new(config), "verbund.invalid".try_into().unwrap()).unwrap();
     let mut socket = TcpStream::connect(("127.0.0.1", port))?;
     socket.set_read_timeout(Some(std::time::Duration::from_secs(30)))?;
     let mut tls = Stream::new(&mut session, &mut socket);
@@ -84,7 +92,9 @@ fn crypto(cli: &UserCli, arguments: &[&str]) -> Said {
 fn stragglers(said: &Said) -> Vec<(String, serde_json::Value)> {
     let plan = json(said);
     let all = plan["stragglers"].as_array().unwrap().clone();
-    all.into_iter().map(|one| (one["site"].as_str().unwrap().to_owned(), one["obstacles"].clone())).collect()
+    all.into_iter()
+        .map(|one| (one["site"].as_str().unwrap().to_owned(), one["obstacles"].clone()))
+        .collect()
 }
 
 #[test]
@@ -101,19 +111,27 @@ fn writes_continue_while_the_crypto_profile_changes() {
     let _at_sued = join(&cli, sued, "DE-BY");
     let at_west = join(&cli, west, "DE-NW");
 
-    // Once all nodes have reported what they support, the plan names west, and the change is rejected.
+    // Once all nodes have reported what they support, the plan names west, and the change is
+    // rejected.
     let plan = [&["plan"], &HYBRID[..], &["-o", "json"]].concat();
     let can = serde_json::json!([{ "groups": { "can": ["secp256r1", "secp384r1"] } }]);
     cli.until(&[&["--context", "one", "crypto"], &plan[..]].concat(), |said| {
         said.code == Some(3) && stragglers(said) == [("west".to_owned(), can.clone())]
     });
     let said = crypto(&cli, &[&["plan"], &HYBRID[..]].concat()).expect(3);
-    assert!(said.out.contains("west") && said.out.contains("only secp384r1, secp256r1"), "{}", said.all());
+    assert!(
+        said.out.contains("west") && said.out.contains("only secp384r1, secp256r1"),
+        "{}",
+        said.all()
+    );
     let apply = [&["apply"], &HYBRID[..], &["--yes"]].concat();
     let said = crypto(&cli, &apply).expect(3);
     assert!(said.talk.contains("--leave-behind"), "{}", said.all());
     let shown = json(&crypto(&cli, &["show", "-o", "json"]).expect(0));
-    assert_eq!((&shown["profile"]["version"], shown["nodes"].as_array().unwrap().len()), (&1.into(), 3));
+    assert_eq!(
+        (&shown["profile"]["version"], shown["nodes"].as_array().unwrap().len()),
+        (&1.into(), 3)
+    );
 
     // After a restart without this limit, west supports the profile, too.
     drop(at_west);
@@ -138,11 +156,18 @@ fn writes_continue_while_the_crypto_profile_changes() {
     cli.until(&["--context", "west", "crypto", "show", "-o", "json"], |said| {
         said.code == Some(0) && json(said)["profile"]["version"] == 2
     });
-    // After the change, every listener uses only the hybrid key exchange, whatever the client prefers.
+    // After the change, every listener uses only the hybrid key exchange, whatever the client
+    // prefers.
     for site in &sites {
-        for (port, alpn) in [(site.admin, "http/1.1"), (site.peers, "verbund-peer/1"), (site.bundle, "http/1.1")] {
+        for (port, alpn) in
+            [(site.admin, "http/1.1"), (site.peers, "verbund-peer/1"), (site.bundle, "http/1.1")]
+        {
             let refused = agreed(port, alpn, &old).unwrap_err().to_string();
-            assert!(refused.to_lowercase().contains("handshake"), "{}:{port}: {refused}", site.name);
+            assert!(
+                refused.to_lowercase().contains("handshake"),
+                "{}:{port}: {refused}",
+                site.name
+            );
         }
         assert_eq!(agreed(site.admin, "http/1.1", &new).unwrap(), NamedGroup::secp256r1MLKEM768);
     }
@@ -159,14 +184,21 @@ fn writes_continue_while_the_crypto_profile_changes() {
     drop(_at_sued);
     let _again = sued.serve(&cli);
     // Another site may answer the command, so the log of sued is checked, too.
-    let follows =
-        || std::fs::read_to_string(cli.path("sued.log")).unwrap().matches("use the new crypto profile").count();
-    cli.until(&["--context", "sued", "get", "sites"], |said| said.code == Some(0) && follows() >= 2);
+    let follows = || {
+        std::fs::read_to_string(cli.path("sued.log"))
+            .unwrap()
+            .matches("use the new crypto profile")
+            .count()
+    };
+    cli.until(&["--context", "sued", "get", "sites"], |said| {
+        said.code == Some(0) && follows() >= 2
+    });
 
     // Each entry of an export is verified with the profile that was in force at its index.
     let export = cli.text("audit.export");
     let reached = |_: &Said| {
-        // An export ends at the last entry that a majority of sites has signed. At first, that may be before the change.
+        // An export ends at the last entry that a majority of sites has signed. At first, that may
+        // be before the change.
         let said = cli.run(&["audit", "verify", &export, "-o", "json"]);
         std::fs::remove_file(&export).unwrap_or_default();
         said.code.is_some_and(|code| [0, 4].contains(&code)) && json(&said)["cryptoProfile"] == 2

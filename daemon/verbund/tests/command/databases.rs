@@ -23,7 +23,10 @@ fn own_authority(scene: &Scene) -> Value {
     let openssl = |arguments: &str| {
         let mut command = std::process::Command::new("openssl");
         let output = command.args(arguments.split(' ')).current_dir(scene.cli.path("")).output();
-        assert!(output.expect("this test needs openssl: apt install openssl").status.success(), "{arguments}");
+        assert!(
+            output.expect("this test needs openssl: apt install openssl").status.success(),
+            "{arguments}"
+        );
     };
     openssl("ecparam -name prime256v1 -genkey -noout -out ca.key");
     openssl("req -x509 -key ca.key -subj /CN=own -out ca.crt");
@@ -41,25 +44,47 @@ fn apply_creates_the_ca_once_and_names_the_missing_operator() {
     wrong["manifests"][1]["spec"]["minSyncReplicas"] = 1.into();
     let said = scene.apply("anna", "Workload", "fach", &wrong).expect(1);
     assert!(said.talk.contains("minSyncReplicas"), "{}", said.all());
-    assert_eq!(get(&scene, "workloads")["items"], json!([]), "a refused workload is not created in part");
+    assert_eq!(
+        get(&scene, "workloads")["items"],
+        json!([]),
+        "a refused workload is not created in part"
+    );
 
     let file = scene.document("Workload", "fach", &with_database(&[]));
     let plan = json(&scene.run("anna", &format!("plan -f {file} -o json")).expect(5));
     assert_eq!(plan[0]["volumesThatStay"], json!([]));
-    let said = scene.run("anna", &format!("apply -f {file} --plan {}", plan[0]["plan"].as_str().unwrap())).expect(0);
+    let said = scene
+        .run("anna", &format!("apply -f {file} --plan {}", plan[0]["plan"].as_str().unwrap()))
+        .expect(0);
     let missing = "CloudNativePG operator, 1.28 or newer, which is missing on nord-1";
     assert!(said.talk.contains(missing) && said.out.contains("created"), "{}", said.all());
     assert!(scene.run("anna", "why fach").out.contains(missing));
     let spec = &get(&scene, "workloads fach")["spec"];
-    assert_eq!((&spec["secrets"], &spec["failover"]), (&json!(["db-sites-ca"]), &json!("automatic")));
-    let sign_of_version = json!({ "group": "postgresql.cnpg.io", "version": "v1", "kind": "FailoverQuorum" });
+    assert_eq!(
+        (&spec["secrets"], &spec["failover"]),
+        (&json!(["db-sites-ca"]), &json!("automatic"))
+    );
+    let sign_of_version =
+        json!({ "group": "postgresql.cnpg.io", "version": "v1", "kind": "FailoverQuorum" });
     assert_eq!(spec["requirements"]["kinds"], json!([sign_of_version]));
     let created = get(&scene, "secrets fach.db-sites-ca");
-    assert_eq!((&created["spec"]["keys"], &created["spec"]["delegated"]), (&json!(["ca.crt", "ca.key"]), &json!(true)));
-    assert!(created["spec"]["recipients"]["nord"].is_object(), "nord may install the operator later");
+    assert_eq!(
+        (&created["spec"]["keys"], &created["spec"]["delegated"]),
+        (&json!(["ca.crt", "ca.key"]), &json!(true))
+    );
+    assert!(
+        created["spec"]["recipients"]["nord"].is_object(),
+        "nord may install the operator later"
+    );
 
     for flags in ["", " --renew-secrets"] {
-        assert!(scene.run("anna", &format!("apply -f {file}{flags}")).expect(0).out.contains("unchanged"));
+        assert!(
+            scene
+                .run("anna", &format!("apply -f {file}{flags}"))
+                .expect(0)
+                .out
+                .contains("unchanged")
+        );
     }
     assert_eq!(get(&scene, "secrets fach.db-sites-ca"), created);
     scene.run("anna", &format!("plan -f {file}")).expect(0);
@@ -88,10 +113,15 @@ fn failover_without_all_rows_needs_acceptance_and_keeps_the_old_database() {
     assert_eq!(scene.warning(), None);
     let rules = format!("node firewall-rules --config {}", scene.cli.text("nord.yaml"));
     scene.until(&rules, |said| {
-        said.out.contains("nord (nord-1, 192.0.2.1)") && said.out.contains("sued (sued-1, 192.0.2.2)")
+        said.out.contains("nord (nord-1, 192.0.2.1)")
+            && said.out.contains("sued (sued-1, 192.0.2.2)")
     });
     let said = scene.run("anna", "delete data fach --cluster sued-1 --yes").expect(1);
-    assert!(said.talk.contains("has a copy on"), "a standby that follows keeps its database: {}", said.all());
+    assert!(
+        said.talk.contains("has a copy on"),
+        "a standby that follows keeps its database: {}",
+        said.all()
+    );
 
     let page = Page::open(&scene.cli);
     page.shows("/workloads/fach", "has every acknowledged row");
@@ -102,10 +132,15 @@ fn failover_without_all_rows_needs_acceptance_and_keeps_the_old_database() {
     assert!(scene.warning().unwrap().contains(since));
     page.shows("/workloads/fach", since);
     drop(at_nord);
-    let said = scene.until("status", |said| said.out.contains("verbund failover fach --accept data-loss"));
+    let said =
+        scene.until("status", |said| said.out.contains("verbund failover fach --accept data-loss"));
     assert!(said.out.contains("may lack the rows written since"), "{}", said.all());
     let said = scene.run("anna", "failover fach --yes").expect(1);
-    assert!(said.talk.contains(since) && said.talk.contains("--accept data-loss"), "{}", said.all());
+    assert!(
+        said.talk.contains(since) && said.talk.contains("--accept data-loss"),
+        "{}",
+        said.all()
+    );
     page.shows("/workloads/fach/move?how=failover", "Accept the loss of the rows");
     let answer = page.send("POST /workloads/fach/move", "how=failover");
     let shown_at = answer.lines().find_map(|line| line.strip_prefix("location: "));

@@ -1,4 +1,5 @@
-//! Empties a cluster before maintenance and brings its workloads back. At first, one workload fits only on this cluster.
+//! Empties a cluster before maintenance and brings its workloads back. At first, one workload fits
+//! only on this cluster.
 
 use serde_json::{Value, json as data};
 
@@ -35,12 +36,14 @@ fn active(cli: &UserCli, workload: &str) -> Vec<String> {
 }
 
 fn standing(cli: &UserCli) -> Value {
-    json(&cli.run(&["-o", "json", "get", "clusters", "nord-1"]).expect(0))["status"]["standing"].clone()
+    json(&cli.run(&["-o", "json", "get", "clusters", "nord-1"]).expect(0))["status"]["standing"]
+        .clone()
 }
 
 /// Gives a cluster the label that the workload `fixed` requires.
 fn label(cli: &UserCli, name: &str) {
-    cli.run(&["cluster", "add", name, "--agent-dir", &cli.text(name), "--label", "rack=a"]).expect(0);
+    cli.run(&["cluster", "add", name, "--agent-dir", &cli.text(name), "--label", "rack=a"])
+        .expect(0);
 }
 
 #[test]
@@ -52,16 +55,23 @@ fn drained_cluster_is_empty_until_its_workloads_are_brought_back() {
     let leased = |count| move |said: &Said| said.out.matches("\"open\": true").count() == count;
     cli.until(&["-o", "json", "list", "leases"], leased(1));
     cli.until(&["-o", "json", "list", "clusters"], |said| said.out.contains("\"measured\""));
-    let (exclusive, parallel) = (data!({ "exclusive": { "fence": "agent" } }), data!({ "parallel": { "copies": 1 } }));
-    for (name, mode, labels) in
-        [("kfz", &exclusive, data!({})), ("web", &parallel, data!({})), ("fixed", &parallel, data!({ "rack": "a" }))]
-    {
+    let (exclusive, parallel) =
+        (data!({ "exclusive": { "fence": "agent" } }), data!({ "parallel": { "copies": 1 } }));
+    for (name, mode, labels) in [
+        ("kfz", &exclusive, data!({})),
+        ("web", &parallel, data!({})),
+        ("fixed", &parallel, data!({ "rack": "a" })),
+    ] {
         cli.run(&["apply", "-f", &document(&cli, name, mode, &labels)]).expect(0);
     }
-    cli.until(&["-o", "json", "list", "placements"], |said| said.out.matches("\"phase\": \"ready\"").count() == 3);
+    cli.until(&["-o", "json", "list", "placements"], |said| {
+        said.out.matches("\"phase\": \"ready\"").count() == 3
+    });
     let _second = cluster(&cli, &nord, "nord-2");
     cli.until(&["-o", "json", "list", "leases"], leased(2));
-    cli.until(&["-o", "json", "list", "clusters"], |said| said.out.matches("\"measured\"").count() == 2);
+    cli.until(&["-o", "json", "list", "clusters"], |said| {
+        said.out.matches("\"measured\"").count() == 2
+    });
 
     dry_run_changes_nothing(&cli);
     continues_after_an_interruption(&cli);
@@ -75,14 +85,21 @@ fn drained_cluster_is_empty_until_its_workloads_are_brought_back() {
 
 /// A dry run shows where copies go. Neither it nor a drain without confirmation changes anything.
 fn dry_run_changes_nothing(cli: &UserCli) {
-    let planned = json(&cli.run(&["-o", "json", "cluster", "drain", "nord-1", "--dry-run"]).expect(6));
+    let planned =
+        json(&cli.run(&["-o", "json", "cluster", "drain", "nord-1", "--dry-run"]).expect(6));
     let copies = planned["copies"].as_array().unwrap();
     let of = |name: &str| copies.iter().find(|copy| copy["workload"] == name).unwrap();
     assert_eq!(copies.len(), 3, "{planned}");
     assert_eq!((&of("kfz")["to"], &of("kfz")["course"]), (&data!("nord-2"), &data!("stopsFirst")));
-    assert_eq!((&of("web")["to"], &of("web")["course"]), (&data!("nord-2"), &data!("keepsServing")));
+    assert_eq!(
+        (&of("web")["to"], &of("web")["course"]),
+        (&data!("nord-2"), &data!("keepsServing"))
+    );
     let against = &of("fixed")["stays"]["noPlace"]["clusters"][0];
-    assert!(against["cluster"] == "nord-2" && against["reasons"][0]["label"]["key"] == "rack", "{planned}");
+    assert!(
+        against["cluster"] == "nord-2" && against["reasons"][0]["label"]["key"] == "rack",
+        "{planned}"
+    );
     cli.run(&["cluster", "drain", "nord-1"]).expect(2);
     assert_eq!((standing(cli), active(cli, "kfz")), (data!("active"), vec!["nord-1".to_owned()]));
 }
@@ -90,23 +107,32 @@ fn dry_run_changes_nothing(cli: &UserCli) {
 fn continues_after_an_interruption(cli: &UserCli) {
     let drain = ["--lang", "en", "cluster", "drain", "nord-1", "--yes"];
     let interrupted = Running::start(cli.with_passphrase(&drain), &cli.path("drain.log"));
-    cli.until(&["-o", "json", "get", "clusters", "nord-1"], |said| said.out.contains("\"cordoned\""));
+    cli.until(&["-o", "json", "get", "clusters", "nord-1"], |said| {
+        said.out.contains("\"cordoned\"")
+    });
     drop(interrupted);
     let note = sites_left_narrowed(cli);
     let said = cli.run(&drain).expect(6);
-    assert!(said.out.contains("One copy has not moved") && said.out.contains("verbund why fixed"), "{}", said.all());
+    assert!(
+        said.out.contains("One copy has not moved") && said.out.contains("verbund why fixed"),
+        "{}",
+        said.all()
+    );
     for (workload, at) in [("kfz", "nord-2"), ("web", "nord-2"), ("fixed", "nord-1")] {
         assert_eq!(active(cli, workload), [at], "{workload}");
     }
-    let sites =
-        &json(&cli.run(&["-o", "json", "get", "workloads", "fixed"]).expect(0))["spec"]["requirements"]["sites"];
+    let sites = &json(&cli.run(&["-o", "json", "get", "workloads", "fixed"]).expect(0))["spec"]["requirements"]
+        ["sites"];
     assert!(*sites == data!([]) && !note.exists(), "the workload allows every site again: {sites}");
     let again = json(&cli.run(&[&["-o", "json"][..], &drain[2..]].concat()).expect(6));
-    assert_eq!((again["copies"].as_array().unwrap().len(), &again["copies"][0]["workload"]), (1, &data!("fixed")));
+    assert_eq!(
+        (again["copies"].as_array().unwrap().len(), &again["copies"][0]["workload"]),
+        (1, &data!("fixed"))
+    );
 }
 
-/// Creates the state after a drain that was interrupted while it moved a standby: the workload allows fewer sites, and a
-/// note contains the former ones. Returns the path of the note.
+/// Creates the state after a drain that was interrupted while it moved a standby: the workload
+/// allows fewer sites, and a note contains the former ones. Returns the path of the note.
 fn sites_left_narrowed(cli: &UserCli) -> std::path::PathBuf {
     let mut fixed = json(&cli.run(&["-o", "json", "get", "workloads", "fixed"]).expect(0));
     fixed["spec"]["requirements"]["sites"] = data!(["nord"]);
@@ -115,19 +141,34 @@ fn sites_left_narrowed(cli: &UserCli) -> std::path::PathBuf {
     let federation = json(&cli.run(&["-o", "json", "get", "federations", "dvc"]).expect(0));
     let pending = cli.path(".local/state/verbund/pending");
     std::fs::create_dir_all(&pending).unwrap();
-    let note = pending.join(format!("drain-{}-fixed.json", federation["status"]["id"].as_str().unwrap()));
-    std::fs::write(&note, data!({ "workload": "fixed", "before": [], "during": ["nord"] }).to_string()).unwrap();
+    let note =
+        pending.join(format!("drain-{}-fixed.json", federation["status"]["id"].as_str().unwrap()));
+    std::fs::write(
+        &note,
+        data!({ "workload": "fixed", "before": [], "during": ["nord"] }).to_string(),
+    )
+    .unwrap();
     note
 }
 
 fn uncordon_brings_workloads_back(cli: &UserCli) {
     let said = cli.run(&["--lang", "en", "cluster", "uncordon", "nord-1"]).expect(0);
-    assert!(said.talk.contains("verbund move kfz --back") && said.talk.contains("--bring-back"), "{}", said.all());
+    assert!(
+        said.talk.contains("verbund move kfz --back") && said.talk.contains("--bring-back"),
+        "{}",
+        said.all()
+    );
     assert_eq!((standing(cli), active(cli, "kfz")), (data!("active"), vec!["nord-2".to_owned()]));
     cli.run(&["cluster", "uncordon", "nord-1", "--bring-back", "--yes"]).expect(0);
     for workload in ["kfz", "web", "fixed"] {
         assert_eq!(active(cli, workload), ["nord-1"], "{workload}");
     }
-    let said = cli.run(&["--lang", "en", "cluster", "uncordon", "nord-1", "--bring-back", "--yes"]).expect(0);
-    assert!(!said.talk.contains("verbund move"), "no workload is left to bring back: {}", said.all());
+    let said = cli
+        .run(&["--lang", "en", "cluster", "uncordon", "nord-1", "--bring-back", "--yes"])
+        .expect(0);
+    assert!(
+        !said.talk.contains("verbund move"),
+        "no workload is left to bring back: {}",
+        said.all()
+    );
 }

@@ -51,7 +51,10 @@ fn sites(cli: &UserCli) {
     let new = json!({ "apiVersion": "verbund.de/v1", "kind": "Site", "metadata": { "name": "nord" }, "spec": { "facts": facts } });
     apply(cli, &new).expect(0);
     let mut site = shown(cli, "sites", "nord");
-    assert_eq!(site["spec"]["facts"]["coordinates"], json!({ "latitude": 54_000_000, "longitude": 10_000_000 }));
+    assert_eq!(
+        site["spec"]["facts"]["coordinates"],
+        json!({ "latitude": 54_000_000, "longitude": 10_000_000 })
+    );
 
     // This document needs three changes. It contains the version that was read.
     site["spec"]["facts"]["fallback"] = json!(false);
@@ -81,7 +84,8 @@ fn sites(cli: &UserCli) {
 fn clusters(cli: &UserCli) {
     let folder = cli.text("nord-1");
     let add = ["cluster", "add", "nord-1", "--agent-dir", &folder];
-    let described = ["--network", "landesnetz", "--price", "4200", "--label", "gpu=yes", "--stage", "test"];
+    let described =
+        ["--network", "landesnetz", "--price", "4200", "--label", "gpu=yes", "--stage", "test"];
     anna(cli, &[&add[..], &described].concat()).expect(0);
     let before = shown(cli, "clusters", "nord-1")["spec"].clone();
     assert_eq!((&before["price"], &before["labels"]["gpu"]), (&json!(4200), &json!("yes")));
@@ -105,15 +109,23 @@ fn clusters(cli: &UserCli) {
     apply(cli, &document).expect(0);
     assert_eq!(shown(cli, "clusters", "nord-1")["spec"]["price"], 18);
     document["spec"]["price"] = json!(19);
-    assert!(apply(cli, &document).expect(1).talk.contains("version"), "control: an outdated version is rejected");
+    assert!(
+        apply(cli, &document).expect(1).talk.contains("version"),
+        "control: an outdated version is rejected"
+    );
 
     // `enrol` writes only the agent's file.
-    let enrol = ["cluster", "enrol", "nord-1", "--agent-dir", &folder, "--agents", "nord-new.example:7103"];
+    let enrol =
+        ["cluster", "enrol", "nord-1", "--agent-dir", &folder, "--agents", "nord-new.example:7103"];
     anna(cli, &enrol).expect(0);
     let file = std::fs::read_to_string(cli.path("nord-1/agent.json")).unwrap();
     assert!(file.contains("nord-new.example:7103"), "{file}");
     anna(cli, &enrol[..5]).expect(0);
-    assert_eq!(std::fs::read_to_string(cli.path("nord-1/agent.json")).unwrap(), file, "the file keeps its address");
+    assert_eq!(
+        std::fs::read_to_string(cli.path("nord-1/agent.json")).unwrap(),
+        file,
+        "the file keeps its address"
+    );
     anna(cli, &["cluster", "enrol", "nord-2"]).expect(1);
 
     // The agent of an existing cluster keeps its key, unless its folder is named.
@@ -123,14 +135,19 @@ fn clusters(cli: &UserCli) {
     assert!(registered.is_string(), "{registered}");
     let said = anna(cli, &["cluster", "add", "nord-2", "--price", "18"]).expect(0);
     assert!(said.talk.contains("stays the same") && !cli.path("nord-2").exists(), "{}", said.all());
-    assert_eq!((agent("nord-2"), &shown(cli, "clusters", "nord-2")["spec"]["price"]), (registered.clone(), &json!(18)));
+    assert_eq!(
+        (agent("nord-2"), &shown(cli, "clusters", "nord-2")["spec"]["price"]),
+        (registered.clone(), &json!(18))
+    );
     anna(cli, &["cluster", "add", "nord-2", "--agent-dir", &cli.text("agent-3")]).expect(0);
     assert_ne!(agent("nord-2"), registered, "control: another folder has another key");
 }
 
 fn files(cli: &UserCli) {
     let site = |land: &str| {
-        format!("{{apiVersion: verbund.de/v1, kind: Site, metadata: {{name: nord}}, spec: {{land: {land}}}}}")
+        format!(
+            "{{apiVersion: verbund.de/v1, kind: Site, metadata: {{name: nord}}, spec: {{land: {land}}}}}"
+        )
     };
     let cluster = "{apiVersion: verbund.de/v1, kind: Cluster, metadata: {name: nord-1}, spec: {zone: internal, schutzbedarf: normal, \
                    confidentiality: internal, stage: production, price: 500}}";
@@ -140,7 +157,10 @@ fn files(cli: &UserCli) {
     std::fs::write(&two, cluster).unwrap();
     anna(cli, &["apply", "-f", &one, "-f", &two]).expect(0);
     let state = || {
-        (shown(cli, "sites", "nord")["spec"]["land"].clone(), shown(cli, "clusters", "nord-1")["spec"]["price"].clone())
+        (
+            shown(cli, "sites", "nord")["spec"]["land"].clone(),
+            shown(cli, "clusters", "nord-1")["spec"]["price"].clone(),
+        )
     };
     assert_eq!(state(), (json!("DE-SH"), json!(500)));
     std::fs::write(&one, site("DE-HH")).unwrap();
@@ -158,9 +178,14 @@ fn files(cli: &UserCli) {
 fn backups(cli: &UserCli) {
     let create = [&ANNA[..], &["backup", "create", "--out", "-"]].concat();
     let bytes = cli.with_passphrase(&create).current_dir(cli.path("")).output().unwrap();
-    assert!(bytes.status.success() && !cli.path("-").exists(), "{}", String::from_utf8_lossy(&bytes.stderr));
+    assert!(
+        bytes.status.success() && !cli.path("-").exists(),
+        "{}",
+        String::from_utf8_lossy(&bytes.stderr)
+    );
     let mut verify: Command = cli.command(&["backup", "verify", "-"]);
-    let mut verify = verify.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let mut verify =
+        verify.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     verify.stdin.take().unwrap().write_all(&bytes.stdout).unwrap();
     let said: Said = verify.wait_with_output().unwrap().into();
     assert!(matches!(said.code, Some(0 | 4)) && said.out.contains("nord"), "{}", said.all());
@@ -172,7 +197,12 @@ fn backups(cli: &UserCli) {
 fn without_a_cache(cli: &UserCli) {
     let read = |arguments: &[&str]| -> Said {
         let mut command = cli.with_passphrase(&[&ANNA[..], arguments].concat());
-        command.env("HOME", "/proc/none").env("XDG_CONFIG_HOME", cli.path(".config")).output().unwrap().into()
+        command
+            .env("HOME", "/proc/none")
+            .env("XDG_CONFIG_HOME", cli.path(".config"))
+            .output()
+            .unwrap()
+            .into()
     };
     assert!(read(&["list", "sites"]).expect(0).out.contains("nord"));
     let said = read(&["site", "update", "nord", "--land", "DE-SH"]).expect(1);

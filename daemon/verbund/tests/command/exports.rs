@@ -17,7 +17,19 @@ fn interrupted_export_leaves_no_file() {
     silent.set_nonblocking(true).unwrap();
     let (address, hash) = (silent.local_addr().unwrap().to_string(), "ab".repeat(32));
     let key = format!("file:{}", cli.text("anna"));
-    let add = ["context", "add", "one", "--address", &address, "--pin", &hash, "--federation", &hash, "--key", &key];
+    let add = [
+        "context",
+        "add",
+        "one",
+        "--address",
+        &address,
+        "--pin",
+        &hash,
+        "--federation",
+        &hash,
+        "--key",
+        &key,
+    ];
     cli.run(&add).expect(0);
     std::fs::create_dir(cli.path("out")).unwrap();
     let files = || std::fs::read_dir(cli.path("out")).unwrap().count();

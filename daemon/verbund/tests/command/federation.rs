@@ -1,5 +1,6 @@
-//! Founds a federation, admits a second site, and replaces its lost node. Checks what the commands print on the way, for
-//! example about waiting requests, repeated approvals and a site that does not answer.
+//! Founds a federation, admits a second site, and replaces its lost node. Checks what the commands
+//! print on the way, for example about waiting requests, repeated approvals and a site that does
+//! not answer.
 
 use crate::cli::{Running, UserCli, port};
 
@@ -26,13 +27,28 @@ impl Site {
 
     fn serve(&self, cli: &UserCli) -> Running {
         let config = cli.text(&format!("{}.yaml", self.name));
-        Running::start(cli.command(&["serve", "--config", &config]), &cli.path(&format!("{}.log", self.name)))
+        Running::start(
+            cli.command(&["serve", "--config", &config]),
+            &cli.path(&format!("{}.log", self.name)),
+        )
     }
 
     fn context(&self, cli: &UserCli, name: &str, key: &str) {
-        let (data, key) = (cli.text(&format!("{}/data", self.name)), format!("file:{}", cli.text(key)));
+        let (data, key) =
+            (cli.text(&format!("{}/data", self.name)), format!("file:{}", cli.text(key)));
         let address = format!("127.0.0.1:{}", self.admin);
-        cli.run(&["context", "add", name, "--address", &address, "--data-dir", &data, "--key", &key]).expect(0);
+        cli.run(&[
+            "context",
+            "add",
+            name,
+            "--address",
+            &address,
+            "--data-dir",
+            &data,
+            "--key",
+            &key,
+        ])
+        .expect(0);
     }
 }
 
@@ -43,22 +59,66 @@ fn commands_work_from_founding_to_node_replacement() {
     let (anna, bert) = (cli.key("user", "anna"), cli.key("user", "bert"));
     // The keys of the site sued have another passphrase than those of its users.
     cli.secret("passphrase-of-sued", "the site's own\n");
-    let (nord, sued) = (Site::new(&cli, "nord", "passphrase"), Site::new(&cli, "sued", "passphrase-of-sued"));
+    let (nord, sued) =
+        (Site::new(&cli, "nord", "passphrase"), Site::new(&cli, "sued", "passphrase-of-sued"));
 
     // Found the federation, with the address of its API.
-    let (peers, api) = (format!("127.0.0.1:{}", nord.peers), format!("api=127.0.0.1:{}", nord.admin));
+    let (peers, api) =
+        (format!("127.0.0.1:{}", nord.peers), format!("api=127.0.0.1:{}", nord.admin));
     let data = cli.text("nord/data");
-    let mut found = vec!["found", "--name", "dvc", "--threshold", "2", "--organisation", "dataport", "--site", "nord"];
+    let mut found = vec![
+        "found",
+        "--name",
+        "dvc",
+        "--threshold",
+        "2",
+        "--organisation",
+        "dataport",
+        "--site",
+        "nord",
+    ];
     found.extend(["--timings", "quick"]);
-    found.extend(["--role", "koordinierungsstelle", "--role", "plattformbetreiber", "--land", "DE-SH"]);
-    found.extend(["--administrator", "anna", "--administrator-key", &anna, "--address", &peers, "--address", &api]);
-    found.extend(["--coordinator", &coordinators[0], "--coordinator", &coordinators[1], "--data-dir", &data]);
+    found.extend([
+        "--role",
+        "koordinierungsstelle",
+        "--role",
+        "plattformbetreiber",
+        "--land",
+        "DE-SH",
+    ]);
+    found.extend([
+        "--administrator",
+        "anna",
+        "--administrator-key",
+        &anna,
+        "--address",
+        &peers,
+        "--address",
+        &api,
+    ]);
+    found.extend([
+        "--coordinator",
+        &coordinators[0],
+        "--coordinator",
+        &coordinators[1],
+        "--data-dir",
+        &data,
+    ]);
     // `found` rejects a key that the federation would not know, and creates nothing.
-    let (stranger, own) = (format!("file:{}", cli.text("stranger")), format!("file:{}", cli.text("c1")));
+    let (stranger, own) =
+        (format!("file:{}", cli.text("stranger")), format!("file:{}", cli.text("c1")));
     cli.key("user", "stranger");
-    let said = cli.run(&[&found[..], &["--lang", "en", "--context", "one", "--key", &stranger]].concat()).expect(2);
-    assert!(said.talk.contains("would not accept it") && !cli.path("nord/data").exists(), "{}", said.all());
-    let said = cli.run(&[&found[..], &["--lang", "en", "--context", "one", "--key", &own]].concat()).expect(0);
+    let said = cli
+        .run(&[&found[..], &["--lang", "en", "--context", "one", "--key", &stranger]].concat())
+        .expect(2);
+    assert!(
+        said.talk.contains("would not accept it") && !cli.path("nord/data").exists(),
+        "{}",
+        said.all()
+    );
+    let said = cli
+        .run(&[&found[..], &["--lang", "en", "--context", "one", "--key", &own]].concat())
+        .expect(0);
     assert!(said.talk.contains(&format!("--address 127.0.0.1:{} ", nord.admin)), "{}", said.talk);
     assert!(said.talk.contains("verbund --context one status"), "{}", said.talk);
     let mut at_nord = nord.serve(&cli);
@@ -72,20 +132,24 @@ fn commands_work_from_founding_to_node_replacement() {
     assert!(said.talk.contains("verbund get sites"), "{}", said.talk);
     // A user without permission gets advice, in German.
     nord.context(&cli, "anna", "anna");
-    let said = cli.run(&["--lang", "de", "--context", "anna", "policy", "delete", "x", "--yes"]).expect(1);
+    let said =
+        cli.run(&["--lang", "de", "--context", "anna", "policy", "delete", "x", "--yes"]).expect(1);
     assert!(said.talk.contains("--context"), "{}", said.talk);
 
     // A site requests admission, and is listed while it waits.
-    let mut create = vec!["org", "create", "akdb", "--display-name", "AKDB", "--role", "plattformbetreiber"];
+    let mut create =
+        vec!["org", "create", "akdb", "--display-name", "AKDB", "--role", "plattformbetreiber"];
     create.extend(["--administrator", "bert", "--administrator-key", &bert]);
     cli.run(&create).expect(0);
     let (invitation, config) = (cli.text("invitation"), cli.text("sued.yaml"));
     cli.run(&["init", "--federation", "dvc", "--config", &config]).expect(0);
     reject_request(&cli, &sued);
     cli.run(&["invite", "sued", "--org", "akdb", "--out", &invitation]).expect(0);
-    let (api, key) = (format!("api=127.0.0.1:{}", sued.admin), format!("file:{}", cli.text("bert")));
+    let (api, key) =
+        (format!("api=127.0.0.1:{}", sued.admin), format!("file:{}", cli.text("bert")));
     let peers = format!("127.0.0.1:{}", sued.peers);
-    let mut join = vec!["join", &invitation, "--config", &config, "--land", "DE-BY", "--address", &peers];
+    let mut join =
+        vec!["join", &invitation, "--config", &config, "--land", "DE-BY", "--address", &peers];
     join.extend(["--address", &api, "--context", "sued", "--key", &key]);
     let mut joining = Running::start(cli.with_passphrase(&join), &cli.path("join.log"));
     let hash = request_of(&cli, "sued");
@@ -97,33 +161,61 @@ fn commands_work_from_founding_to_node_replacement() {
     // Starting the daemon now, or joining again with another Land, reports the waiting request.
     let said = cli.bare(&["--lang", "en", "serve", "--config", &config]).expect(1);
     assert!(
-        said.talk.contains("request for admission that waits") && !said.talk.contains("verbund found"),
+        said.talk.contains("request for admission that waits")
+            && !said.talk.contains("verbund found"),
         "{}",
         said.talk
     );
-    let again = ["--lang", "en", "join", &invitation, "--config", &config, "--land", "DE-SN", "--wait", "1s"];
+    let again = [
+        "--lang",
+        "en",
+        "join",
+        &invitation,
+        "--config",
+        &config,
+        "--land",
+        "DE-SN",
+        "--wait",
+        "1s",
+    ];
     let said = cli.run(&again).expect(8);
-    assert!(said.talk.contains("already sent with DE-BY") && said.talk.contains("not with DE-SN"), "{}", said.talk);
+    assert!(
+        said.talk.contains("already sent with DE-BY") && said.talk.contains("not with DE-SN"),
+        "{}",
+        said.talk
+    );
 
     // A repeated approval counts only once, so the request still waits.
-    let approve = |context| cli.run(&["--context", context, "site", "approve", "sued", "--hash", &hash, "--yes"]);
+    let approve = |context| {
+        cli.run(&["--context", context, "site", "approve", "sued", "--hash", &hash, "--yes"])
+    };
     approve("one").expect(8);
     let said = approve("one").expect(8);
     assert!(said.out.contains("1 ") && said.out.contains("2 "), "{}", said.all());
     approve("two").expect(0);
-    assert_eq!(joining.ended(), Some(0), "{}", std::fs::read_to_string(cli.path("join.log")).unwrap());
+    assert_eq!(
+        joining.ended(),
+        Some(0),
+        "{}",
+        std::fs::read_to_string(cli.path("join.log")).unwrap()
+    );
     assert!(!cli.run(&["--lang", "en", "status"]).out.contains("sued (akdb)"));
     let said = std::fs::read_to_string(cli.path("join.log")).unwrap();
-    assert!(said.contains(&format!("serve --config {config}")) && said.contains("--context sued status"), "{said}");
+    assert!(
+        said.contains(&format!("serve --config {config}"))
+            && said.contains("--context sued status"),
+        "{said}"
+    );
     let at_sued = sued.serve(&cli);
     cli.until(&["--context", "sued", "get", "sites"], |said| said.code == Some(0));
 
-    // With the next command, even `status`, the context learns the address and the pin of the new site. It also learns an
-    // address that changed a moment ago.
+    // With the next command, even `status`, the context learns the address and the pin of the new
+    // site. It also learns an address that changed a moment ago.
     let shown = || cli.run(&["--context", "one", "context", "show", "one"]).expect(0).out;
     cli.run(&["--context", "one", "status"]);
     assert!(shown().contains(&format!("sued: 127.0.0.1:{}", sued.admin)), "{}", shown());
-    cli.run(&["--context", "sued", "role", "bind", "bert", "plattformbetreiber", "--org", "akdb"]).expect(0);
+    cli.run(&["--context", "sued", "role", "bind", "bert", "plattformbetreiber", "--org", "akdb"])
+        .expect(0);
     let moved = |addresses: &[&str]| {
         let mut update = vec!["--context", "sued", "node", "update", "0.2"];
         addresses.iter().for_each(|address| update.extend(["--address", address]));
@@ -138,21 +230,34 @@ fn commands_work_from_founding_to_node_replacement() {
     // Replacing a node that still answers needs explicit consent.
     let replace = ["--lang", "en", "--context", "one", "node", "replace-voter", "0.2", "--yes"];
     let said = cli.run(&replace).expect(3);
-    assert!(said.talk.contains("sued") && said.talk.contains("--accept running-node"), "{}", said.talk);
+    assert!(
+        said.talk.contains("sued") && said.talk.contains("--accept running-node"),
+        "{}",
+        said.talk
+    );
 
     audit(&cli);
 
-    // Only nord votes. Without it, sued answers: with stale data on request, otherwise with an error about the quorum.
+    // Only nord votes. Without it, sued answers: with stale data on request, otherwise with an
+    // error about the quorum.
     drop(at_nord);
     let said = cli.run(&["--lang", "en", "--context", "one", "get", "sites", "--stale"]).expect(0);
     assert!(said.out.contains("nord") && said.talk.contains("sued"), "{}", said.all());
     let said = cli.run(&["--lang", "en", "--context", "one", "get", "sites"]).expect(1);
     assert!(said.talk.contains("majority") && said.talk.contains("--stale"), "{}", said.talk);
     // `network check` works without a majority, too.
-    let said = cli.run(&["--lang", "en", "--context", "sued", "network", "check", "--config", &config]).expect(3);
-    assert!(said.out.contains("nord") && said.out.contains(&nord.peers.to_string()), "{}", said.all());
+    let said = cli
+        .run(&["--lang", "en", "--context", "sued", "network", "check", "--config", &config])
+        .expect(3);
+    assert!(
+        said.out.contains("nord") && said.out.contains(&nord.peers.to_string()),
+        "{}",
+        said.all()
+    );
     at_nord = nord.serve(&cli);
-    cli.until(&["--context", "one", "get", "sites"], |said| said.code == Some(0) && !said.talk.contains("sued"));
+    cli.until(&["--context", "one", "get", "sites"], |said| {
+        said.code == Some(0) && !said.talk.contains("sued")
+    });
 
     // Both coordinators approve the replacement of sued's node while it is stopped.
     sued.context(&cli, "one-at-sued", "c1");
@@ -166,25 +271,48 @@ fn commands_work_from_founding_to_node_replacement() {
     assert!(said.out.contains("--pki-url"), "the missing --pki-url is reported: {}", said.out);
     let said = cli.run(&["--lang", "en", "proposal", "show", &hash[..12]]).expect(0);
     assert!(said.out.contains("0.2") && said.out.contains("1 of 2"), "{}", said.out);
-    let again = cli.run(&["--context", "one", "proposal", "approve", &hash[..12], "--yes"]).expect(8);
+    let again =
+        cli.run(&["--context", "one", "proposal", "approve", &hash[..12], "--yes"]).expect(8);
     assert!(again.out.contains('1') && again.out.contains('2'), "{}", again.all());
-    let said = cli.run(&["--lang", "en", "--context", "two", "proposal", "approve", &hash[..12], "--yes"]).expect(0);
+    let said = cli
+        .run(&["--lang", "en", "--context", "two", "proposal", "approve", &hash[..12], "--yes"])
+        .expect(0);
     assert!(said.out.contains("0.2"), "the output names the replaced node: {}", said.out);
     let said = cli.run(&["--lang", "en", "--context", "one", "status"]).expect(4);
-    assert!(said.out.contains("sued has no node") && said.out.contains("verbund node add"), "{}", said.out);
+    assert!(
+        said.out.contains("sued has no node") && said.out.contains("verbund node add"),
+        "{}",
+        said.out
+    );
 
     // After a restart, the node learns from nord that it was removed.
     let _at_sued = sued.serve(&cli);
-    let given_up = |said: &crate::cli::Said| said.code == Some(3) && said.out.contains("removed permanently");
+    let given_up =
+        |said: &crate::cli::Said| said.code == Some(3) && said.out.contains("removed permanently");
     cli.until(&["--lang", "en", "--context", "sued", "status"], given_up);
 
     // The site gets a new node. This needs two passphrases, which are different here.
     nord.context(&cli, "bert-at-nord", "bert");
     let (old, new) = (cli.text("sued/data"), cli.text("sued/data-2"));
-    let add =
-        ["--context", "bert-at-nord", "--lang", "en", "node", "add", "sued", "--ca-dir", &old, "--data-dir", &new];
+    let add = [
+        "--context",
+        "bert-at-nord",
+        "--lang",
+        "en",
+        "node",
+        "add",
+        "sued",
+        "--ca-dir",
+        &old,
+        "--data-dir",
+        &new,
+    ];
     let said = cli.run(&[&add[..], &["--address", &peers]].concat()).expect(1);
-    assert!(said.talk.contains("wrong passphrase"), "control: the keys have another passphrase: {}", said.talk);
+    assert!(
+        said.talk.contains("wrong passphrase"),
+        "control: the keys have another passphrase: {}",
+        said.talk
+    );
     let said = cli.run(&[&add[..], &["--config", &config]].concat()).expect(0);
     assert!(said.talk.contains(&format!("serve --config {config}")), "{}", said.talk);
     assert!(
@@ -196,28 +324,56 @@ fn commands_work_from_founding_to_node_replacement() {
     drop(at_nord);
 }
 
-/// The context's own site is down, so the invitation contains the address and the pin of the site that answers.
+/// The context's own site is down, so the invitation contains the address and the pin of the site
+/// that answers.
 fn invite_while_own_site_is_down(cli: &UserCli) {
     let invitation = cli.text("west.invitation");
-    let invite = ["--lang", "en", "--context", "one-at-sued", "invite", "west", "--org", "akdb", "--out", &invitation];
+    let invite = [
+        "--lang",
+        "en",
+        "--context",
+        "one-at-sued",
+        "invite",
+        "west",
+        "--org",
+        "akdb",
+        "--out",
+        &invitation,
+    ];
     let said = cli.run(&invite).expect(0);
     assert!(said.talk.contains("nord"), "nord answered: {}", said.talk);
     let (config, address) = (cli.text("west/verbund.yaml"), format!("127.0.0.1:{}", port()));
-    let join = ["join", &invitation, "--no-wait", "--land", "DE-NI", "--config", &config, "--address", &address];
+    let join = [
+        "join",
+        &invitation,
+        "--no-wait",
+        "--land",
+        "DE-NI",
+        "--config",
+        &config,
+        "--address",
+        &address,
+    ];
     let said = cli.run(&join).expect(8);
-    let hash =
-        said.talk.lines().map(str::trim).find(|line| line.len() == 64 && line.bytes().all(|b| b.is_ascii_hexdigit()));
+    let hash = said
+        .talk
+        .lines()
+        .map(str::trim)
+        .find(|line| line.len() == 64 && line.bytes().all(|b| b.is_ascii_hexdigit()));
     // A script can reject the request with the printed hash.
     let hash = hash.unwrap_or_else(|| panic!("{}", said.all()));
-    let refuse = ["--context", "one", "site", "refuse", "west", "--hash", hash, "--reason", "test", "--yes"];
+    let refuse =
+        ["--context", "one", "site", "refuse", "west", "--hash", hash, "--reason", "test", "--yes"];
     cli.run(&refuse).expect(0);
 }
 
-/// An export must end at an index that a majority of sites has signed. Otherwise the error names the first possible one.
+/// An export must end at an index that a majority of sites has signed. Otherwise the error names
+/// the first possible one.
 fn audit(cli: &UserCli) {
     let out = cli.text("audit.export");
-    let export =
-        |to: &str| cli.run(&["--lang", "en", "--context", "one", "audit", "export", "--out", &out, "--to", to]);
+    let export = |to: &str| {
+        cli.run(&["--lang", "en", "--context", "one", "audit", "export", "--out", &out, "--to", to])
+    };
     let named = |said: &crate::cli::Said| {
         let word = said.talk.split("the first is ").nth(1)?;
         Some(word.split('.').next()?.to_owned())
@@ -228,7 +384,8 @@ fn audit(cli: &UserCli) {
     });
     // `audit list` reads the exported file, too. Its JSON is the same in every language.
     let list = |lang: &str, more: &[&str]| {
-        let arguments = [&["--lang", lang, "--context", "one", "audit", "list", &out], more].concat();
+        let arguments =
+            [&["--lang", lang, "--context", "one", "audit", "list", &out], more].concat();
         cli.run(&arguments).expect(0)
     };
     // The first export may end before the entry about bert. A later one contains it.
@@ -243,14 +400,32 @@ fn audit(cli: &UserCli) {
     let json = |lang| list(lang, &["-o", "json"]).out;
     assert_eq!(json("en"), json("de"));
     let all: serde_json::Value = serde_json::from_str(&json("en")).unwrap();
-    let created = |item: &&serde_json::Value| item["kind"] == "createOrganisation" && item["subject"] == "akdb";
+    let created = |item: &&serde_json::Value| {
+        item["kind"] == "createOrganisation" && item["subject"] == "akdb"
+    };
     let created = all["items"].as_array().unwrap().iter().find(created).unwrap();
-    assert_eq!((&created["outcome"], &created["author"]["owner"]), (&"accepted".into(), &"coordinator".into()));
+    assert_eq!(
+        (&created["outcome"], &created["author"]["owner"]),
+        (&"accepted".into(), &"coordinator".into())
+    );
     let index = created["index"].to_string();
-    let said =
-        cli.run(&["--lang", "de", "--context", "one", "audit", "list", "--from", &index, "--to", &index]).expect(0);
+    let said = cli
+        .run(&[
+            "--lang",
+            "de",
+            "--context",
+            "one",
+            "audit",
+            "list",
+            "--from",
+            &index,
+            "--to",
+            &index,
+        ])
+        .expect(0);
     assert!(
-        said.out.contains("hat die Organisation akdb (AKDB) angelegt") && said.out.lines().count() == 2,
+        said.out.contains("hat die Organisation akdb (AKDB) angelegt")
+            && said.out.lines().count() == 2,
         "{}",
         said.all()
     );
@@ -260,8 +435,9 @@ fn audit(cli: &UserCli) {
 fn request_of(cli: &UserCli, site: &str) -> String {
     let hash_in = |said: &crate::cli::Said| {
         let all: serde_json::Value = serde_json::from_str(&said.out).ok()?;
-        let waits =
-            |item: &&serde_json::Value| item["spec"]["request"]["site"] == site && item["status"]["refused"].is_null();
+        let waits = |item: &&serde_json::Value| {
+            item["spec"]["request"]["site"] == site && item["status"]["refused"].is_null()
+        };
         let found = all["items"].as_array()?.iter().find(waits)?;
         Some(found["metadata"]["name"].as_str()?.to_owned())
     };
@@ -269,17 +445,24 @@ fn request_of(cli: &UserCli, site: &str) -> String {
     hash_in(&cli.until(&list, |said| hash_in(said).is_some())).unwrap()
 }
 
-/// One coordinator approves a site, and the other one rejects it. The site gets the reason, and stops waiting.
+/// One coordinator approves a site, and the other one rejects it. The site gets the reason, and
+/// stops waiting.
 fn reject_request(cli: &UserCli, site: &Site) {
-    let (invitation, config) = (cli.text("first.invitation"), cli.text(&format!("{}.yaml", site.name)));
+    let (invitation, config) =
+        (cli.text("first.invitation"), cli.text(&format!("{}.yaml", site.name)));
     cli.run(&["invite", site.name, "--org", "akdb", "--out", &invitation]).expect(0);
     let join = ["--lang", "de", "join", &invitation, "--config", &config, "--land", "DE-BY"];
     let mut joining = Running::start(cli.with_passphrase(&join), &cli.path("refused.log"));
     let hash = request_of(cli, site.name);
-    cli.run(&["--context", "one", "site", "approve", site.name, "--hash", &hash, "--yes"]).expect(8);
+    cli.run(&["--context", "one", "site", "approve", site.name, "--hash", &hash, "--yes"])
+        .expect(8);
     let reason = "Fingerabdruck passt nicht";
-    let refuse = ["--context", "two", "site", "refuse", site.name, "--hash", &hash, "--reason", reason];
-    assert!(cli.run(&refuse).expect(2).talk.contains("--yes"), "without a terminal, the command needs --yes");
+    let refuse =
+        ["--context", "two", "site", "refuse", site.name, "--hash", &hash, "--reason", reason];
+    assert!(
+        cli.run(&refuse).expect(2).talk.contains("--yes"),
+        "without a terminal, the command needs --yes"
+    );
     let said = cli.run(&[&refuse[..], &["--yes", "--lang", "en"]].concat()).expect(0);
     assert!(said.talk.contains("verbund invite sued --org akdb"), "{}", said.talk);
     assert_eq!(joining.ended(), Some(1));
@@ -287,9 +470,27 @@ fn reject_request(cli: &UserCli, site: &Site) {
     assert!(said.contains(reason) && said.contains("endgültig abgelehnt"), "{said}");
     // Another `join` prints the reason again, and so does a late approval.
     assert!(cli.run(&join).expect(1).talk.contains(reason));
-    let approve = ["--lang", "en", "--context", "one", "site", "approve", site.name, "--hash", &hash, "--yes"];
+    let approve = [
+        "--lang",
+        "en",
+        "--context",
+        "one",
+        "site",
+        "approve",
+        site.name,
+        "--hash",
+        &hash,
+        "--yes",
+    ];
     let said = cli.run(&approve).expect(1);
-    assert!(said.talk.contains(reason) && said.talk.contains("verbund invite sued"), "{}", said.talk);
-    assert!(!cli.run(&["--context", "one", "status"]).out.contains(site.name), "a rejected request no longer waits");
+    assert!(
+        said.talk.contains(reason) && said.talk.contains("verbund invite sued"),
+        "{}",
+        said.talk
+    );
+    assert!(
+        !cli.run(&["--context", "one", "status"]).out.contains(site.name),
+        "a rejected request no longer waits"
+    );
     assert!(cli.run(&["--context", "one", "list", "admissions"]).expect(0).out.contains(reason));
 }

@@ -25,7 +25,11 @@ impl Answers {
     fn start() -> Self {
         let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
         let (asked, granted) = (Arc::new(AtomicU64::new(0)), Arc::new(AtomicBool::new(false)));
-        let answers = Self { address: socket.local_addr().unwrap(), asked: asked.clone(), granted: granted.clone() };
+        let answers = Self {
+            address: socket.local_addr().unwrap(),
+            asked: asked.clone(),
+            granted: granted.clone(),
+        };
         // It ends with the test's process.
         std::thread::spawn(move || {
             let mut bytes = [0; 512];
@@ -36,7 +40,8 @@ impl Answers {
                     true => Ok(Grant { question: question.clone(), remaining: 60_000 }),
                     false => Err(Denied::NoLease),
                 };
-                let _gone = socket.send_to(&wire::encode_answer(&question, &decision, |_| None), guard);
+                let _gone =
+                    socket.send_to(&wire::encode_answer(&question, &decision, |_| None), guard);
                 asked.fetch_add(1, Ordering::SeqCst);
             }
         });
@@ -44,8 +49,13 @@ impl Answers {
     }
 
     fn environment<'c>(&self, command: &'c mut Command) -> &'c mut Command {
-        command.env("VERBUND_WORKLOAD", "register").env("VERBUND_EPOCH", "4").env("VERBUND_STOP_BUDGET_MS", "500");
-        command.env("VERBUND_GUARD_DESK", self.address.to_string()).env("VERBUND_GUARD_INTERVAL_MS", "50")
+        command
+            .env("VERBUND_WORKLOAD", "register")
+            .env("VERBUND_EPOCH", "4")
+            .env("VERBUND_STOP_BUDGET_MS", "500");
+        command
+            .env("VERBUND_GUARD_DESK", self.address.to_string())
+            .env("VERBUND_GUARD_INTERVAL_MS", "50")
     }
 }
 
@@ -66,7 +76,8 @@ fn code(child: &mut Child) -> Option<i32> {
     status.unwrap().code()
 }
 
-/// Checks that a guard starts its program only once a lease is held, and returns the program's exit code.
+/// Checks that a guard starts its program only once a lease is held, and returns the program's exit
+/// code.
 fn check_guard(mut guard: Command, answers: &Answers, mark: &Path) {
     answers.granted.store(false, Ordering::SeqCst);
     let script = format!("echo started > {}; exit 7", mark.display());
@@ -74,7 +85,10 @@ fn check_guard(mut guard: Command, answers: &Answers, mark: &Path) {
     let mut running = answers.environment(&mut guard).spawn().unwrap();
     let before = answers.asked.load(Ordering::SeqCst);
     until("five questions", || answers.asked.load(Ordering::SeqCst) >= before + 5);
-    assert!(running.try_wait().unwrap().is_none() && !mark.exists(), "the program was started without a lease");
+    assert!(
+        running.try_wait().unwrap().is_none() && !mark.exists(),
+        "the program was started without a lease"
+    );
     answers.granted.store(true, Ordering::SeqCst);
     assert_eq!(code(&mut running), Some(7), "the guard returns the exit code of its program");
     assert!(mark.exists());

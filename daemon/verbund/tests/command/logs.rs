@@ -1,5 +1,5 @@
-//! Reads logs and events of a workload from another site than the one where it runs, as users with and without
-//! permission.
+//! Reads logs and events of a workload from another site than the one where it runs, as users with
+//! and without permission.
 
 use std::path::Path;
 
@@ -31,13 +31,28 @@ impl Site {
 
     pub fn serve(&self, cli: &UserCli) -> Running {
         let config = cli.text(&format!("{}.yaml", self.name));
-        Running::start(cli.command(&["serve", "--config", &config]), &cli.path(&format!("{}.log", self.name)))
+        Running::start(
+            cli.command(&["serve", "--config", &config]),
+            &cli.path(&format!("{}.log", self.name)),
+        )
     }
 
     pub fn context(&self, cli: &UserCli, name: &str, key: &str) {
-        let (data, key) = (cli.text(&format!("{}/data", self.name)), format!("file:{}", cli.text(key)));
+        let (data, key) =
+            (cli.text(&format!("{}/data", self.name)), format!("file:{}", cli.text(key)));
         let address = format!("127.0.0.1:{}", self.admin);
-        cli.run(&["context", "add", name, "--address", &address, "--data-dir", &data, "--key", &key]).expect(0);
+        cli.run(&[
+            "context",
+            "add",
+            name,
+            "--address",
+            &address,
+            "--data-dir",
+            &data,
+            "--key",
+            &key,
+        ])
+        .expect(0);
     }
 }
 
@@ -47,11 +62,44 @@ pub fn two_sites(cli: &UserCli) -> ([Site; 2], [Running; 2]) {
     let (anna, bert) = (cli.key("user", "anna"), cli.key("user", "bert"));
     let (nord, sued) = (Site::new(cli, "nord"), Site::new(cli, "sued"));
     let (peers, data) = (format!("127.0.0.1:{}", nord.peers), cli.text("nord/data"));
-    let mut found = vec!["found", "--name", "dvc", "--threshold", "2", "--organisation", "dataport", "--site", "nord"];
+    let mut found = vec![
+        "found",
+        "--name",
+        "dvc",
+        "--threshold",
+        "2",
+        "--organisation",
+        "dataport",
+        "--site",
+        "nord",
+    ];
     found.extend(["--timings", "quick"]);
-    found.extend(["--role", "koordinierungsstelle", "--role", "plattformbetreiber", "--role", "softwarebetreiber"]);
-    found.extend(["--land", "DE-SH", "--administrator", "anna", "--administrator-key", &anna, "--address", &peers]);
-    found.extend(["--coordinator", &coordinators[0], "--coordinator", &coordinators[1], "--data-dir", &data]);
+    found.extend([
+        "--role",
+        "koordinierungsstelle",
+        "--role",
+        "plattformbetreiber",
+        "--role",
+        "softwarebetreiber",
+    ]);
+    found.extend([
+        "--land",
+        "DE-SH",
+        "--administrator",
+        "anna",
+        "--administrator-key",
+        &anna,
+        "--address",
+        &peers,
+    ]);
+    found.extend([
+        "--coordinator",
+        &coordinators[0],
+        "--coordinator",
+        &coordinators[1],
+        "--data-dir",
+        &data,
+    ]);
     cli.run(&found).expect(0);
     let at_nord = nord.serve(cli);
     for (context, key) in [("one", "c1"), ("two", "c2"), ("anna", "anna")] {
@@ -60,29 +108,46 @@ pub fn two_sites(cli: &UserCli) -> ([Site; 2], [Running; 2]) {
     cli.until(&["--context", "one", "status"], |said| matches!(said.code, Some(0 | 4)));
 
     let mut create = vec!["--context", "one", "org", "create", "akdb", "--display-name", "AKDB"];
-    create.extend(["--role", "plattformbetreiber", "--administrator", "bert", "--administrator-key", &bert]);
+    create.extend([
+        "--role",
+        "plattformbetreiber",
+        "--administrator",
+        "bert",
+        "--administrator-key",
+        &bert,
+    ]);
     cli.run(&create).expect(0);
     let invitation = cli.text("invitation");
-    cli.run(&["--context", "one", "invite", "sued", "--org", "akdb", "--out", &invitation]).expect(0);
+    cli.run(&["--context", "one", "invite", "sued", "--org", "akdb", "--out", &invitation])
+        .expect(0);
     let (data, peers) = (cli.text("sued/data"), format!("127.0.0.1:{}", sued.peers));
     cli.run(&["init", "--site", "sued", "--federation", "dvc", "--data-dir", &data]).expect(0);
     let join = ["join", &invitation, "--data-dir", &data, "--land", "DE-BY", "--address", &peers];
     let mut joining = Running::start(cli.with_passphrase(&join), &cli.path("join.log"));
-    let said = cli.until(&["--context", "one", "list", "admissions", "-o", "json"], |said| said.out.contains("sued"));
+    let said = cli.until(&["--context", "one", "list", "admissions", "-o", "json"], |said| {
+        said.out.contains("sued")
+    });
     let admissions: Value = serde_json::from_str(&said.out).unwrap();
     let hash = admissions["items"][0]["metadata"]["name"].as_str().unwrap().to_owned();
     cli.run(&["--context", "one", "site", "approve", "sued", "--hash", &hash, "--yes"]).expect(8);
     cli.run(&["--context", "two", "site", "approve", "sued", "--hash", &hash, "--yes"]).expect(0);
-    assert_eq!(joining.ended(), Some(0), "{}", std::fs::read_to_string(cli.path("join.log")).unwrap());
+    assert_eq!(
+        joining.ended(),
+        Some(0),
+        "{}",
+        std::fs::read_to_string(cli.path("join.log")).unwrap()
+    );
     let at_sued = sued.serve(cli);
     sued.context(cli, "bert", "bert");
     cli.until(&["--context", "bert", "get", "sites"], |said| said.code == Some(0));
     ([nord, sued], [at_nord, at_sued])
 }
 
-/// Registers a cluster of sued and starts its agent. Returns the agent with the port of its metrics.
+/// Registers a cluster of sued and starts its agent. Returns the agent with the port of its
+/// metrics.
 fn cluster(cli: &UserCli, sued: &Site) -> (Running, u16) {
-    cli.run(&["--context", "bert", "role", "bind", "bert", "plattformbetreiber", "--org", "akdb"]).expect(0);
+    cli.run(&["--context", "bert", "role", "bind", "bert", "plattformbetreiber", "--org", "akdb"])
+        .expect(0);
     let facts = "apiVersion: verbund.de/v1\nkind: Site\nmetadata: {name: sued}\nspec:\n  land: DE-BY\n  facts: {coordinates: \
                  {latitude: 48.1, longitude: 11.5}, country: DE, operator: public, fallback: true}\n";
     std::fs::write(cli.path("facts.yaml"), facts).unwrap();
@@ -149,13 +214,25 @@ fn apply(cli: &UserCli, replicas: u32) {
 const LINE: &str = "epoch 1: Ready";
 
 fn create_users(cli: &UserCli, nord: &Site, sued: &Site) {
-    cli.run(&["--context", "anna", "role", "bind", "anna", "softwarebetreiber", "--org", "dataport"]).expect(0);
+    cli.run(&[
+        "--context",
+        "anna",
+        "role",
+        "bind",
+        "anna",
+        "softwarebetreiber",
+        "--org",
+        "dataport",
+    ])
+    .expect(0);
     for user in ["clara", "dora"] {
         let key = cli.key("user", user);
-        cli.run(&["--context", "anna", "user", "create", user, "--org", "dataport", "--key", &key]).expect(0);
+        cli.run(&["--context", "anna", "user", "create", user, "--org", "dataport", "--key", &key])
+            .expect(0);
         nord.context(cli, user, user);
     }
-    cli.run(&["--context", "anna", "role", "bind", "clara", "auditor", "--org", "dataport"]).expect(0);
+    cli.run(&["--context", "anna", "role", "bind", "clara", "auditor", "--org", "dataport"])
+        .expect(0);
     nord.context(cli, "bert-at-nord", "bert");
     sued.context(cli, "anna-at-sued", "anna");
 }
@@ -173,13 +250,26 @@ fn logs_and_events_are_readable_at_other_sites() {
     cli.until(&["--context", "anna", "get", "placements", "register", "-o", "json"], ready);
 
     // nord receives the request, and sued answers it.
-    let said = cli.until(&["--context", "anna", "logs", "register"], |said| said.out.contains(LINE));
-    assert_eq!((said.code, said.out.as_str()), (Some(0), format!("sued-1 web-1/simulated: {LINE}\n").as_str()));
     let said =
-        json(&cli.run(&["--context", "anna", "-o", "json", "logs", "register", "--cluster", "sued-1"]).expect(0));
-    assert_eq!((&said["copies"][0]["site"], &said["copies"][0]["found"][0]["text"]), (&"sued".into(), &LINE.into()));
-    for none in [&["--pod", "web-9"][..], &["--container", "other"], &["--tail", "0"], &["--previous"]] {
-        let said = cli.run(&[&["--context", "anna", "-o", "json", "logs", "register"], none].concat()).expect(0);
+        cli.until(&["--context", "anna", "logs", "register"], |said| said.out.contains(LINE));
+    assert_eq!(
+        (said.code, said.out.as_str()),
+        (Some(0), format!("sued-1 web-1/simulated: {LINE}\n").as_str())
+    );
+    let said = json(
+        &cli.run(&["--context", "anna", "-o", "json", "logs", "register", "--cluster", "sued-1"])
+            .expect(0),
+    );
+    assert_eq!(
+        (&said["copies"][0]["site"], &said["copies"][0]["found"][0]["text"]),
+        (&"sued".into(), &LINE.into())
+    );
+    for none in
+        [&["--pod", "web-9"][..], &["--container", "other"], &["--tail", "0"], &["--previous"]]
+    {
+        let said = cli
+            .run(&[&["--context", "anna", "-o", "json", "logs", "register"], none].concat())
+            .expect(0);
         assert_eq!(json(&said)["copies"][0]["found"], Value::Array(Vec::new()), "{none:?}");
     }
     let said = cli.run(&["--context", "anna", "logs", "register", "--since", "1h"]).expect(0);
@@ -201,7 +291,10 @@ fn logs_and_events_are_readable_at_other_sites() {
     check_following(&cli);
     // The daemons do not store or log these lines.
     for kept in ["nord/data", "sued/data", "nord.log", "sued.log"] {
-        assert!(!contains(&cli.path(kept), LINE.as_bytes()), "{kept} contains a line of the customer's log");
+        assert!(
+            !contains(&cli.path(kept), LINE.as_bytes()),
+            "{kept} contains a line of the customer's log"
+        );
     }
     assert!(
         contains(&cli.path("followed"), LINE.as_bytes()),
@@ -217,25 +310,36 @@ fn logs_and_events_are_readable_at_other_sites() {
     };
     cli.until(&["--lang", "en", "--context", "anna", "logs", "register"], gone);
     drop(at_sued);
-    let gone = |said: &Said| said.code == Some(1) && said.talk.contains("No node of site sued answered");
+    let gone =
+        |said: &Said| said.code == Some(1) && said.talk.contains("No node of site sued answered");
     cli.until(&["--lang", "en", "--context", "anna", "logs", "register"], gone);
     drop(at_nord);
 }
 
-/// `plan --server` asks the cluster's API server without a change. It needs the permission to apply.
+/// `plan --server` asks the cluster's API server without a change. It needs the permission to
+/// apply.
 fn check_server_plan(cli: &UserCli) {
     let plan = |context: &str, file: &str| {
         let (context, file) = (["--lang", "en", "--context", context], cli.text(file));
         cli.run(&[&context[..], &["plan", "--server", "-f", &file]].concat())
     };
     let said = plan("anna", "register.yaml").expect(0);
-    assert!(said.out.contains("API server of sued-1: 0 new, 0 changed, 2 unchanged"), "{}", said.all());
+    assert!(
+        said.out.contains("API server of sued-1: 0 new, 0 changed, 2 unchanged"),
+        "{}",
+        said.all()
+    );
     let document = std::fs::read_to_string(cli.path("register.yaml")).unwrap();
     std::fs::write(cli.path("other.yaml"), document.replace("app: web", "app: other")).unwrap();
     let said = plan("anna", "other.yaml").expect(3);
-    assert!(said.out.contains("Deployment web: refused") && said.out.contains("immutable"), "{}", said.all());
+    assert!(
+        said.out.contains("Deployment web: refused") && said.out.contains("immutable"),
+        "{}",
+        said.all()
+    );
     // The plan for a new workload creates nothing, neither in the cluster nor in the federation.
-    std::fs::write(cli.path("new.yaml"), document.replace("name: register", "name: melderegister")).unwrap();
+    std::fs::write(cli.path("new.yaml"), document.replace("name: register", "name: melderegister"))
+        .unwrap();
     let said = plan("anna", "new.yaml").expect(5);
     assert!(said.out.contains("API server of sued-1: 2 new"), "{}", said.all());
     cli.run(&["--context", "anna", "get", "workloads", "melderegister"]).expect(1);
@@ -268,9 +372,14 @@ fn check_permissions(cli: &UserCli) {
 /// `logs --follow` includes pods that start later, and prints no line twice.
 fn check_following(cli: &UserCli) {
     let followed = cli.path("followed");
-    let running = Running::start(cli.with_passphrase(&["--context", "anna", "logs", "register", "-f"]), &followed);
-    let watched =
-        Running::start(cli.with_passphrase(&["--context", "anna", "events", "register", "-w"]), &cli.path("watched"));
+    let running = Running::start(
+        cli.with_passphrase(&["--context", "anna", "logs", "register", "-f"]),
+        &followed,
+    );
+    let watched = Running::start(
+        cli.with_passphrase(&["--context", "anna", "events", "register", "-w"]),
+        &cli.path("watched"),
+    );
     let first = format!("sued-1 web-1/simulated: {LINE}\n");
     let read = |path: &Path| std::fs::read_to_string(path).unwrap_or_default();
     until("the first line did not arrive", || read(&followed).contains(&first));
@@ -278,7 +387,9 @@ fn check_following(cli: &UserCli) {
     until("the line of the second pod did not arrive", || {
         read(&followed).contains(&format!("sued-1 web-2/simulated: {LINE}\n"))
     });
-    until("the event of the second pod did not arrive", || read(&cli.path("watched")).contains("Pod/web-2"));
+    until("the event of the second pod did not arrive", || {
+        read(&cli.path("watched")).contains("Pod/web-2")
+    });
     drop((running, watched));
     assert_eq!(read(&followed).matches(&first).count(), 1, "{}", read(&followed));
 }
@@ -286,7 +397,9 @@ fn check_following(cli: &UserCli) {
 /// Returns true if a file, or any file below a folder, contains these bytes.
 fn contains(path: &Path, bytes: &[u8]) -> bool {
     if path.is_dir() {
-        return std::fs::read_dir(path).unwrap().any(|entry| contains(&entry.unwrap().path(), bytes));
+        return std::fs::read_dir(path)
+            .unwrap()
+            .any(|entry| contains(&entry.unwrap().path(), bytes));
     }
     std::fs::read(path).unwrap().windows(bytes.len()).any(|window| window == bytes)
 }

@@ -21,7 +21,16 @@ impl Scene {
              {zone: internal, schutzbedarf: normal, confidentiality: internal, stage: production, amounts: {cpuMillis: 100}}\n  \
              mode: {parallel: {copies: 1}}\n  stopBudget: 2000\n  failover: automatic\n  manifestFiles: [manifests]\n";
         std::fs::write(self.cli.path("amt.yaml"), document).unwrap();
-        self.cli.run(&["--lang", "en", "workload", "render", "-f", &self.cli.text("amt.yaml"), "-o", "json"])
+        self.cli.run(&[
+            "--lang",
+            "en",
+            "workload",
+            "render",
+            "-f",
+            &self.cli.text("amt.yaml"),
+            "-o",
+            "json",
+        ])
     }
 
     #[track_caller]
@@ -65,8 +74,7 @@ fn manifests_for_kubectl_are_accepted() {
     scene.manifests(deployment(mounts, "      volumes: [{name: d, emptyDir: {}}]\n").as_bytes());
     let divisor = ", env: [{name: K, valueFrom: {resourceFieldRef: {resource: limits.cpu, divisor: 1}}}], resources: {limits: {cpu: 1}}";
     scene.manifests(deployment(divisor, "").as_bytes());
-    let lines =
-        "apiVersion: v1\nkind: Secret\nmetadata: {name: ca}\ndata:\n  ca.crt: |\n    QmVpc3BpZWxi\n    ZWlzcGllbA==\n";
+    let lines = "apiVersion: v1\nkind: Secret\nmetadata: {name: ca}\ndata:\n  ca.crt: |\n    QmVpc3BpZWxi\n    ZWlzcGllbA==\n";
     scene.manifests(lines.as_bytes());
 
     let names = |manifests: &[u8]| {
@@ -74,7 +82,8 @@ fn manifests_for_kubectl_are_accepted() {
         all.map(|one| one["metadata"]["name"].as_str().unwrap().to_owned()).collect::<Vec<_>>()
     };
     let list = "apiVersion: v1\nkind: ConfigMapList\nitems: [{metadata: {name: eins}}, {metadata: {name: zwei}}]\n";
-    let json = json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "eins" } }).to_string();
+    let json = json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "eins" } })
+        .to_string();
     for two in [
         list.to_owned(),
         format!("\u{feff}{ONE}---\n\u{feff}{TWO}"),
@@ -82,11 +91,14 @@ fn manifests_for_kubectl_are_accepted() {
     ] {
         assert_eq!(names(two.as_bytes()), ["eins", "zwei"]);
     }
-    let powershell: Vec<u8> = format!("\u{feff}{ONE}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let powershell: Vec<u8> =
+        format!("\u{feff}{ONE}").encode_utf16().flat_map(u16::to_le_bytes).collect();
     assert_eq!(names(&powershell), ["eins"]);
 
-    // CustomResourceDefinitions are nested deeper than documents may be. They are sent as text, which the agent parses.
-    let schema = (0..15).fold(json!({ "type": "string" }), |inner, _| json!({ "properties": { "a": inner } }));
+    // CustomResourceDefinitions are nested deeper than documents may be. They are sent as text,
+    // which the agent parses.
+    let schema = (0..15)
+        .fold(json!({ "type": "string" }), |inner, _| json!({ "properties": { "a": inner } }));
     let definition = json!({ "apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
         "metadata": { "name": "antraege.amt.example" },
         "spec": { "versions": [{ "name": "v1", "schema": { "openAPIV3Schema": schema } }] } });
@@ -97,20 +109,35 @@ fn manifests_for_kubectl_are_accepted() {
 fn invalid_manifests_are_rejected_by_object_and_field() {
     let scene = Scene::new();
     let twice = ", env: [{name: STUFE, value: test}, {name: STUFE, value: produktion}]";
-    scene.refused(&deployment(twice, ""), &["apps/v1/Deployment web", "containers[0].env", "\"STUFE\"", "twice"]);
-    scene
-        .refused("apiVersion: v1\nkind: ConfigMap\nmetadata:\n  labels:\n    app: a\n    app: b\n", &["line 6", "app"]);
+    scene.refused(
+        &deployment(twice, ""),
+        &["apps/v1/Deployment web", "containers[0].env", "\"STUFE\"", "twice"],
+    );
+    scene.refused(
+        "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  labels:\n    app: a\n    app: b\n",
+        &["line 6", "app"],
+    );
     scene.refused(&format!("{ONE}---\n{ONE}data: {{a: b}}\n"), &["ConfigMap amt/eins", "twice"]);
     let numbers = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: eins, annotations: {prometheus.io/port: 8080}}\ndata: {PORT: 8080, DEBUG: on}\n";
-    let fields =
-        ["metadata.annotations.prometheus.io/port", "data.PORT", "data.DEBUG", "8080 is not a string", "quotes"];
+    let fields = [
+        "metadata.annotations.prometheus.io/port",
+        "data.PORT",
+        "data.DEBUG",
+        "8080 is not a string",
+        "quotes",
+    ];
     scene.refused(numbers, &fields);
     let large = format!("{ONE}data: {{a: {}}}\n", "x".repeat(300_000));
     scene.refused(&large, &["the workload has 293 KiB; the limit is 256. Split it"]);
     // The same in German.
     let german = ["--lang", "de", "workload", "render", "-f", &scene.cli.text("amt.yaml")];
     assert!(
-        scene.cli.run(&german).expect(1).talk.contains("das Fachverfahren hat 293 KiB; erlaubt sind 256. Aufteilen")
+        scene
+            .cli
+            .run(&german)
+            .expect(1)
+            .talk
+            .contains("das Fachverfahren hat 293 KiB; erlaubt sind 256. Aufteilen")
     );
 }
 
@@ -123,19 +150,24 @@ fn apply_rejects_plain_kubernetes_manifests() {
     )
     .unwrap();
     for command in ["apply", "plan"] {
-        let said = scene.cli.run(&["--lang", "en", command, "-f", &scene.cli.text("plain.yaml")]).expect(1);
+        let said = scene
+            .cli
+            .run(&["--lang", "en", command, "-f", &scene.cli.text("plain.yaml")])
+            .expect(1);
         assert_eq!(said.talk.matches("Kubernetes manifest").count(), 2, "{}", said.all());
         assert!(said.talk.contains("manifestFiles"), "{}", said.all());
     }
 }
 
-/// Without known clusters and a required version, charts are rendered for the oldest maintained Kubernetes release.
+/// Without known clusters and a required version, charts are rendered for the oldest maintained
+/// Kubernetes release.
 #[test]
 fn charts_render_for_a_current_kubernetes_version() {
     let scene = Scene::new();
     let chart = scene.cli.path("chart/templates");
     std::fs::create_dir_all(&chart).unwrap();
-    std::fs::write(scene.cli.path("chart/Chart.yaml"), "apiVersion: v2\nname: c\nversion: 1.0.0\n").unwrap();
+    std::fs::write(scene.cli.path("chart/Chart.yaml"), "apiVersion: v2\nname: c\nversion: 1.0.0\n")
+        .unwrap();
     let template = "apiVersion: {{ if semverCompare \">=1.21-0\" .Capabilities.KubeVersion.Version }}policy/v1{{ else }}policy/v1beta1{{ end }}\n\
                     kind: PodDisruptionBudget\nmetadata: {name: web}\nspec: {maxUnavailable: 1, selector: {matchLabels: {app: web}}}\n";
     std::fs::write(chart.join("pdb.yaml"), template).unwrap();
@@ -143,8 +175,10 @@ fn charts_render_for_a_current_kubernetes_version() {
     let document = std::fs::read_to_string(scene.cli.path("amt.yaml")).unwrap();
     let document = document.replace("manifestFiles: [manifests]", "chart: {path: chart}");
     std::fs::write(scene.cli.path("amt.yaml"), document).unwrap();
-    // By itself, this helm renders for a very old Kubernetes release, because `go install` built it.
-    let mut command = scene.cli.command(&["workload", "render", "-f", &scene.cli.text("amt.yaml"), "-o", "json"]);
+    // By itself, this helm renders for a very old Kubernetes release, because `go install` built
+    // it.
+    let mut command =
+        scene.cli.command(&["workload", "render", "-f", &scene.cli.text("amt.yaml"), "-o", "json"]);
     let said = Said::from(command.env("VERBUND_HELM", helm().unwrap()).output().unwrap()).expect(0);
     assert!(said.out.contains("\"policy/v1\""), "{}", said.all());
 }

@@ -17,17 +17,25 @@ fn text(path: &str) -> String {
 
 /// Runs promtool and returns its output. Fails if it reports an error.
 fn promtool(arguments: &[&str]) -> String {
-    let output =
-        Command::new("promtool").args(arguments).output().expect("this test needs promtool: apt install prometheus");
-    let said = format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    let output = Command::new("promtool")
+        .args(arguments)
+        .output()
+        .expect("this test needs promtool: apt install prometheus");
+    let said = format!(
+        "{}{}",
+        String::from_utf8_lossy(&output.stdout),
+        String::from_utf8_lossy(&output.stderr)
+    );
     assert!(output.status.success(), "promtool {arguments:?}: {said}");
     said
 }
 
 #[test]
 fn alert_rules_pass_their_tests() {
-    let (rules, tests) =
-        (repository("deploy/monitoring/alerts.yaml"), repository("deploy/monitoring/alerts.test.yaml"));
+    let (rules, tests) = (
+        repository("deploy/monitoring/alerts.yaml"),
+        repository("deploy/monitoring/alerts.test.yaml"),
+    );
     promtool(&["check", "rules", rules.to_str().unwrap()]);
     promtool(&["test", "rules", tests.to_str().unwrap()]);
     let all = text("deploy/monitoring/alerts.yaml");
@@ -40,12 +48,18 @@ fn alert_rules_pass_their_tests() {
 /// promtool cannot read dashboards, so this test makes a rule of each query.
 #[test]
 fn dashboard_queries_and_example_are_valid() {
-    let dashboard: serde_json::Value = serde_json::from_str(&text("deploy/monitoring/dashboard.json")).unwrap();
+    let dashboard: serde_json::Value =
+        serde_json::from_str(&text("deploy/monitoring/dashboard.json")).unwrap();
     let panels = dashboard["panels"].as_array().unwrap();
-    let questions =
-        panels.iter().filter_map(|panel| panel["targets"].as_array()).flatten().map(|target| &target["expr"]);
-    let rules: Vec<_> =
-        questions.zip(1..).map(|(expr, n)| serde_json::json!({ "record": format!("q{n}"), "expr": expr })).collect();
+    let questions = panels
+        .iter()
+        .filter_map(|panel| panel["targets"].as_array())
+        .flatten()
+        .map(|target| &target["expr"]);
+    let rules: Vec<_> = questions
+        .zip(1..)
+        .map(|(expr, n)| serde_json::json!({ "record": format!("q{n}"), "expr": expr }))
+        .collect();
     assert!(rules.len() > 20);
     let cli = UserCli::new();
     let file = serde_json::json!({ "groups": [{ "name": "dashboard", "rules": rules }] });
@@ -54,7 +68,8 @@ fn dashboard_queries_and_example_are_valid() {
     for name in ["deploy/docs/de/ueberwachung.md", "deploy/docs/en/monitoring.md"] {
         let manual = text(name);
         let begun = manual.lines().skip_while(|line| line.trim() != "# prometheus.yml");
-        let example: Vec<&str> = begun.take_while(|line| line.trim() != "```").map(|line| &line[3..]).collect();
+        let example: Vec<&str> =
+            begun.take_while(|line| line.trim() != "```").map(|line| &line[3..]).collect();
         std::fs::write(cli.path("prometheus.yml"), example.join("\n")).unwrap();
         promtool(&["check", "config", "--syntax-only", &cli.text("prometheus.yml")]);
     }
@@ -69,9 +84,12 @@ fn heads(page: &str) -> Vec<(String, String)> {
 /// Returns the metrics that a text mentions.
 fn named(text: &str) -> BTreeSet<String> {
     let begins = text.match_indices("verbund_").map(|(at, _)| &text[at..]);
-    let names = begins.map(|rest| rest.split(|c: char| !c.is_ascii_lowercase() && c != '_').next().unwrap_or_default());
-    let names =
-        names.map(|name| ["_bucket", "_sum", "_count"].iter().find_map(|end| name.strip_suffix(end)).unwrap_or(name));
+    let names = begins.map(|rest| {
+        rest.split(|c: char| !c.is_ascii_lowercase() && c != '_').next().unwrap_or_default()
+    });
+    let names = names.map(|name| {
+        ["_bucket", "_sum", "_count"].iter().find_map(|end| name.strip_suffix(end)).unwrap_or(name)
+    });
     names.filter(|name| *name != "verbund_").map(str::to_owned).collect()
 }
 
@@ -81,18 +99,23 @@ fn alerts_dashboard_and_manual_use_existing_metrics() {
     let site = Site::new(&cli, "nord");
     let (metrics, agents) = (port(), port());
     let file = cli.path("nord.yaml");
-    let listen = format!("listen:\n  metrics: ['127.0.0.1:{metrics}']\n  agents: ['127.0.0.1:{agents}']\n");
+    let listen =
+        format!("listen:\n  metrics: ['127.0.0.1:{metrics}']\n  agents: ['127.0.0.1:{agents}']\n");
     let config = std::fs::read_to_string(&file).unwrap().replacen("listen:\n", &listen, 1);
     std::fs::write(file, config).unwrap();
     let _daemon = found(&cli, &site);
 
     let (folder, agents, of_agent) = (cli.text("agent"), format!("127.0.0.1:{agents}"), port());
-    let add = ["--context", "anna", "cluster", "add", "nord-1", "--site", "nord", "--agent-dir", &folder];
+    let add =
+        ["--context", "anna", "cluster", "add", "nord-1", "--site", "nord", "--agent-dir", &folder];
     cli.run(&[&add[..], &["--agents", &agents]].concat()).expect(0);
     let listen = format!("127.0.0.1:{of_agent}");
     let run = ["agent", "run", "--data-dir", &folder, "--simulated", "--metrics-listen", &listen];
     let _agent = Running::start(cli.with_passphrase(&run), &cli.path("agent.log"));
-    let works = || std::net::TcpStream::connect(&listen).is_ok() && page(of_agent, "/metrics").contains("_working 1");
+    let works = || {
+        std::net::TcpStream::connect(&listen).is_ok()
+            && page(of_agent, "/metrics").contains("_working 1")
+    };
     until("the agent did not become active", works);
     let ready = "verbund_cluster_ready{cluster=\"nord-1\",site=\"nord\"} 1";
     until("the cluster did not become ready", || page(metrics, "/metrics").contains(ready));
@@ -102,29 +125,47 @@ fn alerts_dashboard_and_manual_use_existing_metrics() {
     let exposed: BTreeSet<String> = heads.iter().map(|(name, _)| name.clone()).collect();
     assert_eq!(exposed.len(), heads.len(), "each metric must have one HELP line");
     for (name, help) in &heads {
-        assert!(help.len() > 60 && !help.contains("handbook"), "{name} needs a longer help text: {help}");
+        assert!(
+            help.len() > 60 && !help.contains("handbook"),
+            "{name} needs a longer help text: {help}"
+        );
     }
-    for asks in
-        ["deploy/monitoring/alerts.yaml", "deploy/monitoring/alerts.test.yaml", "deploy/monitoring/dashboard.json"]
-    {
+    for asks in [
+        "deploy/monitoring/alerts.yaml",
+        "deploy/monitoring/alerts.test.yaml",
+        "deploy/monitoring/dashboard.json",
+    ] {
         let unknown: Vec<_> = named(&text(asks)).difference(&exposed).cloned().collect();
         assert!(unknown.is_empty(), "{asks} uses unknown metrics: {unknown:?}");
     }
     for manual in ["deploy/docs/de/metriken.md", "deploy/docs/en/metrics.md"] {
         let rows = text(manual);
-        let rows = rows.lines().filter_map(|line| line.strip_prefix("| `")?.split(['`', '{']).next());
+        let rows =
+            rows.lines().filter_map(|line| line.strip_prefix("| `")?.split(['`', '{']).next());
         let rows: BTreeSet<String> =
             rows.filter(|row| *row != "verbund_…").map(|row| format!("verbund_{row}")).collect();
         assert_eq!(rows, exposed, "{manual}");
     }
 
     // The values are right.
-    let value =
-        |name: &str| verbund_kit::metrics::value(&of_daemon, name).unwrap_or_else(|| panic!("{name}\n{of_daemon}"));
-    assert_eq!((value("verbund_quorum_held"), value("verbund_voters"), value("verbund_site_lost")), (1.0, 1.0, 0.0));
-    assert!(value("verbund_http_requests_total") > 0.0 && value("verbund_certificate_expiry_timestamp_seconds") > 0.0);
+    let value = |name: &str| {
+        verbund_kit::metrics::value(&of_daemon, name)
+            .unwrap_or_else(|| panic!("{name}\n{of_daemon}"))
+    };
+    assert_eq!(
+        (value("verbund_quorum_held"), value("verbund_voters"), value("verbund_site_lost")),
+        (1.0, 1.0, 0.0)
+    );
+    assert!(
+        value("verbund_http_requests_total") > 0.0
+            && value("verbund_certificate_expiry_timestamp_seconds") > 0.0
+    );
     assert_eq!(value("verbund_backup_timestamp_seconds"), 0.0, "there is no backup yet");
-    cli.until(&["--context", "anna", "backup", "create", "--out", &cli.text("backup")], |said| said.code == Some(0));
-    let made = |page: String| verbund_kit::metrics::value(&page, "verbund_backup_timestamp_seconds") > Some(0.0);
+    cli.until(&["--context", "anna", "backup", "create", "--out", &cli.text("backup")], |said| {
+        said.code == Some(0)
+    });
+    let made = |page: String| {
+        verbund_kit::metrics::value(&page, "verbund_backup_timestamp_seconds") > Some(0.0)
+    };
     until("the metrics did not show the backup", || made(page(metrics, "/metrics")));
 }

@@ -1,8 +1,9 @@
-//! Checks what programs get from the commands of the released manuals: JSON, YAML, names, CSV, values in tables,
-//! and exit codes. Sentences and headings may change, and JSON may get further fields.
+//! Checks what programs get from the commands of the released manuals: JSON, YAML, names, CSV,
+//! values in tables, and exit codes. Sentences and headings may change, and JSON may get further
+//! fields.
 //!
-//! The recordings in `old_commands/` come from the last binary that had only the old commands. To add a command,
-//! write it into a test here and record again with that binary:
+//! The recordings in `old_commands/` come from the last binary that had only the old commands. To
+//! add a command, write it into a test here and record again with that binary:
 //!
 //! ```sh
 //! VERBUND_RECORD=/path/to/verbund cargo test -p verbund --test command old_commands
@@ -42,7 +43,8 @@ fn start(old: &Transcript, command: &str, log: &str) -> Running {
     Running::start(old.command("", "", command), &old.cli.path(log))
 }
 
-/// Founds a federation with the site nord, the coordinator alice and the administrator anna. Returns nord's addresses.
+/// Founds a federation with the site nord, the coordinator alice and the administrator anna.
+/// Returns nord's addresses.
 fn found(old: &Transcript) -> [String; 2] {
     old.key(Coordinator, "alice");
     old.key(User, "anna");
@@ -207,7 +209,8 @@ fn decide(old: &Transcript) {
 fn replace_root(old: &Transcript) {
     let prepared = old.tell("anna", "keys rotate root prepare --out root.json --data-dir nord");
     let pin = prepared["pin"].as_str().unwrap();
-    let waiting = old.tell("alice", &format!("site replace-root root.json --fingerprint {pin} --yes"));
+    let waiting =
+        old.tell("alice", &format!("site replace-root root.json --fingerprint {pin} --yes"));
     old.tell("bob", &format!("proposal approve {} --yes", subject(&waiting)));
     let status = "keys rotate root status --data-dir nord";
     old.wait("anna", status, |status| status["awaitedNodes"] == json!([]));
@@ -226,7 +229,12 @@ fn replace_root(old: &Transcript) {
 fn join(old: &Transcript) {
     site(old, "sued");
     let ask = |invitation: &str| {
-        old.exits("", &format!("join {invitation}.invitation --config sued.yaml --land DE-BY --no-wait --key bert"));
+        old.exits(
+            "",
+            &format!(
+                "join {invitation}.invitation --config sued.yaml --land DE-BY --no-wait --key bert"
+            ),
+        );
         old.name("admissions", "/status/refused", Value::Null)
     };
     let first = ask("first");
@@ -248,7 +256,8 @@ fn part(old: &Transcript) {
     );
     old.tell("anna", "site update nord --land DE-HH");
     old.tell("bert", "site leave sued --no-wait --yes");
-    // Without sealing keys, an exclusion stays out of the log, as in the first release. The recording binary needs none.
+    // Without sealing keys, an exclusion stays out of the log, as in the first release. The
+    // recording binary needs none.
     old.run("bob", "", "coordinator sealing-key");
     old.tell("alice", "org exclude akdb --reason keys --out akdb.json --yes");
     old.tell("bob", "directive sign akdb.json --yes");
@@ -345,12 +354,16 @@ fn desk(old: &Transcript) {
     old.exits("", "context use anna\ncontext remove other --yes");
     old.exits("anna", "context certificate --out reader.pem");
     // The results depend on the machine.
-    for command in ["check --config nord.yaml", "check --pre --config nord.yaml --address 127.0.0.1:1"] {
+    for command in
+        ["check --config nord.yaml", "check --pre --config nord.yaml --address 127.0.0.1:1"]
+    {
         let said = old.run("anna", "json", command);
         let checked = crate::cli::json(&said);
         let codes = [("ok", 0), ("warning", 4), ("failed", 3)];
         assert!(
-            codes.iter().any(|(verdict, code)| checked["verdict"] == *verdict && said.code == Some(*code)),
+            codes
+                .iter()
+                .any(|(verdict, code)| checked["verdict"] == *verdict && said.code == Some(*code)),
             "{checked}"
         );
         for one in checked["checks"].as_array().unwrap() {
@@ -364,7 +377,8 @@ fn desk(old: &Transcript) {
 fn certify(old: &Transcript) {
     let issued = old.tell("anna", "keys issued --data-dir nord");
     let is_users = |one: &&Value| one["name"].as_str().unwrap().contains("/user/");
-    let serial = issued.as_array().unwrap().iter().rfind(is_users).unwrap()["serial"].as_str().unwrap();
+    let serial =
+        issued.as_array().unwrap().iter().rfind(is_users).unwrap()["serial"].as_str().unwrap();
     old.tell(
         "anna",
         &format!(
@@ -374,7 +388,8 @@ fn certify(old: &Transcript) {
         ),
     );
     std::fs::create_dir(old.cli.path("safe")).unwrap();
-    let copied = Command::new("cp").args(["-a", &old.cli.text("nord/keys"), &old.cli.text("safe")]).status();
+    let copied =
+        Command::new("cp").args(["-a", &old.cli.text("nord/keys"), &old.cli.text("safe")]).status();
     assert!(copied.unwrap().success());
     std::fs::remove_file(old.cli.path("nord/keys/root.key")).unwrap();
     old.tell(
@@ -477,7 +492,8 @@ fn workload_commands_keep_their_output() {
     );
     old.exits("alice", "invite sued --org akdb --out sued.invitation");
     let [_, agents_at_sued] = site(&old, "sued");
-    let join = "join sued.invitation --config sued.yaml --land DE-BY --no-wait --key bert --context bert";
+    let join =
+        "join sued.invitation --config sued.yaml --land DE-BY --no-wait --key bert --context bert";
     old.exits("", join);
     let sued = old.name("admissions", "/spec/request/site", "sued");
     old.tell("alice", &format!("site approve sued --hash {sued} --yes"));
@@ -496,15 +512,32 @@ fn workload_commands_keep_their_output() {
          role bind anna cloud-service-anbieter --org dataport",
     );
     let add = |context, name, agents, facts| {
-        old.tell(context, &format!("cluster add {name} --agent-dir {name} --agents {agents} {facts}"));
+        old.tell(
+            context,
+            &format!("cluster add {name} --agent-dir {name} --agents {agents} {facts}"),
+        );
         start(&old, &format!("agent run --data-dir {name} --simulated"), &format!("{name}.log"))
     };
     let _agents = [
-        add("anna", "nord-1", agents_at_nord, "--coordinates 54.3233,10.1228 --fallback --network landesnetz"),
-        add("bert", "sued-1", agents_at_sued, "--site sued --coordinates 48.1,11.5 --fallback --label a=b"),
+        add(
+            "anna",
+            "nord-1",
+            agents_at_nord,
+            "--coordinates 54.3233,10.1228 --fallback --network landesnetz",
+        ),
+        add(
+            "bert",
+            "sued-1",
+            agents_at_sued,
+            "--site sued --coordinates 48.1,11.5 --fallback --label a=b",
+        ),
     ];
     old.wait("anna", "list clusters", |clusters| {
-        clusters["items"].as_array().unwrap().iter().all(|cluster| cluster["status"]["observation"]["ready"] == true)
+        clusters["items"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .all(|cluster| cluster["status"]["observation"]["ready"] == true)
     });
     place(&old);
     look(&old);
@@ -518,14 +551,18 @@ fn place(old: &Transcript) {
     let copies = |workload: &str, count: usize| {
         old.wait("anna", &format!("get placements {workload}"), |placement| {
             let copies = placement["status"]["copies"].as_array();
-            copies.is_some_and(|copies| copies.len() == count && copies.iter().all(|copy| copy["phase"] == "ready"))
+            copies.is_some_and(|copies| {
+                copies.len() == count && copies.iter().all(|copy| copy["phase"] == "ready")
+            })
         });
     };
     old.file("kfz.yaml", KFZ);
     old.file("others.yaml", OTHERS);
     old.file(
         "amt.yaml",
-        &KFZ.replace("kfz", "amt").replace("dataport", "akdb").replace("secrets: [db]", "customer: akdb"),
+        &KFZ.replace("kfz", "amt")
+            .replace("dataport", "akdb")
+            .replace("secrets: [db]", "customer: akdb"),
     );
     old.file("pw", "secret");
     old.file("db.env", "USER=kfz\n");
@@ -542,7 +579,10 @@ fn place(old: &Transcript) {
     );
     copies("kfz", 1);
     old.tell("bert", "cluster uncordon sued-1");
-    old.file("kfz.yaml", &KFZ.replace("  stopBudget", "  standby: {distance: georedundant}\n  stopBudget"));
+    old.file(
+        "kfz.yaml",
+        &KFZ.replace("  stopBudget", "  standby: {distance: georedundant}\n  stopBudget"),
+    );
     let plan = old.tell("anna", "plan -f kfz.yaml");
     old.tell("anna", &format!("apply -f kfz.yaml --plan {}", plan[0]["plan"].as_str().unwrap()));
     copies("kfz", 2);
@@ -617,10 +657,16 @@ fn shift(old: &Transcript) {
 
 /// Excludes akdb with its site, and hands its workload over to dataport.
 fn exclude(old: &Transcript) {
-    old.tell("alice", "org exclude akdb --reason keys --out akdb.json --yes\ndirective submit akdb.json");
+    old.tell(
+        "alice",
+        "org exclude akdb --reason keys --out akdb.json --yes\ndirective submit akdb.json",
+    );
     let waiting = old.tell("alice", "workload hand-over amt --to dataport --yes");
     old.tell("anna", &format!("proposal approve {} --yes", subject(&waiting)));
-    old.tell("anna", "secret list --to-rotate\ndelete workloads amt --yes\ndelete workload kfz --yes");
+    old.tell(
+        "anna",
+        "secret list --to-rotate\ndelete workloads amt --yes\ndelete workload kfz --yes",
+    );
     old.wait("anna", "list workloads", |workloads| workloads["items"] == json!([]));
     old.tell("anna", "cluster remove nord-1 --yes");
 }

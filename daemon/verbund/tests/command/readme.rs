@@ -1,4 +1,5 @@
-//! Runs the commands of the README and of the manual's first example, from nothing to three sites with a workload.
+//! Runs the commands of the README and of the manual's first example, from nothing to three sites
+//! with a workload.
 
 use std::collections::BTreeMap;
 use std::io::Write as _;
@@ -25,9 +26,9 @@ fn blocks(language: &str) -> Vec<String> {
 
 /// Returns the commands without their comments, with free ports.
 fn commands() -> Vec<Vec<String>> {
-    let lines = blocks("sh")
-        .into_iter()
-        .flat_map(|block| block.replace("\\\n", " ").lines().map(str::to_owned).collect::<Vec<_>>());
+    let lines = blocks("sh").into_iter().flat_map(|block| {
+        block.replace("\\\n", " ").lines().map(str::to_owned).collect::<Vec<_>>()
+    });
     // A site uses the ports after the one in the command, too.
     let mut ports = BTreeMap::new();
     let mut own = |word: &str| {
@@ -35,7 +36,9 @@ fn commands() -> Vec<Vec<String>> {
         let at = *ports.entry(said.to_owned()).or_insert_with(five_ports);
         format!("{host}127.0.0.1:{at}")
     };
-    let words = lines.map(|line| line.split(" #").next().unwrap().trim().to_owned()).filter(|line| !line.is_empty());
+    let words = lines
+        .map(|line| line.split(" #").next().unwrap().trim().to_owned())
+        .filter(|line| !line.is_empty());
     words.map(|line| line.split_whitespace().map(&mut own).collect()).collect()
 }
 
@@ -95,7 +98,12 @@ impl Newcomer {
     /// Runs a command to its end. `typed` is the user's input.
     fn run(&self, words: &[String], typed: &str) -> String {
         let mut command = self.command(words);
-        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        let mut child = command
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .spawn()
+            .unwrap();
         child.stdin.take().unwrap().write_all(typed.as_bytes()).unwrap();
         let said: crate::cli::Said = child.wait_with_output().unwrap().into();
         assert!(said.code == Some(0), "{words:?}: {}", said.all());
@@ -115,12 +123,16 @@ impl Newcomer {
                 let file = &words[words.iter().position(|word| word == "--config").unwrap() + 1];
                 let config = std::fs::read_to_string(self.cli.path(file)).unwrap();
                 let admin = config.split("admin: [\"").nth(1).unwrap().split('"').next().unwrap();
-                until(&format!("{words:?} listens"), || std::net::TcpStream::connect(admin).is_ok());
+                until(&format!("{words:?} listens"), || {
+                    std::net::TcpStream::connect(admin).is_ok()
+                });
             }
             Some("join") => {
                 let log = format!("{number}.join");
                 let joining = self.start(words, &log);
-                until("`join` did not ask for the invitation", || self.talk(&log).contains("Paste the invitation"));
+                until("`join` did not ask for the invitation", || {
+                    self.talk(&log).contains("Paste the invitation")
+                });
                 self.joining = Some((joining, log));
             }
             Some("invite") => {
@@ -130,7 +142,9 @@ impl Newcomer {
             }
             Some("approve") => {
                 let (_, log) = self.joining.as_ref().unwrap();
-                until("`join` did not print the sixteen digits", || digits(&self.talk(log)).is_some());
+                until("`join` did not print the sixteen digits", || {
+                    digits(&self.talk(log)).is_some()
+                });
                 self.run(words, &digits(&self.talk(log)).unwrap());
             }
             Some("agent") => self.running.0.push(self.start(words, &format!("{number}.log"))),
@@ -144,7 +158,8 @@ fn readme_and_first_example_lead_to_a_running_workload() {
     let commands = commands();
     assert!(commands.iter().all(|words| words[0] == "verbund"), "{commands:?}");
     let cli = UserCli::new();
-    let mut newcomer = Newcomer { cli, running: Background(Vec::new()), joining: None, invitation: String::new() };
+    let mut newcomer =
+        Newcomer { cli, running: Background(Vec::new()), joining: None, invitation: String::new() };
     for file in blocks("yaml") {
         let name = file.lines().next().unwrap().trim().strip_prefix("# ").unwrap();
         std::fs::write(newcomer.cli.path(name), &file).unwrap();

@@ -1,4 +1,5 @@
-//! A site with an offline root replaces its issuing CA step by step while three sites write. No write fails.
+//! A site with an offline root replaces its issuing CA step by step while three sites write. No
+//! write fails.
 
 use std::sync::Arc;
 
@@ -9,17 +10,34 @@ use crate::cli::{Said, UserCli, json, until};
 /// Returns phase and key of each CA of nord.
 fn phases(cli: &UserCli) -> Vec<(String, String)> {
     let data = cli.text("nord/data");
-    let said = cli.run(&["--context", "anna", "keys", "rotate", "ca", "status", "--data-dir", &data, "-o", "json"]);
+    let said = cli.run(&[
+        "--context",
+        "anna",
+        "keys",
+        "rotate",
+        "ca",
+        "status",
+        "--data-dir",
+        &data,
+        "-o",
+        "json",
+    ]);
     let all = json(&said.expect(0));
-    let one =
-        |ca: &serde_json::Value| (ca["phase"].as_str().unwrap().to_owned(), ca["key"].as_str().unwrap().to_owned());
+    let one = |ca: &serde_json::Value| {
+        (ca["phase"].as_str().unwrap().to_owned(), ca["key"].as_str().unwrap().to_owned())
+    };
     all.as_array().unwrap().iter().map(one).collect()
 }
 
 fn step(cli: &UserCli, arguments: &[&str]) -> Said {
     let data = cli.text("nord/data");
     cli.run(
-        &[&["--lang", "en", "--context", "anna", "keys", "rotate", "ca"], arguments, &["--data-dir", &data]].concat(),
+        &[
+            &["--lang", "en", "--context", "anna", "keys", "rotate", "ca"],
+            arguments,
+            &["--data-dir", &data],
+        ]
+        .concat(),
     )
 }
 
@@ -49,20 +67,24 @@ fn writes_continue_while_an_issuing_ca_is_replaced() {
     }
     std::fs::remove_file(keys.join("root.key")).unwrap();
 
-    // The root in the safe renews the certificate of the current CA. No coordinator has to approve that.
+    // The root in the safe renews the certificate of the current CA. No coordinator has to approve
+    // that.
     let (request, answer) = (cli.text("renewal.csr"), cli.text("renewal.pem"));
     let before = std::fs::read(keys.join("ca.pem")).unwrap();
     step(&cli, &["renew", "--request", &request]).expect(8);
-    cli.run(&["keys", "sign-ca", &request, "--out", &answer, "--data-dir", &cli.text("safe")]).expect(0);
+    cli.run(&["keys", "sign-ca", &request, "--out", &answer, "--data-dir", &cli.text("safe")])
+        .expect(0);
     step(&cli, &["renew", "--certificate", &answer]).expect(0);
     assert_ne!(std::fs::read(keys.join("ca.pem")).unwrap(), before);
     load.wait_for_writes();
 
-    // Prepare: the root signs the request of a new CA. The site announces the CA, but does not use it yet.
+    // Prepare: the root signs the request of a new CA. The site announces the CA, but does not use
+    // it yet.
     let (request, answer) = (cli.text("nord.csr"), cli.text("nord-new.pem"));
     step(&cli, &["prepare", "--request", &request]).expect(8);
     assert_eq!(phases(&cli).iter().filter(|(phase, _)| phase == "unannounced").count(), 1);
-    cli.run(&["keys", "sign-ca", &request, "--out", &answer, "--data-dir", &cli.text("safe")]).expect(0);
+    cli.run(&["keys", "sign-ca", &request, "--out", &answer, "--data-dir", &cli.text("safe")])
+        .expect(0);
     step(&cli, &["prepare", "--certificate", &answer]).expect(0);
     let announced = phases(&cli);
     let named = |phase: &str| announced.iter().find(|(found, _)| found == phase).unwrap().1.clone();
@@ -89,20 +111,30 @@ fn writes_continue_while_an_issuing_ca_is_replaced() {
     assert_eq!(both, ["issuing", "previous"], "both CAs are valid during the rotation");
     load.wait_for_writes();
 
-    // Revoke is rejected before taint. After it, all sites reject the old CA, and nord deletes its key.
+    // Revoke is rejected before taint. After it, all sites reject the old CA, and nord deletes its
+    // key.
     assert!(step(&cli, &["revoke", "--key", &old, "--yes"]).expect(1).talk.contains("taint"));
     step(&cli, &["taint"]).expect(0);
     load.wait_for_writes();
-    assert!(step(&cli, &["revoke"]).expect(2).talk.contains("--yes"), "without a terminal, the command needs --yes");
+    assert!(
+        step(&cli, &["revoke"]).expect(2).talk.contains("--yes"),
+        "without a terminal, the command needs --yes"
+    );
     step(&cli, &["revoke", "--yes"]).expect(0);
     load.wait_for_writes();
     assert_eq!(phases(&cli), [("issuing".to_owned(), new.clone())]);
     let said = cli.run(&["--context", "sued", "get", "sites", "nord", "-o", "json"]).expect(0);
     assert_eq!(json(&said)["spec"]["retired"], serde_json::json!([old]), "{}", said.out);
     until("the old key was not deleted", || {
-        !std::fs::read_dir(&keys).unwrap().any(|e| e.unwrap().file_name().to_string_lossy().starts_with("ca-"))
+        !std::fs::read_dir(&keys)
+            .unwrap()
+            .any(|e| e.unwrap().file_name().to_string_lossy().starts_with("ca-"))
     });
-    assert_ne!(step(&cli, &["activate", "--key", &old]).code, Some(0), "a revoked CA cannot be activated again");
+    assert_ne!(
+        step(&cli, &["activate", "--key", &old]).code,
+        Some(0),
+        "a revoked CA cannot be activated again"
+    );
     assert!(load.end() > 30);
 
     // Renew the node's certificate at once.
@@ -122,11 +154,14 @@ fn node_that_was_off_during_a_rotation_returns() {
     let [nord, sued, west] = &["nord", "sued", "west"].map(|name| Site::new(&cli, name));
     let at_nord = found(&cli, nord);
     let _others = [join(&cli, sued, "DE-BY"), join(&cli, west, "DE-NW")];
-    cli.until(&["--lang", "en", "--context", "sued", "status"], |said| said.out.contains("3 of 3 voters"));
+    cli.until(&["--lang", "en", "--context", "sued", "status"], |said| {
+        said.out.contains("3 of 3 voters")
+    });
     let before = issuer(nord);
 
     drop(at_nord);
-    let (address, key) = (format!("127.0.0.1:{}", sued.admin), format!("file:{}", cli.text("anna")));
+    let (address, key) =
+        (format!("127.0.0.1:{}", sued.admin), format!("file:{}", cli.text("anna")));
     let add = ["context", "add", "anna", "--replace", "--address", &address, "--key", &key];
     cli.run(&[&add[..], &["--data-dir", &cli.text("sued/data")]].concat()).expect(0);
     cli.until(&["--context", "anna", "get", "sites"], |said| said.code == Some(0));
@@ -135,6 +170,10 @@ fn node_that_was_off_during_a_rotation_returns() {
     }
 
     let _again = nord.serve(&cli);
-    until("the node did not find the new CA", || ![before.as_str(), ""].contains(&issuer(nord).as_str()));
-    cli.until(&["--lang", "en", "--context", "sued", "status"], |said| said.out.contains("3 of 3 voters"));
+    until("the node did not find the new CA", || {
+        ![before.as_str(), ""].contains(&issuer(nord).as_str())
+    });
+    cli.until(&["--lang", "en", "--context", "sued", "status"], |said| {
+        said.out.contains("3 of 3 voters")
+    });
 }

@@ -1,4 +1,5 @@
-//! `describe standby` and `status` name each gap of a standby, and stop doing so when its cause is gone.
+//! `describe standby` and `status` name each gap of a standby, and stop doing so when its cause is
+//! gone.
 
 use serde_json::{Value, json};
 
@@ -29,7 +30,10 @@ fn each_gap_is_named_until_its_cause_is_gone() {
     scene.check(0, "standby", "ready", "");
     assert_eq!(scene.warning(), None);
     let shown = scene.run("anna", "describe standby fach").expect(0).out;
-    assert!(shown.starts_with("fach is active on nord-1 (epoch 1). Standby: sued-1, ready."), "{shown}");
+    assert!(
+        shown.starts_with("fach is active on nord-1 (epoch 1). Standby: sued-1, ready."),
+        "{shown}"
+    );
 
     scene.run("bert", "cluster cordon sued-1").expect(0);
     scene.check(4, "standby", "gap", "could not start on sued-1");
@@ -44,7 +48,9 @@ fn each_gap_is_named_until_its_cause_is_gone() {
     scene.check(4, "copy", "unknown", "does not answer");
     let _sued = scene.agent("sued-1", &sued);
     scene.check(0, "drill", "note", "verbund drill fach");
-    scene.run("anna", &format!("drill fach --yes --report {}", scene.cli.text("drill.json"))).expect(0);
+    scene
+        .run("anna", &format!("drill fach --yes --report {}", scene.cli.text("drill.json")))
+        .expect(0);
     scene.check(0, "drill", "note", "sued-1 became active after");
 }
 
@@ -74,7 +80,8 @@ fn volumes(scene: &Scene) {
     scene.check(0, "data", "ready", "");
 }
 
-/// A standby has no Deployment, so only the dry run finds that one is rejected. Its agent finds that for a Secret.
+/// A standby has no Deployment, so only the dry run finds that one is rejected. Its agent finds
+/// that for a Secret.
 fn rejections(scene: &Scene, standby: &TestCluster) {
     standby.reject(Some("Deployment"));
     scene.check(4, "manifests", "gap", "denied by policy");
@@ -86,7 +93,11 @@ fn rejections(scene: &Scene, standby: &TestCluster) {
     scene.check(0, "copy", "ready", "");
     // bert may not apply the workload, so he may not try it either.
     let said = scene.run("bert", "describe standby fach").expect(4);
-    assert!(said.out.lines().any(|line| line.contains("manifests") && line.contains("unknown")), "{}", said.all());
+    assert!(
+        said.out.lines().any(|line| line.contains("manifests") && line.contains("unknown")),
+        "{}",
+        said.all()
+    );
 }
 
 fn certificate(scene: &Scene) {
@@ -108,7 +119,10 @@ fn names(scene: &Scene) {
     zone("dataport");
     assert!(zone("dataport").out.contains("unchanged"));
     let listed = scene.run("anna", "get zones").expect(0).out;
-    assert!(["dvc.example", "dataport", "ndb", "ns.example"].iter().all(|part| listed.contains(part)), "{listed}");
+    assert!(
+        ["dvc.example", "dataport", "ndb", "ns.example"].iter().all(|part| listed.contains(part)),
+        "{listed}"
+    );
     let mut spec = workload(&[]);
     spec["names"] = json!([{ "host": "fach.dvc.example" }]);
     apply(scene, &spec);
@@ -116,7 +130,14 @@ fn names(scene: &Scene) {
     scene.check(4, "name", "gap", "no address in the network ndb");
     assert!(scene.warning().unwrap().contains("fach.dvc.example"));
     let addresses = || {
-        scene.apply("bert", "ClusterAddresses", "sued-1", &json!({ "addresses": { "ndb": ["10.0.0.2"] } })).expect(0)
+        scene
+            .apply(
+                "bert",
+                "ClusterAddresses",
+                "sued-1",
+                &json!({ "addresses": { "ndb": ["10.0.0.2"] } }),
+            )
+            .expect(0)
     };
     addresses();
     scene.check(0, "name", "ready", "10.0.0.2");
@@ -131,7 +152,13 @@ fn names(scene: &Scene) {
     scene.run("one", "delete zone dvc.example --yes").expect(0);
     scene.check(4, "name", "gap", "not in a zone");
     zone("dataport");
-    assert!(scene.run("one", "audit list").expect(0).out.contains("set the DNS zone dvc.example for dataport"));
+    assert!(
+        scene
+            .run("one", "audit list")
+            .expect(0)
+            .out
+            .contains("set the DNS zone dvc.example for dataport")
+    );
 }
 
 /// No site has the key of this zone, so nothing writes its records.

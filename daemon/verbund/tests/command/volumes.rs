@@ -1,20 +1,47 @@
-//! Volumes do not move with a workload. A move needs consent to empty volumes, and the old data stays until the owner of the
-//! workload deletes it.
+//! Volumes do not move with a workload. A move needs consent to empty volumes, and the old data
+//! stays until the owner of the workload deletes it.
 
 use serde_json::Value;
 
 use crate::cli::{Running, Said, UserCli, json};
 use crate::logs::Site;
 
-/// Founds a federation with one site. Its administrator anna also runs the clusters and the software on them.
+/// Founds a federation with one site. Its administrator anna also runs the clusters and the
+/// software on them.
 pub fn federation(cli: &UserCli) -> (Site, Running) {
     let (coordinator, anna) = (cli.key("coordinator", "c1"), cli.key("user", "anna"));
     let nord = Site::new(cli, "nord");
     let (peers, data) = (format!("127.0.0.1:{}", nord.peers), cli.text("nord/data"));
-    let mut found = vec!["found", "--name", "dvc", "--threshold", "1", "--organisation", "dataport", "--site", "nord"];
+    let mut found = vec![
+        "found",
+        "--name",
+        "dvc",
+        "--threshold",
+        "1",
+        "--organisation",
+        "dataport",
+        "--site",
+        "nord",
+    ];
     found.extend(["--timings", "quick"]);
-    found.extend(["--role", "koordinierungsstelle", "--role", "plattformbetreiber", "--role", "softwarebetreiber"]);
-    found.extend(["--land", "DE-SH", "--administrator", "anna", "--administrator-key", &anna, "--address", &peers]);
+    found.extend([
+        "--role",
+        "koordinierungsstelle",
+        "--role",
+        "plattformbetreiber",
+        "--role",
+        "softwarebetreiber",
+    ]);
+    found.extend([
+        "--land",
+        "DE-SH",
+        "--administrator",
+        "anna",
+        "--administrator-key",
+        &anna,
+        "--address",
+        &peers,
+    ]);
     found.extend(["--coordinator", &coordinator, "--data-dir", &data]);
     cli.run(&found).expect(0);
     let running = nord.serve(cli);
@@ -32,7 +59,18 @@ pub fn federation(cli: &UserCli) -> (Site, Running) {
 
 pub fn cluster(cli: &UserCli, site: &Site, name: &str) -> Running {
     let (folder, agents) = (cli.text(name), format!("127.0.0.1:{}", site.agents));
-    cli.run(&["cluster", "add", name, "--site", "nord", "--agent-dir", &folder, "--agents", &agents]).expect(0);
+    cli.run(&[
+        "cluster",
+        "add",
+        name,
+        "--site",
+        "nord",
+        "--agent-dir",
+        &folder,
+        "--agents",
+        &agents,
+    ])
+    .expect(0);
     let run = ["agent", "run", "--data-dir", &folder, "--simulated"];
     Running::start(cli.with_passphrase(&run), &cli.path(&format!("{name}.log")))
 }
@@ -72,9 +110,16 @@ fn moving_to_empty_volumes_needs_consent() {
     cli.until(&["-o", "json", "list", "clusters"], ready);
     for command in ["plan", "apply"] {
         let said = cli.run(&["--lang", "en", command, "-f", &file]);
-        assert!(said.talk.contains("PersistentVolumeClaim data") && said.talk.contains("disposable"), "{}", said.all());
+        assert!(
+            said.talk.contains("PersistentVolumeClaim data") && said.talk.contains("disposable"),
+            "{}",
+            said.all()
+        );
     }
-    assert_eq!(json(&cli.run(&["-o", "json", "get", "workloads", "register"]).expect(0))["spec"]["failover"], "ask");
+    assert_eq!(
+        json(&cli.run(&["-o", "json", "get", "workloads", "register"]).expect(0))["spec"]["failover"],
+        "ask"
+    );
     let placed = ["-o", "json", "get", "placements", "register"];
     let placed = json(&cli.until(&placed, |said| said.out.contains("\"ready\"")));
     let home = placed["status"]["copies"][0]["cluster"].as_str().unwrap().to_owned();
@@ -95,14 +140,27 @@ fn moving_to_empty_volumes_needs_consent() {
     cli.run(&[&relocate[..], &["--start-empty"]].concat()).expect(0);
 
     let left = data_at(&cli, &home);
-    assert_eq!((&left["role"], &left["found"][0]["objects"][0]["name"]), (&Value::Null, &"data".into()), "{left}");
+    assert_eq!(
+        (&left["role"], &left["found"][0]["objects"][0]["name"]),
+        (&Value::Null, &"data".into()),
+        "{left}"
+    );
     assert_eq!(data_at(&cli, other)["role"], "active");
-    let said = cli.run(&["--lang", "en", "workload", "clear", "register", "--cluster", other, "--yes"]).expect(1);
+    let said = cli
+        .run(&["--lang", "en", "workload", "clear", "register", "--cluster", other, "--yes"])
+        .expect(1);
     assert!(said.talk.contains("has a copy on"), "{}", said.all());
     cli.run(&["workload", "clear", "register", "--cluster", &home]).expect(2);
-    assert_ne!(data_at(&cli, &home)["found"], Value::Array(Vec::new()), "without consent, the data stays");
+    assert_ne!(
+        data_at(&cli, &home)["found"],
+        Value::Array(Vec::new()),
+        "without consent, the data stays"
+    );
     cli.run(&["workload", "clear", "register", "--cluster", &home, "--yes"]).expect(0);
     assert_eq!(data_at(&cli, &home)["found"], Value::Array(Vec::new()));
     let log = std::fs::read_to_string(cli.path("nord.log")).unwrap();
-    assert!(log.contains("requested removal") && log.contains("user dataport.anna"), "the log names the user");
+    assert!(
+        log.contains("requested removal") && log.contains("user dataport.anna"),
+        "the log names the user"
+    );
 }

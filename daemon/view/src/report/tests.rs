@@ -14,7 +14,8 @@ fn exclusion(reason: &str, mended: bool) -> Exclusion {
     read(export.as_slice(), &verbund_audit::Options::default(), &Memory, &any).unwrap().unwrap()
 }
 
-/// Returns the directive as `nord` has it: with its own receipt, a forged one, and one that is still missing.
+/// Returns the directive as `nord` has it: with its own receipt, a forged one, and one that is
+/// still missing.
 fn view(exclusion: &Exclusion) -> DirectiveView {
     let world = World::shared();
     let (node, key) = &world.nodes[0];
@@ -28,7 +29,10 @@ fn view(exclusion: &Exclusion) -> DirectiveView {
         lines: 3,
     };
     let signature = key.sign(&receipt.message()).unwrap();
-    let made_up = SignedReceipt { receipt: Receipt { lines: 4, ..receipt.clone() }, signature: signature.clone() };
+    let made_up = SignedReceipt {
+        receipt: Receipt { lines: 4, ..receipt.clone() },
+        signature: signature.clone(),
+    };
     let directive = &exclusion.directive;
     DirectiveView {
         hash: exclusion.hash,
@@ -40,7 +44,10 @@ fn view(exclusion: &Exclusion) -> DirectiveView {
         heard: exclusion.at,
         recorded: true,
         receipts: vec![SignedReceipt { receipt, signature }, made_up],
-        awaited: vec![verbund_api::port::Awaited { site: "sued".parse().unwrap(), node: NodeId(2) }],
+        awaited: vec![verbund_api::port::Awaited {
+            site: "sued".parse().unwrap(),
+            node: NodeId(2),
+        }],
         signed: verbund_model::resource::SignedDirective {
             payload: verbund_model::resource::Der(directive.to_payload()),
             signatures: Vec::new(),
@@ -54,12 +61,18 @@ fn texts_of_users_cannot_become_html() {
     for lang in [Lang::De, Lang::En] {
         let page = within(lang, || html(&exclusion(reason, true), None));
         assert!(page.contains("&lt;script&gt;alert(1)&lt;/script&gt;&lt;img"), "{page}");
-        assert!(!page.contains("<script") && !page.contains("<img") && !page.contains('\u{202e}'), "{page}");
+        assert!(
+            !page.contains("<script") && !page.contains("<img") && !page.contains('\u{202e}'),
+            "{page}"
+        );
         // The page loads nothing, and needs no other file.
         for outside in ["src=", "href=", "url(", "@import", "http://", "https://"] {
             assert!(!page.replace("&lt;img src=x", "").contains(outside), "{outside}");
         }
-        assert!(page.starts_with("<!DOCTYPE html>") && page.contains(&format!("lang=\"{}\"", lang.tag())));
+        assert!(
+            page.starts_with("<!DOCTYPE html>")
+                && page.contains(&format!("lang=\"{}\"", lang.tag()))
+        );
     }
 }
 

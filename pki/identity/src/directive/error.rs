@@ -1,5 +1,6 @@
-//! Reasons why a directive is invalid. Records of log format 1 contain these texts, so they must not include error messages of
-//! libraries. Only [`DirectiveError::Form`] contains one, and `apply` never returns it.
+//! Reasons why a directive is invalid. Records of log format 1 contain these texts, so they must
+//! not include error messages of libraries. Only [`DirectiveError::Form`] contains one, and `apply`
+//! never returns it.
 
 use std::fmt;
 
@@ -69,14 +70,20 @@ impl ToPhrase for DirectiveError {
     fn to_phrase(&self) -> Phrase {
         match self {
             Self::TooLarge { found } => phrase::directive_too_large(MAX_DIRECTIVE, found),
-            Self::TooManySignatures { found } => phrase::directive_too_many_signatures(MAX_SIGNATURES, found),
+            Self::TooManySignatures { found } => {
+                phrase::directive_too_many_signatures(MAX_SIGNATURES, found)
+            }
             Self::Form { reason } => phrase::directive_unreadable(reason),
             Self::Version { found } => phrase::directive_version(found, SCHEMA),
             Self::Rule { field, reason } => phrase::directive_rule(field, reason),
             Self::WrongFederation { found } => phrase::directive_federation(found),
-            Self::WrongGeneration { found, current } => phrase::directive_generation(found, current),
+            Self::WrongGeneration { found, current } => {
+                phrase::directive_generation(found, current)
+            }
             Self::WrongSet { found, current } => phrase::directive_set(found, current),
-            Self::ShorterSurvivor { survivor, at, longer, to } => phrase::shorter_survivor(survivor, at, longer, to),
+            Self::ShorterSurvivor { survivor, at, longer, to } => {
+                phrase::shorter_survivor(survivor, at, longer, to)
+            }
             Self::NamesCoordinator { key } => phrase::names_coordinator(key),
             Self::UnknownSigner { key } => phrase::unknown_signer(key),
             Self::SignedTwice { key } => phrase::signed_twice(key),

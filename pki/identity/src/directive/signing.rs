@@ -1,4 +1,5 @@
-//! Collects the signatures of a directive, which is passed from one coordinator to the next as a file.
+//! Collects the signatures of a directive, which is passed from one coordinator to the next as a
+//! file.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +12,8 @@ use crate::verify::{SignatureVerifier, is_fixed_form, key_id, normalise};
 /// Maximum length of the file in bytes: payload and signatures as base64, and field names.
 const MAX_FILE: usize = 2 * MAX_DIRECTIVE + MAX_SIGNATURES * 512;
 
-/// Verifies all signatures and returns the coordinators who signed. Fails at the first invalid, unknown or repeated signature.
+/// Verifies all signatures and returns the coordinators who signed. Fails at the first invalid,
+/// unknown or repeated signature.
 pub fn signatures(
     signed: &SignedDirective,
     federation: &Federation,
@@ -30,7 +32,9 @@ pub fn signatures(
         if !signers.insert(*key) {
             return Err(DirectiveError::SignedTwice { key: *key });
         }
-        if !is_fixed_form(public.algorithm(), &signature.0) || !verifier.verify(public, &message, &signature.0) {
+        if !is_fixed_form(public.algorithm(), &signature.0)
+            || !verifier.verify(public, &message, &signature.0)
+        {
             return Err(DirectiveError::BadSignature { key: *key });
         }
     }
@@ -38,8 +42,8 @@ pub fn signatures(
     Ok(signers)
 }
 
-/// Adds a coordinator's signature in its fixed form. Does nothing if this coordinator has already signed. Fails if the
-/// signature is invalid, or if there are too many.
+/// Adds a coordinator's signature in its fixed form. Does nothing if this coordinator has already
+/// signed. Fails if the signature is invalid, or if there are too many.
 pub fn add_signature(
     signed: &mut SignedDirective,
     key: &PublicKey,

@@ -4,11 +4,13 @@ use std::collections::BTreeSet;
 
 use p384::ecdsa::SigningKey;
 use p384::ecdsa::signature::Signer as _;
-use verbund_identity::directive::{Distrust, LogPlace, MAX_SIGNATURES, add_signature, from_file, to_file};
+use verbund_identity::directive::{
+    Distrust, LogPlace, MAX_SIGNATURES, add_signature, from_file, to_file,
+};
 use verbund_identity::{Directive, DirectiveError, PureVerifier, key_id, log_end_message, sha256};
 use verbund_model::resource::{
-    Absence, AbsentNode, CoordinatorSet, Der, DirectiveAction, DirectiveSignature, ExcludedSite, Federation, LogEnd,
-    Recovery, SignedDirective, SignedLogEnd,
+    Absence, AbsentNode, CoordinatorSet, Der, DirectiveAction, DirectiveSignature, ExcludedSite,
+    Federation, LogEnd, Recovery, SignedDirective, SignedLogEnd,
 };
 use verbund_model::{Algorithm, FederationId, KeyId, NodeId, OrgName, PublicKey, SiteName};
 
@@ -77,7 +79,10 @@ fn recovery_order() -> DirectiveAction {
     DirectiveAction::Recover(Recovery {
         survivor: NodeId::mint(0, 4),
         ends: vec![log_end(4, 120), log_end(5, 118)],
-        absent: vec![absent(1, Absence::Destroyed, Some(124)), absent(2, Absence::ForkRiskAccepted, None)],
+        absent: vec![
+            absent(1, Absence::Destroyed, Some(124)),
+            absent(2, Absence::ForkRiskAccepted, None),
+        ],
         reason: "three data centres burnt".to_owned(),
     })
 }
@@ -126,8 +131,11 @@ fn golden(name: &str, found: &str) {
 
 #[test]
 fn directive_bytes_are_golden() {
-    for (order, name) in [(site_order(), "site"), (organisation_order(), "organisation"), (recovery_order(), "recover")]
-    {
+    for (order, name) in [
+        (site_order(), "site"),
+        (organisation_order(), "organisation"),
+        (recovery_order(), "recover"),
+    ] {
         let payload = directive(order).to_payload();
         golden(&format!("directive-{name}.v1.json"), std::str::from_utf8(&payload).unwrap());
         assert_eq!(Directive::from_payload(&payload).unwrap().to_payload(), payload);
@@ -172,7 +180,10 @@ fn signature_of_another_key_is_refused() {
     // The same signature is also invalid under a coordinator's key id.
     let (_, first) = coordinator(1);
     signed.signatures[3].key = key_id(&coordinator(4).1);
-    assert_eq!(verify(&signed), Err(DirectiveError::BadSignature { key: key_id(&coordinator(4).1) }));
+    assert_eq!(
+        verify(&signed),
+        Err(DirectiveError::BadSignature { key: key_id(&coordinator(4).1) })
+    );
     assert!(add_signature(&mut signed, &first, &signature, &PureVerifier).is_err());
 }
 
@@ -184,14 +195,21 @@ fn directive_for_another_federation_or_generation_is_refused() {
         verify(&signed(&other, &[1, 2, 3]))
     };
     let found = FederationId(sha256(b"another"));
-    let other =
-        |d: &mut Directive| (d.federation, d.predecessor) = (FederationId(sha256(b"another")), sha256(b"another"));
+    let other = |d: &mut Directive| {
+        (d.federation, d.predecessor) = (FederationId(sha256(b"another")), sha256(b"another"))
+    };
     assert_eq!(of(other), Err(DirectiveError::WrongFederation { found }));
-    assert_eq!(of(|d| d.generation = 1), Err(DirectiveError::WrongGeneration { found: 1, current: 0 }));
+    assert_eq!(
+        of(|d| d.generation = 1),
+        Err(DirectiveError::WrongGeneration { found: 1, current: 0 })
+    );
     for found in [3, 5] {
         let mut other = directive(site_order());
         other.coordinator_set_version = found;
-        assert_eq!(verify(&signed(&other, &[1, 2, 3])), Err(DirectiveError::WrongSet { found, current: 4 }));
+        assert_eq!(
+            verify(&signed(&other, &[1, 2, 3])),
+            Err(DirectiveError::WrongSet { found, current: 4 })
+        );
     }
     assert!(of(|_| ()).is_ok());
 }
@@ -200,8 +218,16 @@ fn directive_for_another_federation_or_generation_is_refused() {
 fn directive_cannot_exclude_a_coordinators_key() {
     let key = key_id(&coordinator(4).1);
     let ExcludedSite { site, nodes, .. } = site("nord");
-    let order = DirectiveAction::ExcludeSite { site, nodes, keys: BTreeSet::from([key]), reason: "r".to_owned() };
-    assert_eq!(verify(&signed(&directive(order), &[1, 2, 3])), Err(DirectiveError::NamesCoordinator { key }));
+    let order = DirectiveAction::ExcludeSite {
+        site,
+        nodes,
+        keys: BTreeSet::from([key]),
+        reason: "r".to_owned(),
+    };
+    assert_eq!(
+        verify(&signed(&directive(order), &[1, 2, 3])),
+        Err(DirectiveError::NamesCoordinator { key })
+    );
 }
 
 #[test]
@@ -214,7 +240,9 @@ fn exclusion_stays_valid_in_later_generations() {
 #[test]
 fn survivor_must_have_the_longest_log() {
     let of = |change: &dyn Fn(&mut Recovery)| {
-        let DirectiveAction::Recover(mut recovery) = recovery_order() else { panic!("not a recovery") };
+        let DirectiveAction::Recover(mut recovery) = recovery_order() else {
+            panic!("not a recovery")
+        };
         change(&mut recovery);
         verify(&signed(&directive(DirectiveAction::Recover(recovery)), &[1, 2, 3])).map(drop)
     };
@@ -233,8 +261,9 @@ fn survivor_must_have_the_longest_log() {
     assert_eq!(of(&|recovery| recovery.survivor = NodeId::mint(0, 5)), Err(shorter));
 
     // A log that ends in an earlier term counts as shorter, whatever its index.
-    let longer_in_an_earlier_term =
-        |recovery: &mut Recovery| (recovery.ends[1].end.term, recovery.ends[1].end.index) = (2, 900);
+    let longer_in_an_earlier_term = |recovery: &mut Recovery| {
+        (recovery.ends[1].end.term, recovery.ends[1].end.index) = (2, 900)
+    };
     assert_eq!(of(&longer_in_an_earlier_term), Ok(()));
 
     // If two logs reach equally far, either node may survive.
@@ -256,7 +285,10 @@ fn survivor_must_have_the_longest_log() {
     ];
     for (change, field) in broken {
         let refused = of(&change).unwrap_err();
-        assert!(matches!(refused, DirectiveError::Rule { field: found, .. } if found == field), "{field}: {refused}");
+        assert!(
+            matches!(refused, DirectiveError::Rule { field: found, .. } if found == field),
+            "{field}: {refused}"
+        );
     }
 }
 
@@ -304,7 +336,8 @@ fn every_flipped_bit_is_detected() {
     }
 }
 
-/// Verifies without ECDSA, which is slow and tested elsewhere: accepts any signature for the original payload.
+/// Verifies without ECDSA, which is slow and tested elsewhere: accepts any signature for the
+/// original payload.
 fn verify_cheaply(signed: &SignedDirective) -> Result<Directive, DirectiveError> {
     struct AcceptsMessage(Vec<u8>);
     impl verbund_identity::SignatureVerifier for AcceptsMessage {
@@ -320,7 +353,9 @@ fn verify_cheaply(signed: &SignedDirective) -> Result<Directive, DirectiveError>
 fn high_s_signature_is_refused() {
     let mut signed = signed(&directive(site_order()), &[1, 2, 3]);
     let parsed = p384::ecdsa::Signature::from_slice(&signed.signatures[0].signature.0).unwrap();
-    let high = p384::ecdsa::Signature::from_scalars(parsed.r().to_bytes(), (-*parsed.s()).to_bytes()).unwrap();
+    let high =
+        p384::ecdsa::Signature::from_scalars(parsed.r().to_bytes(), (-*parsed.s()).to_bytes())
+            .unwrap();
     signed.signatures[0].signature = Der(high.to_bytes().to_vec());
     let key = signed.signatures[0].key;
     assert_eq!(verify(&signed), Err(DirectiveError::BadSignature { key }));
@@ -342,7 +377,10 @@ fn payload_is_parsed_strictly() {
     refused(format!("{good} 1"), "trailing");
 
     let other = good.replacen(r#""v":1"#, r#""v":2"#, 1);
-    assert_eq!(Directive::from_payload(other.as_bytes()), Err(DirectiveError::Version { found: 2 }));
+    assert_eq!(
+        Directive::from_payload(other.as_bytes()),
+        Err(DirectiveError::Version { found: 2 })
+    );
 
     let rule = |change: fn(&mut Directive), wanted: &str| {
         let mut other = directive(organisation_order());
@@ -356,11 +394,18 @@ fn payload_is_parsed_strictly() {
     rule(|d| d.predecessor = sha256(b"another"), "predecessor");
 
     for reason in ["", "  ", "two\nlines"] {
-        let DirectiveAction::ExcludeOrganisation { organisation, below, sites, keys, .. } = organisation_order() else {
+        let DirectiveAction::ExcludeOrganisation { organisation, below, sites, keys, .. } =
+            organisation_order()
+        else {
             panic!()
         };
-        let order =
-            DirectiveAction::ExcludeOrganisation { organisation, below, sites, keys, reason: reason.to_owned() };
+        let order = DirectiveAction::ExcludeOrganisation {
+            organisation,
+            below,
+            sites,
+            keys,
+            reason: reason.to_owned(),
+        };
         let read = Directive::from_payload(&directive(order).to_payload());
         assert!(matches!(read, Err(DirectiveError::Rule { field: "reason", .. })), "{reason:?}");
     }
@@ -396,5 +441,8 @@ fn distrust_contains_everything_an_order_excludes() {
     assert_eq!(names, ["nord", "west"]);
     assert_eq!(distrust.organisations.len(), 2);
     assert_eq!(distrust.nodes.len(), 2);
-    assert_eq!(distrust.keys, BTreeSet::from([b"ca".as_slice(), b"node", b"user"].map(|k| KeyId(sha256(k)))));
+    assert_eq!(
+        distrust.keys,
+        BTreeSet::from([b"ca".as_slice(), b"node", b"user"].map(|k| KeyId(sha256(k))))
+    );
 }

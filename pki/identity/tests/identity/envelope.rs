@@ -5,8 +5,8 @@ use p256::ecdsa::signature::Signer as _;
 use verbund_identity::batch::{build, leaf_hash};
 use verbund_identity::envelope::{BATCH_TYPE, MAX_ENVELOPE, STATEMENT_TYPE, pae};
 use verbund_identity::{
-    Authentication, Envelope, EnvelopeError, Precondition, PureVerifier, SignatureVerifier as _, Statement,
-    StatementError, is_fixed_form, key_id, normalise, sha256,
+    Authentication, Envelope, EnvelopeError, Precondition, PureVerifier, SignatureVerifier as _,
+    Statement, StatementError, is_fixed_form, key_id, normalise, sha256,
 };
 use verbund_model::{Algorithm, Command, FederationId, PublicKey};
 
@@ -43,7 +43,9 @@ fn direct(payload: Vec<u8>) -> Envelope {
 
 fn verifies(envelope: &Envelope) -> bool {
     let (_, public) = key();
-    envelope.signed().is_some_and(|signed| PureVerifier.verify(&public, &signed.message, signed.signature))
+    envelope
+        .signed()
+        .is_some_and(|signed| PureVerifier.verify(&public, &signed.message, signed.signature))
 }
 
 #[test]
@@ -60,7 +62,8 @@ fn binary_form_is_golden() {
 #[test]
 fn reserved_variants_have_golden_bytes_and_no_signature() {
     let passkey = Authentication::Passkey { assertion: vec![1, 2, 3] };
-    let gateway = Authentication::Gateway { signature: vec![4, 5], on_behalf_of: "caller".to_owned() };
+    let gateway =
+        Authentication::Gateway { signature: vec![4, 5], on_behalf_of: "caller".to_owned() };
     for (authentication, golden) in [(passkey, "0203010203"), (gateway, "030204050663616c6c6572")] {
         let envelope = Envelope { payload: Vec::new(), key: key_id(&key().1), authentication };
         let bytes = envelope.to_bytes();
@@ -83,7 +86,10 @@ fn signature_covers_every_byte() {
     for at in 0..signature.len() {
         let mut other = signature.clone();
         other[at] ^= 1;
-        let changed = Envelope { authentication: Authentication::Direct { signature: other }, ..envelope.clone() };
+        let changed = Envelope {
+            authentication: Authentication::Direct { signature: other },
+            ..envelope.clone()
+        };
         assert!(!verifies(&changed), "signature byte {at}");
     }
 }
@@ -93,7 +99,9 @@ fn high_s_signature_is_refused() {
     let envelope = direct(statement(1).to_payload());
     let Authentication::Direct { signature } = &envelope.authentication else { unreachable!() };
     let parsed = p256::ecdsa::Signature::from_slice(signature).unwrap();
-    let high = p256::ecdsa::Signature::from_scalars(parsed.r().to_bytes(), (-*parsed.s()).to_bytes()).unwrap();
+    let high =
+        p256::ecdsa::Signature::from_scalars(parsed.r().to_bytes(), (-*parsed.s()).to_bytes())
+            .unwrap();
     let high = high.to_bytes().to_vec();
     assert_ne!(&high, signature);
 
@@ -124,7 +132,10 @@ fn batch_signature_covers_exactly_its_envelopes() {
     let envelope = |payload: &[u8], n: usize| Envelope {
         payload: payload.to_vec(),
         key: key_id(&public),
-        authentication: Authentication::Batch { signature: signature.clone(), proof: proofs[n].clone() },
+        authentication: Authentication::Batch {
+            signature: signature.clone(),
+            proof: proofs[n].clone(),
+        },
     };
 
     for (n, payload) in payloads.iter().enumerate() {
@@ -148,7 +159,10 @@ fn extra_and_missing_bytes_are_refused() {
     assert!(Envelope::from_bytes(&bytes).is_ok());
     bytes.push(0);
     assert!(matches!(Envelope::from_bytes(&bytes), Err(EnvelopeError::Form { .. })));
-    assert!(matches!(Envelope::from_bytes(&vec![0; MAX_ENVELOPE + 1]), Err(EnvelopeError::TooLarge { .. })));
+    assert!(matches!(
+        Envelope::from_bytes(&vec![0; MAX_ENVELOPE + 1]),
+        Err(EnvelopeError::TooLarge { .. })
+    ));
     for cut in 0..bytes.len() - 1 {
         assert!(Envelope::from_bytes(&bytes[..cut]).is_err());
     }
@@ -168,5 +182,8 @@ fn statement_is_parsed_strictly() {
     refused(good.replace("openSession", "becomeCoordinator"), "unknown variant");
     refused(format!("{good} 1"), "trailing");
     let other = good.replacen(r#""v":1"#, r#""v":2"#, 1);
-    assert_eq!(Statement::from_payload(other.as_bytes()), Err(StatementError::Version { found: 2 }));
+    assert_eq!(
+        Statement::from_payload(other.as_bytes()),
+        Err(StatementError::Version { found: 2 })
+    );
 }

@@ -19,11 +19,15 @@ use crate::custody::{Signer, SoftwareKey};
 pub enum AcceptError {
     #[error("cannot read the issued certificate: {0}")]
     Form(#[from] CertificateError),
-    #[error("the certificate ({subject}) is for another key than the request; maybe it answers another request")]
+    #[error(
+        "the certificate ({subject}) is for another key than the request; maybe it answers another request"
+    )]
     OtherKey { subject: String },
     #[error("the certificate is for {found}, but this site's trust domain is {own}")]
     TrustDomain { found: String, own: TrustDomain },
-    #[error("the certificate cannot be used as the site's issuing CA: {reason}; request one with {wanted}")]
+    #[error(
+        "the certificate cannot be used as the site's issuing CA: {reason}; request one with {wanted}"
+    )]
     Rule { reason: String, wanted: &'static str },
     #[error(
         "the certificate is not valid now, only from {not_before} to {not_after}; check the clock, or request a new \
@@ -32,12 +36,14 @@ pub enum AcceptError {
     NotValid { not_before: OffsetDateTime, not_after: OffsetDateTime },
 }
 
-/// Checks a CA certificate that an authority's PKI issued. It must be for `key` and for this trust domain, valid now, valid for
-/// at most five years, and usable by the TLS library. It must have path length 0, and a critical keyUsage with keyCertSign and
-/// cRLSign. Returns all other violations of TR-03116-TS, such as the authority's signature algorithm. The operator decides about
-/// these.
+/// Checks a CA certificate that an authority's PKI issued. It must be for `key` and for this trust
+/// domain, valid now, valid for at most five years, and usable by the TLS library. It must have
+/// path length 0, and a critical keyUsage with keyCertSign and cRLSign. Returns all other
+/// violations of TR-03116-TS, such as the authority's signature algorithm. The operator decides
+/// about these.
 ///
-/// Does not check the authority's signature, because this certificate itself becomes the trust anchor in the bundle.
+/// Does not check the authority's signature, because this certificate itself becomes the trust
+/// anchor in the bundle.
 pub fn accept_ca(
     certificate: &Certificate,
     key: &PublicKey,
@@ -50,7 +56,10 @@ pub fn accept_ca(
     }
     // The PKI may omit the URI, but must not replace it with another.
     if !info.uris.is_empty() && info.uris != [format!("spiffe://{trust_domain}")] {
-        return Err(AcceptError::TrustDomain { found: info.uris.join(", "), own: trust_domain.clone() });
+        return Err(AcceptError::TrustDomain {
+            found: info.uris.join(", "),
+            own: trust_domain.clone(),
+        });
     }
     check_rights(&x509::parse(certificate.der())?)?;
     check_time(&info, now)?;
@@ -67,14 +76,22 @@ fn check_rights(certificate: &X509Certificate<'_>) -> Result<(), AcceptError> {
     const USAGE: &str = "keyUsage critical, keyCertSign, cRLSign";
 
     let constraints = certificate.basic_constraints().ok().flatten();
-    let constraints = constraints.ok_or_else(|| rule("basicConstraints are missing", CONSTRAINTS))?;
-    if !constraints.value.ca || !constraints.critical || constraints.value.path_len_constraint != Some(0) {
+    let constraints =
+        constraints.ok_or_else(|| rule("basicConstraints are missing", CONSTRAINTS))?;
+    if !constraints.value.ca
+        || !constraints.critical
+        || constraints.value.path_len_constraint != Some(0)
+    {
         let (ca, path_len) = (constraints.value.ca, constraints.value.path_len_constraint);
-        let found = format!("basicConstraints: CA {ca}, path length {path_len:?}, critical {}", constraints.critical);
+        let found = format!(
+            "basicConstraints: CA {ca}, path length {path_len:?}, critical {}",
+            constraints.critical
+        );
         return Err(rule(found, CONSTRAINTS));
     }
 
-    let usage = certificate.key_usage().ok().flatten().ok_or_else(|| rule("keyUsage is missing", USAGE))?;
+    let usage =
+        certificate.key_usage().ok().flatten().ok_or_else(|| rule("keyUsage is missing", USAGE))?;
     if !usage.critical || !usage.value.key_cert_sign() || !usage.value.crl_sign() {
         return Err(rule(format!("keyUsage: {}, critical {}", usage.value, usage.critical), USAGE));
     }
@@ -83,22 +100,26 @@ fn check_rights(certificate: &X509Certificate<'_>) -> Result<(), AcceptError> {
     if let Ok(Some(usage)) = certificate.extended_key_usage()
         && !(usage.value.any || usage.value.server_auth && usage.value.client_auth)
     {
-        return Err(rule("extendedKeyUsage does not allow TLS", "no extendedKeyUsage, or serverAuth and clientAuth"));
+        return Err(rule(
+            "extendedKeyUsage does not allow TLS",
+            "no extendedKeyUsage, or serverAuth and clientAuth",
+        ));
     }
 
-    // rustls-webpki enforces constraints on DNS names and IP addresses. It refuses every certificate below a constraint on URIs
-    // or directory names. Other constraints, such as those on mail addresses, do not affect our certificates.
+    // rustls-webpki enforces constraints on DNS names and IP addresses. It refuses every
+    // certificate below a constraint on URIs or directory names. Other constraints, such as those
+    // on mail addresses, do not affect our certificates.
     let wanted = "no such constraints (constraints on DNS names and IP addresses are allowed)";
     let constraints = certificate.name_constraints();
     let constraints = constraints.map_err(|_| rule("cannot read nameConstraints", wanted))?;
-    let trees = constraints.map(|found| [&found.value.permitted_subtrees, &found.value.excluded_subtrees]);
-    if trees
-        .into_iter()
-        .flatten()
-        .flatten()
-        .flatten()
-        .any(|tree| matches!(tree.base, GeneralName::URI(_) | GeneralName::DirectoryName(_) | GeneralName::Invalid(..)))
-    {
+    let trees =
+        constraints.map(|found| [&found.value.permitted_subtrees, &found.value.excluded_subtrees]);
+    if trees.into_iter().flatten().flatten().flatten().any(|tree| {
+        matches!(
+            tree.base,
+            GeneralName::URI(_) | GeneralName::DirectoryName(_) | GeneralName::Invalid(..)
+        )
+    }) {
         return Err(rule(
             "nameConstraints restrict URIs or directory names, so TLS libraries reject every certificate below it",
             wanted,
@@ -110,15 +131,22 @@ fn check_rights(certificate: &X509Certificate<'_>) -> Result<(), AcceptError> {
 
 fn check_time(info: &CertificateInfo, now: OffsetDateTime) -> Result<(), AcceptError> {
     if !info.is_valid_at(now) {
-        return Err(AcceptError::NotValid { not_before: info.not_before, not_after: info.not_after });
+        return Err(AcceptError::NotValid {
+            not_before: info.not_before,
+            not_after: info.not_after,
+        });
     }
     if info.not_after - info.not_before > MAX_INTERMEDIATE {
-        return Err(rule("it is valid for more than five years", "at most five years (TLS_CERT_11)"));
+        return Err(rule(
+            "it is valid for more than five years",
+            "at most five years (TLS_CERT_11)",
+        ));
     }
     Ok(())
 }
 
-/// Issues a certificate with a temporary key, to check that the library copies the CA's name exactly.
+/// Issues a certificate with a temporary key, to check that the library copies the CA's name
+/// exactly.
 fn check_name(certificate: &Certificate, info: &CertificateInfo) -> Result<(), AcceptError> {
     let attempt = || -> Option<()> {
         let signer: Arc<dyn Signer> = Arc::new(SoftwareKey::generate(Algorithm::P256).ok()?);
@@ -127,6 +155,13 @@ fn check_name(certificate: &Certificate, info: &CertificateInfo) -> Result<(), A
         let issued = CertificateParams::default().signed_by(&key, &issuer).ok()?;
         check_issuer_name(certificate, &Certificate::from_der(issued.der().to_vec()).ok()?).ok()
     };
-    let found = || format!("its name ({}) cannot be copied exactly into the certificates that it issues", info.subject);
-    attempt().ok_or_else(|| rule(found(), "the name of the request, or one without repeated or combined parts"))
+    let found = || {
+        format!(
+            "its name ({}) cannot be copied exactly into the certificates that it issues",
+            info.subject
+        )
+    };
+    attempt().ok_or_else(|| {
+        rule(found(), "the name of the request, or one without repeated or combined parts")
+    })
 }

@@ -1,16 +1,16 @@
-//! A site's certification authorities: its root, the issuing CA below it, and the request with which an authority's own PKI can
-//! sign that CA instead.
+//! A site's certification authorities: its root, the issuing CA below it, and the request with
+//! which an authority's own PKI can sign that CA instead.
 //!
-//! There are no name constraints. Only constraints on URIs could confine a SPIFFE id to its trust domain, and rustls-webpki
-//! refuses every certificate below such a constraint. Instead, each verifier accepts a certificate only under the CA that the
-//! bundle lists for its trust domain.
+//! There are no name constraints. Only constraints on URIs could confine a SPIFFE id to its trust
+//! domain, and rustls-webpki refuses every certificate below such a constraint. Instead, each
+//! verifier accepts a certificate only under the CA that the bundle lists for its trust domain.
 
 use std::time::Duration;
 
 use aws_lc_rs::rand::{SecureRandom as _, SystemRandom};
 use rcgen::{
-    BasicConstraints, CertificateParams, DistinguishedName, DnType, IsCa, Issuer, KeyUsagePurpose, SanType,
-    SerialNumber,
+    BasicConstraints, CertificateParams, DistinguishedName, DnType, IsCa, Issuer, KeyUsagePurpose,
+    SanType, SerialNumber,
 };
 use time::OffsetDateTime;
 use verbund_identity::{TrustDomain, key_id};
@@ -22,9 +22,11 @@ use super::publication::Publication;
 use super::{Certificate, CertificateError, CertificateInfo, pem_text};
 use crate::custody::{SignError, Signer};
 
-/// How far the beginning of a validity is set back when a certificate or list is issued, for verifiers whose clock is slow.
+/// How far the beginning of a validity is set back when a certificate or list is issued, for
+/// verifiers whose clock is slow.
 pub(crate) const BACKDATE: time::Duration = time::Duration::minutes(5);
-/// Length of a serial number in bytes. At least 64 random bits are usual, and RFC 5280 allows at most 20 bytes.
+/// Length of a serial number in bytes. At least 64 random bits are usual, and RFC 5280 allows at
+/// most 20 bytes.
 const SERIAL: usize = 16;
 /// Maximum length of a common name (RFC 5280, appendix A: ub-common-name).
 const MAX_COMMON_NAME: usize = 64;
@@ -52,7 +54,9 @@ pub enum IssueError {
          clock"
     )]
     CaNotValid { what: &'static str, not_before: OffsetDateTime, not_after: OffsetDateTime },
-    #[error("{asked} is not in this CA's trust domain {own}; its own site must issue the certificate")]
+    #[error(
+        "{asked} is not in this CA's trust domain {own}; its own site must issue the certificate"
+    )]
     TrustDomain { asked: String, own: TrustDomain },
     #[error("the CA certificate is for trust domain {found}, not for {wanted}")]
     CaTrustDomain { found: TrustDomain, wanted: TrustDomain },
@@ -65,7 +69,9 @@ pub enum IssueError {
         /// Truncated to 80 characters.
         name: String,
     },
-    #[error("{count} names and addresses are too many for one certificate; at most {max} are allowed")]
+    #[error(
+        "{count} names and addresses are too many for one certificate; at most {max} are allowed"
+    )]
     Names { count: usize, max: usize },
     #[error(
         "the distinguished name of the CA ({subject}) cannot be copied exactly into the certificates that it issues; \
@@ -85,9 +91,10 @@ pub(super) fn encoding(error: rcgen::Error, key: &KeyAdapter<'_>) -> IssueError 
     }
 }
 
-/// Creates a site's root certificate, self-signed and valid for at most six years. Its path length allows two CAs below it: the
-/// next root ([`link_root`]) and that root's issuing CA. The name contains the key's fingerprint, because two roots with the
-/// same name would be mistaken for each other.
+/// Creates a site's root certificate, self-signed and valid for at most six years. Its path length
+/// allows two CAs below it: the next root ([`link_root`]) and that root's issuing CA. The name
+/// contains the key's fingerprint, because two roots with the same name would be mistaken for each
+/// other.
 pub fn make_root(
     signer: &dyn Signer,
     trust_domain: &TrustDomain,
@@ -102,8 +109,8 @@ pub fn make_root(
     Ok(Certificate::from_der(certificate.der().to_vec())?)
 }
 
-/// Issues the issuing CA's certificate with path length 0. It is valid for at most five years, and no longer than the root.
-/// `root_signer` must hold the key of `root`.
+/// Issues the issuing CA's certificate with path length 0. It is valid for at most five years, and
+/// no longer than the root. `root_signer` must hold the key of `root`.
 pub fn issue_ca(
     root_signer: &dyn Signer,
     root: &Certificate,
@@ -115,9 +122,9 @@ pub fn issue_ca(
     issue_ca_for(root_signer, root, ca_key, trust_domain, None, validity, now)
 }
 
-/// Like [`issue_ca`], but the certificate also contains the address of the root's certificate (`caIssuers`). It has no CRL
-/// distribution point, because an offline root could not sign the next list in time. To remove an issuing CA, the federation
-/// changes the replicated state.
+/// Like [`issue_ca`], but the certificate also contains the address of the root's certificate
+/// (`caIssuers`). It has no CRL distribution point, because an offline root could not sign the next
+/// list in time. To remove an issuing CA, the federation changes the replicated state.
 pub fn issue_ca_for(
     root_signer: &dyn Signer,
     root: &Certificate,
@@ -129,15 +136,17 @@ pub fn issue_ca_for(
 ) -> Result<Certificate, IssueError> {
     let mut parameters = ca_parameters(ca_key, trust_domain, "CA", 0)?;
     if let Some(publication) = publication {
-        parameters.custom_extensions.push(publication.authority_info_access(&key_id(root_signer.public_key())));
+        parameters
+            .custom_extensions
+            .push(publication.authority_info_access(&key_id(root_signer.public_key())));
     }
     set_validity(&mut parameters, "CA certificate", validity, MAX_INTERMEDIATE, now)?;
     sign_below(parameters, ca_key, root_signer, root, "root", now)
 }
 
-/// Issues a certificate for the name and key of a site's next root, signed by the current root. With this certificate, clients
-/// that only know the former root can verify certificates below the next one. It is valid as long as possible, but not longer
-/// than the former root.
+/// Issues a certificate for the name and key of a site's next root, signed by the current root.
+/// With this certificate, clients that only know the former root can verify certificates below the
+/// next one. It is valid as long as possible, but not longer than the former root.
 pub fn link_root(
     root_signer: &dyn Signer,
     root: &Certificate,
@@ -178,10 +187,12 @@ fn ca_parameters(
     Ok(parameters)
 }
 
-/// Returns `<trust domain> <role> <fingerprint>`. A long trust domain is truncated, because the URI contains it in full.
+/// Returns `<trust domain> <role> <fingerprint>`. A long trust domain is truncated, because the URI
+/// contains it in full.
 fn ca_common_name(trust_domain: &TrustDomain, role: &str, key: &PublicKey) -> String {
     let tail = format!(" {role} {}", key_id(key).0.short());
-    let domain: String = trust_domain.to_string().chars().take(MAX_COMMON_NAME - tail.len()).collect();
+    let domain: String =
+        trust_domain.to_string().chars().take(MAX_COMMON_NAME - tail.len()).collect();
     domain + &tail
 }
 
@@ -192,7 +203,9 @@ pub(super) fn common_name(text: &str) -> DistinguishedName {
 }
 
 pub(super) fn uri(text: &str) -> Result<SanType, IssueError> {
-    let text = text.try_into().map_err(|e: rcgen::Error| IssueError::Encoding { reason: e.to_string() })?;
+    let text = text
+        .try_into()
+        .map_err(|e: rcgen::Error| IssueError::Encoding { reason: e.to_string() })?;
     Ok(SanType::URI(text))
 }
 
@@ -215,7 +228,8 @@ pub(super) fn set_validity(
     Ok(())
 }
 
-/// Issues a certificate for the key `subject`. The CA must be valid now, and the certificate expires with it at the latest.
+/// Issues a certificate for the key `subject`. The CA must be valid now, and the certificate
+/// expires with it at the latest.
 pub(super) fn sign_below(
     mut parameters: CertificateParams,
     subject: &PublicKey,
@@ -229,7 +243,11 @@ pub(super) fn sign_below(
         return Err(IssueError::OtherKey);
     }
     if !info.is_valid_at(now) {
-        return Err(IssueError::CaNotValid { what, not_before: info.not_before, not_after: info.not_after });
+        return Err(IssueError::CaNotValid {
+            what,
+            not_before: info.not_before,
+            not_after: info.not_after,
+        });
     }
 
     parameters.not_after = parameters.not_after.min(info.not_after);
@@ -244,22 +262,24 @@ pub(super) fn sign_below(
     Ok(issued)
 }
 
-/// Fails if the issuer's name in `issued` differs from the CA's name. Verifiers compare names byte for byte, but the library
-/// encodes them again.
+/// Fails if the issuer's name in `issued` differs from the CA's name. Verifiers compare names byte
+/// for byte, but the library encodes them again.
 pub(super) fn check_issuer_name(ca: &Certificate, issued: &Certificate) -> Result<(), IssueError> {
     let (ca, issued) = (super::x509::parse(ca.der())?, super::x509::parse(issued.der())?);
     if ca.subject().as_raw() == issued.issuer().as_raw() {
         Ok(())
     } else {
-        Err(IssueError::IssuerName { subject: ca.subject().to_string().chars().take(200).collect() })
+        Err(IssueError::IssuerName {
+            subject: ca.subject().to_string().chars().take(200).collect(),
+        })
     }
 }
 
 fn serial() -> Result<SerialNumber, IssueError> {
     let mut bytes = [0; SERIAL];
-    SystemRandom::new()
-        .fill(&mut bytes)
-        .map_err(|_| IssueError::Encoding { reason: "the system's random source failed".to_owned() })?;
+    SystemRandom::new().fill(&mut bytes).map_err(|_| IssueError::Encoding {
+        reason: "the system's random source failed".to_owned(),
+    })?;
     // The number must be positive and have the full length.
     bytes[0] = bytes[0] & 0x7f | 0x40;
     Ok(SerialNumber::from_slice(&bytes))

@@ -1,13 +1,15 @@
-//! The certificate checks of BSI TR-03116-TS (TLS_CERT_01 to 12, as in BSI's TaSK) that need only the certificate. 04 (CRLDP or
-//! AIA reachable), 05 (revocation) and 09 (names) need more, and are in `published`.
+//! The certificate checks of BSI TR-03116-TS (TLS_CERT_01 to 12, as in BSI's TaSK) that need only
+//! the certificate. 04 (CRLDP or AIA reachable), 05 (revocation) and 09 (names) need more, and are
+//! in `published`.
 
 use std::fmt;
 
 use time::{Duration, OffsetDateTime};
 use x509_parser::extensions::GeneralName;
 use x509_parser::oid_registry::{
-    OID_EC_P256, OID_NIST_EC_P384, OID_NIST_EC_P521, OID_NIST_HASH_SHA256, OID_NIST_HASH_SHA384, OID_NIST_HASH_SHA512,
-    OID_SIG_ECDSA_WITH_SHA256, OID_SIG_ECDSA_WITH_SHA384, OID_SIG_ECDSA_WITH_SHA512,
+    OID_EC_P256, OID_NIST_EC_P384, OID_NIST_EC_P521, OID_NIST_HASH_SHA256, OID_NIST_HASH_SHA384,
+    OID_NIST_HASH_SHA512, OID_SIG_ECDSA_WITH_SHA256, OID_SIG_ECDSA_WITH_SHA384,
+    OID_SIG_ECDSA_WITH_SHA512,
 };
 use x509_parser::prelude::X509Certificate;
 use x509_parser::public_key::PublicKey as ParsedKey;
@@ -15,7 +17,8 @@ use x509_parser::signature_algorithm::SignatureAlgorithm;
 
 use super::{CertificateError, x509};
 
-/// Maximum validity according to TLS_CERT_11: whole calendar years, with as many leap days as can be in them.
+/// Maximum validity according to TLS_CERT_11: whole calendar years, with as many leap days as can
+/// be in them.
 pub(super) const MAX_ROOT: Duration = Duration::days(6 * 365 + 2);
 pub(super) const MAX_INTERMEDIATE: Duration = Duration::days(5 * 365 + 2);
 pub(super) const MAX_LEAF: Duration = Duration::days(3 * 365 + 1);
@@ -52,23 +55,28 @@ struct Check<'a> {
     issues: Vec<CertificateIssue>,
 }
 
-/// Checks each certificate of a chain separately, without its signature. Fails if one cannot be parsed, or if there are more
-/// than ten.
+/// Checks each certificate of a chain separately, without its signature. Fails if one cannot be
+/// parsed, or if there are more than ten.
 pub fn check_chain<D: AsRef<[u8]>>(
     chain: &[D],
     now: OffsetDateTime,
 ) -> Result<Vec<CertificateIssue>, CertificateError> {
     if chain.len() > MAX_CHAIN {
-        let reason = format!("the chain has {} certificates; at most {MAX_CHAIN} are allowed", chain.len());
+        let reason =
+            format!("the chain has {} certificates; at most {MAX_CHAIN} are allowed", chain.len());
         return Err(CertificateError::Form { reason });
     }
-    let each: Result<Vec<_>, _> = chain.iter().map(|der| check_certificate(der.as_ref(), now)).collect();
+    let each: Result<Vec<_>, _> =
+        chain.iter().map(|der| check_certificate(der.as_ref(), now)).collect();
     Ok(each?.concat())
 }
 
-/// Checks one certificate in DER. A CA that is its own issuer is checked as a root. A certificate without issues keeps the
-/// rules, but that does not make it trustworthy.
-pub fn check_certificate(der: &[u8], now: OffsetDateTime) -> Result<Vec<CertificateIssue>, CertificateError> {
+/// Checks one certificate in DER. A CA that is its own issuer is checked as a root. A certificate
+/// without issues keeps the rules, but that does not make it trustworthy.
+pub fn check_certificate(
+    der: &[u8],
+    now: OffsetDateTime,
+) -> Result<Vec<CertificateIssue>, CertificateError> {
     let certificate = x509::parse(der)?;
     let is_ca = certificate.basic_constraints().ok().flatten().is_some_and(|c| c.value.ca);
     let role = match (is_ca, certificate.subject().as_raw() == certificate.issuer().as_raw()) {
@@ -116,7 +124,8 @@ impl Check<'_> {
 
     fn signature_algorithm(&mut self) {
         let algorithm = &self.certificate.signature_algorithm;
-        let ecdsa = [OID_SIG_ECDSA_WITH_SHA256, OID_SIG_ECDSA_WITH_SHA384, OID_SIG_ECDSA_WITH_SHA512];
+        let ecdsa =
+            [OID_SIG_ECDSA_WITH_SHA256, OID_SIG_ECDSA_WITH_SHA384, OID_SIG_ECDSA_WITH_SHA512];
         let hashes = [OID_NIST_HASH_SHA256, OID_NIST_HASH_SHA384, OID_NIST_HASH_SHA512];
         let fine = ecdsa.contains(&algorithm.algorithm)
             || matches!(SignatureAlgorithm::try_from(algorithm),
@@ -131,14 +140,22 @@ impl Check<'_> {
     }
 
     fn wildcards(&mut self) {
-        let common: Vec<&str> =
-            self.certificate.subject().iter_common_name().filter_map(|name| name.as_str().ok()).collect();
+        let common: Vec<&str> = self
+            .certificate
+            .subject()
+            .iter_common_name()
+            .filter_map(|name| name.as_str().ok())
+            .collect();
         let names = self.certificate.subject_alternative_name().ok().flatten();
-        let names = names.iter().flat_map(|san| &san.value.general_names).filter_map(|name| match name {
-            GeneralName::DNSName(name) | GeneralName::URI(name) | GeneralName::RFC822Name(name) => Some(*name),
-            _ => None,
-        });
-        let wild: Vec<&str> = common.into_iter().chain(names).filter(|name| name.contains('*')).collect();
+        let names =
+            names.iter().flat_map(|san| &san.value.general_names).filter_map(|name| match name {
+                GeneralName::DNSName(name)
+                | GeneralName::URI(name)
+                | GeneralName::RFC822Name(name) => Some(*name),
+                _ => None,
+            });
+        let wild: Vec<&str> =
+            common.into_iter().chain(names).filter(|name| name.contains('*')).collect();
         for name in wild {
             self.found("TLS_CERT_03", format!("the name {name:?} contains a wildcard"));
         }
@@ -175,9 +192,13 @@ impl Check<'_> {
             return;
         }
         match self.certificate.extended_key_usage() {
-            Ok(Some(usage)) if usage.value.any => self.found("TLS_CERT_08", "extendedKeyUsage allows any purpose"),
+            Ok(Some(usage)) if usage.value.any => {
+                self.found("TLS_CERT_08", "extendedKeyUsage allows any purpose")
+            }
             Ok(Some(usage)) if usage.value.server_auth || usage.value.client_auth => {}
-            _ => self.found("TLS_CERT_08", "extendedKeyUsage has neither serverAuth nor clientAuth"),
+            _ => {
+                self.found("TLS_CERT_08", "extendedKeyUsage has neither serverAuth nor clientAuth")
+            }
         }
     }
 
@@ -185,12 +206,14 @@ impl Check<'_> {
         if self.role == Role::Leaf {
             return;
         }
-        // Whether a certificate is a CA's follows from its basicConstraints. So this one has them, and they can be parsed.
+        // Whether a certificate is a CA's follows from its basicConstraints. So this one has them,
+        // and they can be parsed.
         let Ok(Some(constraints)) = self.certificate.basic_constraints() else { return };
         if !constraints.critical {
             self.found("TLS_CERT_10", "basicConstraints are not critical");
         }
-        // Below a root, there can be the next root and its issuing CA. Below an issuing CA, there is no other CA.
+        // Below a root, there can be the next root and its issuing CA. Below an issuing CA, there
+        // is no other CA.
         let most = if self.role == Role::Root { 2 } else { 0 };
         if constraints.value.path_len_constraint.is_none_or(|length| length > most) {
             self.found("TLS_CERT_10", format!("the path length is not limited to {most}"));
@@ -210,7 +233,10 @@ impl Check<'_> {
             self.found("TLS_CERT_11", "it ends before it begins");
         } else if until - from > most {
             let days = (until - from).whole_days();
-            self.found("TLS_CERT_11", format!("it is valid for {days} days; at most {years} years are allowed"));
+            self.found(
+                "TLS_CERT_11",
+                format!("it is valid for {days} days; at most {years} years are allowed"),
+            );
         }
 
         if now < from {

@@ -2,7 +2,10 @@
 
 use std::time::Duration;
 
-use rcgen::{CertificateRevocationListParams, Issuer, KeyIdMethod, RevocationReason, RevokedCertParams, SerialNumber};
+use rcgen::{
+    CertificateRevocationListParams, Issuer, KeyIdMethod, RevocationReason, RevokedCertParams,
+    SerialNumber,
+};
 use serde::{Deserialize, Serialize};
 use time::OffsetDateTime;
 use x509_parser::prelude::{FromDer as _, ReasonCode};
@@ -49,9 +52,9 @@ impl Reason {
 
     fn of(entry: &RevokedCertificate<'_>) -> Self {
         match entry.reason_code().map(|(_, code)| code) {
-            Some(ReasonCode::KeyCompromise | ReasonCode::CACompromise | ReasonCode::AACompromise) => {
-                Self::KeyCompromise
-            }
+            Some(
+                ReasonCode::KeyCompromise | ReasonCode::CACompromise | ReasonCode::AACompromise,
+            ) => Self::KeyCompromise,
             Some(ReasonCode::AffiliationChanged) => Self::AffiliationChanged,
             Some(ReasonCode::Superseded) => Self::Superseded,
             Some(ReasonCode::CessationOfOperation) => Self::CessationOfOperation,
@@ -81,8 +84,8 @@ pub struct RevocationList {
 }
 
 impl RevocationList {
-    /// Parses one list in DER of at most 1 MiB. Fails if it has no number below 2^64 or no time for the next update (RFC 5280,
-    /// 5.2.3 and 5.1.2.5).
+    /// Parses one list in DER of at most 1 MiB. Fails if it has no number below 2^64 or no time for
+    /// the next update (RFC 5280, 5.2.3 and 5.1.2.5).
     pub fn from_der(der: impl Into<Vec<u8>>) -> Result<Self, CertificateError> {
         let der = der.into();
         let read = Self::read(&der)?;
@@ -91,22 +94,29 @@ impl RevocationList {
 
     /// Reads everything but `der`.
     fn read(der: &[u8]) -> Result<Self, CertificateError> {
-        let form = |reason: String| CertificateError::Form { reason: format!("not a revocation list: {reason}") };
+        let form = |reason: String| CertificateError::Form {
+            reason: format!("not a revocation list: {reason}"),
+        };
         if der.len() > MAX_LIST {
             return Err(CertificateError::Size { length: der.len(), max: MAX_LIST });
         }
 
-        let (rest, list) = CertificateRevocationList::from_der(der).map_err(|e| form(e.to_string()))?;
+        let (rest, list) =
+            CertificateRevocationList::from_der(der).map_err(|e| form(e.to_string()))?;
         if !rest.is_empty() {
             return Err(form(format!("{} extra bytes at the end", rest.len())));
         }
 
-        let number = list.crl_number().ok_or_else(|| form("the number is missing".to_owned()))?.to_bytes_be();
+        let number = list
+            .crl_number()
+            .ok_or_else(|| form("the number is missing".to_owned()))?
+            .to_bytes_be();
         if number.len() > 8 {
             return Err(form("the number has more than 64 bits".to_owned()));
         }
-        let next_update =
-            list.next_update().ok_or_else(|| form("the time of the next update is missing".to_owned()))?;
+        let next_update = list
+            .next_update()
+            .ok_or_else(|| form("the time of the next update is missing".to_owned()))?;
 
         let entry = |entry: &RevokedCertificate<'_>| Revoked {
             serial: entry.raw_serial().to_vec(),
@@ -162,7 +172,8 @@ impl RevocationList {
 }
 
 impl IssuingCa {
-    /// Signs a list of all `revoked` certificates. `number` must increase with each new list. The list expires after `valid`.
+    /// Signs a list of all `revoked` certificates. `number` must increase with each new list. The
+    /// list expires after `valid`.
     pub fn issue_crl(
         &self,
         number: u64,
@@ -179,10 +190,13 @@ impl IssuingCa {
 
         let failed = |reason: String| IssueError::Encoding { reason };
         // Lists store whole seconds.
-        let now = OffsetDateTime::from_unix_timestamp(now.unix_timestamp()).map_err(|e| failed(e.to_string()))?;
-        let this_update = now.checked_sub(BACKDATE).ok_or_else(|| failed("invalid time".to_owned()))?;
+        let now = OffsetDateTime::from_unix_timestamp(now.unix_timestamp())
+            .map_err(|e| failed(e.to_string()))?;
+        let this_update =
+            now.checked_sub(BACKDATE).ok_or_else(|| failed("invalid time".to_owned()))?;
         let length = time::Duration::try_from(valid).map_err(|e| failed(e.to_string()))?;
-        let next_update = now.checked_add(length).ok_or_else(|| failed("the validity is too long".to_owned()))?;
+        let next_update =
+            now.checked_add(length).ok_or_else(|| failed("the validity is too long".to_owned()))?;
 
         let entry = |revoked: &Revoked| RevokedCertParams {
             serial_number: SerialNumber::from_slice(&revoked.serial),
@@ -197,12 +211,16 @@ impl IssuingCa {
             crl_number: SerialNumber::from(number),
             issuing_distribution_point: None,
             revoked_certs: revoked.iter().map(entry).collect(),
-            // Repeat the identifier in the CA's certificate, because an authority's PKI may have used another hash.
-            key_identifier_method: info.subject_key_id.map_or(KeyIdMethod::Sha256, KeyIdMethod::PreSpecified),
+            // Repeat the identifier in the CA's certificate, because an authority's PKI may have
+            // used another hash.
+            key_identifier_method: info
+                .subject_key_id
+                .map_or(KeyIdMethod::Sha256, KeyIdMethod::PreSpecified),
         };
 
         let key = KeyAdapter::new(self.signer());
-        let issuer = Issuer::from_ca_cert_der(&ca.der().into(), &key).map_err(|e| encoding(e, &key))?;
+        let issuer =
+            Issuer::from_ca_cert_der(&ca.der().into(), &key).map_err(|e| encoding(e, &key))?;
         let list = parameters.signed_by(&issuer).map_err(|e| encoding(e, &key))?;
         Ok(RevocationList::from_der(list.der().to_vec())?)
     }

@@ -1,5 +1,5 @@
-//! Certificate requests (PKCS #10, RFC 2986). Only the key is used, with the proof that the requester holds it. Requested names
-//! and usages never get into a certificate.
+//! Certificate requests (PKCS #10, RFC 2986). Only the key is used, with the proof that the
+//! requester holds it. Requested names and usages never get into a certificate.
 
 use rcgen::{CertificateParams, DistinguishedName};
 use verbund_model::{Algorithm, PublicKey};
@@ -23,7 +23,9 @@ pub enum CsrError {
     Size { length: usize },
     #[error("not a certificate request (PKCS #10, PEM or DER): {reason}")]
     Form { reason: String },
-    #[error("the certificate request is for an unsupported key: {found}; create a key on P-256 or P-384")]
+    #[error(
+        "the certificate request is for an unsupported key: {found}; create a key on P-256 or P-384"
+    )]
     Algorithm { found: String },
     #[error("the certificate request is signed with {found}; this key requires {wanted}")]
     Hash { found: String, wanted: &'static str },
@@ -43,14 +45,14 @@ pub enum CsrError {
 pub struct ProvenKey(PublicKey);
 
 impl ProvenKey {
-    /// Returns the key of a request in PEM or DER (at most 16 KiB), after checking the signature. Ignores requested names and
-    /// usages. Fails if the request asks for CA rights.
+    /// Returns the key of a request in PEM or DER (at most 16 KiB), after checking the signature.
+    /// Ignores requested names and usages. Fails if the request asks for CA rights.
     pub fn from_csr(request: &[u8]) -> Result<Self, CsrError> {
         Self::read(request, false)
     }
 
-    /// Like [`Self::from_csr`], but accepts requests for CA rights, such as that of an issuing CA. Use it only when an operator
-    /// signs with the root.
+    /// Like [`Self::from_csr`], but accepts requests for CA rights, such as that of an issuing CA.
+    /// Use it only when an operator signs with the root.
     pub fn from_ca_csr(request: &[u8]) -> Result<Self, CsrError> {
         Self::read(request, true)
     }
@@ -69,7 +71,8 @@ impl ProvenKey {
             request
         };
 
-        let (rest, csr) = X509CertificationRequest::from_der(der).map_err(|e| form(e.to_string()))?;
+        let (rest, csr) =
+            X509CertificationRequest::from_der(der).map_err(|e| form(e.to_string()))?;
         if !rest.is_empty() {
             return Err(form(format!("{} extra bytes at the end", rest.len())));
         }
@@ -116,7 +119,10 @@ fn check_proof(csr: &X509CertificationRequest<'_>) -> Result<PublicKey, CsrError
         Algorithm::P384 => (OID_SIG_ECDSA_WITH_SHA384, "ecdsa-with-SHA384"),
     };
     if csr.signature_algorithm.algorithm != hash {
-        return Err(CsrError::Hash { found: csr.signature_algorithm.algorithm.to_string(), wanted });
+        return Err(CsrError::Hash {
+            found: csr.signature_algorithm.algorithm.to_string(),
+            wanted,
+        });
     }
     let message = csr.certification_request_info.raw;
     if !x509::verify(&key, &csr.signature_algorithm, message, &csr.signature_value) {
@@ -128,7 +134,9 @@ fn check_proof(csr: &X509CertificationRequest<'_>) -> Result<PublicKey, CsrError
 /// Fails if any attribute of the request asks for CA rights.
 fn refuse_ca_rights(csr: &X509CertificationRequest<'_>) -> Result<(), CsrError> {
     for attribute in csr.certification_request_info.iter_attributes() {
-        let ParsedCriAttribute::ExtensionRequest(request) = attribute.parsed_attribute() else { continue };
+        let ParsedCriAttribute::ExtensionRequest(request) = attribute.parsed_attribute() else {
+            continue;
+        };
         x509::check_extensions(&request.extensions).map_err(|reason| CsrError::Form { reason })?;
         for extension in &request.extensions {
             match extension.parsed_extension() {
@@ -145,7 +153,8 @@ fn refuse_ca_rights(csr: &X509CertificationRequest<'_>) -> Result<(), CsrError> 
     Ok(())
 }
 
-/// Creates a request in DER for a leaf certificate. It contains only the key and the proof of its possession.
+/// Creates a request in DER for a leaf certificate. It contains only the key and the proof of its
+/// possession.
 pub fn csr_for_leaf(signer: &dyn Signer) -> Result<Vec<u8>, IssueError> {
     let mut parameters = CertificateParams::default();
     parameters.distinguished_name = DistinguishedName::new();

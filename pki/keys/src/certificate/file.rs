@@ -11,14 +11,16 @@ const SEQUENCE: u8 = 0x30;
 const SIGNED_DATA: Oid<'static> = oid!(1.2.840.113549.1.7.2);
 
 impl Certificate {
-    /// Returns the certificates of a file in PEM, DER or PKCS#7 (`.cer`, `.crt`, `.pem`, `.p7b`), in their order. Fails if the
-    /// file contains no certificate, or anything else.
+    /// Returns the certificates of a file in PEM, DER or PKCS#7 (`.cer`, `.crt`, `.pem`, `.p7b`),
+    /// in their order. Fails if the file contains no certificate, or anything else.
     pub fn all_from_file(file: &[u8]) -> Result<Vec<Self>, CertificateError> {
         if file.first() == Some(&SEQUENCE) {
             return Self::all_from_der(file);
         }
-        let no_text =
-            |_| CertificateError::Pem { wanted: "certificates", reason: "the file is neither text nor DER".to_owned() };
+        let no_text = |_| CertificateError::Pem {
+            wanted: "certificates",
+            reason: "the file is neither text nor DER".to_owned(),
+        };
         Self::all_from_pem(std::str::from_utf8(file).map_err(no_text)?)
     }
 

@@ -18,7 +18,8 @@ use super::{CertificateError, x509};
 pub struct CertificateInfo {
     /// Set if the certificate has exactly one URI, and that URI is a SPIFFE id of Verbund.
     pub spiffe_id: Option<SpiffeId>,
-    /// The trust domain of its SPIFFE id, or that of a CA (`spiffe://<domain>`). Set if the certificate has exactly one URI.
+    /// The trust domain of its SPIFFE id, or that of a CA (`spiffe://<domain>`). Set if the
+    /// certificate has exactly one URI.
     pub trust_domain: Option<TrustDomain>,
     /// `None` if the key is not on P-256 or P-384.
     pub public_key: Option<PublicKey>,
@@ -104,11 +105,15 @@ impl CertificateInfo {
 
         for extension in certificate.extensions() {
             match extension.parsed_extension() {
-                ParsedExtension::SubjectKeyIdentifier(id) => info.subject_key_id = Some(id.0.to_vec()),
+                ParsedExtension::SubjectKeyIdentifier(id) => {
+                    info.subject_key_id = Some(id.0.to_vec())
+                }
                 ParsedExtension::AuthorityKeyIdentifier(id) => {
                     info.authority_key_id = id.key_identifier.as_ref().map(|id| id.0.to_vec());
                 }
-                ParsedExtension::CRLDistributionPoints(points) => info.list_urls = distribution_points(points),
+                ParsedExtension::CRLDistributionPoints(points) => {
+                    info.list_urls = distribution_points(points)
+                }
                 ParsedExtension::AuthorityInfoAccess(access) => info.issuer_urls = issuers(access),
                 _ => {}
             }
@@ -138,8 +143,10 @@ fn distribution_points(points: &CRLDistributionPoints<'_>) -> Vec<String> {
 }
 
 fn issuers(access: &AuthorityInfoAccess<'_>) -> Vec<String> {
-    let described =
-        access.accessdescs.iter().filter(|access| access.access_method == OID_PKIX_ACCESS_DESCRIPTOR_CA_ISSUERS);
+    let described = access
+        .accessdescs
+        .iter()
+        .filter(|access| access.access_method == OID_PKIX_ACCESS_DESCRIPTOR_CA_ISSUERS);
     described.filter_map(|access| url(&access.access_location)).collect()
 }
 
@@ -147,6 +154,8 @@ fn ip_address(bytes: &[u8]) -> Result<IpAddr, CertificateError> {
     match (<[u8; 4]>::try_from(bytes), <[u8; 16]>::try_from(bytes)) {
         (Ok(v4), _) => Ok(v4.into()),
         (_, Ok(v6)) => Ok(v6.into()),
-        _ => Err(CertificateError::Form { reason: format!("an IP address of {} bytes", bytes.len()) }),
+        _ => Err(CertificateError::Form {
+            reason: format!("an IP address of {} bytes", bytes.len()),
+        }),
     }
 }

@@ -20,7 +20,8 @@ use crate::custody::{Signer, SoftwareKey};
 /// Maximum number of DNS names and IP addresses in one leaf certificate.
 const MAX_NAMES: usize = 32;
 
-/// The content of a leaf certificate. It comes from the issuer's own records, never from the certificate request.
+/// The content of a leaf certificate. It comes from the issuer's own records, never from the
+/// certificate request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LeafRequest {
     /// A node, an agent or a user in the CA's trust domain.
@@ -58,8 +59,9 @@ pub struct IssuingCa {
 }
 
 impl IssuingCa {
-    /// Combines the CA's certificate and key. Fails if they do not match, or if the certificate is for another trust domain. Does
-    /// not check whether the certificate is still valid. That is checked each time the CA issues a certificate.
+    /// Combines the CA's certificate and key. Fails if they do not match, or if the certificate is
+    /// for another trust domain. Does not check whether the certificate is still valid. That is
+    /// checked each time the CA issues a certificate.
     pub fn new(
         trust_domain: TrustDomain,
         certificate: Certificate,
@@ -83,7 +85,8 @@ impl IssuingCa {
         }
     }
 
-    /// Sets the address of the revocation list and the CA certificate, which all certificates issued from then on contain.
+    /// Sets the address of the revocation list and the CA certificate, which all certificates
+    /// issued from then on contain.
     #[must_use]
     pub fn published_at(self, publication: Option<Publication>) -> Self {
         Self { publication, ..self }
@@ -116,10 +119,17 @@ impl IssuingCa {
         &self.signer
     }
 
-    pub fn issue_leaf(&self, request: &LeafRequest, now: OffsetDateTime) -> Result<Certificate, IssueError> {
+    pub fn issue_leaf(
+        &self,
+        request: &LeafRequest,
+        now: OffsetDateTime,
+    ) -> Result<Certificate, IssueError> {
         let id = &request.spiffe_id;
         if id.trust_domain != self.trust_domain {
-            return Err(IssueError::TrustDomain { asked: id.to_string(), own: self.trust_domain.clone() });
+            return Err(IssueError::TrustDomain {
+                asked: id.to_string(),
+                own: self.trust_domain.clone(),
+            });
         }
 
         let name = match &id.subject {
@@ -133,8 +143,10 @@ impl IssuingCa {
         // Unlike `NoCa`, this writes basicConstraints and the key identifier.
         parameters.is_ca = IsCa::ExplicitNoCa;
         parameters.key_usages = vec![KeyUsagePurpose::DigitalSignature];
-        // Every certificate allows both (SPIFFE X509-SVID, 4.4). Its name decides whether the holder may be a server.
-        parameters.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
+        // Every certificate allows both (SPIFFE X509-SVID, 4.4). Its name decides whether the
+        // holder may be a server.
+        parameters.extended_key_usages =
+            vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
         parameters.subject_alt_names = alternative_names(request)?;
         if let Some(publication) = &self.publication {
             parameters.crl_distribution_points.push(publication.distribution_point(&self.id()));
@@ -142,11 +154,18 @@ impl IssuingCa {
         }
         set_validity(&mut parameters, "leaf certificate", request.lifetime, MAX_LEAF, now)?;
 
-        sign_below(parameters, request.key.public_key(), &self.signer, &self.certificate, "issuing CA", now)
+        sign_below(
+            parameters,
+            request.key.public_key(),
+            &self.signer,
+            &self.certificate,
+            "issuing CA",
+            now,
+        )
     }
 
-    /// Creates a P-256 key in memory and issues a leaf certificate for it. Each rotation creates a new key, which is never
-    /// written to disk.
+    /// Creates a P-256 key in memory and issues a leaf certificate for it. Each rotation creates a
+    /// new key, which is never written to disk.
     pub fn issue_identity(
         &self,
         subject: Subject,
@@ -158,7 +177,13 @@ impl IssuingCa {
         let key = SoftwareKey::generate(Algorithm::P256);
         let key = key.map_err(|e| IssueError::Encoding { reason: e.to_string() })?;
         let spiffe_id = SpiffeId { trust_domain: self.trust_domain.clone(), subject };
-        let request = LeafRequest { spiffe_id, key: ProvenKey::held(&key), dns_names, ip_addresses, lifetime };
+        let request = LeafRequest {
+            spiffe_id,
+            key: ProvenKey::held(&key),
+            dns_names,
+            ip_addresses,
+            lifetime,
+        };
         let leaf = self.issue_leaf(&request, now)?;
         let not_after = leaf.info()?.not_after;
         Ok(TlsIdentity { chain: vec![leaf, self.certificate.clone()], key, not_after })
@@ -191,7 +216,8 @@ fn alternative_names(request: &LeafRequest) -> Result<Vec<SanType>, IssueError> 
     Ok(names)
 }
 
-/// Returns true for a host name in lower case (RFC 1123) that cannot be mistaken for an address or a pattern.
+/// Returns true for a host name in lower case (RFC 1123) that cannot be mistaken for an address or
+/// a pattern.
 fn is_host_name(name: &str) -> bool {
     let label = |label: &str| {
         (1..=63).contains(&label.len())
@@ -200,6 +226,7 @@ fn is_host_name(name: &str) -> bool {
             && !label.ends_with('-')
     };
     name.len() <= 253 && name.split('.').all(label) && name.parse::<IpAddr>().is_err()
-        // Parsers take a name for an address if its last label consists of digits (WHATWG URL, 3.5).
+        // Parsers take a name for an address if its last label consists of digits (WHATWG URL,
+        // 3.5).
         && name.rsplit('.').next().is_some_and(|last| !last.bytes().all(|b| b.is_ascii_digit()))
 }

@@ -58,7 +58,8 @@ impl rcgen::SigningKey for KeyAdapter<'_> {
     fn sign(&self, message: &[u8]) -> Result<Vec<u8>, rcgen::Error> {
         let key = self.signer.public_key();
         let signature = self.signer.sign(message).and_then(|raw| {
-            asn1(key.algorithm(), &raw).ok_or(SignError::Malformed { key: key.clone(), length: raw.len() })
+            asn1(key.algorithm(), &raw)
+                .ok_or(SignError::Malformed { key: key.clone(), length: raw.len() })
         });
         signature.map_err(|error| {
             if let Ok(mut failure) = self.failure.lock() {
@@ -72,7 +73,11 @@ impl rcgen::SigningKey for KeyAdapter<'_> {
 /// Converts a raw signature `r ‖ s` to the form that X.509 requires (Ecdsa-Sig-Value, RFC 3279).
 fn asn1(algorithm: Algorithm, raw: &[u8]) -> Option<Vec<u8>> {
     match algorithm {
-        Algorithm::P256 => Some(p256::ecdsa::Signature::from_slice(raw).ok()?.to_der().as_bytes().to_vec()),
-        Algorithm::P384 => Some(p384::ecdsa::Signature::from_slice(raw).ok()?.to_der().as_bytes().to_vec()),
+        Algorithm::P256 => {
+            Some(p256::ecdsa::Signature::from_slice(raw).ok()?.to_der().as_bytes().to_vec())
+        }
+        Algorithm::P384 => {
+            Some(p384::ecdsa::Signature::from_slice(raw).ok()?.to_der().as_bytes().to_vec())
+        }
     }
 }

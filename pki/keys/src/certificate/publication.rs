@@ -1,5 +1,5 @@
-//! The addresses at which a site publishes its revocation lists and CA certificates (RFC 5280, 4.2.1.13 and 4.2.2.1;
-//! TLS_CERT_04).
+//! The addresses at which a site publishes its revocation lists and CA certificates (RFC 5280,
+//! 4.2.1.13 and 4.2.2.1; TLS_CERT_04).
 
 use std::fmt;
 use std::str::FromStr;
@@ -25,15 +25,16 @@ pub struct PublicationError {
     text: String,
 }
 
-/// The base URL at which a site publishes revocation lists and CA certificates, such as `http://pki.site-a.example:7103`. Has
-/// no slash at the end.
+/// The base URL at which a site publishes revocation lists and CA certificates, such as
+/// `http://pki.site-a.example:7103`. Has no slash at the end.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Publication {
     base: String,
 }
 
 impl Publication {
-    /// Returns the URL of a CA's revocation list. It is the CRL distribution point of the certificates that the CA issues.
+    /// Returns the URL of a CA's revocation list. It is the CRL distribution point of the
+    /// certificates that the CA issues.
     #[must_use]
     pub fn list_url(&self, ca: &KeyId) -> String {
         self.base.clone() + &list_path(ca)
@@ -50,8 +51,8 @@ impl Publication {
         CrlDistributionPoint { uris: vec![self.list_url(ca)] }
     }
 
-    /// Returns the authorityInfoAccess extension for certificates that `ca` issues. It is not critical and contains one caIssuers
-    /// address.
+    /// Returns the authorityInfoAccess extension for certificates that `ca` issues. It is not
+    /// critical and contains one caIssuers address.
     pub(super) fn authority_info_access(&self, ca: &KeyId) -> CustomExtension {
         let url = self.certificate_url(ca);
         let location = tlv(0x86, url.as_bytes());
@@ -72,7 +73,8 @@ pub fn certificate_path(ca: &KeyId) -> String {
     format!("/ca/{ca}.cer")
 }
 
-/// Encodes one DER element. Its content can have at most 65,535 bytes, which is enough for a [`Publication`].
+/// Encodes one DER element. Its content can have at most 65,535 bytes, which is enough for a
+/// [`Publication`].
 fn tlv(tag: u8, content: &[u8]) -> Vec<u8> {
     let length = u16::try_from(content.len()).unwrap_or(u16::MAX).to_be_bytes();
     let mut out = vec![tag];
@@ -94,7 +96,8 @@ impl FromStr for Publication {
         let rest = base.strip_prefix("http://").ok_or_else(error)?;
         let (authority, path) = rest.split_once('/').unwrap_or((rest, ""));
 
-        // Only the unreserved characters of RFC 3986 are allowed. Parsers may interpret others differently.
+        // Only the unreserved characters of RFC 3986 are allowed. Parsers may interpret others
+        // differently.
         let plain = |c: char| c.is_ascii_alphanumeric() || "-._~".contains(c);
         let (host, port) = match authority.rsplit_once(':') {
             Some((host, port)) if !port.contains(']') => (host, Some(port)),
@@ -107,7 +110,9 @@ impl FromStr for Publication {
         };
         let port_fits = port.is_none_or(|port| port.parse::<u16>().is_ok_and(|port| port > 0));
         let whole = format!("/{path}");
-        let path_fits = path.chars().all(|c| plain(c) || c == '/') && !whole.contains("//") && !path.contains("..");
+        let path_fits = path.chars().all(|c| plain(c) || c == '/')
+            && !whole.contains("//")
+            && !path.contains("..");
 
         if base.len() <= MAX_BASE && host_fits && port_fits && path_fits {
             return Ok(Self { base: base.to_owned() });

@@ -46,14 +46,18 @@ fn site(name: &str) -> Site {
     let (root_key, ca_key) = (key(Algorithm::P384), key(Algorithm::P384));
     let trust_domain = domain(name);
     let root = make_root(&*root_key, &trust_domain, 5 * 365 * DAY, now()).unwrap();
-    let ca = issue_ca(&*root_key, &root, ca_key.public_key(), &trust_domain, 365 * DAY, now()).unwrap();
+    let ca =
+        issue_ca(&*root_key, &root, ca_key.public_key(), &trust_domain, 365 * DAY, now()).unwrap();
     Site { root_key, root, ca: IssuingCa::new(trust_domain, ca, ca_key).unwrap() }
 }
 
 impl Site {
     fn request(&self, subject: Subject, key: ProvenKey) -> LeafRequest {
         LeafRequest {
-            spiffe_id: verbund_identity::SpiffeId { trust_domain: self.ca.trust_domain().clone(), subject },
+            spiffe_id: verbund_identity::SpiffeId {
+                trust_domain: self.ca.trust_domain().clone(),
+                subject,
+            },
             key,
             dns_names: vec![],
             ip_addresses: vec![],
@@ -64,12 +68,19 @@ impl Site {
 
 /// Runs the openssl command line, so that the tests can compare with another implementation.
 fn openssl(arguments: &[&str]) -> Output {
-    Command::new("openssl").args(arguments).output().expect("these tests need openssl: apt install openssl")
+    Command::new("openssl")
+        .args(arguments)
+        .output()
+        .expect("these tests need openssl: apt install openssl")
 }
 
 fn openssl_ok(arguments: &[&str]) {
     let output = openssl(arguments);
-    assert!(output.status.success(), "openssl {arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
+    assert!(
+        output.status.success(),
+        "openssl {arguments:?}: {}",
+        String::from_utf8_lossy(&output.stderr)
+    );
 }
 
 fn write(dir: &Path, name: &str, text: &str) -> PathBuf {
@@ -105,7 +116,8 @@ fn reads_der_pem_and_pkcs7_files() {
     let site = site("berlin.verbund");
     let all = [site.ca.certificate().clone(), site.root.clone()];
     let directory = tempfile::tempdir().unwrap();
-    let pem = write(directory.path(), "chain.pem", &all.iter().map(Certificate::pem).collect::<String>());
+    let pem =
+        write(directory.path(), "chain.pem", &all.iter().map(Certificate::pem).collect::<String>());
     let p7b = directory.path().join("chain.p7b");
 
     let convert = |form: &str| {
@@ -119,7 +131,10 @@ fn reads_der_pem_and_pkcs7_files() {
     for file in [convert("DER"), text.into(), renamed.into(), std::fs::read(&pem).unwrap()] {
         assert_eq!(Certificate::all_from_file(&file).unwrap(), all);
     }
-    assert_eq!(Certificate::all_from_file(site.root.der()).unwrap(), std::slice::from_ref(&site.root));
+    assert_eq!(
+        Certificate::all_from_file(site.root.der()).unwrap(),
+        std::slice::from_ref(&site.root)
+    );
 
     for wrong in [&convert("DER")[..200], &site.root.der()[..200], b"\xff\xd8", b""] {
         assert!(Certificate::all_from_file(wrong).is_err(), "{wrong:?}");
@@ -141,12 +156,16 @@ fn altered_certificate_fails_verification() {
         let _ = check_certificate(&bytes, now());
         let _ = CertificateInfo::parse(&bytes);
         if let Ok(altered) = Certificate::from_der(bytes) {
-            // The parser tolerates some changes outside of the signed part, but it does not use any data from there.
+            // The parser tolerates some changes outside of the signed part, but it does not use any
+            // data from there.
             assert!(!is_signed_by(&altered, &site.root) || !signed.contains(&at), "byte {at}");
         }
         assert!(Certificate::from_der(&good[..at]).is_err());
     }
 
     assert!(Certificate::from_der([good, &[0]].concat()).is_err());
-    assert!(matches!(Certificate::from_der(vec![0x30; 1 << 20]), Err(CertificateError::Size { .. })));
+    assert!(matches!(
+        Certificate::from_der(vec![0x30; 1 << 20]),
+        Err(CertificateError::Size { .. })
+    ));
 }

@@ -1,16 +1,21 @@
-//! Strict parsing of X.509. Refuses duplicate extensions, extensions that cannot be parsed, and extra bytes at the end.
+//! Strict parsing of X.509. Refuses duplicate extensions, extensions that cannot be parsed, and
+//! extra bytes at the end.
 
 use aws_lc_rs::signature::{
-    ECDSA_P256_SHA256_ASN1, ECDSA_P256_SHA384_ASN1, ECDSA_P384_SHA256_ASN1, ECDSA_P384_SHA384_ASN1, UnparsedPublicKey,
+    ECDSA_P256_SHA256_ASN1, ECDSA_P256_SHA384_ASN1, ECDSA_P384_SHA256_ASN1, ECDSA_P384_SHA384_ASN1,
+    UnparsedPublicKey,
 };
 use verbund_identity::is_on_curve;
 use verbund_model::{Algorithm, PublicKey};
 use x509_parser::asn1_rs::{BitString, Oid};
 use x509_parser::extensions::ParsedExtension;
 use x509_parser::oid_registry::{
-    OID_EC_P256, OID_KEY_TYPE_EC_PUBLIC_KEY, OID_NIST_EC_P384, OID_SIG_ECDSA_WITH_SHA256, OID_SIG_ECDSA_WITH_SHA384,
+    OID_EC_P256, OID_KEY_TYPE_EC_PUBLIC_KEY, OID_NIST_EC_P384, OID_SIG_ECDSA_WITH_SHA256,
+    OID_SIG_ECDSA_WITH_SHA384,
 };
-use x509_parser::prelude::{AlgorithmIdentifier, FromDer as _, SubjectPublicKeyInfo, X509Certificate, X509Extension};
+use x509_parser::prelude::{
+    AlgorithmIdentifier, FromDer as _, SubjectPublicKeyInfo, X509Certificate, X509Extension,
+};
 
 use super::{Certificate, CertificateError, MAX_CERTIFICATE};
 
@@ -33,16 +38,20 @@ pub(super) fn parse(der: &[u8]) -> Result<X509Certificate<'_>, CertificateError>
 
 /// Fails if an extension cannot be parsed, because the parser's accessors would treat it as absent.
 pub(super) fn check_extensions(extensions: &[X509Extension<'_>]) -> Result<(), String> {
-    let broken = |e: &&X509Extension<'_>| matches!(e.parsed_extension(), ParsedExtension::ParseError { .. });
+    let broken =
+        |e: &&X509Extension<'_>| matches!(e.parsed_extension(), ParsedExtension::ParseError { .. });
     match extensions.iter().find(broken) {
         Some(extension) => Err(format!("cannot read the extension {}", extension.oid)),
         None => Ok(()),
     }
 }
 
-/// Returns the key if it can be registered: an uncompressed point on P-256 or P-384, with the curve given by name.
+/// Returns the key if it can be registered: an uncompressed point on P-256 or P-384, with the curve
+/// given by name.
 pub(super) fn public_key(spki: &SubjectPublicKeyInfo<'_>) -> Option<PublicKey> {
-    if spki.algorithm.algorithm != OID_KEY_TYPE_EC_PUBLIC_KEY || spki.subject_public_key.unused_bits != 0 {
+    if spki.algorithm.algorithm != OID_KEY_TYPE_EC_PUBLIC_KEY
+        || spki.subject_public_key.unused_bits != 0
+    {
         return None;
     }
     let curve: Oid<'_> = spki.algorithm.parameters.as_ref()?.as_oid().ok()?;
@@ -56,7 +65,8 @@ pub(super) fn public_key(spki: &SubjectPublicKeyInfo<'_>) -> Option<PublicKey> {
     PublicKey::from_point(algorithm, &*spki.subject_public_key.data).ok().filter(is_on_curve)
 }
 
-/// Returns true if `signature` (ASN.1) is `key`'s signature of `message`. Accepts only ECDSA with SHA-256 or SHA-384.
+/// Returns true if `signature` (ASN.1) is `key`'s signature of `message`. Accepts only ECDSA with
+/// SHA-256 or SHA-384.
 pub(super) fn verify(
     key: &PublicKey,
     with: &AlgorithmIdentifier<'_>,
@@ -77,11 +87,19 @@ pub(super) fn verify(
     UnparsedPublicKey::new(algorithm, key.point()).verify(message, &signature.data).is_ok()
 }
 
-/// Returns true if `issuer`'s key signed `certificate` and the names match. Does not check validity or usages.
+/// Returns true if `issuer`'s key signed `certificate` and the names match. Does not check validity
+/// or usages.
 #[must_use]
 pub fn is_signed_by(certificate: &Certificate, issuer: &Certificate) -> bool {
-    let (Ok(below), Ok(above)) = (parse(certificate.der()), parse(issuer.der())) else { return false };
+    let (Ok(below), Ok(above)) = (parse(certificate.der()), parse(issuer.der())) else {
+        return false;
+    };
     let Some(key) = public_key(above.public_key()) else { return false };
     below.issuer().as_raw() == above.subject().as_raw()
-        && verify(&key, &below.signature_algorithm, below.tbs_certificate.as_ref(), &below.signature_value)
+        && verify(
+            &key,
+            &below.signature_algorithm,
+            below.tbs_certificate.as_ref(),
+            &below.signature_value,
+        )
 }

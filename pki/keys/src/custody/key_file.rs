@@ -33,7 +33,8 @@ const VERSION: u32 = 1;
 const MAX_FILE: u64 = 16 * 1024;
 const CIPHER: &str = "aes-256-gcm";
 
-/// Decodes canonical base64. `BASE64` alone also accepts padding in the middle, which would give a value two spellings.
+/// Decodes canonical base64. `BASE64` alone also accepts padding in the middle, which would give a
+/// value two spellings.
 fn decode_base64(text: &str) -> Result<Vec<u8>, String> {
     if text.trim_end_matches('=').contains('=') {
         return Err("base64 has padding before its end".to_owned());
@@ -53,7 +54,8 @@ impl<const N: usize> Serialize for Fixed<N> {
 
 impl<'de, const N: usize> Deserialize<'de> for Fixed<N> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let bytes = decode_base64(&String::deserialize(deserializer)?).map_err(de::Error::custom)?;
+        let bytes =
+            decode_base64(&String::deserialize(deserializer)?).map_err(de::Error::custom)?;
         let length = bytes.len();
         let wrong = |_| de::Error::custom(format!("{length} bytes of base64; {N} are required"));
         Ok(Self(bytes.try_into().map_err(wrong)?))
@@ -75,15 +77,16 @@ struct Header {
     public_key: PublicKey,
     kdf: Kdf,
     salt: Fixed<SALT>,
-    /// The other part of Argon2id's output. It shows whether the passphrase is right, and does not reveal anything about the key.
+    /// The other part of Argon2id's output. It shows whether the passphrase is right, and does not
+    /// reveal anything about the key.
     check: Fixed<16>,
     cipher: String,
     nonce: Fixed<NONCE_LEN>,
 }
 
 impl Header {
-    /// Returns the bytes that are authenticated. They have a fixed order and no spaces, so the formatting of the file does not
-    /// matter.
+    /// Returns the bytes that are authenticated. They have a fixed order and no spaces, so the
+    /// formatting of the file does not matter.
     fn canonical(&self) -> Vec<u8> {
         // This cannot fail, because all map keys are strings and no custom serialiser fails.
         serde_json::to_vec(self).unwrap_or_default()
@@ -113,8 +116,8 @@ struct AnyHeader {
     version: u32,
 }
 
-/// A sealed private key in a file. Reading the file returns the public half and does not need a passphrase. Unlocking the key
-/// does.
+/// A sealed private key in a file. Reading the file returns the public half and does not need a
+/// passphrase. Unlocking the key does.
 #[derive(Debug, Clone)]
 pub struct KeyFile {
     path: PathBuf,
@@ -123,8 +126,8 @@ pub struct KeyFile {
 }
 
 impl KeyFile {
-    /// Creates a key for the purpose `label` and writes it to `path`, with mode 0600. Never overwrites a key. Leaves no file
-    /// behind on failure.
+    /// Creates a key for the purpose `label` and writes it to `path`, with mode 0600. Never
+    /// overwrites a key. Leaves no file behind on failure.
     pub fn create(
         path: &Path,
         label: KeyLabel,
@@ -209,7 +212,8 @@ impl KeyFile {
         self.header.label
     }
 
-    /// Returns the public half in the header. It is only proven to be right when the key is unlocked.
+    /// Returns the public half in the header. It is only proven to be right when the key is
+    /// unlocked.
     #[must_use]
     pub fn public_key(&self) -> &PublicKey {
         &self.header.public_key
@@ -252,13 +256,18 @@ impl KeyFile {
         }
         let altered = || UnlockError::Altered { path: self.path.clone() };
         let scalar = unseal(&derived, &self.header, &self.sealed).ok_or_else(altered)?;
-        let key = SoftwareKey::from_scalar(self.label().algorithm(), &scalar).map_err(|_| altered())?;
+        let key =
+            SoftwareKey::from_scalar(self.label().algorithm(), &scalar).map_err(|_| altered())?;
         if key.public_key() == self.public_key() { Ok(key) } else { Err(altered()) }
     }
 
     fn to_bytes(&self) -> Vec<u8> {
         let sealed = BASE64.encode(&self.sealed);
-        let content = Content { header: self.header.clone(), checksum: self.header.checksum(&sealed), sealed };
+        let content = Content {
+            header: self.header.clone(),
+            checksum: self.header.checksum(&sealed),
+            sealed,
+        };
         // This cannot fail, for the same reasons as in `canonical`.
         let mut bytes = serde_json::to_vec_pretty(&content).unwrap_or_default();
         bytes.push(b'\n');
@@ -275,14 +284,19 @@ fn seal(derived: &Derived, header: &Header, scalar: &[u8]) -> Option<Vec<u8>> {
     // Reserve room for the tag and encrypt in place, so that no copy of the scalar stays in memory.
     let mut bytes = Zeroizing::new(Vec::with_capacity(scalar.len() + AES_256_GCM.tag_len()));
     bytes.extend_from_slice(scalar);
-    cipher(derived)?.seal_in_place_append_tag(nonce, Aad::from(header.canonical()), &mut *bytes).ok()?;
+    cipher(derived)?
+        .seal_in_place_append_tag(nonce, Aad::from(header.canonical()), &mut *bytes)
+        .ok()?;
     Some(bytes.to_vec())
 }
 
 fn unseal(derived: &Derived, header: &Header, sealed: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
     let nonce = Nonce::assume_unique_for_key(header.nonce.0);
     let mut bytes = Zeroizing::new(sealed.to_vec());
-    let length = cipher(derived)?.open_in_place(nonce, Aad::from(header.canonical()), &mut bytes).ok()?.len();
+    let length = cipher(derived)?
+        .open_in_place(nonce, Aad::from(header.canonical()), &mut bytes)
+        .ok()?
+        .len();
     bytes.truncate(length);
     Some(bytes)
 }

@@ -14,7 +14,8 @@ const MAX_PASSPHRASE: usize = 1024;
 const LEAST_NEW: usize = 12;
 /// Length of a salt in bytes (RFC 9106, 3.1 recommends 16).
 pub(super) const SALT: usize = 16;
-/// The maximum number of derived keys that a passphrase caches. This is enough for a site's files and a few of a user.
+/// The maximum number of derived keys that a passphrase caches. This is enough for a site's files
+/// and a few of a user.
 const REMEMBERED: usize = 8;
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -41,7 +42,9 @@ pub enum KdfError {
         .0.memory_kib, .0.passes, .0.lanes, KdfParameters::MAX_MEMORY_KIB, KdfParameters::MAX_PASSES, KdfParameters::MAX_LANES
     )]
     Parameters(KdfParameters),
-    #[error("cannot derive a key from the passphrase: {reason}; {memory_kib} KiB of free memory are required")]
+    #[error(
+        "cannot derive a key from the passphrase: {reason}; {memory_kib} KiB of free memory are required"
+    )]
     Derive { reason: String, memory_kib: u32 },
 }
 
@@ -56,8 +59,8 @@ pub struct KdfParameters {
 }
 
 impl KdfParameters {
-    /// The maximum memory that a file can request, in KiB. These limits are needed because the header is authenticated only after
-    /// the derivation.
+    /// The maximum memory that a file can request, in KiB. These limits are needed because the
+    /// header is authenticated only after the derivation.
     pub const MAX_MEMORY_KIB: u32 = 1024 * 1024;
     pub const MAX_PASSES: u32 = 16;
     pub const MAX_LANES: u32 = 16;
@@ -74,15 +77,16 @@ impl KdfParameters {
 }
 
 impl Default for KdfParameters {
-    /// Returns 64 MiB, 3 passes and 4 lanes. This is the second recommended option of RFC 9106, 4, and above OWASP's minimum
-    /// (Password Storage Cheat Sheet: 19 MiB, 2 passes). BSI TR-02102-1 also recommends Argon2id.
+    /// Returns 64 MiB, 3 passes and 4 lanes. This is the second recommended option of RFC 9106, 4,
+    /// and above OWASP's minimum (Password Storage Cheat Sheet: 19 MiB, 2 passes). BSI TR-02102-1
+    /// also recommends Argon2id.
     fn default() -> Self {
         Self { memory_kib: 64 * 1024, passes: 3, lanes: 4 }
     }
 }
 
-/// The output of Argon2id for one salt: the encryption key, and a value that distinguishes a wrong passphrase from a damaged
-/// file.
+/// The output of Argon2id for one salt: the encryption key, and a value that distinguishes a wrong
+/// passphrase from a damaged file.
 pub(super) struct Derived {
     pub(super) key: Zeroizing<[u8; 32]>,
     pub(super) check: [u8; 16],
@@ -94,8 +98,8 @@ struct Remembered {
     output: Zeroizing<[u8; 48]>,
 }
 
-/// A passphrase. It is wiped from memory when dropped, and never shown. It caches the keys derived from it. The files of one site
-/// share a salt, so they need only one derivation together.
+/// A passphrase. It is wiped from memory when dropped, and never shown. It caches the keys derived
+/// from it. The files of one site share a salt, so they need only one derivation together.
 pub struct Passphrase {
     bytes: Zeroizing<Vec<u8>>,
     /// The file, credential or variable from which it was read. `None` if a user typed it.
@@ -135,7 +139,8 @@ impl Passphrase {
 
     /// Fails if the passphrase is too short for a new key.
     pub fn check_new(&self) -> Result<(), PassphraseError> {
-        let length = std::str::from_utf8(&self.bytes).map_or(self.bytes.len(), |text| text.chars().count());
+        let length =
+            std::str::from_utf8(&self.bytes).map_or(self.bytes.len(), |text| text.chars().count());
         if length < LEAST_NEW { Err(PassphraseError::Short { least: LEAST_NEW }) } else { Ok(()) }
     }
 
@@ -145,9 +150,14 @@ impl Passphrase {
         &self.bytes
     }
 
-    pub(super) fn derive(&self, parameters: KdfParameters, salt: [u8; SALT]) -> Result<Derived, KdfError> {
+    pub(super) fn derive(
+        &self,
+        parameters: KdfParameters,
+        salt: [u8; SALT],
+    ) -> Result<Derived, KdfError> {
         parameters.check()?;
-        // A panic in another thread cannot damage the list, because entries are only pushed and removed.
+        // A panic in another thread cannot damage the list, because entries are only pushed and
+        // removed.
         let mut derived = self.derived.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = derived.iter().find(|r| r.parameters == parameters && r.salt == salt) {
             return Ok(split(&known.output));
@@ -161,8 +171,9 @@ impl Passphrase {
         Ok(result)
     }
 
-    /// Returns a salt for a new file. Reuses one with the same parameters if there is one, so that opening both files needs
-    /// only one derivation. That is safe, because each file has its own nonce.
+    /// Returns a salt for a new file. Reuses one with the same parameters if there is one, so that
+    /// opening both files needs only one derivation. That is safe, because each file has its own
+    /// nonce.
     pub(super) fn salt_for_new(&self, parameters: KdfParameters) -> Result<[u8; SALT], KdfError> {
         let derived = self.derived.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = derived.iter().find(|r| r.parameters == parameters) {
@@ -184,10 +195,18 @@ fn split(output: &[u8; 48]) -> Derived {
     Derived { key, check }
 }
 
-fn argon2id(passphrase: &[u8], parameters: KdfParameters, salt: &[u8]) -> Result<Zeroizing<[u8; 48]>, KdfError> {
-    let error = |e: argon2::Error| KdfError::Derive { reason: e.to_string(), memory_kib: parameters.memory_kib };
+fn argon2id(
+    passphrase: &[u8],
+    parameters: KdfParameters,
+    salt: &[u8],
+) -> Result<Zeroizing<[u8; 48]>, KdfError> {
+    let error = |e: argon2::Error| KdfError::Derive {
+        reason: e.to_string(),
+        memory_kib: parameters.memory_kib,
+    };
     let mut output = Zeroizing::new([0; 48]);
-    let costs = Params::new(parameters.memory_kib, parameters.passes, parameters.lanes, Some(output.len()));
+    let costs =
+        Params::new(parameters.memory_kib, parameters.passes, parameters.lanes, Some(output.len()));
     Argon2::new(argon2::Algorithm::Argon2id, Version::V0x13, costs.map_err(error)?)
         .hash_password_into(passphrase, salt, &mut *output)
         .map_err(error)?;
@@ -206,9 +225,10 @@ mod tests {
 
     #[test]
     fn argon2id_matches_the_reference_implementation() {
-        // RFC 9106, 5.3 uses a secret and associated data, which key files do not. So the first vector comes from the reference
-        // implementation (phc-winner-argon2, test.c: version 0x13, id, t=2, m=2^16, p=1, "password", "somesalt"). The second
-        // was computed with it, for the lanes and the length that key files use.
+        // RFC 9106, 5.3 uses a secret and associated data, which key files do not. So the first
+        // vector comes from the reference implementation (phc-winner-argon2, test.c: version 0x13,
+        // id, t=2, m=2^16, p=1, "password", "somesalt"). The second was computed with it, for the
+        // lanes and the length that key files use.
         let hex = |passes, lanes, length| {
             let mut out = vec![0; length];
             let costs = Params::new(1 << 16, passes, lanes, Some(length)).unwrap();
@@ -217,7 +237,10 @@ mod tests {
                 .unwrap();
             out.iter().map(|b| format!("{b:02x}")).collect::<String>()
         };
-        assert_eq!(hex(2, 1, 32), "09316115d5cf24ed5a15a31a3ba326e5cf32edc24702987c02b6566f61913cf7");
+        assert_eq!(
+            hex(2, 1, 32),
+            "09316115d5cf24ed5a15a31a3ba326e5cf32edc24702987c02b6566f61913cf7"
+        );
         let four = "0b6f9229e9b30fec28d835e7927b4554939c94b678b980b9611586782405f3c9b5ab6507e1888e7acffcc1bc6046cc10";
         assert_eq!(hex(3, 4, 48), four);
     }
@@ -250,7 +273,10 @@ mod tests {
             KdfParameters { lanes: 0, ..fine },
             KdfParameters { lanes: u32::MAX, ..fine },
         ] {
-            assert!(matches!(passphrase.derive(bad, [0; SALT]), Err(KdfError::Parameters(_))), "{bad:?}");
+            assert!(
+                matches!(passphrase.derive(bad, [0; SALT]), Err(KdfError::Parameters(_))),
+                "{bad:?}"
+            );
         }
     }
 
@@ -258,13 +284,19 @@ mod tests {
     fn passphrase_length_is_limited() {
         assert_eq!(Passphrase::new("").unwrap_err(), PassphraseError::Empty);
         assert!(Passphrase::new(vec![b'x'; MAX_PASSPHRASE]).is_ok());
-        assert!(matches!(Passphrase::new(vec![b'x'; MAX_PASSPHRASE + 1]), Err(PassphraseError::Long { .. })));
+        assert!(matches!(
+            Passphrase::new(vec![b'x'; MAX_PASSPHRASE + 1]),
+            Err(PassphraseError::Long { .. })
+        ));
     }
 
     #[test]
     fn one_trailing_line_break_is_removed() {
-        for (given, kept) in [("a b", "a b"), ("a\n", "a"), ("a\r\n", "a"), ("a\n\n", "a\n"), (" a ", " a ")] {
-            let passphrase = Passphrase::from_line(Zeroizing::new(given.as_bytes().to_vec())).unwrap();
+        for (given, kept) in
+            [("a b", "a b"), ("a\n", "a"), ("a\r\n", "a"), ("a\n\n", "a\n"), (" a ", " a ")]
+        {
+            let passphrase =
+                Passphrase::from_line(Zeroizing::new(given.as_bytes().to_vec())).unwrap();
             assert_eq!(*passphrase.bytes, kept.as_bytes());
         }
         assert!(Passphrase::from_line(Zeroizing::new(b"\n".to_vec())).is_err());

@@ -21,7 +21,9 @@ pub enum SourceError {
          or prompt"
     )]
     None,
-    #[error("{got:?} is not a passphrase source; use file:PATH, credential:NAME, env:VARIABLE or prompt")]
+    #[error(
+        "{got:?} is not a passphrase source; use file:PATH, credential:NAME, env:VARIABLE or prompt"
+    )]
     Form {
         /// Truncated to 80 characters.
         got: String,
@@ -76,8 +78,8 @@ pub enum Question<'a> {
 /// The function that words the questions. English is the default.
 static WORDS: OnceLock<fn(Question<'_>) -> String> = OnceLock::new();
 
-/// Sets the function that words the questions of this process, for example in the user's language. Only the first call
-/// has an effect.
+/// Sets the function that words the questions of this process, for example in the user's language.
+/// Only the first call has an effect.
 pub fn ask_with(words: fn(Question<'_>) -> String) {
     let _ = WORDS.set(words);
 }
@@ -97,7 +99,8 @@ fn put(question: Question<'_>) -> std::io::Result<String> {
     rpassword::prompt_password(words(question))
 }
 
-/// A source of a passphrase. Text form: `file:PATH`, `credential:NAME`, `env:VARIABLE`, `prompt`, `none`.
+/// A source of a passphrase. Text form: `file:PATH`, `credential:NAME`, `env:VARIABLE`, `prompt`,
+/// `none`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PassphraseSource {
     /// A file with mode 0600 or stricter. One line break at its end is ignored.
@@ -106,7 +109,8 @@ pub enum PassphraseSource {
     Credential(String),
     Environment(String),
     Prompt,
-    /// No source. Keys that need a passphrase are refused, because there are no unencrypted key files.
+    /// No source. Keys that need a passphrase are refused, because there are no unencrypted key
+    /// files.
     None,
 }
 
@@ -119,10 +123,15 @@ struct Surroundings<'a> {
 impl PassphraseSource {
     /// Returns the passphrase. `what` names the key in the question to the user.
     pub fn obtain(&self, what: &str, asking: Asking) -> Result<Passphrase, SourceError> {
-        self.obtain_from(what, asking, &Surroundings { variable: &|name| std::env::var_os(name), prompt: &put })
+        self.obtain_from(
+            what,
+            asking,
+            &Surroundings { variable: &|name| std::env::var_os(name), prompt: &put },
+        )
     }
 
-    /// Returns the PIN of the token with the label `token`. It always asks for an existing PIN, never for a new one.
+    /// Returns the PIN of the token with the label `token`. It always asks for an existing PIN,
+    /// never for a new one.
     #[cfg(feature = "pkcs11")]
     pub(super) fn obtain_pin(&self, token: &str) -> Result<Zeroizing<Vec<u8>>, SourceError> {
         let prompt = |_: Question<'_>| put(Question::Pin(token));
@@ -131,18 +140,26 @@ impl PassphraseSource {
         Ok(Zeroizing::new(pin.bytes().to_vec()))
     }
 
-    fn obtain_from(&self, what: &str, asking: Asking, around: &Surroundings<'_>) -> Result<Passphrase, SourceError> {
+    fn obtain_from(
+        &self,
+        what: &str,
+        asking: Asking,
+        around: &Surroundings<'_>,
+    ) -> Result<Passphrase, SourceError> {
         let bytes = match self {
             Self::None => return Err(SourceError::None),
             Self::File(path) => files::read_secret(path, MAX_FILE)?,
             Self::Credential(name) => {
                 let directory = (around.variable)("CREDENTIALS_DIRECTORY");
-                let directory = directory.ok_or_else(|| SourceError::NoCredentials { name: name.clone() })?;
-                // systemd protects that directory itself. The mode may have group bits, which represent an access list.
+                let directory =
+                    directory.ok_or_else(|| SourceError::NoCredentials { name: name.clone() })?;
+                // systemd protects that directory itself. The mode may have group bits, which
+                // represent an access list.
                 files::read_public(&PathBuf::from(directory).join(name), MAX_FILE)?.into()
             }
             Self::Environment(name) => {
-                let value = (around.variable)(name).ok_or_else(|| SourceError::NoVariable { name: name.clone() })?;
+                let value = (around.variable)(name)
+                    .ok_or_else(|| SourceError::NoVariable { name: name.clone() })?;
                 Zeroizing::new(value.into_encoded_bytes())
             }
             Self::Prompt => prompt(what, asking, around)?,
@@ -153,11 +170,19 @@ impl PassphraseSource {
         if asking == Asking::New {
             passphrase.check_new().map_err(unusable)?;
         }
-        Ok(if *self == Self::Prompt { passphrase } else { passphrase.with_origin(self.to_string()) })
+        Ok(if *self == Self::Prompt {
+            passphrase
+        } else {
+            passphrase.with_origin(self.to_string())
+        })
     }
 }
 
-fn prompt(what: &str, asking: Asking, around: &Surroundings<'_>) -> Result<Zeroizing<Vec<u8>>, SourceError> {
+fn prompt(
+    what: &str,
+    asking: Asking,
+    around: &Surroundings<'_>,
+) -> Result<Zeroizing<Vec<u8>>, SourceError> {
     let ask = |question: Question<'_>| match (around.prompt)(question) {
         Ok(typed) => Ok(Zeroizing::new(typed.into_bytes())),
         Err(source) => Err(SourceError::Prompt { source }),
@@ -167,8 +192,12 @@ fn prompt(what: &str, asking: Asking, around: &Surroundings<'_>) -> Result<Zeroi
     }
     let first = ask(Question::NewPassphrase(what))?;
     // Check it first, before the user has to type it again.
-    let checked = Passphrase::from_line(first.clone()).and_then(|passphrase| passphrase.check_new());
-    checked.map_err(|source| SourceError::Unusable { from: PassphraseSource::Prompt.to_string(), source })?;
+    let checked =
+        Passphrase::from_line(first.clone()).and_then(|passphrase| passphrase.check_new());
+    checked.map_err(|source| SourceError::Unusable {
+        from: PassphraseSource::Prompt.to_string(),
+        source,
+    })?;
     if ask(Question::Again(what))? == first { Ok(first) } else { Err(SourceError::Differ) }
 }
 
@@ -189,7 +218,9 @@ impl FromStr for PassphraseSource {
 
     fn from_str(text: &str) -> Result<Self, SourceError> {
         // A credential is a single file name, so it cannot lead out of its directory.
-        let is_name = |name: &str| !name.is_empty() && !name.contains(['/', '\0']) && name != "." && name != "..";
+        let is_name = |name: &str| {
+            !name.is_empty() && !name.contains(['/', '\0']) && name != "." && name != ".."
+        };
         match text.split_once(':') {
             Some(("file", path)) if !path.is_empty() => Ok(Self::File(path.into())),
             Some(("credential", name)) if is_name(name) => Ok(Self::Credential(name.to_owned())),
@@ -225,7 +256,9 @@ mod tests {
     ) -> Result<Passphrase, SourceError> {
         let typed = RefCell::new(typed.to_vec());
         let around = Surroundings {
-            variable: &|name| variables.iter().find(|(n, _)| *n == name).map(|(_, v)| OsString::from(v)),
+            variable: &|name| {
+                variables.iter().find(|(n, _)| *n == name).map(|(_, v)| OsString::from(v))
+            },
             prompt: &|_| {
                 let mut typed = typed.borrow_mut();
                 if typed.is_empty() {
@@ -246,14 +279,24 @@ mod tests {
         std::fs::write(&path, "from file\n").unwrap();
         std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o600)).unwrap();
         let file = format!("file:{}", path.display());
-        let credentials = [("CREDENTIALS_DIRECTORY", dir.path().to_str().unwrap()), ("PASS", "from env")];
+        let credentials =
+            [("CREDENTIALS_DIRECTORY", dir.path().to_str().unwrap()), ("PASS", "from env")];
         assert!(same(&from(&file, &[], &[], Asking::Existing).unwrap(), "from file"));
-        assert!(same(&from("credential:secret", &credentials, &[], Asking::Existing).unwrap(), "from file"));
+        assert!(same(
+            &from("credential:secret", &credentials, &[], Asking::Existing).unwrap(),
+            "from file"
+        ));
         assert!(same(&from("env:PASS", &credentials, &[], Asking::Existing).unwrap(), "from env"));
         assert!(same(&from("prompt", &[], &["typed"], Asking::Existing).unwrap(), "typed"));
-        assert_eq!(from("env:PASS", &credentials, &[], Asking::Existing).unwrap().origin(), Some("env:PASS"));
+        assert_eq!(
+            from("env:PASS", &credentials, &[], Asking::Existing).unwrap().origin(),
+            Some("env:PASS")
+        );
         assert_eq!(from("prompt", &[], &["typed"], Asking::Existing).unwrap().origin(), None);
-        assert!(same(&from("prompt", &[], &["typed at last", "typed at last"], Asking::New).unwrap(), "typed at last"));
+        assert!(same(
+            &from("prompt", &[], &["typed at last", "typed at last"], Asking::New).unwrap(),
+            "typed at last"
+        ));
     }
 
     #[test]
@@ -305,8 +348,11 @@ mod tests {
         let around = Surroundings { variable: &|_| None, prompt: &prompt };
         PassphraseSource::Prompt.obtain_from("the key a", Asking::New, &around).unwrap();
         PassphraseSource::Prompt.obtain_from("the key a", Asking::Existing, &around).unwrap();
-        let wanted =
-            ["New passphrase of the key a: ", "New passphrase of the key a, again: ", "Passphrase of the key a: "];
+        let wanted = [
+            "New passphrase of the key a: ",
+            "New passphrase of the key a, again: ",
+            "Passphrase of the key a: ",
+        ];
         assert_eq!(*asked.borrow(), wanted);
         assert_eq!(english(Question::Pin("hsm")), "PIN of the token hsm: ");
     }
@@ -316,9 +362,17 @@ mod tests {
         for good in ["file:/a", "credential:a", "env:A", "prompt", "none"] {
             assert_eq!(good.parse::<PassphraseSource>().unwrap().to_string(), good);
         }
-        for bad in
-            ["", "file:", "credential:../a", "credential:..", "env:", "env:A=B", "prompt:", "hunter2", "unsealed"]
-        {
+        for bad in [
+            "",
+            "file:",
+            "credential:../a",
+            "credential:..",
+            "env:",
+            "env:A=B",
+            "prompt:",
+            "hunter2",
+            "unsealed",
+        ] {
             assert!(bad.parse::<PassphraseSource>().is_err(), "{bad}");
         }
     }

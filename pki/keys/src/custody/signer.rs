@@ -10,7 +10,9 @@ use super::token::TokenError;
 pub enum SignError {
     #[error("cannot sign with the key {key}: {reason}; check its file or HSM, and try again")]
     Keeper { key: PublicKey, reason: String },
-    #[error("the custody of the key {key} returned {length} bytes that are not a valid signature; do not use it")]
+    #[error(
+        "the custody of the key {key} returned {length} bytes that are not a valid signature; do not use it"
+    )]
     Malformed { key: PublicKey, length: usize },
     #[error(transparent)]
     Token(#[from] TokenError),
@@ -20,8 +22,8 @@ pub enum SignError {
 pub trait Signer: Send + Sync {
     fn public_key(&self) -> &PublicKey;
 
-    /// Signs `message`, hashed with SHA-256 for P-256 and with SHA-384 for P-384. Returns the raw signature `r ‖ s` with low
-    /// `s`. May block, for example while a token works.
+    /// Signs `message`, hashed with SHA-256 for P-256 and with SHA-384 for P-384. Returns the raw
+    /// signature `r ‖ s` with low `s`. May block, for example while a token works.
     fn sign(&self, message: &[u8]) -> Result<Vec<u8>, SignError>;
 }
 

@@ -1,5 +1,5 @@
-//! A key as stored in a directory: sealed in a file, or as a reference to a token. A reference does not contain a secret. Still,
-//! only its owner can read it, because it would help an attacker.
+//! A key as stored in a directory: sealed in a file, or as a reference to a token. A reference does
+//! not contain a secret. Still, only its owner can read it, because it would help an attacker.
 //!
 //! ```text
 //! { "version": 1, "label": "issuing-ca", "publicKey": "p384:…", "token": "pkcs11:token=…;object=…?module-path=…" }
@@ -25,7 +25,8 @@ const VERSION: u32 = 1;
 /// Maximum size of a file, in bytes.
 const MAX_FILE: u64 = 16 * 1024;
 
-/// The means to open stored keys: the passphrase of sealed files, and for tokens their current place and the source of their PIN.
+/// The means to open stored keys: the passphrase of sealed files, and for tokens their current
+/// place and the source of their PIN.
 pub struct Access<'a> {
     passphrase: Option<&'a Passphrase>,
     place: Option<TokenUri>,
@@ -35,11 +36,15 @@ pub struct Access<'a> {
 }
 
 impl<'a> Access<'a> {
-    /// Creates access with a passphrase, which is needed if there are sealed files. If `place` is set, all keys must be in that
-    /// token. It overrides token, module and PIN in their references, and sealed files are refused. `pin` is the source of a PIN
-    /// if no URI names one.
+    /// Creates access with a passphrase, which is needed if there are sealed files. If `place` is
+    /// set, all keys must be in that token. It overrides token, module and PIN in their references,
+    /// and sealed files are refused. `pin` is the source of a PIN if no URI names one.
     #[must_use]
-    pub fn new(passphrase: Option<&'a Passphrase>, place: Option<TokenUri>, pin: PassphraseSource) -> Self {
+    pub fn new(
+        passphrase: Option<&'a Passphrase>,
+        place: Option<TokenUri>,
+        pin: PassphraseSource,
+    ) -> Self {
         Self { passphrase, place, pin, tokens: Mutex::default() }
     }
 
@@ -108,7 +113,10 @@ impl TokenReference {
     }
 
     fn key(&self, access: &Access<'_>) -> Result<TokenKey, TokenError> {
-        let uri = access.place.as_ref().map_or_else(|| self.uri.clone(), |place| self.uri.moved_to(place));
+        let uri = access
+            .place
+            .as_ref()
+            .map_or_else(|| self.uri.clone(), |place| self.uri.moved_to(place));
         access.token(&uri)?.key(&uri, self.label)?.expect(&self.public_key)
     }
 }
@@ -131,22 +139,31 @@ impl StoredKey {
                 Err(ReadError::Version { path: path.to_owned(), version })
             }
             Ok(AnyForm { token: Some(_), .. }) => {
-                let content: Reference = serde_json::from_slice(&bytes).map_err(|e| form(e.to_string()))?;
+                let content: Reference =
+                    serde_json::from_slice(&bytes).map_err(|e| form(e.to_string()))?;
                 let (label, public_key) = (content.label, content.public_key);
                 let (found, wanted) = (public_key.algorithm(), label.algorithm());
                 if found != wanted {
-                    return Err(form(format!("the {label} key must be {}, not {}", wanted.as_str(), found.as_str())));
+                    return Err(form(format!(
+                        "the {label} key must be {}, not {}",
+                        wanted.as_str(),
+                        found.as_str()
+                    )));
                 }
-                let uri = content.token.parse().map_err(|e: super::token::TokenUriError| form(e.to_string()))?;
+                let uri = content
+                    .token
+                    .parse()
+                    .map_err(|e: super::token::TokenUriError| form(e.to_string()))?;
                 Ok(Self::Token(TokenReference { path: path.to_owned(), label, public_key, uri }))
             }
             _ => KeyFile::read(path).map(Self::Sealed),
         }
     }
 
-    /// Creates a key for the purpose `label` in the token `place`, with the name `object`, and writes the reference to `path`. If
-    /// the token already has a key of that name, uses it, provided that it fits the purpose and cannot leave the token. An
-    /// earlier run may have created it, without writing the reference, or the reference was lost with the disk.
+    /// Creates a key for the purpose `label` in the token `place`, with the name `object`, and
+    /// writes the reference to `path`. If the token already has a key of that name, uses it,
+    /// provided that it fits the purpose and cannot leave the token. An earlier run may have
+    /// created it, without writing the reference, or the reference was lost with the disk.
     pub fn create_in_token(
         path: &Path,
         label: KeyLabel,
@@ -162,7 +179,12 @@ impl StoredKey {
         let key = key.map_err(CreateError::failed(label))?;
 
         let (uri, public_key) = (key.uri().clone(), key.public_key().clone());
-        let content = Reference { version: VERSION, label, public_key: public_key.clone(), token: uri.to_string() };
+        let content = Reference {
+            version: VERSION,
+            label,
+            public_key: public_key.clone(),
+            token: uri.to_string(),
+        };
         // Serialising strings and numbers cannot fail.
         let mut bytes = serde_json::to_vec_pretty(&content).unwrap_or_default();
         bytes.push(b'\n');
@@ -218,7 +240,9 @@ impl StoredKey {
     pub fn unlock(&self, access: &Access<'_>) -> Result<Arc<dyn Signer>, UnlockError> {
         match self {
             Self::Sealed(file) => Ok(Arc::new(file.unlock(passphrase_for(file, access)?)?)),
-            Self::Token(reference) if reference.label == KeyLabel::Sealing => Err(self.purpose("a signing key")),
+            Self::Token(reference) if reference.label == KeyLabel::Sealing => {
+                Err(self.purpose("a signing key"))
+            }
             Self::Token(reference) => Ok(Arc::new(reference.key(access)?)),
         }
     }
@@ -226,7 +250,9 @@ impl StoredKey {
     pub fn unlock_sealing(&self, access: &Access<'_>) -> Result<Arc<dyn Opener>, UnlockError> {
         match self {
             Self::Sealed(file) => Ok(Arc::new(file.unlock_sealing(passphrase_for(file, access)?)?)),
-            Self::Token(reference) if reference.label != KeyLabel::Sealing => Err(self.purpose("a sealing key")),
+            Self::Token(reference) if reference.label != KeyLabel::Sealing => {
+                Err(self.purpose("a sealing key"))
+            }
             Self::Token(reference) => Ok(Arc::new(reference.key(access)?)),
         }
     }
@@ -234,7 +260,10 @@ impl StoredKey {
 
 fn passphrase_for<'a>(file: &KeyFile, access: &Access<'a>) -> Result<&'a Passphrase, UnlockError> {
     if let Some(place) = &access.place {
-        return Err(UnlockError::NotInToken { path: file.path().to_owned(), token: place.token.clone() });
+        return Err(UnlockError::NotInToken {
+            path: file.path().to_owned(),
+            token: place.token.clone(),
+        });
     }
     access.passphrase.ok_or_else(|| UnlockError::NoPassphrase { path: file.path().to_owned() })
 }
@@ -248,7 +277,8 @@ mod tests {
 
     fn reference(dir: &Path, label: &str, key: &PublicKey, token: &str) -> PathBuf {
         let path = dir.join(format!("{label}-{}", token.len()));
-        let text = format!(r#"{{"version":1,"label":"{label}","publicKey":"{key}","token":"{token}"}}"#);
+        let text =
+            format!(r#"{{"version":1,"label":"{label}","publicKey":"{key}","token":"{token}"}}"#);
         files::create(&path, text.as_bytes(), files::SECRET).unwrap();
         path
     }
@@ -267,14 +297,20 @@ mod tests {
         let read = StoredKey::read(&reference(dir.path(), "node", file.public_key(), uri)).unwrap();
         assert_eq!((read.label(), read.public_key()), (KeyLabel::Node, file.public_key()));
         assert_eq!(read.token().unwrap().to_string(), uri);
-        assert!(matches!(read.unlock_sealing(&(&passphrase).into()), Err(UnlockError::Purpose { .. })));
+        assert!(matches!(
+            read.unlock_sealing(&(&passphrase).into()),
+            Err(UnlockError::Purpose { .. })
+        ));
     }
 
     #[test]
     fn invalid_token_reference_is_refused() {
         let dir = tempfile::tempdir().unwrap();
-        let p256 = SoftwareKey::generate(verbund_model::Algorithm::P256).unwrap().public_key().clone();
-        for (label, uri) in [("issuing-ca", "pkcs11:token=t;object=k"), ("node", "pkcs11:object=k"), ("node", "x")] {
+        let p256 =
+            SoftwareKey::generate(verbund_model::Algorithm::P256).unwrap().public_key().clone();
+        for (label, uri) in
+            [("issuing-ca", "pkcs11:token=t;object=k"), ("node", "pkcs11:object=k"), ("node", "x")]
+        {
             let path = reference(dir.path(), label, &p256, uri);
             assert!(matches!(StoredKey::read(&path), Err(ReadError::Form { .. })), "{label} {uri}");
         }

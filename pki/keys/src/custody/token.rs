@@ -7,8 +7,9 @@
 //!   TokenKey  Signer and Opener; each time it is looked up, its public half is compared
 //! ```
 //!
-//! The private key is created in the token and stays there. Only signatures leave it, and the shared secrets of a sealing key
-//! with its senders. All calls block, so async callers need a blocking thread.
+//! The private key is created in the token and stays there. Only signatures leave it, and the
+//! shared secrets of a sealing key with its senders. All calls block, so async callers need a
+//! blocking thread.
 
 mod error;
 mod mechanisms;
@@ -43,7 +44,8 @@ pub use session::Token;
 pub use uri::{TokenUri, TokenUriError};
 use verbund_model::PublicKey;
 
-/// The environment variable with the path of the module. It is used if the URI does not contain one.
+/// The environment variable with the path of the module. It is used if the URI does not contain
+/// one.
 pub const MODULE_VARIABLE: &str = "VERBUND_PKCS11_MODULE";
 
 /// The information that a token provides about one of its private keys.

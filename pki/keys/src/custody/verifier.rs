@@ -4,8 +4,8 @@ use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED, ECDSA_P384_SHA384_FIXED, Unp
 use verbund_identity::{SignatureVerifier, is_fixed_form};
 use verbund_model::{Algorithm, PublicKey};
 
-/// This verifier must always agree with `verbund_identity::PureVerifier`, even about malformed input, because replicas may use
-/// either.
+/// This verifier must always agree with `verbund_identity::PureVerifier`, even about malformed
+/// input, because replicas may use either.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct AwsVerifier;
 
@@ -59,11 +59,15 @@ mod tests {
             let key = SoftwareKey::generate(algorithm).unwrap();
             let stranger = SoftwareKey::generate(algorithm).unwrap();
             for _ in 0..25 {
-                let message: Vec<u8> = (0..rng.random_range(0..300)).map(|_| rng.random()).collect();
+                let message: Vec<u8> =
+                    (0..rng.random_range(0..300)).map(|_| rng.random()).collect();
                 let good = key.sign(&message).unwrap();
                 assert!(both(key.public_key(), &message, &good), "positive control");
                 assert!(!both(stranger.public_key(), &message, &good));
-                assert!(!both(key.public_key(), &message, &other_s(algorithm, &good)), "a high s must not count");
+                assert!(
+                    !both(key.public_key(), &message, &other_s(algorithm, &good)),
+                    "a high s must not count"
+                );
 
                 let mut flipped = good.clone();
                 let at = rng.random_range(0..flipped.len());
@@ -98,10 +102,14 @@ mod tests {
             let mut long = good.clone();
             long.push(0);
             let der = vec![0x30, 6, 2, 1, 1, 2, 1, 1];
-            for bad in [vec![], zero_r, zero_s, vec![0xff; good.len()], good[..half].to_vec(), long, der] {
+            for bad in
+                [vec![], zero_r, zero_s, vec![0xff; good.len()], good[..half].to_vec(), long, der]
+            {
                 assert!(!both(key.public_key(), b"m", &bad));
             }
-            let off_curve = PublicKey::from_point(algorithm, [&[4u8][..], &vec![7; good.len()]].concat()).unwrap();
+            let off_curve =
+                PublicKey::from_point(algorithm, [&[4u8][..], &vec![7; good.len()]].concat())
+                    .unwrap();
             assert!(!both(&off_curve, b"m", &good));
         }
     }

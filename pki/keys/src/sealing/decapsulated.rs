@@ -1,5 +1,6 @@
-//! The second half of opening (RFC 9180), which follows the Diffie-Hellman step. It is for keys that can only agree on shared
-//! secrets, such as those in a token. The library could only use a key in memory. The tests compare the results of both.
+//! The second half of opening (RFC 9180), which follows the Diffie-Hellman step. It is for keys
+//! that can only agree on shared secrets, such as those in a token. The library could only use a
+//! key in memory. The tests compare the results of both.
 
 use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use aws_lc_rs::hmac;
@@ -9,15 +10,16 @@ use zeroize::Zeroizing;
 const KEM: [u8; 2] = [0, 0x11];
 const KDF: [u8; 2] = [0, 2];
 const AEAD: [u8; 2] = [0, 2];
-/// Length of a SHA-384 hash in bytes. The KEM's secret has the same length, and so has the output of one round of HKDF's
-/// expansion.
+/// Length of a SHA-384 hash in bytes. The KEM's secret has the same length, and so has the output
+/// of one round of HKDF's expansion.
 const HASH: usize = 48;
 const MODE_BASE: u8 = 0;
 
 type Secret = Zeroizing<Vec<u8>>;
 
-/// Opens `ciphertext`. `agreed` is the x coordinate of the Diffie-Hellman result of `encapsulated` and the recipient's key.
-/// `recipient` is that key's point. Returns `None` if the data cannot be opened.
+/// Opens `ciphertext`. `agreed` is the x coordinate of the Diffie-Hellman result of `encapsulated`
+/// and the recipient's key. `recipient` is that key's point. Returns `None` if the data cannot be
+/// opened.
 pub(super) fn open(
     agreed: &[u8],
     encapsulated: &[u8],
@@ -81,9 +83,11 @@ mod tests {
             let plaintext = vec![round; usize::from(round) * 3];
             let sealed = seal(key.public_key(), b"info", b"aad", &plaintext).unwrap();
             let (encapsulated, ciphertext) = sealed.split_at(ENCAPSULATED);
-            let private = agreement::PrivateKey::from_private_key(&agreement::ECDH_P384, &scalar).unwrap();
+            let private =
+                agreement::PrivateKey::from_private_key(&agreement::ECDH_P384, &scalar).unwrap();
             let peer = agreement::UnparsedPublicKey::new(&agreement::ECDH_P384, encapsulated);
-            let agreed = agreement::agree(&private, peer, (), |secret| Ok(secret.to_vec())).unwrap();
+            let agreed =
+                agreement::agree(&private, peer, (), |secret| Ok(secret.to_vec())).unwrap();
             let open = |agreed: &[u8], info: &[u8], aad: &[u8]| {
                 super::open(agreed, encapsulated, key.public_key().point(), info, aad, ciphertext)
             };

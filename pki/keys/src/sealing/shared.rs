@@ -1,4 +1,5 @@
-//! A key that several holders share. Data is sealed once for it, and its private half for each holder.
+//! A key that several holders share. Data is sealed once for it, and its private half for each
+//! holder.
 
 use std::collections::BTreeMap;
 
@@ -40,12 +41,16 @@ impl SharedKey {
         holders: &BTreeMap<N, PublicKey>,
     ) -> Result<BTreeMap<N, Recipient>, SealError> {
         let one = |(name, key): (&N, &PublicKey)| {
-            Ok((name.clone(), Recipient { key: key.clone(), sealed: Der(seal(key, info, aad, &self.scalar)?) }))
+            Ok((
+                name.clone(),
+                Recipient { key: key.clone(), sealed: Der(seal(key, info, aad, &self.scalar)?) },
+            ))
         };
         holders.iter().map(one).collect()
     }
 
-    /// Opens one holder's part of [`Self::share`]. Returns `None` if it was sealed for another key or context.
+    /// Opens one holder's part of [`Self::share`]. Returns `None` if it was sealed for another key
+    /// or context.
     #[must_use]
     pub fn receive(holder: &dyn Opener, info: &[u8], aad: &[u8], part: &Recipient) -> Option<Self> {
         Self::from_scalar(&holder.open(info, aad, &part.sealed.0).ok()?).ok()
@@ -57,7 +62,12 @@ impl Opener for SharedKey {
         self.key.public_key()
     }
 
-    fn open(&self, info: &[u8], aad: &[u8], sealed: &[u8]) -> Result<Zeroizing<Vec<u8>>, OpenError> {
+    fn open(
+        &self,
+        info: &[u8],
+        aad: &[u8],
+        sealed: &[u8],
+    ) -> Result<Zeroizing<Vec<u8>>, OpenError> {
         self.key.open(info, aad, sealed)
     }
 }

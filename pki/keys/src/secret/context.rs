@@ -6,7 +6,8 @@ use verbund_model::{FederationId, FindingName, OrgName, SecretName, SiteName, Wo
 /// The context to which a ciphertext is bound. It opens only with an equal context.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SealingContext<'a> {
-    /// The generation of the federation is not included, so that sealed data still opens after a recovery.
+    /// The generation of the federation is not included, so that sealed data still opens after a
+    /// recovery.
     pub federation: &'a FederationId,
     pub what: What<'a>,
     pub revision: u64,
@@ -30,12 +31,14 @@ pub enum What<'a> {
 }
 
 impl What<'_> {
-    /// Returns the names, after a prefix that distinguishes this kind from all other authenticated data.
+    /// Returns the names, after a prefix that distinguishes this kind from all other authenticated
+    /// data.
     fn parts(&self) -> (&'static [u8], Vec<&str>) {
         match self {
-            Self::Secret { organisation, workload, name } => {
-                (b"verbund.secret.v1", vec![organisation.as_str(), workload.as_str(), name.as_str()])
-            }
+            Self::Secret { organisation, workload, name } => (
+                b"verbund.secret.v1",
+                vec![organisation.as_str(), workload.as_str(), name.as_str()],
+            ),
             Self::Finding { site, name, summary } => {
                 (b"verbund.finding.v1", vec![site.as_str(), name.as_str(), *summary])
             }
@@ -47,11 +50,16 @@ impl<'a> SealingContext<'a> {
     /// Returns the context of a secret in the replicated state.
     #[must_use]
     pub const fn of(federation: &'a FederationId, secret: &'a SealedSecret) -> Self {
-        let what = What::Secret { organisation: &secret.organisation, workload: &secret.workload, name: &secret.name };
+        let what = What::Secret {
+            organisation: &secret.organisation,
+            workload: &secret.workload,
+            name: &secret.name,
+        };
         Self { federation, what, revision: secret.sealed.revision }
     }
 
-    /// Encodes the context. Each part is preceded by its length, so that different contexts never have the same bytes.
+    /// Encodes the context. Each part is preceded by its length, so that different contexts never
+    /// have the same bytes.
     pub(super) fn bytes(&self, keys: &BTreeSet<String>) -> Vec<u8> {
         let (kind, names) = self.what.parts();
         let mut bytes = Vec::with_capacity(256);

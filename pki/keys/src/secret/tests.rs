@@ -66,7 +66,8 @@ fn only_recipients_open_a_secret() {
 fn secret_does_not_open_in_another_context() {
     let scene = Scene::new();
     let nord = SealingKey::generate().unwrap();
-    let sealed = seal_secret(&scene.context(1), &values(&[("k", b"v")]), &to(&[("nord", &nord)])).unwrap();
+    let sealed =
+        seal_secret(&scene.context(1), &values(&[("k", b"v")]), &to(&[("nord", &nord)])).unwrap();
 
     let others = [
         Scene { federation: FederationId(Hash([8; 32])), ..Scene::new() },
@@ -76,19 +77,28 @@ fn secret_does_not_open_in_another_context() {
     ];
     for other in &others {
         let opened = open_secret(&nord, &site("nord"), &other.context(1), &sealed);
-        assert!(matches!(opened, Err(OpenSecretError::Key(OpenError::Refused { .. }))), "{opened:?}");
+        assert!(
+            matches!(opened, Err(OpenSecretError::Key(OpenError::Refused { .. }))),
+            "{opened:?}"
+        );
     }
 
     let (about, finding) = (site("wohngeld"), "db".parse().unwrap());
     let what = What::Finding { site: &about, name: &finding, summary: "db" };
-    let opened = open_secret(&nord, &site("nord"), &SealingContext { what, ..scene.context(1) }, &sealed);
+    let opened =
+        open_secret(&nord, &site("nord"), &SealingContext { what, ..scene.context(1) }, &sealed);
     assert!(matches!(opened, Err(OpenSecretError::Key(OpenError::Refused { .. }))), "{opened:?}");
 
     let later = open_secret(&nord, &site("nord"), &scene.context(2), &sealed);
     assert!(matches!(later, Err(OpenSecretError::Key(OpenError::Refused { .. }))), "{later:?}");
 
-    // Together, workload and name have the same letters as before, but they are divided differently.
-    let split = Scene { workload: "wohngeldd".parse().unwrap(), name: "b".parse().unwrap(), ..Scene::new() };
+    // Together, workload and name have the same letters as before, but they are divided
+    // differently.
+    let split = Scene {
+        workload: "wohngeldd".parse().unwrap(),
+        name: "b".parse().unwrap(),
+        ..Scene::new()
+    };
     assert!(open_secret(&nord, &site("nord"), &split.context(1), &sealed).is_err());
 }
 
@@ -103,14 +113,21 @@ fn no_part_can_be_moved_between_secrets_or_sites() {
     assert_ne!(one.ciphertext, two.ciphertext);
 
     let moved_key = Sealed { recipients: two.recipients.clone(), ..one.clone() };
-    assert!(matches!(open_secret(&nord, &site("nord"), &context, &moved_key), Err(OpenSecretError::Key(_))));
+    assert!(matches!(
+        open_secret(&nord, &site("nord"), &context, &moved_key),
+        Err(OpenSecretError::Key(_))
+    ));
     let moved_values = Sealed { ciphertext: two.ciphertext.clone(), ..one.clone() };
-    assert!(matches!(open_secret(&nord, &site("nord"), &context, &moved_values), Err(OpenSecretError::Key(_))));
+    assert!(matches!(
+        open_secret(&nord, &site("nord"), &context, &moved_values),
+        Err(OpenSecretError::Key(_))
+    ));
     let mut other_keys = one.clone();
     other_keys.keys.insert("another".to_owned());
     assert!(open_secret(&nord, &site("nord"), &context, &other_keys).is_err());
 
-    // A key sealed for one site does not open as another site's, even if both have the same sealing key.
+    // A key sealed for one site does not open as another site's, even if both have the same sealing
+    // key.
     let mut as_west = one.clone();
     let nords = one.recipients[&site("nord")].clone();
     as_west.recipients.insert(site("west"), nords);
@@ -127,7 +144,9 @@ fn recipient_can_add_further_recipients() {
     let context = scene.context(5);
     let secret = values(&[("k", b"v")]);
     let mut sealed = seal_secret(&context, &secret, &to(&[("nord", &nord)])).unwrap();
-    let further = reseal_secret(&nord, &site("nord"), &context, &sealed, &to(&[("west", &west)])).unwrap().unwrap();
+    let further = reseal_secret(&nord, &site("nord"), &context, &sealed, &to(&[("west", &west)]))
+        .unwrap()
+        .unwrap();
     sealed.recipients.extend(further);
     assert_eq!(open_secret(&west, &site("west"), &context, &sealed).unwrap(), secret);
     assert_eq!(open_secret(&nord, &site("nord"), &context, &sealed).unwrap(), secret);
@@ -153,7 +172,10 @@ fn sealed_secret_hides_values_and_lengths() {
     assert!(shown.contains("password") && !shown.contains("hunter2"), "{shown}");
     let sealed = seal_secret(&scene.context(1), &values(&[("k", b"hunter2hunter2")]), &to).unwrap();
     let bytes = serde_json::to_vec(&sealed).unwrap();
-    assert!(!bytes.windows(7).any(|w| w == b"hunter2") && !sealed.ciphertext.0.windows(7).any(|w| w == b"hunter2"));
+    assert!(
+        !bytes.windows(7).any(|w| w == b"hunter2")
+            && !sealed.ciphertext.0.windows(7).any(|w| w == b"hunter2")
+    );
 }
 
 #[test]
@@ -169,8 +191,8 @@ fn sealing_needs_a_recipient_and_a_value() {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 24, ..ProptestConfig::default() })]
 
-    /// Any values can be opened unchanged. They cannot be opened after one bit of the ciphertext or of the sealed key
-    /// was changed.
+    /// Any values can be opened unchanged. They cannot be opened after one bit of the ciphertext or
+    /// of the sealed key was changed.
     #[test]
     fn altered_secret_does_not_open(
         pairs in btree_map("[a-zA-Z0-9._-]{1,20}", proptest::collection::vec(any::<u8>(), 0..600), 1..5),

@@ -32,9 +32,11 @@ impl SecretValues {
         self.0.iter().map(|(key, value)| (key.as_str(), value.as_slice()))
     }
 
-    /// Encodes the number of keys, then each key and value, preceded by its length. Zeros follow as padding.
+    /// Encodes the number of keys, then each key and value, preceded by its length. Zeros follow as
+    /// padding.
     pub(super) fn to_bytes(&self) -> Zeroizing<Vec<u8>> {
-        let length: usize = 4 + self.0.iter().map(|(key, value)| 8 + key.len() + value.len()).sum::<usize>();
+        let length: usize =
+            4 + self.0.iter().map(|(key, value)| 8 + key.len() + value.len()).sum::<usize>();
         let padded = length.next_multiple_of(PADDING);
         // Reserve room for the tag, so that the values are never copied to another place in memory.
         let mut bytes = Zeroizing::new(Vec::with_capacity(padded + 16));

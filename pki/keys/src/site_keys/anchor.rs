@@ -9,8 +9,9 @@ use super::{Anchor, ROOT_KEY, SiteKeys, SiteKeysError, authorities, read_site, u
 use crate::custody::{Access, KeyLabel, Signer};
 
 impl SiteKeys {
-    /// Signs `message` with the root in `dir`, which may be the place where the root is kept offline. If an authority's PKI
-    /// signed the site's CA, that CA is the trust anchor and signs instead. Returns the site's trust domain and the signature.
+    /// Signs `message` with the root in `dir`, which may be the place where the root is kept
+    /// offline. If an authority's PKI signed the site's CA, that CA is the trust anchor and signs
+    /// instead. Returns the site's trust domain and the signature.
     pub fn sign_for_site(
         dir: &Path,
         message: &[u8],

@@ -1,6 +1,7 @@
-//! Several issuing CAs of one site, while one replaces another. The first is in `ca.key` and `ca.pem`, the others are in `ca-<key
-//! id>.key` and `.pem`. `ca.active` names the CA that issues, if it is not the first. Certificates are matched to keys by their
-//! content, not by file name. So a crash between two renames does not matter.
+//! Several issuing CAs of one site, while one replaces another. The first is in `ca.key` and
+//! `ca.pem`, the others are in `ca-<key id>.key` and `.pem`. `ca.active` names the CA that issues,
+//! if it is not the first. Certificates are matched to keys by their content, not by file name. So
+//! a crash between two renames does not matter.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -15,12 +16,12 @@ use verbund_model::KeyId;
 
 use super::succession::{issuing_root, root_above};
 use super::{
-    ACTIVE, Anchor, CA_CERTIFICATE, CA_KEY, MAX_PUBLIC, SiteIdentity, SiteKeys, SiteKeysError, anchor_of, object_label,
-    read_certificate, read_key, read_root, read_site, unlock,
+    ACTIVE, Anchor, CA_CERTIFICATE, CA_KEY, MAX_PUBLIC, SiteIdentity, SiteKeys, SiteKeysError,
+    anchor_of, object_label, read_certificate, read_key, read_root, read_site, unlock,
 };
 use crate::certificate::{
-    AcceptError, Certificate, CertificateError, CertificateIssue, IssuingCa, ProvenKey, Publication, accept_ca,
-    csr_for_ca, issue_ca_for,
+    AcceptError, Certificate, CertificateError, CertificateIssue, IssuingCa, ProvenKey,
+    Publication, accept_ca, csr_for_ca, issue_ca_for,
 };
 use crate::custody::{Access, KdfParameters, KeyFile, KeyLabel, Signer, StoredKey, UnlockError};
 use crate::files::{self, FileError};
@@ -47,8 +48,12 @@ pub(super) fn stored(dir: &Path) -> Result<Vec<StoredAuthority>, SiteKeysError> 
     let mut keys = vec![dir.join(CA_KEY)];
     for name in names(dir)? {
         match name.rsplit_once('.') {
-            Some((stem, "pem")) if is_authority(stem) => certificates.push(read_certificate(&dir.join(&name), "")?),
-            Some((stem, "key")) if is_authority(stem) && stem != "ca" && name != NEW_KEY => keys.push(dir.join(&name)),
+            Some((stem, "pem")) if is_authority(stem) => {
+                certificates.push(read_certificate(&dir.join(&name), "")?)
+            }
+            Some((stem, "key")) if is_authority(stem) && stem != "ca" && name != NEW_KEY => {
+                keys.push(dir.join(&name))
+            }
             _ => {}
         }
     }
@@ -63,15 +68,24 @@ pub(super) fn stored(dir: &Path) -> Result<Vec<StoredAuthority>, SiteKeysError> 
 
     let read = |path: PathBuf| {
         let key = read_key(&path, KeyLabel::IssuingCa)?;
-        let of_key = |c: &&Certificate| c.info().is_ok_and(|info| info.public_key.as_ref() == Some(key.public_key()));
+        let of_key = |c: &&Certificate| {
+            c.info().is_ok_and(|info| info.public_key.as_ref() == Some(key.public_key()))
+        };
         let certificate = certificates.iter().find(of_key).cloned();
-        Ok(StoredAuthority { id: key_id(key.public_key()), certificate, request: path.with_extension("csr"), key })
+        Ok(StoredAuthority {
+            id: key_id(key.public_key()),
+            certificate,
+            request: path.with_extension("csr"),
+            key,
+        })
     };
     keys.into_iter().map(read).collect()
 }
 
 pub(super) fn names(dir: &Path) -> Result<Vec<String>, SiteKeysError> {
-    let io = |source: io::Error| SiteKeysError::File(FileError::Io { verb: "read", path: dir.to_owned(), source });
+    let io = |source: io::Error| {
+        SiteKeysError::File(FileError::Io { verb: "read", path: dir.to_owned(), source })
+    };
     let mut names = Vec::new();
     for entry in fs::read_dir(dir).map_err(io)? {
         names.extend(entry.map_err(io)?.file_name().into_string().ok());
@@ -93,7 +107,10 @@ pub(super) fn active(dir: &Path) -> Result<Option<KeyId>, SiteKeysError> {
     };
     let content = |reason: String| SiteKeysError::Content { path: path.clone(), reason };
     let text = String::from_utf8(bytes).map_err(|_| content("not a text file".to_owned()))?;
-    text.trim().parse().map(|hash| Some(KeyId(hash))).map_err(|e: verbund_model::id::HashError| content(e.to_string()))
+    text.trim()
+        .parse()
+        .map(|hash| Some(KeyId(hash)))
+        .map_err(|e: verbund_model::id::HashError| content(e.to_string()))
 }
 
 /// Opens every CA that is usable. Returns the one that issues certificates, and the others.
@@ -126,8 +143,13 @@ pub(super) fn open(
     Ok((issues, others))
 }
 
-/// Returns true if a CA has a certificate below a known root. A node that was off learns of a new root only after its start.
-fn is_usable(dir: &Path, site: &SiteIdentity, authority: &StoredAuthority) -> Result<bool, SiteKeysError> {
+/// Returns true if a CA has a certificate below a known root. A node that was off learns of a new
+/// root only after its start.
+fn is_usable(
+    dir: &Path,
+    site: &SiteIdentity,
+    authority: &StoredAuthority,
+) -> Result<bool, SiteKeysError> {
     let Some(certificate) = &authority.certificate else { return Ok(false) };
     Ok(site.anchor != Anchor::OwnRoot || root_above(dir, certificate)?.is_some())
 }
@@ -146,7 +168,8 @@ fn ready(
     if site.anchor == Anchor::OwnRoot {
         read_root(dir, &certificate)?;
     }
-    Ok(IssuingCa::new(site.trust_domain.clone(), certificate, signer)?.published_at(site.publication.clone()))
+    Ok(IssuingCa::new(site.trust_domain.clone(), certificate, signer)?
+        .published_at(site.publication.clone()))
 }
 
 impl SiteKeys {
@@ -155,8 +178,8 @@ impl SiteKeys {
         stored(dir)
     }
 
-    /// Creates the key of another CA in `dir`, in a file or token according to `access`, and a request for its certificate. The
-    /// root signs the request at once if its key is there.
+    /// Creates the key of another CA in `dir`, in a file or token according to `access`, and a
+    /// request for its certificate. The root signs the request at once if its key is there.
     pub fn new_authority(
         dir: &Path,
         access: &Access<'_>,
@@ -182,7 +205,11 @@ impl SiteKeys {
         files::replace(&path.with_extension("csr"), request.as_bytes(), files::PUBLIC)?;
         if site.anchor == Anchor::OwnRoot && dir.join(issuing_root(dir)?.1).exists() {
             let certificate = Self::sign_authority(dir, request.as_bytes(), access, validity, now)?;
-            files::replace(&path.with_extension("pem"), certificate.pem().as_bytes(), files::PUBLIC)?;
+            files::replace(
+                &path.with_extension("pem"),
+                certificate.pem().as_bytes(),
+                files::PUBLIC,
+            )?;
         }
 
         rename(&new, &path)?;
@@ -193,8 +220,9 @@ impl SiteKeys {
         })
     }
 
-    /// Issues the CA certificate for `request` (PEM or DER) with the root in `dir`, which may be the place where the root is kept
-    /// offline. If there is a next root, that one signs. Only the key in the request is used.
+    /// Issues the CA certificate for `request` (PEM or DER) with the root in `dir`, which may be
+    /// the place where the root is kept offline. If there is a next root, that one signs. Only the
+    /// key in the request is used.
     pub fn sign_authority(
         dir: &Path,
         request: &[u8],
@@ -210,8 +238,9 @@ impl SiteKeys {
         Ok(issue_ca_for(&root_key, &root, key, &trust_domain, published, validity, now)?)
     }
 
-    /// Installs the certificate (PEM, DER or PKCS#7) that the root or an authority's PKI issued for a CA in `dir`. Returns the
-    /// CA's id and the issues that [`accept_ca`] finds. On failure, nothing changes.
+    /// Installs the certificate (PEM, DER or PKCS#7) that the root or an authority's PKI issued for
+    /// a CA in `dir`. Returns the CA's id and the issues that [`accept_ca`] finds. On failure,
+    /// nothing changes.
     pub fn accept_authority(
         dir: &Path,
         answer: impl AsRef<[u8]>,
@@ -223,7 +252,8 @@ impl SiteKeys {
 
         for authority in &stored {
             let ours = |c: &&Certificate| {
-                c.info().is_ok_and(|info| info.public_key.as_ref() == Some(authority.key.public_key()))
+                c.info()
+                    .is_ok_and(|info| info.public_key.as_ref() == Some(authority.key.public_key()))
             };
             let Some(certificate) = all.iter().find(ours) else { continue };
             let path = authority.request.with_extension("pem");
@@ -241,13 +271,16 @@ impl SiteKeys {
         let found = all.first().and_then(|c| c.info().ok()).map(|info| info.subject);
         let other = |subject| AcceptError::OtherKey { subject };
         let none = || {
-            AcceptError::Form(CertificateError::Pem { wanted: "certificates", reason: "it contains none".to_owned() })
+            AcceptError::Form(CertificateError::Pem {
+                wanted: "certificates",
+                reason: "it contains none".to_owned(),
+            })
         };
         Err(found.map_or_else(none, other).into())
     }
 
-    /// Opens the CAs that were added to the directory since it was last read, and returns how many there are. On failure, the
-    /// open ones stay open.
+    /// Opens the CAs that were added to the directory since it was last read, and returns how many
+    /// there are. On failure, the open ones stay open.
     pub fn load_authorities(&mut self, access: &Access<'_>) -> Result<usize, SiteKeysError> {
         let site = self.identity();
         let mut new = Vec::new();
@@ -263,8 +296,8 @@ impl SiteKeys {
         Ok(count)
     }
 
-    /// Makes another open CA issue certificates from now on, also after a restart. Returns true if it did not do so before. Fails
-    /// without any change if the CA is not open.
+    /// Makes another open CA issue certificates from now on, also after a restart. Returns true if
+    /// it did not do so before. Fails without any change if the CA is not open.
     pub fn activate(&mut self, id: &KeyId) -> Result<bool, SiteKeysError> {
         if self.ca.id() == *id {
             return Ok(false);
@@ -280,19 +313,24 @@ impl SiteKeys {
         Ok(true)
     }
 
-    /// Removes the keys, certificates and revocation lists of retired CAs from the directory. Returns how many CAs were removed.
-    /// The active CA always stays. If a key is in a token, the operator has to delete it there.
+    /// Removes the keys, certificates and revocation lists of retired CAs from the directory.
+    /// Returns how many CAs were removed. The active CA always stays. If a key is in a token, the
+    /// operator has to delete it there.
     pub fn retire(&mut self, ids: &BTreeSet<KeyId>) -> Result<usize, SiteKeysError> {
         let active = self.ca.id();
         let mut count = 0;
 
-        for authority in stored(&self.dir)?.into_iter().filter(|one| one.id != active && ids.contains(&one.id)) {
+        for authority in
+            stored(&self.dir)?.into_iter().filter(|one| one.id != active && ids.contains(&one.id))
+        {
             let key = authority.key.path().to_owned();
             if key == self.dir.join(CA_KEY) {
                 // `ca.key` must always exist, so the active CA moves there.
                 let moves = stored(&self.dir)?.into_iter().find(|one| one.id == active);
-                let moves =
-                    moves.ok_or(SiteKeysError::Missing { path: self.dir.join(ACTIVE), remedy: "restore it" })?;
+                let moves = moves.ok_or(SiteKeysError::Missing {
+                    path: self.dir.join(ACTIVE),
+                    remedy: "restore it",
+                })?;
                 rename(moves.key.path(), &key)?;
                 rename(&moves.request.with_extension("pem"), &self.dir.join(CA_CERTIFICATE))?;
                 remove(&moves.request)?;
@@ -315,7 +353,8 @@ impl SiteKeys {
     }
 }
 
-/// Fails if another CA of the site has the same name as `certificate`, which is to be stored at `path`.
+/// Fails if another CA of the site has the same name as `certificate`, which is to be stored at
+/// `path`.
 pub(super) fn check_own_name(
     stored: &[StoredAuthority],
     certificate: &Certificate,
@@ -353,12 +392,14 @@ pub(super) fn make_key(
         let object = format!("{}-{number:08x}", object_label(trust_domain, label));
         return Ok(StoredKey::create_in_token(path, label, place, &object, access)?);
     }
-    let passphrase = access.passphrase().ok_or_else(|| UnlockError::NoPassphrase { path: path.to_owned() })?;
+    let passphrase =
+        access.passphrase().ok_or_else(|| UnlockError::NoPassphrase { path: path.to_owned() })?;
     Ok(StoredKey::Sealed(KeyFile::create(path, label, passphrase, kdf)?))
 }
 
 pub(super) fn rename(from: &Path, to: &Path) -> Result<(), SiteKeysError> {
-    let io = |source| SiteKeysError::File(FileError::Io { verb: "move", path: from.to_owned(), source });
+    let io =
+        |source| SiteKeysError::File(FileError::Io { verb: "move", path: from.to_owned(), source });
     fs::rename(from, to).map_err(io)?;
     Ok(files::sync_directory(to)?)
 }

@@ -1,5 +1,5 @@
-//! Creates a site's keys, step by step. Steps that were done before are skipped, so a second run completes an interrupted one
-//! and otherwise changes nothing.
+//! Creates a site's keys, step by step. Steps that were done before are skipped, so a second run
+//! completes an interrupted one and otherwise changes nothing.
 
 use std::fmt;
 use std::path::Path;
@@ -9,8 +9,9 @@ use time::OffsetDateTime;
 use verbund_identity::TrustDomain;
 
 use super::{
-    Anchor, CA_CERTIFICATE, CA_KEY, CA_REQUEST, NODE_KEY, ROOT_CERTIFICATE, ROOT_KEY, SEALING_KEY, SITE, SITE_VERSION,
-    SiteFile, SiteKeys, SiteKeysError, read_certificate, read_key, read_site, unlock,
+    Anchor, CA_CERTIFICATE, CA_KEY, CA_REQUEST, NODE_KEY, ROOT_CERTIFICATE, ROOT_KEY, SEALING_KEY,
+    SITE, SITE_VERSION, SiteFile, SiteKeys, SiteKeysError, read_certificate, read_key, read_site,
+    unlock,
 };
 use crate::certificate::{Certificate, Publication, csr_for_ca, issue_ca_for, make_root};
 use crate::custody::{Access, KdfParameters, KeyFile, KeyLabel, StoredKey, UnlockError};
@@ -23,15 +24,15 @@ pub struct InitOptions {
     pub root_validity: Duration,
     /// The maximum is five years.
     pub ca_validity: Duration,
-    /// The address of the site's revocation lists and CA certificates, for all certificates that are issued from then on. `None`
-    /// keeps the address of an earlier run.
+    /// The address of the site's revocation lists and CA certificates, for all certificates that
+    /// are issued from then on. `None` keeps the address of an earlier run.
     pub publication: Option<Publication>,
     pub kdf: KdfParameters,
 }
 
 impl Default for InitOptions {
-    /// Returns the options for a site with its own root, valid for five years, and a CA, valid for one year. TR-03116-TS allows
-    /// six and five years.
+    /// Returns the options for a site with its own root, valid for five years, and a CA, valid for
+    /// one year. TR-03116-TS allows six and five years.
     fn default() -> Self {
         const DAY: u64 = 24 * 60 * 60;
         Self {
@@ -120,8 +121,9 @@ struct Init<'a> {
 }
 
 impl SiteKeys {
-    /// Creates a site's keys and certificates in `dir`, which gets mode 0700. If `access` names a token, the keys are created
-    /// there. Existing files are kept and reported. After a failure, the next run continues with the files that exist.
+    /// Creates a site's keys and certificates in `dir`, which gets mode 0700. If `access` names a
+    /// token, the keys are created there. Existing files are kept and reported. After a failure,
+    /// the next run continues with the files that exist.
     pub fn init<'a>(
         dir: &Path,
         trust_domain: &TrustDomain,
@@ -132,7 +134,8 @@ impl SiteKeys {
         let access = &access.into();
         files::ensure_directory(dir)?;
         let publication = claim(dir, trust_domain, options)?;
-        let mut init = Init { dir, trust_domain, access, options, publication, now, pieces: Vec::new() };
+        let mut init =
+            Init { dir, trust_domain, access, options, publication, now, pieces: Vec::new() };
 
         let root = match options.anchor {
             Anchor::OwnRoot => Some(init.root()?),
@@ -150,8 +153,13 @@ impl SiteKeys {
     }
 }
 
-/// Writes the site's identity to `dir`, or checks the existing one. Returns the address at which the site publishes.
-fn claim(dir: &Path, trust_domain: &TrustDomain, options: &InitOptions) -> Result<Option<Publication>, SiteKeysError> {
+/// Writes the site's identity to `dir`, or checks the existing one. Returns the address at which
+/// the site publishes.
+fn claim(
+    dir: &Path,
+    trust_domain: &TrustDomain,
+    options: &InitOptions,
+) -> Result<Option<Publication>, SiteKeysError> {
     let anchor = options.anchor;
     let describe = |trust_domain: &TrustDomain, anchor| match anchor {
         Anchor::OwnRoot => format!("{trust_domain} with its own root"),
@@ -159,7 +167,12 @@ fn claim(dir: &Path, trust_domain: &TrustDomain, options: &InitOptions) -> Resul
     };
     let bytes = |publication: &Option<Publication>| {
         let published_at = publication.as_ref().map(ToString::to_string);
-        let site = SiteFile { version: SITE_VERSION, trust_domain: trust_domain.to_string(), anchor, published_at };
+        let site = SiteFile {
+            version: SITE_VERSION,
+            trust_domain: trust_domain.to_string(),
+            anchor,
+            published_at,
+        };
         // Serialising strings and numbers cannot fail.
         serde_json::to_vec_pretty(&site).unwrap_or_default()
     };
@@ -206,7 +219,8 @@ impl Init<'_> {
         if self.has(piece) {
             let key = read_key(&path, label)?;
             if let (Some(place), None) = (self.access.place(), key.token()) {
-                // If only some of a site's keys were in a token, the site would look safer than it is.
+                // If only some of a site's keys were in a token, the site would look safer than it
+                // is.
                 return Err(UnlockError::NotInToken { path, token: place.token.clone() }.into());
             }
             self.done(piece, State::Present);
@@ -228,16 +242,19 @@ impl Init<'_> {
     fn seal(&self, path: &Path, label: KeyLabel) -> Result<(), SiteKeysError> {
         self.check_passphrase()?;
         let passphrase = self.access.passphrase();
-        let passphrase = passphrase.ok_or_else(|| UnlockError::NoPassphrase { path: path.to_owned() })?;
+        let passphrase =
+            passphrase.ok_or_else(|| UnlockError::NoPassphrase { path: path.to_owned() })?;
         KeyFile::create(path, label, passphrase, self.options.kdf)?;
         Ok(())
     }
 
-    /// Fails if `piece` is missing although a later file exists. Files are created in a fixed order, so this means that the key
-    /// was lost. A new key would silently create another site.
+    /// Fails if `piece` is missing although a later file exists. Files are created in a fixed
+    /// order, so this means that the key was lost. A new key would silently create another site.
     fn check_not_lost(&self, piece: Piece) -> Result<(), SiteKeysError> {
         let later = match piece {
-            Piece::CaKey => &[Piece::CaCertificate, Piece::CaRequest, Piece::NodeKey, Piece::SealingKey][..],
+            Piece::CaKey => {
+                &[Piece::CaCertificate, Piece::CaRequest, Piece::NodeKey, Piece::SealingKey][..]
+            }
             Piece::NodeKey => &[Piece::SealingKey],
             _ => &[],
         };
@@ -248,7 +265,8 @@ impl Init<'_> {
         Ok(())
     }
 
-    /// Fails if the passphrase does not open an existing key. All keys of a site have the same passphrase.
+    /// Fails if the passphrase does not open an existing key. All keys of a site have the same
+    /// passphrase.
     fn check_passphrase(&self) -> Result<(), SiteKeysError> {
         let made = [(Piece::RootKey, KeyLabel::SiteRoot), (Piece::CaKey, KeyLabel::IssuingCa)];
         if let Some((piece, label)) = made.into_iter().find(|(piece, _)| self.has(*piece)) {
@@ -266,7 +284,8 @@ impl Init<'_> {
     fn root(&mut self) -> Result<Certificate, SiteKeysError> {
         let path = self.dir.join(ROOT_CERTIFICATE);
         if self.has(Piece::RootCertificate) {
-            // A root certificate without its key means that the key is kept offline. Never create another root.
+            // A root certificate without its key means that the key is kept offline. Never create
+            // another root.
             let state = if self.has(Piece::RootKey) { State::Present } else { State::Away };
             self.done(Piece::RootKey, state);
             self.done(Piece::RootCertificate, State::Present);
@@ -287,8 +306,15 @@ impl Init<'_> {
         let ca = unlock(&self.dir.join(CA_KEY), KeyLabel::IssuingCa, self.access)?;
         let root_key = unlock(&self.dir.join(ROOT_KEY), KeyLabel::SiteRoot, self.access)?;
         let (published, validity) = (self.publication.as_ref(), self.options.ca_validity);
-        let certificate =
-            issue_ca_for(&root_key, root, ca.public_key(), self.trust_domain, published, validity, self.now)?;
+        let certificate = issue_ca_for(
+            &root_key,
+            root,
+            ca.public_key(),
+            self.trust_domain,
+            published,
+            validity,
+            self.now,
+        )?;
         self.write(Piece::CaCertificate, &certificate.pem())
     }
 

@@ -1,5 +1,6 @@
-//! Certificates that the site's CAs issued and that are still valid, so that operators can find one to revoke it.
-//! `issued.jsonl` has public data, one JSON object per line. Only the daemon writes it.
+//! Certificates that the site's CAs issued and that are still valid, so that operators can find one
+//! to revoke it. `issued.jsonl` has public data, one JSON object per line. Only the daemon writes
+//! it.
 
 use std::fs::OpenOptions;
 use std::io::{self, Write as _};
@@ -35,7 +36,8 @@ pub struct Issued {
 }
 
 impl Issued {
-    /// Describes `certificate`, which `ca` issued. Fails if it has no SPIFFE id or an unsupported kind of key.
+    /// Describes `certificate`, which `ca` issued. Fails if it has no SPIFFE id or an unsupported
+    /// kind of key.
     pub fn of(certificate: &Certificate, ca: KeyId) -> Result<Self, CertificateError> {
         let info = certificate.info()?;
         let unknown = || CertificateError::Form {
@@ -62,7 +64,8 @@ pub fn hex(serial: &[u8]) -> String {
     })
 }
 
-/// Parses a serial number in hexadecimal digits of either case, with or without the colons that `openssl` prints.
+/// Parses a serial number in hexadecimal digits of either case, with or without the colons that
+/// `openssl` prints.
 #[must_use]
 pub fn from_hex(text: &str) -> Option<Vec<u8>> {
     let digits: Vec<u8> = text.bytes().filter(|byte| *byte != b':').collect();
@@ -89,29 +92,39 @@ impl IssuedLog {
         dir.join(FILE)
     }
 
-    /// Records a certificate. This must happen before the certificate is handed out. Otherwise an operator could not find and
-    /// revoke it.
-    pub(super) fn note(&mut self, issued: &Issued, now: OffsetDateTime) -> Result<(), SiteKeysError> {
-        let io =
-            |source: io::Error| SiteKeysError::File(FileError::Io { verb: "write", path: self.path.clone(), source });
+    /// Records a certificate. This must happen before the certificate is handed out. Otherwise an
+    /// operator could not find and revoke it.
+    pub(super) fn note(
+        &mut self,
+        issued: &Issued,
+        now: OffsetDateTime,
+    ) -> Result<(), SiteKeysError> {
+        let io = |source: io::Error| {
+            SiteKeysError::File(FileError::Io { verb: "write", path: self.path.clone(), source })
+        };
         // Serialising strings and numbers cannot fail.
         let line = serde_json::to_string(issued).unwrap_or_default() + "\n";
         let mut options = OpenOptions::new();
-        let mut file = options.create(true).append(true).mode(files::PUBLIC).open(&self.path).map_err(io)?;
+        let mut file =
+            options.create(true).append(true).mode(files::PUBLIC).open(&self.path).map_err(io)?;
         file.write_all(line.as_bytes()).and_then(|()| file.sync_data()).map_err(io)?;
         self.lines += 1;
         if self.lines >= COMPACT_AFTER {
             self.lines = 0;
-            let valid = read_issued(&self.path)?.into_iter().filter(|issued| issued.not_after >= now.unix_timestamp());
-            let text: String = valid.map(|issued| serde_json::to_string(&issued).unwrap_or_default() + "\n").collect();
+            let valid = read_issued(&self.path)?
+                .into_iter()
+                .filter(|issued| issued.not_after >= now.unix_timestamp());
+            let text: String = valid
+                .map(|issued| serde_json::to_string(&issued).unwrap_or_default() + "\n")
+                .collect();
             files::replace(&self.path, text.as_bytes(), files::PUBLIC)?;
         }
         Ok(())
     }
 }
 
-/// Returns all recorded certificates, in the order in which they were issued. Skips a line that was only written in part, because
-/// its certificate was never handed out.
+/// Returns all recorded certificates, in the order in which they were issued. Skips a line that was
+/// only written in part, because its certificate was never handed out.
 pub(super) fn read_issued(path: &Path) -> Result<Vec<Issued>, SiteKeysError> {
     let bytes = match files::read_public(path, MAX_FILE) {
         Err(error) if error.is_missing() => return Ok(Vec::new()),

@@ -1,5 +1,5 @@
-//! The site's revocation lists, one for each of its CAs and signed with that CA's key. Their numbers increase. They are stored
-//! beside the keys and renewed long before they expire.
+//! The site's revocation lists, one for each of its CAs and signed with that CA's key. Their
+//! numbers increase. They are stored beside the keys and renewed long before they expire.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -10,11 +10,14 @@ use verbund_model::KeyId;
 use super::issued::{Issued, IssuedLog, hex, read_issued};
 use super::revoked::{self, Revocation};
 use super::{SiteKeys, SiteKeysError};
-use crate::certificate::{BACKDATE, Certificate, IssuingCa, LeafRequest, RevocationList, Revoked, TlsIdentity};
+use crate::certificate::{
+    BACKDATE, Certificate, IssuingCa, LeafRequest, RevocationList, Revoked, TlsIdentity,
+};
 use crate::files;
 
-/// How long a list is valid. If a CA's list has expired, other sites no longer trust any certificate of that CA. So this is how
-/// long a site's certificates still work without its CA's key, or without a connection to any other site.
+/// How long a list is valid. If a CA's list has expired, other sites no longer trust any
+/// certificate of that CA. So this is how long a site's certificates still work without its CA's
+/// key, or without a connection to any other site.
 pub const LIST_VALIDITY: Duration = Duration::from_secs(72 * 60 * 60);
 /// The age after which a list is signed again, even if nothing changed.
 pub const LIST_EVERY: Duration = Duration::from_secs(12 * 60 * 60);
@@ -22,7 +25,11 @@ const MAX_LIST: u64 = 1024 * 1024;
 
 impl SiteKeys {
     /// Issues a leaf certificate, and records it first so that it can be revoked.
-    pub fn issue_leaf(&mut self, request: &LeafRequest, now: OffsetDateTime) -> Result<Certificate, SiteKeysError> {
+    pub fn issue_leaf(
+        &mut self,
+        request: &LeafRequest,
+        now: OffsetDateTime,
+    ) -> Result<Certificate, SiteKeysError> {
         let leaf = self.ca().issue_leaf(request, now)?;
         self.note(&leaf, now)?;
         Ok(leaf)
@@ -45,19 +52,25 @@ impl SiteKeys {
     }
 
     fn note(&mut self, leaf: &Certificate, now: OffsetDateTime) -> Result<(), SiteKeysError> {
-        let issued = Issued::of(leaf, self.ca().id()).map_err(crate::certificate::IssueError::CaCertificate)?;
+        let issued = Issued::of(leaf, self.ca().id())
+            .map_err(crate::certificate::IssueError::CaCertificate)?;
         self.issued.note(&issued, now)
     }
 
-    /// Returns the certificates that the site in `dir` issued and that are valid at `now`, in the order of issuing.
+    /// Returns the certificates that the site in `dir` issued and that are valid at `now`, in the
+    /// order of issuing.
     pub fn issued(dir: &Path, now: OffsetDateTime) -> Result<Vec<Issued>, SiteKeysError> {
         let all = read_issued(&IssuedLog::path_in(dir))?.into_iter();
         Ok(all.filter(|issued| issued.not_after >= now.unix_timestamp()).collect())
     }
 
-    /// Revokes certificates of the site in `dir`. The running daemon then signs a new list. Returns how many were not revoked
-    /// before. On failure, nothing changes.
-    pub fn revoke(dir: &Path, certificates: Vec<Revocation>, now: OffsetDateTime) -> Result<usize, SiteKeysError> {
+    /// Revokes certificates of the site in `dir`. The running daemon then signs a new list. Returns
+    /// how many were not revoked before. On failure, nothing changes.
+    pub fn revoke(
+        dir: &Path,
+        certificates: Vec<Revocation>,
+        now: OffsetDateTime,
+    ) -> Result<usize, SiteKeysError> {
         super::read_site(dir)?;
         files::check_directory(dir)?;
         revoked::add(&revoked::path_in(dir), certificates, now)
@@ -67,9 +80,15 @@ impl SiteKeys {
         revoked::read(&revoked::path_in(dir))
     }
 
-    /// Adopts the entries of a list that another node of this site signed for `ca`. The caller must have verified the list. If it
-    /// is the newest list but lacks a revocation of this node, the next list is due at once. Returns how many entries were new.
-    pub fn adopt(&self, ca: KeyId, list: &RevocationList, now: OffsetDateTime) -> Result<usize, SiteKeysError> {
+    /// Adopts the entries of a list that another node of this site signed for `ca`. The caller must
+    /// have verified the list. If it is the newest list but lacks a revocation of this node, the
+    /// next list is due at once. Returns how many entries were new.
+    pub fn adopt(
+        &self,
+        ca: KeyId,
+        list: &RevocationList,
+        now: OffsetDateTime,
+    ) -> Result<usize, SiteKeysError> {
         let revocation = |entry: &Revoked| Revocation {
             serial: hex(&entry.serial),
             ca,
@@ -77,9 +96,15 @@ impl SiteKeys {
             reason: entry.reason,
             not_after: Some(entry.since.unix_timestamp().saturating_add(revoked::LONGEST_LIFE)),
         };
-        let added = revoked::add(&revoked::path_in(&self.dir), list.revoked().iter().map(revocation).collect(), now)?;
+        let added = revoked::add(
+            &revoked::path_in(&self.dir),
+            list.revoked().iter().map(revocation).collect(),
+            now,
+        )?;
         let path = self.list_path(&ca);
-        if self.cas().any(|own| own.id() == ca) && read_list(&path)?.is_none_or(|last| last.number() < list.number()) {
+        if self.cas().any(|own| own.id() == ca)
+            && read_list(&path)?.is_none_or(|last| last.number() < list.number())
+        {
             files::replace(&path, list.der(), files::PUBLIC)?;
         }
         Ok(added)
@@ -96,8 +121,9 @@ impl SiteKeys {
         Ok(all)
     }
 
-    /// Signs the lists that are due: missing ones, those that lack a revocation, and those older than [`LIST_EVERY`]. Returns
-    /// how many were signed. If a CA fails, the others still get their lists, and the first error is returned.
+    /// Signs the lists that are due: missing ones, those that lack a revocation, and those older
+    /// than [`LIST_EVERY`]. Returns how many were signed. If a CA fails, the others still get their
+    /// lists, and the first error is returned.
     pub fn renew_lists(&self, now: OffsetDateTime) -> Result<usize, SiteKeysError> {
         let revoked = revoked::read(&revoked::path_in(&self.dir))?;
         let mut signed = 0;
@@ -112,7 +138,12 @@ impl SiteKeys {
         failed.map_or(Ok(signed), Err)
     }
 
-    fn renew_list(&self, ca: &IssuingCa, revoked: &[Revocation], now: OffsetDateTime) -> Result<bool, SiteKeysError> {
+    fn renew_list(
+        &self,
+        ca: &IssuingCa,
+        revoked: &[Revocation],
+        now: OffsetDateTime,
+    ) -> Result<bool, SiteKeysError> {
         let id = ca.id();
         let path = self.list_path(&id);
         let last = read_list(&path)?;
@@ -121,7 +152,8 @@ impl SiteKeys {
         if last.as_ref().is_some_and(|last| !is_due(last, &entries, now)) {
             return Ok(false);
         }
-        // The number is based on the clock, so it increases even if the file was lost or another node of the site signs, too.
+        // The number is based on the clock, so it increases even if the file was lost or another
+        // node of the site signs, too.
         let clock = u64::try_from(now.unix_timestamp()).unwrap_or(0);
         let number = last.map_or(clock, |last| clock.max(last.number() + 1));
         let list = ca.issue_crl(number, &entries, LIST_VALIDITY, now)?;

@@ -1,5 +1,6 @@
-//! Certificates that the site's Plattformbetreiber revoked, in `revoked.json` beside the keys. The daemon signs the revocation
-//! lists from this file. An entry stays until its certificate has expired.
+//! Certificates that the site's Plattformbetreiber revoked, in `revoked.json` beside the keys. The
+//! daemon signs the revocation lists from this file. An entry stays until its certificate has
+//! expired.
 
 use std::path::{Path, PathBuf};
 
@@ -17,12 +18,13 @@ const MAX_FILE: u64 = 16 * 1024 * 1024;
 const VERSION: u32 = 1;
 /// Maximum number of entries, so that a list fits into one message between nodes.
 pub const MAX_REVOKED: usize = 10_000;
-/// How long an entry stays after its certificate expired, in seconds. It must be on at least one list after that (RFC 5280, 3.3),
-/// and no list is valid for longer than this.
+/// How long an entry stays after its certificate expired, in seconds. It must be on at least one
+/// list after that (RFC 5280, 3.3), and no list is valid for longer than this.
 const KEPT_AFTER: i64 = 31 * 24 * 60 * 60;
 
-/// The maximum lifetime of a leaf certificate, in seconds. A list of another node does not contain the expiry of a certificate,
-/// but this long after its revocation, the certificate has expired in any case.
+/// The maximum lifetime of a leaf certificate, in seconds. A list of another node does not contain
+/// the expiry of a certificate, but this long after its revocation, the certificate has expired in
+/// any case.
 pub(super) const LONGEST_LIFE: i64 = 31 * 24 * 60 * 60;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,7 +44,8 @@ pub struct Revocation {
 }
 
 impl Revocation {
-    /// Converts this to an entry of a list. Returns `None` if the serial number or the time is invalid.
+    /// Converts this to an entry of a list. Returns `None` if the serial number or the time is
+    /// invalid.
     pub(super) fn entry(&self) -> Option<Revoked> {
         let since = OffsetDateTime::from_unix_timestamp(self.since).ok()?;
         Some(Revoked { serial: from_hex(&self.serial)?, since, reason: self.reason })
@@ -74,15 +77,24 @@ pub(super) fn read(path: &Path) -> Result<Vec<Revocation>, SiteKeysError> {
         )));
     }
     match file.revoked.iter().find(|revocation| revocation.entry().is_none()) {
-        Some(bad) => Err(content(format!("{:?} is not a valid serial number, or its time is not valid", bad.serial))),
+        Some(bad) => Err(content(format!(
+            "{:?} is not a valid serial number, or its time is not valid",
+            bad.serial
+        ))),
         None => Ok(file.revoked),
     }
 }
 
-/// Adds new entries, drops those that expired long ago, and writes the file. Returns how many were added.
-pub(super) fn add(path: &Path, new: Vec<Revocation>, now: OffsetDateTime) -> Result<usize, SiteKeysError> {
-    let counts =
-        |known: &Revocation| known.not_after.is_none_or(|end| end.saturating_add(KEPT_AFTER) >= now.unix_timestamp());
+/// Adds new entries, drops those that expired long ago, and writes the file. Returns how many were
+/// added.
+pub(super) fn add(
+    path: &Path,
+    new: Vec<Revocation>,
+    now: OffsetDateTime,
+) -> Result<usize, SiteKeysError> {
+    let counts = |known: &Revocation| {
+        known.not_after.is_none_or(|end| end.saturating_add(KEPT_AFTER) >= now.unix_timestamp())
+    };
     let mut all = read(path)?;
     let before = all.len();
     for revocation in new.into_iter().filter(counts) {
@@ -106,7 +118,8 @@ pub(super) fn add(path: &Path, new: Vec<Revocation>, now: OffsetDateTime) -> Res
     }
 
     // Serialising strings and numbers cannot fail.
-    let bytes = serde_json::to_vec_pretty(&File { version: VERSION, revoked: all }).unwrap_or_default();
+    let bytes =
+        serde_json::to_vec_pretty(&File { version: VERSION, revoked: all }).unwrap_or_default();
     files::replace(path, &bytes, files::PUBLIC)?;
     Ok(added)
 }

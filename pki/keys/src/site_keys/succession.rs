@@ -1,4 +1,5 @@
-//! Replaces a site's root. The next root is stored beside the current one until the federation has dropped that:
+//! Replaces a site's root. The next root is stored beside the current one until the federation has
+//! dropped that:
 //!
 //! ```text
 //! root-new.key   key of the next root; can be kept elsewhere, like the current one's          sealed
@@ -6,7 +7,8 @@
 //! root-link.pem  the former root's certificate for the next one, and its own certificate      public
 //! ```
 //!
-//! The link stays after the former root was removed. With it, clients that pinned the former root can verify the current one.
+//! The link stays after the former root was removed. With it, clients that pinned the former root
+//! can verify the current one.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -19,8 +21,8 @@ use verbund_model::resource::Site;
 
 use super::authorities::{self, make_key, remove, rename};
 use super::{
-    Anchor, MAX_PUBLIC, ROOT_CERTIFICATE, ROOT_KEY, SiteKeys, SiteKeysError, read_certificate, read_key, read_site,
-    unlock,
+    Anchor, MAX_PUBLIC, ROOT_CERTIFICATE, ROOT_KEY, SiteKeys, SiteKeysError, read_certificate,
+    read_key, read_site, unlock,
 };
 use crate::certificate::{Certificate, CertificateError, is_signed_by, link_root, make_root};
 use crate::custody::{Access, KdfParameters, KeyLabel};
@@ -54,7 +56,10 @@ fn next(dir: &Path) -> Result<Option<Certificate>, SiteKeysError> {
 }
 
 /// Returns the root that issued a CA's certificate, with the file name of its key.
-pub(super) fn root_above(dir: &Path, ca: &Certificate) -> Result<Option<(Certificate, &'static str)>, SiteKeysError> {
+pub(super) fn root_above(
+    dir: &Path,
+    ca: &Certificate,
+) -> Result<Option<(Certificate, &'static str)>, SiteKeysError> {
     Ok(roots(dir)?.into_iter().find(|(root, _)| is_signed_by(ca, root)))
 }
 
@@ -62,7 +67,10 @@ pub(super) fn root_above(dir: &Path, ca: &Certificate) -> Result<Option<(Certifi
 pub(super) fn issuing_root(dir: &Path) -> Result<(Certificate, &'static str), SiteKeysError> {
     let last = roots(dir)?.pop();
     // `roots` always returns at least the current one.
-    last.ok_or_else(|| SiteKeysError::Missing { path: dir.join(ROOT_CERTIFICATE), remedy: "bring it back" })
+    last.ok_or_else(|| SiteKeysError::Missing {
+        path: dir.join(ROOT_CERTIFICATE),
+        remedy: "bring it back",
+    })
 }
 
 fn id_of(path: &Path, certificate: &Certificate) -> Result<KeyId, SiteKeysError> {
@@ -72,9 +80,9 @@ fn id_of(path: &Path, certificate: &Certificate) -> Result<KeyId, SiteKeysError>
 }
 
 impl SiteKeys {
-    /// Creates the site's next root in `dir`, with its key in a file or token according to `next`. The current root issues the
-    /// link to it, so its key must be in `dir`, and `present` must open it. After an interruption, the next run continues with
-    /// the same key.
+    /// Creates the site's next root in `dir`, with its key in a file or token according to `next`.
+    /// The current root issues the link to it, so its key must be in `dir`, and `present` must open
+    /// it. After an interruption, the next run continues with the same key.
     pub fn next_root(
         dir: &Path,
         present: &Access<'_>,
@@ -92,7 +100,10 @@ impl SiteKeys {
         }
 
         let root_key = unlock(&dir.join(ROOT_KEY), KeyLabel::SiteRoot, present)?;
-        let root = read_certificate(&dir.join(ROOT_CERTIFICATE), "keep the root's certificate next to its key")?;
+        let root = read_certificate(
+            &dir.join(ROOT_CERTIFICATE),
+            "keep the root's certificate next to its key",
+        )?;
 
         let path = dir.join(NEXT_KEY);
         let key = if path.exists() {
@@ -116,10 +127,12 @@ impl SiteKeys {
         Ok(NextRoot { certificate, link })
     }
 
-    /// Installs the certificate and the link of the root to which the federation agreed, if that root was created elsewhere.
-    /// Returns true if it was not there yet. Fails if `dir` contains another next root.
+    /// Installs the certificate and the link of the root to which the federation agreed, if that
+    /// root was created elsewhere. Returns true if it was not there yet. Fails if `dir` contains
+    /// another next root.
     pub fn learn_root(dir: &Path, site: &Site) -> Result<bool, SiteKeysError> {
-        let Some((succession, link)) = site.succession.as_ref().and_then(|next| Some((next, next.link.as_ref()?)))
+        let Some((succession, link)) =
+            site.succession.as_ref().and_then(|next| Some((next, next.link.as_ref()?)))
         else {
             return Ok(false);
         };
@@ -129,12 +142,15 @@ impl SiteKeys {
             if id_of(&path, &there)? == succession.anchor {
                 return Ok(false);
             }
-            let reason = "the federation uses another root; move this one and its key away".to_owned();
+            let reason =
+                "the federation uses another root; move this one and its key away".to_owned();
             return Err(SiteKeysError::Content { path, reason });
         }
 
-        let content =
-            |error: CertificateError| SiteKeysError::Content { path: path.clone(), reason: error.to_string() };
+        let content = |error: CertificateError| SiteKeysError::Content {
+            path: path.clone(),
+            reason: error.to_string(),
+        };
         for anchor in &site.anchors {
             let anchor = Certificate::from_der(anchor.0.clone()).map_err(content)?;
             if id_of(&path, &anchor)? == succession.anchor {
@@ -147,8 +163,8 @@ impl SiteKeys {
         Ok(false)
     }
 
-    /// Removes the next root and its key from `dir`, if the federation did not agree to it. Returns true if there was one.
-    /// After a failure, another run completes the removal.
+    /// Removes the next root and its key from `dir`, if the federation did not agree to it. Returns
+    /// true if there was one. After a failure, another run completes the removal.
     pub fn forget_next_root(dir: &Path) -> Result<bool, SiteKeysError> {
         let Some(next) = next(dir)? else { return Ok(false) };
         forget_below(dir, &next)?;
@@ -159,9 +175,10 @@ impl SiteKeys {
         Ok(true)
     }
 
-    /// Completes a root change in `dir`. If the current root is `retired`, the next one replaces it. If the next one is
-    /// `retired`, it is removed. Retired CAs must be removed first ([`SiteKeys::retire`]). A key in a token stays there. Returns
-    /// true if something changed. After a failure, another run completes the change.
+    /// Completes a root change in `dir`. If the current root is `retired`, the next one replaces
+    /// it. If the next one is `retired`, it is removed. Retired CAs must be removed first
+    /// ([`SiteKeys::retire`]). A key in a token stays there. Returns true if something changed.
+    /// After a failure, another run completes the change.
     pub fn settle_roots(dir: &Path, retired: &BTreeSet<KeyId>) -> Result<bool, SiteKeysError> {
         let (present_path, next_path) = (dir.join(ROOT_CERTIFICATE), dir.join(NEXT_CERTIFICATE));
         let Some(next) = next(dir)? else { return Ok(false) };
@@ -186,9 +203,13 @@ impl SiteKeys {
         Ok(true)
     }
 
-    /// Returns the certificates with which clients of the site's former root can verify the current one: the link that the former
-    /// root issued, and the former root's own certificate. Returns `None` if there is no link, or if one of them has expired.
-    pub fn link(&self, now: OffsetDateTime) -> Result<Option<(Certificate, Certificate)>, SiteKeysError> {
+    /// Returns the certificates with which clients of the site's former root can verify the current
+    /// one: the link that the former root issued, and the former root's own certificate. Returns
+    /// `None` if there is no link, or if one of them has expired.
+    pub fn link(
+        &self,
+        now: OffsetDateTime,
+    ) -> Result<Option<(Certificate, Certificate)>, SiteKeysError> {
         let path = self.dir.join(LINK);
         let bytes = match files::read_public(&path, MAX_PUBLIC) {
             Err(error) if error.is_missing() => return Ok(None),
@@ -196,11 +217,13 @@ impl SiteKeys {
         };
         let content = |reason: String| SiteKeysError::Content { path: path.clone(), reason };
         let text = String::from_utf8(bytes).map_err(|_| content("not a PEM file".to_owned()))?;
-        let mut all = Certificate::all_from_pem(&text).map_err(|error| content(error.to_string()))?;
+        let mut all =
+            Certificate::all_from_pem(&text).map_err(|error| content(error.to_string()))?;
         let (Some(former), Some(link), true) = (all.pop(), all.pop(), all.is_empty()) else {
             return Err(content("it must contain two certificates".to_owned()));
         };
-        let valid = |certificate: &Certificate| certificate.info().is_ok_and(|info| info.is_valid_at(now));
+        let valid =
+            |certificate: &Certificate| certificate.info().is_ok_and(|info| info.is_valid_at(now));
         let leads_here = id_of(&path, &link)? == id_of(&path, &self.anchor_certificate)?;
         Ok((leads_here && valid(&link) && valid(&former)).then_some((link, former)))
     }
@@ -210,8 +233,8 @@ fn write_link(dir: &Path, link: &Certificate, former: &Certificate) -> Result<()
     Ok(files::replace(&dir.join(LINK), (link.pem() + &former.pem()).as_bytes(), files::PUBLIC)?)
 }
 
-/// Removes certificates that a dropped root issued for CAs which were never announced. Otherwise the site's keys could not be
-/// opened. The remaining root can issue them again.
+/// Removes certificates that a dropped root issued for CAs which were never announced. Otherwise
+/// the site's keys could not be opened. The remaining root can issue them again.
 fn forget_below(dir: &Path, root: &Certificate) -> Result<(), SiteKeysError> {
     let active = authorities::active(dir)?;
     let stored = authorities::stored(dir)?;

@@ -43,7 +43,8 @@ fn new_authority(dir: &Path) -> StoredAuthority {
     SiteKeys::new_authority(dir, &(&passphrase).into(), CHEAP, 365 * DAY, now()).unwrap()
 }
 
-/// Moves the root's key to a separate directory, as if to a safe, and copies its certificate and the site's identity there.
+/// Moves the root's key to a separate directory, as if to a safe, and copies its certificate and
+/// the site's identity there.
 fn root_to_safe(directory: &KeysDirectory) -> PathBuf {
     let safe = directory.path.parent().unwrap().join("safe");
     fs::create_dir(&safe).unwrap();
@@ -56,8 +57,11 @@ fn root_to_safe(directory: &KeysDirectory) -> PathBuf {
 }
 
 fn snapshot(dir: &Path) -> Vec<(PathBuf, Vec<u8>)> {
-    let mut all: Vec<_> =
-        fs::read_dir(dir).unwrap().map(|e| e.unwrap().path()).map(|p| (p.clone(), fs::read(p).unwrap())).collect();
+    let mut all: Vec<_> = fs::read_dir(dir)
+        .unwrap()
+        .map(|e| e.unwrap().path())
+        .map(|p| (p.clone(), fs::read(p).unwrap()))
+        .collect();
     all.sort();
     all
 }
@@ -66,11 +70,16 @@ fn snapshot(dir: &Path) -> Vec<(PathBuf, Vec<u8>)> {
 fn second_init_changes_nothing() {
     let directory = directory();
     let first = init(&directory.path, Anchor::OwnRoot).unwrap();
-    assert!(first.pieces.iter().all(|(_, state)| *state == State::Made) && first.pieces.len() == 6, "{first:?}");
+    assert!(
+        first.pieces.iter().all(|(_, state)| *state == State::Made) && first.pieces.len() == 6,
+        "{first:?}"
+    );
     let before = snapshot(&directory.path);
     assert_eq!(before.len(), 7);
     let second = init(&directory.path, Anchor::OwnRoot).unwrap();
-    assert!(second.changed_nothing() && second.pieces.iter().all(|(_, state)| *state == State::Present));
+    assert!(
+        second.changed_nothing() && second.pieces.iter().all(|(_, state)| *state == State::Present)
+    );
     assert_eq!(snapshot(&directory.path), before, "a second run changes nothing");
 
     let keys = SiteKeys::open(&directory.path, &passphrase()).unwrap();
@@ -101,7 +110,9 @@ fn secrets_are_private_and_nowhere_in_clear() {
     assert_eq!(mode(&directory.path), 0o700);
 
     let mut secrets = Vec::new();
-    for (name, label) in [(ROOT_KEY, KeyLabel::SiteRoot), (CA_KEY, KeyLabel::IssuingCa), (NODE_KEY, KeyLabel::Node)] {
+    for (name, label) in
+        [(ROOT_KEY, KeyLabel::SiteRoot), (CA_KEY, KeyLabel::IssuingCa), (NODE_KEY, KeyLabel::Node)]
+    {
         assert_eq!(mode(&directory.path.join(name)), 0o600, "{name}");
         let file = KeyFile::read(&directory.path.join(name)).unwrap();
         file.expect_label(label).unwrap();
@@ -127,7 +138,8 @@ fn secrets_are_private_and_nowhere_in_clear() {
 fn root_key_may_be_kept_offline() {
     let directory = directory();
     init(&directory.path, Anchor::OwnRoot).unwrap();
-    let (here, away) = (directory.path.join(ROOT_KEY), directory.path.parent().unwrap().join("safe"));
+    let (here, away) =
+        (directory.path.join(ROOT_KEY), directory.path.parent().unwrap().join("safe"));
     fs::rename(&here, &away).unwrap();
 
     let report = init(&directory.path, Anchor::OwnRoot).unwrap();
@@ -167,8 +179,12 @@ fn second_init_completes_an_interrupted_one() {
         files[kept..].iter().for_each(|name| fs::remove_file(directory.path.join(name)).unwrap());
         let before = snapshot(&directory.path);
         let report = init(&directory.path, Anchor::OwnRoot).unwrap();
-        let made: Vec<_> =
-            report.pieces.iter().filter(|(_, s)| *s == State::Made).map(|(p, _)| p.file_name()).collect();
+        let made: Vec<_> = report
+            .pieces
+            .iter()
+            .filter(|(_, s)| *s == State::Made)
+            .map(|(p, _)| p.file_name())
+            .collect();
         assert_eq!(made, files[kept..]);
         let after = snapshot(&directory.path);
         assert!(before.iter().all(|file| after.contains(file)), "existing files must be kept");
@@ -182,8 +198,17 @@ fn init_refuses_a_different_passphrase() {
     init(&directory.path, Anchor::OwnRoot).unwrap();
     fs::remove_file(directory.path.join(SEALING_KEY)).unwrap();
     let other = Passphrase::new("other").unwrap();
-    let result = SiteKeys::init(&directory.path, &domain("berlin.verbund"), &other, &options(Anchor::OwnRoot), now());
-    assert!(matches!(result, Err(SiteKeysError::Unlock(UnlockError::WrongPassphrase { .. }))), "{result:?}");
+    let result = SiteKeys::init(
+        &directory.path,
+        &domain("berlin.verbund"),
+        &other,
+        &options(Anchor::OwnRoot),
+        now(),
+    );
+    assert!(
+        matches!(result, Err(SiteKeysError::Unlock(UnlockError::WrongPassphrase { .. }))),
+        "{result:?}"
+    );
     assert!(!directory.path.join(SEALING_KEY).exists());
 }
 
@@ -209,7 +234,9 @@ fn errors_name_the_cause() {
     assert!(error.to_string().contains("wrong passphrase"), "{error}");
 
     let hamburg = domain("hamburg.verbund");
-    let error = SiteKeys::init(&directory.path, &hamburg, &passphrase(), &options(Anchor::OwnRoot), now()).unwrap_err();
+    let error =
+        SiteKeys::init(&directory.path, &hamburg, &passphrase(), &options(Anchor::OwnRoot), now())
+            .unwrap_err();
     assert!(error.to_string().contains("keys of berlin.verbund"), "{error}");
     let error = init(&directory.path, Anchor::AuthorityPki).unwrap_err();
     assert!(error.to_string().contains("its own root"), "{error}");
@@ -217,7 +244,10 @@ fn errors_name_the_cause() {
     fs::rename(directory.path.join(NODE_KEY), directory.path.join("x")).unwrap();
     fs::copy(directory.path.join(CA_KEY), directory.path.join(NODE_KEY)).unwrap();
     let error = SiteKeys::open(&directory.path, &passphrase()).unwrap_err();
-    assert!(error.to_string().contains("for the purpose issuing-ca, but a node's key is required"), "{error}");
+    assert!(
+        error.to_string().contains("for the purpose issuing-ca, but a node's key is required"),
+        "{error}"
+    );
 }
 
 #[test]
@@ -261,9 +291,13 @@ fn ca_signed_by_an_authority_is_the_anchor() {
 
     // Another site's root acts as the authority, which signs any key.
     let root_key = SoftwareKey::generate(verbund_model::Algorithm::P384).unwrap();
-    let root = crate::certificate::make_root(&root_key, &domain("authority.pki"), 1000 * DAY, now()).unwrap();
+    let root =
+        crate::certificate::make_root(&root_key, &domain("authority.pki"), 1000 * DAY, now())
+            .unwrap();
     let ca_key = KeyFile::read(&directory.path.join(CA_KEY)).unwrap().public_key().clone();
-    let sign = |domain: &TrustDomain| issue_ca(&root_key, &root, &ca_key, domain, 365 * DAY, now()).unwrap();
+    let sign = |domain: &TrustDomain| {
+        issue_ca(&root_key, &root, &ca_key, domain, 365 * DAY, now()).unwrap()
+    };
     let accept = |text: &str| SiteKeys::accept_ca_certificate(&directory.path, text, now());
     for bad in [sign(&domain("hamburg.verbund")).pem(), root.pem(), String::new()] {
         assert!(accept(&bad).is_err());

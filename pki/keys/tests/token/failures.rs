@@ -14,7 +14,8 @@ fn open(uri: &TokenUri) -> Result<Token, TokenError> {
     Token::open(uri, &PassphraseSource::None)
 }
 
-/// Signs until it works. The first attempts may be too early, because the library is initialised again only at intervals.
+/// Signs until it works. The first attempts may be too early, because the library is initialised
+/// again only at intervals.
 fn signs_again(key: &dyn Signer) {
     let start = Instant::now();
     while let Err(error) = key.sign(b"m") {
@@ -37,7 +38,10 @@ with_token!(key_signs_again_after_its_token_returns, |soft: &Soft| {
     for _ in 0..3 {
         let bring_back = soft.take_away();
         let error = fails(&key);
-        assert!(matches!(error, TokenError::TokenMissing { .. } | TokenError::Failed { .. }), "{error:?}");
+        assert!(
+            matches!(error, TokenError::TokenMissing { .. } | TokenError::Failed { .. }),
+            "{error:?}"
+        );
         std::thread::sleep(Duration::from_millis(600));
         let error = fails(&key);
         assert!(matches!(error, TokenError::TokenMissing { .. }), "{error:?}");
@@ -64,7 +68,10 @@ with_token!(missing_and_invalid_modules_have_different_errors, |soft: &Soft| {
     };
     let error = at("/nowhere/libhsm.so");
     assert!(matches!(error, TokenError::ModuleNotFound { .. }), "{error:?}");
-    assert!(error.to_string().contains("/nowhere/libhsm.so") && error.to_string().contains("install"), "{error}");
+    assert!(
+        error.to_string().contains("/nowhere/libhsm.so") && error.to_string().contains("install"),
+        "{error}"
+    );
     let text = soft.pin_file().display().to_string();
     let error = at(&text);
     assert!(matches!(error, TokenError::Module { .. }), "{error:?}");
@@ -77,7 +84,10 @@ with_token!(two_tokens_with_one_label_are_ambiguous, |soft: &Soft| {
     let mut uri = soft.uri();
     uri.token = "another".to_owned();
     let error = open(&uri).unwrap_err();
-    assert!(matches!(&error, TokenError::TokenMissing { present, .. } if present == &[LABEL]), "{error:?}");
+    assert!(
+        matches!(&error, TokenError::TokenMissing { present, .. } if present == &[LABEL]),
+        "{error:?}"
+    );
     soft.make_token(LABEL);
     // The library finds the second token only after it was initialised again.
     let mut uri = soft.uri();
@@ -94,7 +104,10 @@ with_token!(wrong_pin_is_not_tried_again, |soft: &Soft| {
     std::fs::write(soft.pin_file(), "0000").unwrap();
     let error = open(&soft.uri()).unwrap_err();
     assert!(matches!(error, TokenError::PinWrong { last_try: false, .. }), "{error:?}");
-    assert!(error.to_string().contains("rejected the PIN") && !error.to_string().contains("0000"), "{error}");
+    assert!(
+        error.to_string().contains("rejected the PIN") && !error.to_string().contains("0000"),
+        "{error}"
+    );
     // Removing and inserting the token does not help: the PIN is still not tried again.
     let bring_back = soft.take_away();
     bring_back();
@@ -106,7 +119,11 @@ with_token!(wrong_pin_is_not_tried_again, |soft: &Soft| {
 });
 
 with_token!(unavailable_or_readable_pin_is_refused, |soft: &Soft| {
-    for query in ["pin-source=env:VERBUND_TEST_NOT_SET", "pin-source=credential:pin", "pin-source=file:/nowhere/pin"] {
+    for query in [
+        "pin-source=env:VERBUND_TEST_NOT_SET",
+        "pin-source=credential:pin",
+        "pin-source=file:/nowhere/pin",
+    ] {
         let error = open(&soft.uri_with(query)).unwrap_err();
         assert!(matches!(error, TokenError::NoPin { .. }), "{query}: {error:?}");
     }
@@ -139,8 +156,8 @@ with_token!(locked_pin_is_reported, |soft: &Soft| {
 const CKF_USER_PIN_FINAL_TRY: u64 = 0x0002_0000;
 const CKF_USER_PIN_LOCKED: u64 = 0x0004_0000;
 
-/// Sets a flag of the token in its file. In `token.object`, the attribute CKA_OS_TOKENFLAGS is an unsigned number after its
-/// type and kind, with eight bytes each, big-endian.
+/// Sets a flag of the token in its file. In `token.object`, the attribute CKA_OS_TOKENFLAGS is an
+/// unsigned number after its type and kind, with eight bytes each, big-endian.
 fn set_flags(soft: &Soft, flag: u64) {
     const CKA_OS_TOKENFLAGS: u64 = 0x8000_534b;
     const UNSIGNED: u64 = 2;
@@ -159,7 +176,10 @@ with_token!(wiped_token_has_its_own_error, |soft: &Soft| {
     let token = soft.token();
     let key = token.generate("k", KeyLabel::Node).unwrap();
     let error = token.key(&token.uri().with_object("l"), KeyLabel::Node).unwrap_err();
-    assert!(matches!(&error, TokenError::KeyMissing { present, .. } if present == &["k"]), "{error:?}");
+    assert!(
+        matches!(&error, TokenError::KeyMissing { present, .. } if present == &["k"]),
+        "{error:?}"
+    );
     soft.wipe();
     let start = Instant::now();
     let error = loop {
@@ -169,9 +189,13 @@ with_token!(wiped_token_has_its_own_error, |soft: &Soft| {
         }
         std::thread::sleep(Duration::from_millis(50));
     };
-    assert!(error.to_string().contains("reinitialised") && error.to_string().contains("backup"), "{error}");
+    assert!(
+        error.to_string().contains("reinitialised") && error.to_string().contains("backup"),
+        "{error}"
+    );
     // A new key with the same name does not replace the old one.
-    let made = soft.tool(&["--keypairgen", "--key-type", "EC:prime256v1", "--label", "k", "--usage-sign"]);
+    let made =
+        soft.tool(&["--keypairgen", "--key-type", "EC:prime256v1", "--label", "k", "--usage-sign"]);
     assert!(made.status.success(), "{made:?}");
     let start = Instant::now();
     loop {
@@ -190,7 +214,8 @@ with_token!(unsuitable_or_exportable_key_is_refused, |soft: &Soft| {
         ("p521", "EC:secp521r1", None),
         ("loose", "EC:secp384r1", Some("--extractable")),
     ] {
-        let mut arguments = vec!["--keypairgen", "--key-type", kind, "--label", label, "--usage-sign"];
+        let mut arguments =
+            vec!["--keypairgen", "--key-type", kind, "--label", label, "--usage-sign"];
         arguments.extend(more);
         let made = soft.tool(&arguments);
         assert!(made.status.success(), "{made:?}");

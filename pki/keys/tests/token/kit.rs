@@ -1,8 +1,8 @@
 //! A separate SoftHSM2 for each test.
 //!
-//! SoftHSM reads its configuration from an environment variable, and a module is initialised once per process. So each test
-//! creates a token in its own directory, and runs itself again as a child process with that configuration. No test can see
-//! the token of another test.
+//! SoftHSM reads its configuration from an environment variable, and a module is initialised once
+//! per process. So each test creates a token in its own directory, and runs itself again as a child
+//! process with that configuration. No test can see the token of another test.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
@@ -56,8 +56,12 @@ pub fn run(test: &str, mechanisms: &str, body: fn(&Soft)) {
     child.env(DIRECTORY, &soft.directory).env("SOFTHSM2_CONF", soft.configuration());
     let output = child.output().unwrap();
 
-    let text = String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success() && text.contains("1 passed"), "{name} in its own process:\n{text}");
+    let text = String::from_utf8_lossy(&output.stdout).into_owned()
+        + &String::from_utf8_lossy(&output.stderr);
+    assert!(
+        output.status.success() && text.contains("1 passed"),
+        "{name} in its own process:\n{text}"
+    );
 }
 
 pub fn private(path: &Path) {
@@ -67,8 +71,11 @@ pub fn private(path: &Path) {
 
 /// Returns the path of the module, which depends on the distribution.
 pub fn module() -> PathBuf {
-    let known =
-        ["/usr/lib/softhsm/libsofthsm2.so", "/usr/lib64/pkcs11/libsofthsm2.so", "/usr/lib/pkcs11/libsofthsm2.so"];
+    let known = [
+        "/usr/lib/softhsm/libsofthsm2.so",
+        "/usr/lib64/pkcs11/libsofthsm2.so",
+        "/usr/lib/pkcs11/libsofthsm2.so",
+    ];
     let found = known.iter().map(Path::new).find(|path| path.exists());
     found.expect("SoftHSM2 is missing: .ci/prerequisites installs it").to_owned()
 }
@@ -87,12 +94,31 @@ impl Soft {
     }
 
     pub fn make_token(&self, label: &str) {
-        self.util(&["--init-token", "--free", "--label", label, "--so-pin", SECURITY_OFFICER, "--pin", PIN]);
+        self.util(&[
+            "--init-token",
+            "--free",
+            "--label",
+            label,
+            "--so-pin",
+            SECURITY_OFFICER,
+            "--pin",
+            PIN,
+        ]);
     }
 
     /// Initialises the token again, as an operator might by mistake.
     pub fn wipe(&self) {
-        self.util(&["--init-token", "--token", LABEL, "--label", LABEL, "--so-pin", SECURITY_OFFICER, "--pin", PIN]);
+        self.util(&[
+            "--init-token",
+            "--token",
+            LABEL,
+            "--label",
+            LABEL,
+            "--so-pin",
+            SECURITY_OFFICER,
+            "--pin",
+            PIN,
+        ]);
     }
 
     pub fn util(&self, arguments: &[&str]) {
@@ -146,7 +172,8 @@ impl Soft {
 /// Runs a program that must succeed, and returns its output.
 pub fn output_of(program: &str, arguments: &[&str]) -> String {
     let output = Command::new(program).args(arguments).output().unwrap();
-    let text = String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr);
+    let text = String::from_utf8_lossy(&output.stdout).into_owned()
+        + &String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "{program} {arguments:?}: {text}");
     text
 }

@@ -8,8 +8,8 @@ use verbund_identity::{Subject, TrustDomain};
 use verbund_keys::custody::{Access, StoredKey, UnlockError};
 use verbund_keys::site_keys::State;
 use verbund_keys::{
-    Anchor, InitOptions, InitReport, KeyLabel, Passphrase, PassphraseSource, Reason, Revoked, Signer as _, SiteKeys,
-    SiteKeysError, SoftwareKey, TokenError, seal,
+    Anchor, InitOptions, InitReport, KeyLabel, Passphrase, PassphraseSource, Reason, Revoked,
+    Signer as _, SiteKeys, SiteKeysError, SoftwareKey, TokenError, seal,
 };
 use verbund_model::NodeId;
 
@@ -43,23 +43,31 @@ with_token!(openssl_verifies_certificates_of_token_keys, |soft: &Soft| {
     let now = OffsetDateTime::now_utc();
     let leaf = |number| {
         let subject = Subject::Node(NodeId::mint(0, number));
-        keys.ca().issue_identity(subject, vec!["nord.example".to_owned()], vec![], DAY, now).unwrap()
+        keys.ca()
+            .issue_identity(subject, vec!["nord.example".to_owned()], vec![], DAY, now)
+            .unwrap()
     };
     let (good, bad) = (leaf(1), leaf(2));
     let root = put(soft, "root.pem", &keys.anchor_certificate().pem());
     let ca = put(soft, "ca.pem", &keys.ca().certificate().pem());
     let serial = bad.chain[0].info().unwrap().serial;
-    let list =
-        keys.ca().issue_crl(1, &[Revoked { serial, since: now, reason: Reason::KeyCompromise }], DAY, now).unwrap();
+    let list = keys
+        .ca()
+        .issue_crl(1, &[Revoked { serial, since: now, reason: Reason::KeyCompromise }], DAY, now)
+        .unwrap();
     let crl = put(soft, "ca.crl", &list.pem());
     output_of("openssl", &["verify", "-CAfile", &root, &ca]);
     let crl_says = output_of("openssl", &["crl", "-in", &crl, "-CAfile", &ca, "-verify", "-noout"]);
     assert!(crl_says.contains("verify OK"), "{crl_says}");
-    let (good, bad) = (put(soft, "good.pem", &good.chain[0].pem()), put(soft, "bad.pem", &bad.chain[0].pem()));
+    let (good, bad) =
+        (put(soft, "good.pem", &good.chain[0].pem()), put(soft, "bad.pem", &bad.chain[0].pem()));
     let check = ["verify", "-crl_check", "-CAfile", &root, "-untrusted", &ca, "-CRLfile", &crl];
     output_of("openssl", &[&check[..], &[&good]].concat());
     let refused = std::process::Command::new("openssl").args(check).arg(&bad).output().unwrap();
-    assert!(String::from_utf8_lossy(&refused.stderr).contains("certificate revoked"), "{refused:?}");
+    assert!(
+        String::from_utf8_lossy(&refused.stderr).contains("certificate revoked"),
+        "{refused:?}"
+    );
 });
 
 with_token!(token_key_signs_the_ca_request, |soft: &Soft| {
@@ -74,13 +82,19 @@ with_token!(token_key_signs_the_ca_request, |soft: &Soft| {
 with_token!(key_files_refer_to_the_token, |soft: &Soft| {
     let dir = soft.directory.join("keys");
     let first = init(soft, &dir, Anchor::OwnRoot).unwrap();
-    assert!(first.pieces.iter().all(|(_, state)| *state == State::Made) && first.pieces.len() == 6, "{first:?}");
+    assert!(
+        first.pieces.iter().all(|(_, state)| *state == State::Made) && first.pieces.len() == 6,
+        "{first:?}"
+    );
     assert!(init(soft, &dir, Anchor::OwnRoot).unwrap().changed_nothing());
     let stored = SiteKeys::stored(&dir).unwrap();
     assert_eq!(stored.len(), 4);
     for key in &stored {
         let uri = key.token().unwrap();
-        assert_eq!((uri.token.as_str(), uri.object.clone()), (LABEL, Some(format!("nord.dvc:{}", key.label()))));
+        assert_eq!(
+            (uri.token.as_str(), uri.object.clone()),
+            (LABEL, Some(format!("nord.dvc:{}", key.label())))
+        );
     }
     let keys = SiteKeys::open(&dir, access(soft)).unwrap();
     let sealed = seal(keys.sealing_key().public_key(), b"i", b"a", b"x").unwrap();
@@ -109,7 +123,8 @@ with_token!(sealed_files_are_refused_where_a_token_is_required, |soft: &Soft| {
     let kdf = verbund_keys::KdfParameters { memory_kib: 8, passes: 1, lanes: 1 };
     let options = InitOptions { kdf, ..InitOptions::default() };
     SiteKeys::init(&sealed, &domain(), &passphrase, &options, OffsetDateTime::now_utc()).unwrap();
-    let refused = |error| matches!(error, Some(SiteKeysError::Unlock(UnlockError::NotInToken { .. })));
+    let refused =
+        |error| matches!(error, Some(SiteKeysError::Unlock(UnlockError::NotInToken { .. })));
     assert!(refused(SiteKeys::open(&sealed, access(soft)).err()));
     assert!(refused(init(soft, &sealed, Anchor::OwnRoot).err()));
 
@@ -117,20 +132,32 @@ with_token!(sealed_files_are_refused_where_a_token_is_required, |soft: &Soft| {
     let path = dir.join("node.key");
     let text = std::fs::read_to_string(&path).unwrap();
     let ours = StoredKey::read(&path).unwrap().public_key().to_string();
-    let other = SoftwareKey::generate(verbund_model::Algorithm::P256).unwrap().public_key().to_string();
+    let other =
+        SoftwareKey::generate(verbund_model::Algorithm::P256).unwrap().public_key().to_string();
     std::fs::write(&path, text.replace(&ours, &other)).unwrap();
     let error = SiteKeys::open(&dir, access(soft)).unwrap_err();
-    assert!(matches!(&error, SiteKeysError::Unlock(UnlockError::Token(TokenError::OtherKey { .. }))), "{error:?}");
+    assert!(
+        matches!(&error, SiteKeysError::Unlock(UnlockError::Token(TokenError::OtherKey { .. }))),
+        "{error:?}"
+    );
 });
 
 with_token!(no_written_file_contains_a_token_key, |soft: &Soft| {
-    // `init` uses existing keys with the right names. So the test puts known keys into the token first.
+    // `init` uses existing keys with the right names. So the test puts known keys into the token
+    // first.
     let mut canaries = Vec::new();
     for label in [KeyLabel::SiteRoot, KeyLabel::IssuingCa, KeyLabel::Node, KeyLabel::Sealing] {
         let key = SoftwareKey::generate(label.algorithm()).unwrap();
         let path = soft.directory.join("control.pem");
-        std::fs::write(&path, pem::encode(&pem::Pem::new("PRIVATE KEY", key.to_pkcs8().unwrap().to_vec()))).unwrap();
-        assert!(contains(std::slice::from_ref(&path), &key.scalar().unwrap()), "positive control: found in a PEM file");
+        std::fs::write(
+            &path,
+            pem::encode(&pem::Pem::new("PRIVATE KEY", key.to_pkcs8().unwrap().to_vec())),
+        )
+        .unwrap();
+        assert!(
+            contains(std::slice::from_ref(&path), &key.scalar().unwrap()),
+            "positive control: found in a PEM file"
+        );
         std::fs::remove_file(&path).unwrap();
         import(&key, label);
         canaries.push(key);
@@ -138,12 +165,17 @@ with_token!(no_written_file_contains_a_token_key, |soft: &Soft| {
     let dir = soft.directory.join("keys");
     init(soft, &dir, Anchor::OwnRoot).unwrap();
     let keys = SiteKeys::open(&dir, access(soft)).unwrap();
-    assert_eq!(keys.node_key().public_key(), canaries[2].public_key(), "the canaries are the site's keys");
+    assert_eq!(
+        keys.node_key().public_key(),
+        canaries[2].public_key(),
+        "the canaries are the site's keys"
+    );
     let sealed = seal(keys.sealing_key().public_key(), b"i", b"a", b"x").unwrap();
     assert_eq!(*keys.sealing_key().open(b"i", b"a", &sealed).unwrap(), b"x");
     let shown = soft.directory.join("shown");
     std::fs::write(&shown, format!("{keys:?} {:?}", SiteKeys::stored(&dir).unwrap())).unwrap();
-    let mut files: Vec<PathBuf> = std::fs::read_dir(&dir).unwrap().map(|entry| entry.unwrap().path()).collect();
+    let mut files: Vec<PathBuf> =
+        std::fs::read_dir(&dir).unwrap().map(|entry| entry.unwrap().path()).collect();
     assert_eq!(files.len(), 7);
     files.push(shown);
     for canary in &canaries {
@@ -162,7 +194,9 @@ fn import(key: &SoftwareKey, label: KeyLabel) {
     session.login(cryptoki::session::UserType::User, Some(&crate::kit::PIN.into())).unwrap();
 
     let curve: &[u8] = match label.algorithm() {
-        verbund_model::Algorithm::P256 => &[0x06, 0x08, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x03, 0x01, 0x07],
+        verbund_model::Algorithm::P256 => {
+            &[0x06, 0x08, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x03, 0x01, 0x07]
+        }
         verbund_model::Algorithm::P384 => &[0x06, 0x05, 0x2b, 0x81, 0x04, 0x00, 0x22],
     };
     let common = [
@@ -196,10 +230,12 @@ fn import(key: &SoftwareKey, label: KeyLabel) {
     module.finalize().unwrap();
 }
 
-/// Returns true if one of the files contains the bytes: raw, in hexadecimal, or in base64 at any offset, even across lines.
+/// Returns true if one of the files contains the bytes: raw, in hexadecimal, or in base64 at any
+/// offset, even across lines.
 fn contains(files: &[PathBuf], secret: &[u8]) -> bool {
     let hex: String = secret.iter().map(|byte| format!("{byte:02x}")).collect();
-    let mut needles = vec![secret.to_vec(), hex.clone().into_bytes(), hex.to_uppercase().into_bytes()];
+    let mut needles =
+        vec![secret.to_vec(), hex.clone().into_bytes(), hex.to_uppercase().into_bytes()];
     for skip in 0..3 {
         let whole = &secret[skip..skip + (secret.len() - skip) / 3 * 3];
         needles.push(data_encoding::BASE64.encode(whole).into_bytes());
@@ -209,6 +245,8 @@ fn contains(files: &[PathBuf], secret: &[u8]) -> bool {
         let mut bytes = std::fs::read(file).unwrap();
         let bare = bytes.clone();
         bytes.retain(|byte| !byte.is_ascii_whitespace());
-        [bare, bytes].iter().any(|all| needles.iter().any(|needle| all.windows(needle.len()).any(|w| w == needle)))
+        [bare, bytes]
+            .iter()
+            .any(|all| needles.iter().any(|needle| all.windows(needle.len()).any(|w| w == needle)))
     })
 }

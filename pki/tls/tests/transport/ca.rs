@@ -1,9 +1,10 @@
 //! CAs of test sites: a root, an issuing CA below it, and leaves with SPIFFE ids.
 
 use rcgen::{
-    BasicConstraints, CertificateParams, CertificateRevocationListParams, DnType, ExtendedKeyUsagePurpose, IsCa,
-    Issuer, KeyIdMethod, KeyPair, KeyUsagePurpose, PKCS_ECDSA_P256_SHA256, PKCS_ECDSA_P384_SHA384, PublicKeyData,
-    RevokedCertParams, SanType, SerialNumber,
+    BasicConstraints, CertificateParams, CertificateRevocationListParams, DnType,
+    ExtendedKeyUsagePurpose, IsCa, Issuer, KeyIdMethod, KeyPair, KeyUsagePurpose,
+    PKCS_ECDSA_P256_SHA256, PKCS_ECDSA_P384_SHA384, PublicKeyData, RevokedCertParams, SanType,
+    SerialNumber,
 };
 use rustls::pki_types::{CertificateDer, PrivatePkcs8KeyDer};
 use std::sync::Arc;
@@ -60,7 +61,8 @@ impl Issued {
 
 fn ca(name: &str, depth: Option<u8>, days: (i64, i64)) -> CertificateParams {
     let mut params = params(name, days);
-    params.is_ca = IsCa::Ca(depth.map_or(BasicConstraints::Unconstrained, BasicConstraints::Constrained));
+    params.is_ca =
+        IsCa::Ca(depth.map_or(BasicConstraints::Unconstrained, BasicConstraints::Constrained));
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
     params
 }
@@ -84,7 +86,8 @@ fn sign_with(
     let mut params = params("leaf", leaf.days);
     let serial = SERIAL.fetch_add(1, Ordering::Relaxed);
     params.serial_number = Some(SerialNumber::from(serial));
-    params.subject_alt_names = leaf.uris.iter().map(|uri| SanType::URI(uri.as_str().try_into().unwrap())).collect();
+    params.subject_alt_names =
+        leaf.uris.iter().map(|uri| SanType::URI(uri.as_str().try_into().unwrap())).collect();
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     params.extended_key_usages = leaf.usages.clone();
     (params.signed_by(key, issuer).unwrap().der().clone(), serial)
@@ -104,10 +107,17 @@ impl Site {
         let key = KeyPair::generate_for(&PKCS_ECDSA_P384_SHA384).unwrap();
         let issuing_params = ca(&format!("{domain} issuing"), Some(0), (-5, 365));
         let issuing = issuing_params.signed_by(&key, &root_issuer).unwrap().der().clone();
-        Self { domain, root, issuing, issuer: Issuer::new(issuing_params, key), above: Some(root_issuer) }
+        Self {
+            domain,
+            root,
+            issuing,
+            issuer: Issuer::new(issuing_params, key),
+            above: Some(root_issuer),
+        }
     }
 
-    /// Returns the same site with another issuing CA below its root. A thief of the root's key could create such a CA.
+    /// Returns the same site with another issuing CA below its root. A thief of the root's key
+    /// could create such a CA.
     pub fn with_another_ca(&self) -> Self {
         let key = KeyPair::generate_for(&PKCS_ECDSA_P384_SHA384).unwrap();
         let params = ca(&format!("{} another", self.domain), Some(0), (-5, 365));
@@ -126,28 +136,42 @@ impl Site {
     pub fn issue_by_root(&self, leaf: &Leaf) -> Issued {
         let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256).unwrap();
         let (der, serial) = sign_with(self.above.as_ref().unwrap(), leaf, &key);
-        Issued { chain: vec![der, self.issuing.clone()], anchor: self.root.clone(), key: key.serialize_der(), serial }
+        Issued {
+            chain: vec![der, self.issuing.clone()],
+            anchor: self.root.clone(),
+            key: key.serialize_der(),
+            serial,
+        }
     }
 
-    /// Returns the same site with a new root and issuing CA, and the cross-certificate of the current root for the new
-    /// one.
+    /// Returns the same site with a new root and issuing CA, and the cross-certificate of the
+    /// current root for the new one.
     pub fn with_next_root(&self) -> (Self, CertificateDer<'static>) {
         let root_key = KeyPair::generate_for(&PKCS_ECDSA_P384_SHA384).unwrap();
         let root_params = ca(&format!("{} root 2", self.domain), Some(1), (-5, 365));
         let root = root_params.self_signed(&root_key).unwrap().der().clone();
-        let link = root_params.signed_by(&root_key, self.above.as_ref().unwrap()).unwrap().der().clone();
+        let link =
+            root_params.signed_by(&root_key, self.above.as_ref().unwrap()).unwrap().der().clone();
         let root_issuer = Issuer::new(root_params, root_key);
         let key = KeyPair::generate_for(&PKCS_ECDSA_P384_SHA384).unwrap();
         let params = ca(&format!("{} issuing 2", self.domain), Some(0), (-5, 365));
         let issuing = params.signed_by(&key, &root_issuer).unwrap().der().clone();
         let issuer = Issuer::new(params, key);
-        (Self { domain: self.domain.clone(), root, issuing, issuer, above: Some(root_issuer) }, link)
+        (
+            Self { domain: self.domain.clone(), root, issuing, issuer, above: Some(root_issuer) },
+            link,
+        )
     }
 
     pub fn issue(&self, leaf: &Leaf) -> Issued {
         let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256).unwrap();
         let (der, serial) = self.sign(leaf, &key);
-        Issued { chain: vec![der, self.issuing.clone()], anchor: self.root.clone(), key: key.serialize_der(), serial }
+        Issued {
+            chain: vec![der, self.issuing.clone()],
+            anchor: self.root.clone(),
+            key: key.serialize_der(),
+            serial,
+        }
     }
 
     /// Signs `leaf` for any public key.
@@ -155,7 +179,8 @@ impl Site {
         sign_with(&self.issuer, leaf, key)
     }
 
-    /// Issues a leaf by a second issuing CA below this one, which the path length of this one forbids.
+    /// Issues a leaf by a second issuing CA below this one, which the path length of this one
+    /// forbids.
     pub fn issue_below_a_second_ca(&self, leaf: &Leaf) -> Issued {
         let key = KeyPair::generate_for(&PKCS_ECDSA_P384_SHA384).unwrap();
         let second_params = ca("second", Some(0), (-5, 365));

@@ -34,9 +34,9 @@ pub fn client(
         .with_custom_certificate_verifier(Arc::new(Credulous));
 
     let mut config = match issued {
-        Some(issued) => {
-            builder.with_client_auth_cert(issued.chain.clone(), PrivateKeyDer::from(issued.private())).unwrap()
-        }
+        Some(issued) => builder
+            .with_client_auth_cert(issued.chain.clone(), PrivateKeyDer::from(issued.private()))
+            .unwrap(),
         None => builder.with_no_client_auth(),
     };
     config.alpn_protocols = alpns.iter().map(|alpn| alpn.as_bytes().to_vec()).collect();
@@ -52,7 +52,10 @@ async fn no_session_is_resumed() {
     let config = Arc::new(client(Some(&issued), &["verbund-peer/1"], Some(&groups)));
 
     for _ in 0..3 {
-        assert_eq!(handshake(&config, one.address.unwrap()).await.unwrap().unwrap(), HandshakeKind::Full);
+        assert_eq!(
+            handshake(&config, one.address.unwrap()).await.unwrap().unwrap(),
+            HandshakeKind::Full
+        );
     }
 
     // Control: the same client does resume a session with a server that allows it.
@@ -88,9 +91,13 @@ async fn only_groups_of_the_profile_are_negotiated() {
     let issued = a.issue(&Leaf::named(&name(&a, 2)));
     let one = start(&a, 1, bundle(1, &[&a]), Options::default()).await;
     use aws_lc_rs::kx_group::{SECP256R1, SECP256R1MLKEM768, SECP384R1, X25519, X25519MLKEM768};
-    for (group, allowed) in
-        [(SECP256R1MLKEM768, true), (SECP384R1, true), (SECP256R1, true), (X25519, false), (X25519MLKEM768, false)]
-    {
+    for (group, allowed) in [
+        (SECP256R1MLKEM768, true),
+        (SECP384R1, true),
+        (SECP256R1, true),
+        (X25519, false),
+        (X25519MLKEM768, false),
+    ] {
         let config = Arc::new(client(Some(&issued), &["verbund-peer/1"], Some(&[group])));
         let outcome = handshake(&config, one.address.unwrap()).await.unwrap();
         assert_eq!(outcome.is_ok(), allowed, "{group:?}: {outcome:?}");
@@ -170,9 +177,11 @@ async fn admin_client_certificate_is_optional_but_must_be_valid() {
     let identity = a.issue(&Leaf::named(&name(&a, 1))).identity();
     let trust = Trust::new(bundle(1, &[&a]));
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let mut acceptor = Acceptor::start(listener, Listener::Admin, trust, &identity, Limits::default()).unwrap();
+    let mut acceptor =
+        Acceptor::start(listener, Listener::Admin, trust, &identity, Limits::default()).unwrap();
     let address = [acceptor.local_addr().into()];
-    let pinned = Pinned { pin: Pin::of_certificate(&a.root).unwrap(), domain: Some(a.domain.clone()) };
+    let pinned =
+        Pinned { pin: Pin::of_certificate(&a.root).unwrap(), domain: Some(a.domain.clone()) };
     let dialer = Dialer::default();
 
     for alpn in [Alpn::H2, Alpn::Http1] {
@@ -188,7 +197,10 @@ async fn admin_client_certificate_is_optional_but_must_be_valid() {
 
     let user = a.issue(&Leaf::named("spiffe://a.fed/user/erika")).identity();
     let _near = dialer.dial_pinned(&address, &pinned, Alpn::H2, Some(&user)).await.unwrap();
-    assert_eq!(acceptor.next().await.unwrap().peer.unwrap().id.to_string(), "spiffe://a.fed/user/erika");
+    assert_eq!(
+        acceptor.next().await.unwrap().peer.unwrap().id.to_string(),
+        "spiffe://a.fed/user/erika"
+    );
 
     // An invalid certificate is rejected, not ignored.
     let stranger = b.issue(&Leaf::named("spiffe://b.fed/user/erika")).identity();
@@ -204,10 +216,12 @@ async fn admin_listener_defaults_to_http_1_1() {
     let identity = a.issue(&Leaf::named(&name(&a, 1))).identity();
     let trust = Trust::new(bundle(1, &[&a]));
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let mut acceptor = Acceptor::start(listener, Listener::Admin, trust, &identity, Limits::default()).unwrap();
+    let mut acceptor =
+        Acceptor::start(listener, Listener::Admin, trust, &identity, Limits::default()).unwrap();
     let silent = Arc::new(client(None, &[], None));
     let stream = TcpStream::connect(acceptor.local_addr()).await.unwrap();
-    let connecting = TlsConnector::from(silent).connect("verbund.invalid".try_into().unwrap(), stream);
+    let connecting =
+        TlsConnector::from(silent).connect("verbund.invalid".try_into().unwrap(), stream);
     let _near = connecting.await.unwrap();
     let guest = tokio::time::timeout(Duration::from_secs(10), acceptor.next())
         .await
@@ -221,7 +235,8 @@ async fn peer_listener_requires_a_client_certificate() {
     let a = Site::new("a");
     let silent = Arc::new(client(None, &[], None));
     let peers = start(&a, 2, bundle(1, &[&a]), Options::default()).await;
-    let refused = handshake(&silent, peers.address.unwrap()).await.unwrap().unwrap_err().to_string();
+    let refused =
+        handshake(&silent, peers.address.unwrap()).await.unwrap().unwrap_err().to_string();
     assert!(refused.contains("CertificateRequired"), "{refused}");
 }
 
@@ -233,13 +248,25 @@ async fn time_request_accepts_expired_and_future_certificates() {
         let identity = a.issue(&Leaf { days, ..Leaf::named(&name(&a, 1)) }).identity();
         let trust = Trust::new(bundle(1, &[&a]));
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let acceptor = Acceptor::start(listener, Listener::Admin, trust, &identity, Limits::default()).unwrap();
+        let acceptor =
+            Acceptor::start(listener, Listener::Admin, trust, &identity, Limits::default())
+                .unwrap();
         let address = [acceptor.local_addr().into()];
-        let pinned = |site: &Site| Pinned { pin: Pin::of_certificate(&site.root).unwrap(), domain: None };
+        let pinned =
+            |site: &Site| Pinned { pin: Pin::of_certificate(&site.root).unwrap(), domain: None };
         let dialer = Dialer::default();
-        assert!(dialer.dial_pinned(&address, &pinned(&a), Alpn::H2, None).await.is_err(), "{days:?}");
-        assert!(dialer.dial_for_the_time(&address, &pinned(&a), Alpn::H2).await.is_ok(), "{days:?}");
-        assert!(dialer.dial_for_the_time(&address, &pinned(&b), Alpn::H2).await.is_err(), "{days:?}");
+        assert!(
+            dialer.dial_pinned(&address, &pinned(&a), Alpn::H2, None).await.is_err(),
+            "{days:?}"
+        );
+        assert!(
+            dialer.dial_for_the_time(&address, &pinned(&a), Alpn::H2).await.is_ok(),
+            "{days:?}"
+        );
+        assert!(
+            dialer.dial_for_the_time(&address, &pinned(&b), Alpn::H2).await.is_err(),
+            "{days:?}"
+        );
     }
 }
 
@@ -249,16 +276,19 @@ async fn rejected_client_receives_the_alert() {
     let identity = a.issue(&Leaf::named(&name(&a, 1))).identity();
     let trust = Trust::new(bundle(1, &[&a]));
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let acceptor = Acceptor::start(listener, Listener::Admin, trust, &identity, Limits::default()).unwrap();
+    let acceptor =
+        Acceptor::start(listener, Listener::Admin, trust, &identity, Limits::default()).unwrap();
     let address = [acceptor.local_addr().into()];
-    let pinned = Pinned { pin: Pin::of_certificate(&a.root).unwrap(), domain: Some(a.domain.clone()) };
+    let pinned =
+        Pinned { pin: Pin::of_certificate(&a.root).unwrap(), domain: Some(a.domain.clone()) };
     let stranger = b.issue(&Leaf::named("spiffe://b.fed/user/erika")).identity();
 
-    let mut near = Dialer::default().dial_pinned(&address, &pinned, Alpn::H2, Some(&stranger)).await.unwrap();
+    let mut near =
+        Dialer::default().dial_pinned(&address, &pinned, Alpn::H2, Some(&stranger)).await.unwrap();
     until("the client is refused", async || acceptor.counters().failed == 1).await;
 
-    // If the server had closed the socket, the first write would be answered with a reset, and the second write would
-    // fail.
+    // If the server had closed the socket, the first write would be answered with a reset, and the
+    // second write would fail.
     for _ in 0..2 {
         near.write_all(b"hello").await.unwrap();
         near.flush().await.unwrap();
@@ -283,11 +313,16 @@ async fn closed_connections_free_their_slots() {
         for _ in 0..3 {
             held.push(two.connections.connect(one.number).await.unwrap());
         }
-        assert!(two.connections.connect(one.number).await.is_err(), "a fourth connection must be refused");
+        assert!(
+            two.connections.connect(one.number).await.is_err(),
+            "a fourth connection must be refused"
+        );
         assert_eq!(one.counters().open, 3);
         drop(held);
-        until("all connections are closed", async || one.counters().open == 0 && one.trust.connections().is_empty())
-            .await;
+        until("all connections are closed", async || {
+            one.counters().open == 0 && one.trust.connections().is_empty()
+        })
+        .await;
         assert_eq!(two.trust.connections(), []);
     }
 }

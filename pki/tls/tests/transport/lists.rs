@@ -50,11 +50,14 @@ fn replayed_list_does_not_undo_a_revocation() {
     assert!(replayed.contains("only a later list is accepted"), "{replayed}");
     assert!(matches!(check(), Err(TrustError::Revoked { .. })), "the replay changed nothing");
 
-    // A new bundle does not undo the revocation, and neither does restoring the lists in another order.
+    // A new bundle does not undo the revocation, and neither does restoring the lists in another
+    // order.
     trust.set_bundle(bundle(2, &[&a])).unwrap();
     assert!(matches!(check(), Err(TrustError::Revoked { .. })));
     let again = Trust::new(bundle(1, &[&a]));
-    again.restore_lists([&revoking, &empty].map(|list| (a.domain.clone(), list.clone(), a.issuing.to_vec())));
+    again.restore_lists(
+        [&revoking, &empty].map(|list| (a.domain.clone(), list.clone(), a.issuing.to_vec())),
+    );
     assert!(matches!(again.check(&issued.chain, Role::Client), Err(TrustError::Revoked { .. })));
 
     // Positive control: without the revoking list, the certificate is accepted.
@@ -66,11 +69,19 @@ fn replayed_list_does_not_undo_a_revocation() {
 #[test]
 fn newer_incomplete_list_does_not_undo_a_revocation() {
     let a = Site::new("a");
-    let (x, y) = (a.issue(&Leaf::named("spiffe://a.fed/user/x")), a.issue(&Leaf::named("spiffe://a.fed/user/y")));
-    let (with_x, with_y, complete) =
-        (a.crl(&[x.serial], (-1, 3)), a.crl(&[y.serial], (-1, 3)), a.crl(&[x.serial, y.serial], (-1, 3)));
+    let (x, y) = (
+        a.issue(&Leaf::named("spiffe://a.fed/user/x")),
+        a.issue(&Leaf::named("spiffe://a.fed/user/y")),
+    );
+    let (with_x, with_y, complete) = (
+        a.crl(&[x.serial], (-1, 3)),
+        a.crl(&[y.serial], (-1, 3)),
+        a.crl(&[x.serial, y.serial], (-1, 3)),
+    );
     let revoked = |trust: &Trust| {
-        [&x, &y].map(|one| matches!(trust.check(&one.chain, Role::Client), Err(TrustError::Revoked { .. })))
+        [&x, &y].map(|one| {
+            matches!(trust.check(&one.chain, Role::Client), Err(TrustError::Revoked { .. }))
+        })
     };
     let (earlier, later) = (Trust::new(bundle(1, &[&a])), Trust::new(bundle(1, &[&a])));
 
@@ -82,7 +93,9 @@ fn newer_incomplete_list_does_not_undo_a_revocation() {
         assert_eq!(revoked(trust), [true, true]);
         assert_eq!(trust.take_list(&a.domain, &with_x, &a.issuing), Ok(ListUpdate::Known));
         let again = Trust::new(bundle(1, &[&a]));
-        again.restore_lists(trust.lists().into_iter().map(|held| (held.domain, held.der, held.issuer)));
+        again.restore_lists(
+            trust.lists().into_iter().map(|held| (held.domain, held.der, held.issuer)),
+        );
         assert_eq!(revoked(&again), [true, true]);
 
         // A complete list replaces both.
@@ -100,12 +113,15 @@ fn newer_incomplete_list_does_not_undo_a_revocation() {
 fn anchors_with_the_same_name_have_separate_lists() {
     let (old, new) = (Site::new("a"), Site::new("a"));
     let mut both = bundle(1, &[&old]);
-    both.domains.get_mut(&old.domain).unwrap().anchors = vec![old.issuing.to_vec(), new.issuing.to_vec()];
+    both.domains.get_mut(&old.domain).unwrap().anchors =
+        vec![old.issuing.to_vec(), new.issuing.to_vec()];
     let trust = Trust::new(both);
     let leaf = Leaf::named("spiffe://a.fed/user/erika");
     let issued = [&old, &new].map(|site| [site.issue(&leaf), site.issue(&leaf)]);
     for (site, [_, revoked]) in [&old, &new].into_iter().zip(&issued) {
-        trust.take_list(&site.domain, &site.crl(&[revoked.serial], (-1, 3)), &site.issuing).unwrap();
+        trust
+            .take_list(&site.domain, &site.crl(&[revoked.serial], (-1, 3)), &site.issuing)
+            .unwrap();
     }
     for [good, revoked] in &issued {
         assert!(trust.check(&good.chain, Role::Client).is_ok());
@@ -124,7 +140,8 @@ fn recertified_ca_can_sign_lists() {
     let trust = Trust::new(below_an_authority);
     let update = trust.take_list(&a.domain, &a.crl(&[], (-1, 3)), &a.certify_again());
     assert!(matches!(update, Ok(ListUpdate::New(_))), "{update:?}");
-    // The list is forwarded with the original certificate, because older nodes do not accept any other.
+    // The list is forwarded with the original certificate, because older nodes do not accept any
+    // other.
     assert_eq!(trust.lists()[0].issuer, a.issuing.to_vec());
     let stranger = Site::new("a");
     assert!(trust.take_list(&a.domain, &stranger.crl(&[], (-1, 3)), &stranger.issuing).is_err());
@@ -133,7 +150,10 @@ fn recertified_ca_can_sign_lists() {
 #[test]
 fn expired_list_blocks_its_ca_until_it_is_renewed() {
     let (a, b) = (Site::new("a"), Site::new("b"));
-    let (of_a, of_b) = (a.issue(&Leaf::named("spiffe://a.fed/user/u")), b.issue(&Leaf::named("spiffe://b.fed/user/u")));
+    let (of_a, of_b) = (
+        a.issue(&Leaf::named("spiffe://a.fed/user/u")),
+        b.issue(&Leaf::named("spiffe://b.fed/user/u")),
+    );
     let clock = clock();
     let trust = Trust::with_clock(bundle(1, &[&a, &b]), clock.clone());
     trust.take_list(&a.domain, &a.crl(&[], (-1, 2)), &a.issuing).unwrap();
@@ -143,7 +163,10 @@ fn expired_list_blocks_its_ca_until_it_is_renewed() {
     let refused = trust.check(&of_a.chain, Role::Client).unwrap_err();
     assert!(matches!(refused, TrustError::RevocationListExpired { .. }), "{refused}");
     assert_eq!(trust.lists_run_out(&a.domain).len(), 1);
-    assert!(trust.check(&of_b.chain, Role::Client).is_ok(), "one site's list must not affect another site");
+    assert!(
+        trust.check(&of_b.chain, Role::Client).is_ok(),
+        "one site's list must not affect another site"
+    );
     // A new list is accepted although all certificates of the site are rejected.
     trust.take_list(&a.domain, &a.crl(&[], (2, 6)), &a.issuing).unwrap();
     assert!(trust.check(&of_a.chain, Role::Client).is_ok());
@@ -156,7 +179,10 @@ fn restored_revocation_lists_wait_until_their_domain_is_known() {
     let issued = b.issue(&Leaf::named("spiffe://b.fed/user/u"));
     let trust = Trust::new(bundle(1, &[&a]));
     let list = b.crl(&[issued.serial], (-1, 3));
-    assert!(trust.take_list(&b.domain, &list, &b.issuing).is_err(), "a list of an unknown site must not be stored");
+    assert!(
+        trust.take_list(&b.domain, &list, &b.issuing).is_err(),
+        "a list of an unknown site must not be stored"
+    );
     trust.restore_lists([(b.domain.clone(), list.clone(), b.issuing.to_vec())]);
     assert_eq!(trust.lists(), []);
     trust.set_bundle(bundle(2, &[&a, &b])).unwrap();

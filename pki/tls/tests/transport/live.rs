@@ -51,7 +51,8 @@ async fn certificate_from_another_sites_ca_is_refused() {
     let both = bundle(1, &[&a, &b]);
     let one = start(&b, 1, both.clone(), Options::default()).await;
     // Site A's CA issued a certificate for a node of site B.
-    let forger = start_as(&a.issue(&Leaf::named(&name(&b, 2))), both.clone(), Options::default()).await;
+    let forger =
+        start_as(&a.issue(&Leaf::named(&name(&b, 2))), both.clone(), Options::default()).await;
     connect(&[&one, &forger]);
     assert!(who(&forger.channel(one.number)).await.is_err());
     let error = one.connections.connect(forger.number).await.unwrap_err().to_string();
@@ -77,7 +78,9 @@ async fn expired_certificate_is_refused() {
     assert!(error.contains("expired on"), "{error}");
     // After a renewal in the running process, it is accepted.
     let renewed = b.issue(&Leaf::named(&name(&b, 2)));
-    late.identity.replace_pkcs8(renewed.chain.clone(), renewed.anchor.clone(), renewed.private()).unwrap();
+    late.identity
+        .replace_pkcs8(renewed.chain.clone(), renewed.anchor.clone(), renewed.private())
+        .unwrap();
     assert!(who(&late.channel(one.number)).await.is_ok());
     assert!(who(&one.channel(late.number)).await.is_ok());
 }
@@ -94,7 +97,10 @@ async fn server_must_have_the_expected_name() {
     routes.insert(two.number, wrong);
     one.connections.set_routes(routes);
     let error = one.connections.connect(two.number).await.unwrap_err().to_string();
-    assert!(error.contains("expected spiffe://a.fed/node/0.3, but spiffe://a.fed/node/0.2 answered"), "{error}");
+    assert!(
+        error.contains("expected spiffe://a.fed/node/0.3, but spiffe://a.fed/node/0.2 answered"),
+        "{error}"
+    );
     assert_eq!(two.counters().established, 0, "the wrong server must not complete the handshake");
     connect(&[&one, &two]);
     assert!(one.connections.connect(two.number).await.is_ok());
@@ -108,7 +114,8 @@ async fn exclusion_closes_only_connections_of_that_site() {
     let two = start(&b, 2, all.clone(), Options::default()).await;
     let three = start(&c, 3, all.clone(), Options::default()).await;
     connect(&[&one, &two, &three]);
-    // Open a call and a stream in both directions with the site that will be excluded, and a stream with another site.
+    // Open a call and a stream in both directions with the site that will be excluded, and a stream
+    // with another site.
     let (to_one, from_one) = (two.channel(one.number), one.channel(two.number));
     let mut going = ticks(&to_one).await;
     going.message().await.unwrap();
@@ -126,15 +133,23 @@ async fn exclusion_closes_only_connections_of_that_site() {
     let applied = one.trust.set_bundle(without).unwrap();
     assert_eq!(applied.closed.len(), 2);
     assert!(applied.closed.iter().all(|closed| closed.peer.id == two.id));
-    assert!(applied.closed.iter().all(|closed| matches!(closed.why, TrustError::ExcludedSite { .. })));
+    assert!(
+        applied.closed.iter().all(|closed| matches!(closed.why, TrustError::ExcludedSite { .. }))
+    );
 
-    let hanging = tokio::time::timeout(Duration::from_secs(20), hanging).await.expect("the open call must end");
+    let hanging = tokio::time::timeout(Duration::from_secs(20), hanging)
+        .await
+        .expect("the open call must end");
     assert!(hanging.unwrap().is_err());
     ended(&mut going).await;
     ended(&mut outgoing).await;
-    until("the closed connections left the table", async || one.trust.connections().len() == 1).await;
+    until("the closed connections left the table", async || one.trust.connections().len() == 1)
+        .await;
     assert_eq!(one.trust.connections()[0].id, three.id);
-    assert_eq!(one.trust.connections()[0].since, before.iter().find(|p| p.id == three.id).unwrap().since);
+    assert_eq!(
+        one.trust.connections()[0].since,
+        before.iter().find(|p| p.id == three.id).unwrap().since
+    );
     for _ in 0..20 {
         assert!(staying.message().await.unwrap().is_some());
     }
@@ -209,7 +224,9 @@ async fn renewed_certificate_keeps_connections_open() {
     let old = two.identity.certificate().fingerprint;
 
     let renewed = b.issue(&Leaf::named(&name(&b, 2)));
-    two.identity.replace_pkcs8(renewed.chain.clone(), renewed.anchor.clone(), renewed.private()).unwrap();
+    two.identity
+        .replace_pkcs8(renewed.chain.clone(), renewed.anchor.clone(), renewed.private())
+        .unwrap();
     let new = two.identity.certificate().fingerprint;
     assert_ne!(old, new);
 
@@ -219,12 +236,23 @@ async fn renewed_certificate_keeps_connections_open() {
     for _ in 0..20 {
         assert!(stream.message().await.unwrap().is_some());
     }
-    assert!(one.trust.connections().iter().any(|peer| peer.fingerprint == old), "the old connection must stay open");
+    assert!(
+        one.trust.connections().iter().any(|peer| peer.fingerprint == old),
+        "the old connection must stay open"
+    );
 
     // A certificate with another name, or a key that does not match, is refused.
     let other = b.issue(&Leaf::named(&name(&b, 3)));
-    assert!(two.identity.replace_pkcs8(other.chain.clone(), other.anchor.clone(), other.private()).is_err());
-    assert!(two.identity.replace_pkcs8(renewed.chain.clone(), renewed.anchor.clone(), other.private()).is_err());
+    assert!(
+        two.identity
+            .replace_pkcs8(other.chain.clone(), other.anchor.clone(), other.private())
+            .is_err()
+    );
+    assert!(
+        two.identity
+            .replace_pkcs8(renewed.chain.clone(), renewed.anchor.clone(), other.private())
+            .is_err()
+    );
     assert_eq!(two.identity.certificate().fingerprint, new);
 }
 
@@ -239,10 +267,19 @@ async fn certificate_name_decides_which_rpcs_are_allowed() {
     operator.connections.set_routes([(one.number, one.route())].into());
     assert!(call(&two.channel(one.number), "/t.Raft/Vote").await.is_ok());
     let channel = operator.channel(one.number);
-    assert_eq!(call(&channel, "/t.Raft/Vote").await.unwrap_err().code(), tonic::Code::PermissionDenied);
+    assert_eq!(
+        call(&channel, "/t.Raft/Vote").await.unwrap_err().code(),
+        tonic::Code::PermissionDenied
+    );
     assert!(who(&channel).await.unwrap().starts_with("spiffe://a.fed/user/erika"));
-    assert_eq!(call(&two.channel(one.number), "/t.Join/Ask").await.unwrap_err().code(), tonic::Code::PermissionDenied);
-    assert_eq!(one.trust.check(&user.chain, Role::Client).unwrap().to_string(), "spiffe://a.fed/user/erika");
+    assert_eq!(
+        call(&two.channel(one.number), "/t.Join/Ask").await.unwrap_err().code(),
+        tonic::Code::PermissionDenied
+    );
+    assert_eq!(
+        one.trust.check(&user.chain, Role::Client).unwrap().to_string(),
+        "spiffe://a.fed/user/erika"
+    );
 }
 
 #[tokio::test]
@@ -256,7 +293,8 @@ async fn closing_trust_ends_every_connection_at_once() {
     let (mut heard, mut said) = (ticks(&from).await, ticks(&to).await);
     let pinned = Pinned { pin: Pin::of_certificate(&a.root).unwrap(), domain: None };
     let addresses = one.route().addresses;
-    let mut stranger = Dialer::default().dial_pinned(&addresses, &pinned, Alpn::Join, None).await.unwrap();
+    let mut stranger =
+        Dialer::default().dial_pinned(&addresses, &pinned, Alpn::Join, None).await.unwrap();
     // The HTTP/2 server sends its SETTINGS first.
     stranger.read_u8().await.unwrap();
     let before = std::time::Instant::now();
@@ -265,7 +303,8 @@ async fn closing_trust_ends_every_connection_at_once() {
 
     ended(&mut heard).await;
     ended(&mut said).await;
-    let rest = tokio::time::timeout(Duration::from_secs(20), stranger.read_to_end(&mut Vec::new())).await;
+    let rest =
+        tokio::time::timeout(Duration::from_secs(20), stranger.read_to_end(&mut Vec::new())).await;
     drop(rest.expect("the stranger's connection must end"));
     assert!(before.elapsed() < Duration::from_millis(500), "{:?}", before.elapsed());
     assert!(who(&from).await.is_err() && who(&to).await.is_err());

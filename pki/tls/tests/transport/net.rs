@@ -101,7 +101,9 @@ async fn tunnel(mut near: TcpStream, authorisation: Option<&str>, noted: Arc<Mut
     let line = head.lines().next().unwrap().to_owned();
     noted.lock().unwrap().push(line.clone());
 
-    if authorisation.is_some_and(|wanted| !head.contains(&format!("Proxy-Authorization: Basic {wanted}\r\n"))) {
+    if authorisation
+        .is_some_and(|wanted| !head.contains(&format!("Proxy-Authorization: Basic {wanted}\r\n")))
+    {
         near.write_all(b"HTTP/1.1 407 Proxy Authentication Required\r\n\r\n").await.unwrap();
         return;
     }

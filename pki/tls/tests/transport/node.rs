@@ -46,7 +46,11 @@ pub struct Options {
 
 impl Default for Options {
     fn default() -> Self {
-        Self { listening: true, limits: Limits::default(), settings: PeerConnectionsSettings::default() }
+        Self {
+            listening: true,
+            limits: Limits::default(),
+            settings: PeerConnectionsSettings::default(),
+        }
     }
 }
 
@@ -56,7 +60,10 @@ impl Options {
     }
 
     pub fn dialling(dialer: Dialer) -> Self {
-        Self { settings: PeerConnectionsSettings { dialer, ..PeerConnectionsSettings::default() }, ..Self::default() }
+        Self {
+            settings: PeerConnectionsSettings { dialer, ..PeerConnectionsSettings::default() },
+            ..Self::default()
+        }
     }
 }
 
@@ -77,14 +84,19 @@ pub async fn start_as(issued: &Issued, bundle: Bundle, options: Options) -> Node
     let (connections, inbound) = PeerConnections::new(credentials, options.settings);
 
     let mut tasks = Vec::new();
-    tasks.push(tokio::spawn(Server::builder().serve_with_incoming(Echo, inbound.peers)).abort_handle());
-    tasks.push(tokio::spawn(Server::builder().serve_with_incoming(Echo, inbound.joins)).abort_handle());
+    tasks.push(
+        tokio::spawn(Server::builder().serve_with_incoming(Echo, inbound.peers)).abort_handle(),
+    );
+    tasks.push(
+        tokio::spawn(Server::builder().serve_with_incoming(Echo, inbound.joins)).abort_handle(),
+    );
 
     let (mut address, mut counters) = (None, None);
     if options.listening {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let kind = Listener::Peers { joining: true };
-        let acceptor = Acceptor::start(listener, kind, trust.clone(), &identity, options.limits).unwrap();
+        let acceptor =
+            Acceptor::start(listener, kind, trust.clone(), &identity, options.limits).unwrap();
         address = Some(acceptor.local_addr());
         let watch = acceptor.watch_counters();
         counters = Some(Box::new(watch) as Box<dyn Fn() -> Counters + Send + Sync>);
@@ -97,11 +109,15 @@ pub async fn start_as(issued: &Issued, bundle: Bundle, options: Options) -> Node
 
 impl Node {
     pub fn route(&self) -> Route {
-        Route { id: self.id.clone(), addresses: self.address.map(Address::from).into_iter().collect() }
+        Route {
+            id: self.id.clone(),
+            addresses: self.address.map(Address::from).into_iter().collect(),
+        }
     }
 
     pub fn channel(&self, to: NodeId) -> Channel {
-        Endpoint::from_static("http://peer.invalid").connect_with_connector_lazy(self.connections.connector(to))
+        Endpoint::from_static("http://peer.invalid")
+            .connect_with_connector_lazy(self.connections.connector(to))
     }
 
     pub fn counters(&self) -> Counters {
@@ -111,7 +127,8 @@ impl Node {
 
 /// Sets the routes between all these nodes.
 pub fn connect(nodes: &[&Node]) {
-    let routes: BTreeMap<NodeId, Route> = nodes.iter().map(|node| (node.number, node.route())).collect();
+    let routes: BTreeMap<NodeId, Route> =
+        nodes.iter().map(|node| (node.number, node.route())).collect();
     for node in nodes {
         node.connections.set_routes(routes.clone());
     }

@@ -4,7 +4,8 @@ use std::io::Write as _;
 
 use tokio::net::TcpListener;
 use verbund_tls::{
-    Address, Alpn, AttemptError, Dialer, Expected, Pin, Pinned, Proxy, ProxyAuth, ProxyError, TrustError,
+    Address, Alpn, AttemptError, Dialer, Expected, Pin, Pinned, Proxy, ProxyAuth, ProxyError,
+    TrustError,
 };
 
 use crate::ca::{Site, bundle};
@@ -20,7 +21,10 @@ fn password(text: &str) -> tempfile::NamedTempFile {
 
 fn through(proxy: &ConnectProxy, file: Option<&tempfile::NamedTempFile>) -> Dialer {
     let auth = file.map(|file| ProxyAuth::from_file(file.path()));
-    Dialer { proxy: Some(Proxy { address: proxy.address.into(), auth, except: Vec::new() }), ..Dialer::default() }
+    Dialer {
+        proxy: Some(Proxy { address: proxy.address.into(), auth, except: Vec::new() }),
+        ..Dialer::default()
+    }
 }
 
 #[tokio::test]
@@ -49,13 +53,19 @@ async fn proxy_failures_are_reported() {
     let both = bundle(1, &[&a, &b]);
     let outside = start(&b, 2, both.clone(), Options::default()).await;
     let inside = start(&a, 1, both, Options::without_listener()).await;
-    let credentials = verbund_tls::TlsCredentials { trust: inside.trust.clone(), identity: inside.identity.clone() };
+    let credentials = verbund_tls::TlsCredentials {
+        trust: inside.trust.clone(),
+        identity: inside.identity.clone(),
+    };
     let addresses = outside.route().addresses;
     let expected = Expected::Id(outside.id.clone());
 
     let wrong = password("verbund:wrong");
     for file in [None, Some(&wrong)] {
-        let error = through(&proxy, file).dial(&credentials, &addresses, &expected, Alpn::Peer).await.unwrap_err();
+        let error = through(&proxy, file)
+            .dial(&credentials, &addresses, &expected, Alpn::Peer)
+            .await
+            .unwrap_err();
         let refused = &error.attempts[0].1;
         assert!(matches!(refused, AttemptError::Proxy(ProxyError::Unauthorised { .. })), "{error}");
         assert!(!error.to_string().contains("wrong"), "errors must not contain the password");
@@ -64,18 +74,30 @@ async fn proxy_failures_are_reported() {
     // The proxy cannot reach the target.
     let right = password("verbund:secret");
     let dead: Address = "127.0.0.1:1".parse().unwrap();
-    let error = through(&proxy, Some(&right)).dial(&credentials, &[dead], &expected, Alpn::Peer).await.unwrap_err();
+    let error = through(&proxy, Some(&right))
+        .dial(&credentials, &[dead], &expected, Alpn::Peer)
+        .await
+        .unwrap_err();
     assert!(error.to_string().contains("502"), "{error}");
 
     // The proxy accepts the connection and does not answer.
     let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let mute = Proxy { address: silent.local_addr().unwrap().into(), auth: None, except: Vec::new() };
-    let dialer = Dialer { proxy: Some(mute), timeout: std::time::Duration::from_millis(500), ..Dialer::default() };
+    let mute =
+        Proxy { address: silent.local_addr().unwrap().into(), auth: None, except: Vec::new() };
+    let dialer = Dialer {
+        proxy: Some(mute),
+        timeout: std::time::Duration::from_millis(500),
+        ..Dialer::default()
+    };
     let error = dialer.dial(&credentials, &addresses, &expected, Alpn::Peer).await.unwrap_err();
-    assert!(matches!(error.attempts[0].1, AttemptError::Proxy(ProxyError::Silent { .. })), "{error}");
+    assert!(
+        matches!(error.attempts[0].1, AttemptError::Proxy(ProxyError::Silent { .. })),
+        "{error}"
+    );
 
     // The address of the proxy belongs to a TLS listener.
-    let no_proxy = Proxy { address: outside.address.unwrap().into(), auth: None, except: Vec::new() };
+    let no_proxy =
+        Proxy { address: outside.address.unwrap().into(), auth: None, except: Vec::new() };
     let dialer = Dialer { proxy: Some(no_proxy), ..Dialer::default() };
     assert!(dialer.dial(&credentials, &addresses, &expected, Alpn::Peer).await.is_err());
 
@@ -92,8 +114,8 @@ async fn addresses_are_tried_until_one_answers() {
     let one = start(&a, 1, both.clone(), Options::without_listener()).await;
     let two = start(&b, 2, both, Options::default()).await;
 
-    // The first address has no listener, the second one accepts connections but does not answer, and the last one is a
-    // host name.
+    // The first address has no listener, the second one accepts connections but does not answer,
+    // and the last one is a host name.
     let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let port = two.address.unwrap().port();
     let addresses: Vec<Address> = vec![
@@ -101,10 +123,12 @@ async fn addresses_are_tried_until_one_answers() {
         silent.local_addr().unwrap().into(),
         format!("localhost:{port}").parse().unwrap(),
     ];
-    let credentials = verbund_tls::TlsCredentials { trust: one.trust.clone(), identity: one.identity.clone() };
+    let credentials =
+        verbund_tls::TlsCredentials { trust: one.trust.clone(), identity: one.identity.clone() };
     let expected = Expected::Domain(b.domain.clone());
 
-    let line = Dialer::default().dial(&credentials, &addresses, &expected, Alpn::Peer).await.unwrap();
+    let line =
+        Dialer::default().dial(&credentials, &addresses, &expected, Alpn::Peer).await.unwrap();
     assert_eq!(line.peer().unwrap().id, two.id);
 
     let quick = Dialer { timeout: std::time::Duration::from_millis(200), ..Dialer::default() };
@@ -128,11 +152,17 @@ async fn joiner_verifies_the_server_by_its_pin() {
     let leaf = Pin(contact.identity.certificate().spki);
     for pin in [Pin::of_certificate(&b.root).unwrap(), leaf] {
         let error = dial(pin, None).await.unwrap_err();
-        assert!(matches!(error.attempts[0].1, AttemptError::Untrusted(TrustError::Pin { .. })), "{error}");
+        assert!(
+            matches!(error.attempts[0].1, AttemptError::Untrusted(TrustError::Pin { .. })),
+            "{error}"
+        );
     }
     let right = Pin::of_certificate(&a.root).unwrap();
     let error = dial(right, Some(&b)).await.unwrap_err();
-    assert!(matches!(error.attempts[0].1, AttemptError::Untrusted(TrustError::Unexpected { .. })), "{error}");
+    assert!(
+        matches!(error.attempts[0].1, AttemptError::Untrusted(TrustError::Unexpected { .. })),
+        "{error}"
+    );
     until("the server has counted the failures", async || contact.counters().failed == 3).await;
     assert_eq!(contact.counters().established, 0);
 
@@ -143,8 +173,12 @@ async fn joiner_verifies_the_server_by_its_pin() {
         let line = line.take().ok_or("once only");
         async move { line }
     });
-    let channel = tonic::transport::Endpoint::from_static("http://contact.invalid").connect_with_connector_lazy(once);
+    let channel = tonic::transport::Endpoint::from_static("http://contact.invalid")
+        .connect_with_connector_lazy(once);
     assert_eq!(call(&channel, "/t.Join/Ask").await.unwrap(), "nobody");
     // All other services are denied.
-    assert_eq!(call(&channel, "/t.Raft/Vote").await.unwrap_err().code(), tonic::Code::PermissionDenied);
+    assert_eq!(
+        call(&channel, "/t.Raft/Vote").await.unwrap_err().code(),
+        tonic::Code::PermissionDenied
+    );
 }

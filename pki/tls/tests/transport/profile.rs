@@ -29,7 +29,8 @@ async fn new_profile_only_affects_new_connections() {
     let one = start(&a, 1, both.clone(), Options::default()).await;
     let two = start(&b, 2, both.clone(), Options::default()).await;
     let old = start(&b, 3, both, Options::default()).await;
-    old.trust.set_abilities(Abilities { groups: [Group::Secp256r1].into(), ..Abilities::default() });
+    old.trust
+        .set_abilities(Abilities { groups: [Group::Secp256r1].into(), ..Abilities::default() });
     connect(&[&one, &two, &old]);
     let stranger = a.issue(&Leaf::named(&name(&a, 4)));
     let offering = |group| Arc::new(client(Some(&stranger), &["verbund-peer/1"], Some(&[group])));
@@ -42,7 +43,8 @@ async fn new_profile_only_affects_new_connections() {
     who(&olds).await.unwrap();
     handshake(&classical, address).await.unwrap().unwrap();
     handshake(&hybrid, address).await.unwrap().unwrap();
-    let groups = |trust: &Trust| trust.connections().iter().map(|peer| peer.group).collect::<Vec<_>>();
+    let groups =
+        |trust: &Trust| trust.connections().iter().map(|peer| peer.group).collect::<Vec<_>>();
     assert_eq!(groups(&two.trust), [rustls::NamedGroup::secp256r1MLKEM768]);
     assert_eq!(groups(&old.trust), [rustls::NamedGroup::secp256r1]);
     let since = two.trust.connections()[0].since;
@@ -67,14 +69,18 @@ async fn server_uses_the_profiles_order_of_suites() {
     let a = Site::new("a");
     let issued = a.issue(&Leaf::named(&name(&a, 2)));
     let one = start(&a, 1, bundle(1, &[&a]), Options::default()).await;
-    let suites = vec![cipher_suite::TLS13_AES_128_GCM_SHA256, cipher_suite::TLS13_AES_256_GCM_SHA384];
+    let suites =
+        vec![cipher_suite::TLS13_AES_128_GCM_SHA256, cipher_suite::TLS13_AES_256_GCM_SHA384];
     let provider = Arc::new(CryptoProvider { cipher_suites: suites, ..default_provider() });
-    let config = ClientConfig::builder_with_provider(provider).with_protocol_versions(&[&TLS13]).unwrap();
+    let config =
+        ClientConfig::builder_with_provider(provider).with_protocol_versions(&[&TLS13]).unwrap();
     let config = config.dangerous().with_custom_certificate_verifier(Arc::new(Credulous));
-    let mut config = config.with_client_auth_cert(issued.chain.clone(), issued.private().into()).unwrap();
+    let mut config =
+        config.with_client_auth_cert(issued.chain.clone(), issued.private().into()).unwrap();
     config.alpn_protocols = vec![b"verbund-peer/1".to_vec()];
     let stream = TcpStream::connect(one.address.unwrap()).await.unwrap();
-    let connecting = TlsConnector::from(Arc::new(config)).connect("verbund.invalid".try_into().unwrap(), stream);
+    let connecting =
+        TlsConnector::from(Arc::new(config)).connect("verbund.invalid".try_into().unwrap(), stream);
     let suite = connecting.await.unwrap().get_ref().1.negotiated_cipher_suite().unwrap().suite();
     assert_eq!(suite, CipherSuite::TLS13_AES_256_GCM_SHA384);
 }
@@ -85,7 +91,9 @@ async fn older_profile_is_ignored() {
     let trust = Trust::new(bundle(1, &[&a]));
     assert_eq!(trust.profile(), CryptoProfile::default());
     assert!(trust.set_profile(hybrid_only()));
-    for older in [CryptoProfile::default(), CryptoProfile { version: 2, ..CryptoProfile::default() }] {
+    for older in
+        [CryptoProfile::default(), CryptoProfile { version: 2, ..CryptoProfile::default() }]
+    {
         assert!(!trust.set_profile(older));
         assert_eq!(trust.profile(), hybrid_only());
     }
@@ -98,7 +106,8 @@ async fn node_without_a_supported_group_cannot_connect() {
     let two = start(&a, 2, bundle(1, &[&a]), Options::default()).await;
     connect(&[&one, &two]);
     for node in [&one, &two] {
-        node.trust.set_abilities(Abilities { groups: [Group::Secp256r1].into(), ..Abilities::default() });
+        node.trust
+            .set_abilities(Abilities { groups: [Group::Secp256r1].into(), ..Abilities::default() });
     }
     two.connections.connect(one.number).await.unwrap();
     // Two nodes without a group of the profile cannot fall back to any other group.

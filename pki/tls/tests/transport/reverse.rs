@@ -9,8 +9,8 @@ use crate::echo::{call, ended, ticks, who};
 use crate::net::{Relay, until};
 use crate::node::{Node, Options, connect, start};
 
-/// Starts a hidden node without a listener, an open node, and a relay through which the hidden one reaches the open
-/// one.
+/// Starts a hidden node without a listener, an open node, and a relay through which the hidden one
+/// reaches the open one.
 async fn pair(a: &Site, b: &Site, options: Options) -> (Node, Node, Relay) {
     let both = bundle(1, &[a, b]);
     let deaf = start(a, 1, both.clone(), options).await;
@@ -18,7 +18,8 @@ async fn pair(a: &Site, b: &Site, options: Options) -> (Node, Node, Relay) {
     let relay = Relay::to(open.address.unwrap()).await;
     connect(&[&deaf, &open]);
     let through = Route { id: open.id.clone(), addresses: vec![Address::from(relay.address)] };
-    deaf.connections.set_routes(BTreeMap::from([(open.number, through), (deaf.number, deaf.route())]));
+    deaf.connections
+        .set_routes(BTreeMap::from([(open.number, through), (deaf.number, deaf.route())]));
     (deaf, open, relay)
 }
 
@@ -38,7 +39,8 @@ async fn node_without_a_listener_can_be_called() {
     assert!(call(&towards_hidden, "/t.Raft/Vote").await.is_ok());
     let towards_open = deaf.channel(open.number);
     assert_eq!(who(&towards_open).await.unwrap().split(' ').next().unwrap(), deaf.id.to_string());
-    let reverse: Vec<_> = deaf.trust.connections().into_iter().filter(|p| p.alpn == Alpn::Reverse).collect();
+    let reverse: Vec<_> =
+        deaf.trust.connections().into_iter().filter(|p| p.alpn == Alpn::Reverse).collect();
     assert!(reverse.iter().all(|peer| peer.direction == Direction::Dialled && peer.id == open.id));
 
     // Cutting the connections ends the stream. New ones open automatically.
@@ -52,7 +54,8 @@ async fn node_without_a_listener_can_be_called() {
     assert!(relay.passed() > before);
 
     drop(keeper);
-    until("spares are closed with the keeper", async || open.connections.waiting(&deaf.id) == 0).await;
+    until("spares are closed with the keeper", async || open.connections.waiting(&deaf.id) == 0)
+        .await;
 }
 
 #[tokio::test]
@@ -60,14 +63,19 @@ async fn spare_connections_are_kept_up_to_the_limit() {
     let (a, b) = (Site::new("a"), Site::new("b"));
     let keep = KeepSettings { spares: 2, most: 4, ..KeepSettings::default() };
     let settings = PeerConnectionsSettings { keep, ..PeerConnectionsSettings::default() };
-    let (deaf, open, _relay) = pair(&a, &b, Options { settings, ..Options::without_listener() }).await;
+    let (deaf, open, _relay) =
+        pair(&a, &b, Options { settings, ..Options::without_listener() }).await;
     let _keeper = deaf.connections.keep_reverse(open.number);
     until("two spare connections are open", async || open.connections.waiting(&deaf.id) == 2).await;
-    let channels = [open.channel(deaf.number), open.channel(deaf.number), open.channel(deaf.number)];
+    let channels =
+        [open.channel(deaf.number), open.channel(deaf.number), open.channel(deaf.number)];
     for (place, channel) in channels.iter().enumerate() {
         who(channel).await.unwrap();
         let spare = 2.min(4 - (place + 1));
-        until("spare connections are open up to the limit", async || open.connections.waiting(&deaf.id) == spare).await;
+        until("spare connections are open up to the limit", async || {
+            open.connections.waiting(&deaf.id) == spare
+        })
+        .await;
     }
     who(&channels[0]).await.unwrap();
     assert_eq!(deaf.trust.connections().len(), 4);
@@ -76,9 +84,11 @@ async fn spare_connections_are_kept_up_to_the_limit() {
 #[tokio::test]
 async fn idle_connections_are_replaced_regularly() {
     let (a, b) = (Site::new("a"), Site::new("b"));
-    let keep = KeepSettings { refresh: std::time::Duration::from_millis(100), ..KeepSettings::default() };
+    let keep =
+        KeepSettings { refresh: std::time::Duration::from_millis(100), ..KeepSettings::default() };
     let settings = PeerConnectionsSettings { keep, ..PeerConnectionsSettings::default() };
-    let (deaf, open, relay) = pair(&a, &b, Options { settings, ..Options::without_listener() }).await;
+    let (deaf, open, relay) =
+        pair(&a, &b, Options { settings, ..Options::without_listener() }).await;
     let _keeper = deaf.connections.keep_reverse(open.number);
     let channel = open.channel(deaf.number);
     let mut used = ticks(&channel).await;

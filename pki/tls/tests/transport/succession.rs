@@ -6,7 +6,8 @@ use rustls::pki_types::CertificateDer;
 use tokio::net::TcpListener;
 use verbund_model::KeyId;
 use verbund_tls::{
-    Acceptor, Alpn, Bundle, Certificate, Dialer, Limits, Listener, Pin, Pinned, Role, Trust, TrustError,
+    Acceptor, Alpn, Bundle, Certificate, Dialer, Limits, Listener, Pin, Pinned, Role, Trust,
+    TrustError,
 };
 
 use crate::ca::{Issued, Leaf, Site, bundle};
@@ -53,7 +54,8 @@ fn replaced_root_cannot_certify_new_cas() {
     let mut below = both(&old, &new);
     let domain = below.domains.get_mut(&old.domain).unwrap();
     domain.anchors = vec![old.issuing.to_vec(), new.issuing.to_vec()];
-    domain.leaving = [(key(&old.issuing), BTreeSet::from([key(&old.issuing), key(&new.issuing)]))].into();
+    domain.leaving =
+        [(key(&old.issuing), BTreeSet::from([key(&old.issuing), key(&new.issuing)]))].into();
     assert_eq!(check(below.clone(), &old.issue(&leaf)), Ok(()));
     assert_eq!(check(below, &new.issue(&leaf)), Ok(()));
 }
@@ -66,7 +68,8 @@ fn cross_certificate_connects_old_and_new_root() {
     assert!(check(bundle(1, &[&old]), &issued).is_err());
     issued.chain.push(link);
     assert_eq!(check(bundle(1, &[&old]), &issued), Ok(()));
-    // For nodes with the new bundle, the cross-certificate is harmless, even when the old root is refused.
+    // For nodes with the new bundle, the cross-certificate is harmless, even when the old root is
+    // refused.
     assert_eq!(check(both(&old, &new), &issued), Ok(()));
     let mut after = bundle(1, &[&new]);
     after.domains.get_mut(&old.domain).unwrap().refused_keys.insert(key(&old.root));
@@ -82,10 +85,13 @@ async fn old_and_new_root_can_be_pinned() {
     issued.anchor = old.root.clone();
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let trust = Trust::new(bundle(1, &[&new]));
-    let acceptor = Acceptor::start(listener, Listener::Admin, trust, &issued.identity(), Limits::default()).unwrap();
+    let acceptor =
+        Acceptor::start(listener, Listener::Admin, trust, &issued.identity(), Limits::default())
+            .unwrap();
     let address = [acceptor.local_addr().into()];
     for (root, known) in [(&old.root, true), (&new.root, true), (&stranger.root, false)] {
-        let pinned = Pinned { pin: Pin::of_certificate(root).unwrap(), domain: Some(old.domain.clone()) };
+        let pinned =
+            Pinned { pin: Pin::of_certificate(root).unwrap(), domain: Some(old.domain.clone()) };
         let dialled = Dialer::default().dial_pinned(&address, &pinned, Alpn::H2, None).await;
         assert_eq!(dialled.is_ok(), known, "{dialled:?}");
     }

@@ -1,12 +1,17 @@
-//! Verification of certificate chains, without sockets. Each test also contains a chain that is accepted.
+//! Verification of certificate chains, without sockets. Each test also contains a chain that is
+//! accepted.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use rcgen::{ExtendedKeyUsagePurpose, KeyPair, PKCS_ECDSA_P256_SHA256, PublicKeyData, SignatureAlgorithm};
+use rcgen::{
+    ExtendedKeyUsagePurpose, KeyPair, PKCS_ECDSA_P256_SHA256, PublicKeyData, SignatureAlgorithm,
+};
 use rustls::pki_types::{CertificateDer, UnixTime};
 use rustls::time_provider::TimeProvider;
-use verbund_tls::{BundleError, Certificate, CertificateError, RevocationList, Role, Trust, TrustError};
+use verbund_tls::{
+    BundleError, Certificate, CertificateError, RevocationList, Role, Trust, TrustError,
+};
 
 use crate::ca::{Issued, Leaf, Site, bundle};
 use crate::node::name;
@@ -20,7 +25,8 @@ fn check(trust: &Trust, issued: &Issued) -> Result<(), TrustError> {
 fn name_needs_an_anchor_of_its_own_domain() {
     let (a, b) = (Site::new("a"), Site::new("b"));
     let honest = b.issue(&Leaf::named(&name(&b, 2)));
-    // Site A's CA issues a certificate for a node of site B. This chain is valid, but has the wrong anchor.
+    // Site A's CA issues a certificate for a node of site B. This chain is valid, but has the wrong
+    // anchor.
     let forged = a.issue(&Leaf::named(&name(&b, 2)));
     let trust = Trust::new(bundle(1, &[&a, &b]));
     assert_eq!(check(&trust, &honest), Ok(()));
@@ -77,12 +83,25 @@ fn certificate_needs_exactly_one_spiffe_id() {
     };
     assert_eq!(uris(&["spiffe://a.fed/node/0.1"]), Ok(()));
     let none = uris(&[]);
-    assert!(matches!(none, Err(TrustError::Certificate(CertificateError::Uris { count: 0 }))), "{none:?}");
+    assert!(
+        matches!(none, Err(TrustError::Certificate(CertificateError::Uris { count: 0 }))),
+        "{none:?}"
+    );
     let two = uris(&["spiffe://a.fed/node/0.1", "spiffe://a.fed/node/0.2"]);
-    assert!(matches!(two, Err(TrustError::Certificate(CertificateError::Uris { count: 2 }))), "{two:?}");
-    for odd in ["https://a.fed/node/0.1", "spiffe://a.fed/node/1", "spiffe://a.fed/root/0.1", "spiffe://A.fed/node/0.1"]
-    {
-        assert!(matches!(uris(&[odd]), Err(TrustError::Certificate(CertificateError::Name(_)))), "{odd}");
+    assert!(
+        matches!(two, Err(TrustError::Certificate(CertificateError::Uris { count: 2 }))),
+        "{two:?}"
+    );
+    for odd in [
+        "https://a.fed/node/0.1",
+        "spiffe://a.fed/node/1",
+        "spiffe://a.fed/root/0.1",
+        "spiffe://A.fed/node/0.1",
+    ] {
+        assert!(
+            matches!(uris(&[odd]), Err(TrustError::Certificate(CertificateError::Name(_)))),
+            "{odd}"
+        );
     }
 }
 
@@ -131,7 +150,10 @@ fn excluded_sites_names_and_keys_are_refused() {
     for der in [&issued.chain[0], &a.issuing, &a.root] {
         let mut everywhere = plain.clone();
         everywhere.refused_keys.insert(key_of(der));
-        assert!(matches!(check(&Trust::new(everywhere), &issued), Err(TrustError::RefusedKey { .. })));
+        assert!(matches!(
+            check(&Trust::new(everywhere), &issued),
+            Err(TrustError::RefusedKey { .. })
+        ));
         let mut within = plain.clone();
         within.domains.get_mut(&a.domain).unwrap().refused_keys.insert(key_of(der));
         assert!(matches!(check(&Trust::new(within), &issued), Err(TrustError::RefusedKey { .. })));
@@ -193,7 +215,10 @@ fn revocation_lists_of_the_bundle_are_enforced() {
 
     let revoking = a.crl(&[issued.serial], (-1, 1));
     assert!(matches!(with(vec![revoking.clone()]), (Err(TrustError::Revoked { .. }), 0)));
-    assert!(matches!(with(vec![empty, revoking]), (Err(TrustError::Revoked { .. }), 0)), "the newest list must count");
+    assert!(
+        matches!(with(vec![empty, revoking]), (Err(TrustError::Revoked { .. }), 0)),
+        "the newest list must count"
+    );
 
     let old = a.crl(&[], (-3, -1));
     assert!(matches!(with(vec![old]), (Err(TrustError::RevocationListExpired { .. }), 0)));
@@ -274,11 +299,18 @@ fn revocation_list_needs_the_signature_of_its_ca() {
     let twin = Site::new("a");
     let list = a.crl(&[7, 8], (-1, 1));
     let proven = RevocationList::prove(&list, &a.issuing, &a.entry()).unwrap();
-    assert_eq!((proven.revoked.len(), proven.issuer), (2, Certificate::read(&a.issuing).unwrap().key));
+    assert_eq!(
+        (proven.revoked.len(), proven.issuer),
+        (2, Certificate::read(&a.issuing).unwrap().key)
+    );
     assert!(proven.next_update > proven.issued);
     let mut below = a.entry();
     below.anchors = vec![a.issuing.to_vec()];
-    assert_eq!(RevocationList::prove(&list, &a.issuing, &below), Ok(proven), "the CA may be the anchor itself");
+    assert_eq!(
+        RevocationList::prove(&list, &a.issuing, &below),
+        Ok(proven),
+        "the CA may be the anchor itself"
+    );
 
     let refused = |crl: &[u8], issuer: &[u8], site: &Site, why: &str| {
         let error = RevocationList::prove(crl, issuer, &site.entry()).unwrap_err().to_string();
@@ -286,8 +318,8 @@ fn revocation_list_needs_the_signature_of_its_ca() {
     };
     refused(&list, &a.issuing, &b, "does not belong to the trust domain");
     refused(&b.crl(&[7], (-1, 1)), &a.issuing, &a, "its issuer is not the given CA");
-    // The list comes from a CA with the same name but another key. It is sent with the certificate of the real CA, or
-    // with that of its own.
+    // The list comes from a CA with the same name but another key. It is sent with the certificate
+    // of the real CA, or with that of its own.
     refused(&twin.crl(&[7], (-1, 1)), &a.issuing, &a, "signature");
     refused(&twin.crl(&[7], (-1, 1)), &twin.issuing, &a, "does not belong to the trust domain");
     let leaf = a.issue(&Leaf::named(&name(&a, 1)));

@@ -24,7 +24,11 @@ fn set(nodes: impl IntoIterator<Item = u64>) -> BTreeSet<NodeId> {
     nodes.into_iter().map(NodeId).collect()
 }
 
-fn counted(statements: &[Statement], configs: Vec<BTreeSet<NodeId>>, strictness: Strictness) -> Result<(), CountError> {
+fn counted(
+    statements: &[Statement],
+    configs: Vec<BTreeSet<NodeId>>,
+    strictness: Strictness,
+) -> Result<(), CountError> {
     let (finding, voters) = (ended(4), Voters::new(configs));
     let demand = Demand {
         federation: FEDERATION,
@@ -53,7 +57,10 @@ fn verdict_needs_a_majority() {
 #[test]
 fn only_distinct_voters_count() {
     assert_eq!(of_three(&[statement(1), statement(1)]), Err(CountError::Twice { node: NodeId(1) }));
-    assert_eq!(of_three(&[statement(1), statement(4)]), Err(CountError::NoVoter { node: NodeId(4) }));
+    assert_eq!(
+        of_three(&[statement(1), statement(4)]),
+        Err(CountError::NoVoter { node: NodeId(4) })
+    );
 }
 
 #[test]
@@ -65,9 +72,13 @@ fn statements_must_match_the_current_state() {
     assert_eq!(of_three(&[other, statement(2)]), Err(CountError::Federation { node }));
     let other = Statement { finding: ended(3), ..statement(1) };
     assert_eq!(of_three(&[other, statement(2)]), Err(CountError::Finding { node }));
-    // Rule 7: an entry with the same index from another leader is another membership, even with the same voters.
+    // Rule 7: an entry with the same index from another leader is another membership, even with the
+    // same voters.
     let other = Statement { membership: MembershipId { term: 2, ..NOW }, ..statement(1) };
-    assert_eq!(of_three(&[other, statement(2)]), Err(CountError::Membership { node, named: 9, in_force: 9 }));
+    assert_eq!(
+        of_three(&[other, statement(2)]),
+        Err(CountError::Membership { node, named: 9, in_force: 9 })
+    );
 }
 
 #[test]
@@ -84,14 +95,17 @@ fn tolerating_one_liar_needs_four_of_five_statements() {
     let three = [statement(1), statement(2), statement(3)];
     let four = [statement(1), statement(2), statement(3), statement(5)];
     assert_eq!(counted(&three, five(), Strictness::Majority), Ok(()));
-    assert_eq!(counted(&three, five(), Strictness::OneLiar), Err(CountError::TooFew { found: 3, size: 5, needed: 4 }));
+    assert_eq!(
+        counted(&three, five(), Strictness::OneLiar),
+        Err(CountError::TooFew { found: 3, size: 5, needed: 4 })
+    );
     assert_eq!(counted(&four, five(), Strictness::OneLiar), Ok(()));
     assert_eq!(counted(&three[..2], vec![set(1..=3)], Strictness::OneLiar), Ok(()));
 }
 
 proptest! {
-    /// A verdict needs a majority of each set. It shares a voter with every majority that may have granted a lease, and two
-    /// voters in sets of five with [`Strictness::OneLiar`].
+    /// A verdict needs a majority of each set. It shares a voter with every majority that may have
+    /// granted a lease, and two voters in sets of five with [`Strictness::OneLiar`].
     #[test]
     fn verdicts_and_grants_share_a_voter(said in 0u64..64, granted in 0u64..64, one in 1u64..64, two in 1u64..64) {
         let bits = |mask: u64| (0..6).filter(move |bit| mask >> bit & 1 == 1);

@@ -16,8 +16,13 @@ fn workload() -> WorkloadName {
 }
 
 fn desired(index: u64, epoch: Option<u64>) -> Desired {
-    let granted =
-        Granted { generation: Generation(1), opened: 1, terms: TERMS, longest: TERMS, incarnation: Incarnation(4) };
+    let granted = Granted {
+        generation: Generation(1),
+        opened: 1,
+        terms: TERMS,
+        longest: TERMS,
+        incarnation: Incarnation(4),
+    };
     let active = epoch.map(|epoch| (workload(), Epoch(epoch))).into_iter().collect();
     Desired { index, lease: Some(granted), active }
 }
@@ -46,7 +51,12 @@ fn renew(holder: &mut Holder, now: Tick) {
     holder.answered(&Answer { renewal, voter: NodeId(1), membership: MEMBERSHIP }, now).unwrap();
 }
 
-fn sign(grants: &mut GuardGrants, holder: &Holder, gone: Gone, now: Tick) -> Result<Stopped, NotYet> {
+fn sign(
+    grants: &mut GuardGrants,
+    holder: &Holder,
+    gone: Gone,
+    now: Tick,
+) -> Result<Stopped, NotYet> {
     grants.may_sign_receipt(&workload(), Epoch(3), gone, holder, now)
 }
 
@@ -100,8 +110,14 @@ fn receipt_waits_until_the_last_grant_has_ended() {
     renew(&mut holder, 1_090);
     grants.answer(&question(3), &holder, 1_100).unwrap();
     follow(&mut holder, &mut grants, &desired(11, None));
-    assert_eq!(sign(&mut grants, &holder, Gone::Expired, 1_209), Err(NotYet::Granted { until: 1_210 }));
-    assert!(!grants.nothing_runs(&workload(), &holder, 1_209) && grants.nothing_runs(&workload(), &holder, 1_210));
+    assert_eq!(
+        sign(&mut grants, &holder, Gone::Expired, 1_209),
+        Err(NotYet::Granted { until: 1_210 })
+    );
+    assert!(
+        !grants.nothing_runs(&workload(), &holder, 1_209)
+            && grants.nothing_runs(&workload(), &holder, 1_210)
+    );
     let stopped = sign(&mut grants, &holder, Gone::Expired, 1_210).unwrap();
     assert_eq!((stopped.epoch, stopped.incarnation), (Epoch(3), Incarnation(4)));
     assert_eq!(stopped.cluster, *holder.cluster());
@@ -129,7 +145,10 @@ fn restarted_agent_signs_receipts_after_earlier_grants_have_ended() {
     grants.adopt(&desired(11, None));
     assert_eq!(sign(&mut grants, &holder, Gone::Expired, 9_000), Err(NotYet::EarlierMayHold));
     renew(&mut holder, 9_000);
-    assert_eq!(sign(&mut grants, &holder, Gone::Expired, 9_119), Err(NotYet::EarlierMayGrant { until: 9_120 }));
+    assert_eq!(
+        sign(&mut grants, &holder, Gone::Expired, 9_119),
+        Err(NotYet::EarlierMayGrant { until: 9_120 })
+    );
     assert!(sign(&mut grants, &holder, Gone::Expired, 9_120).is_ok());
 }
 

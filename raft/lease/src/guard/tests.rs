@@ -74,8 +74,9 @@ fn rejects_grants_for_other_questions() {
 }
 
 proptest! {
-    /// Questions and grants arrive, get lost or are repeated in any order. The program runs only until the latest granted
-    /// deadline minus the stop budget. Each deadline counts from the moment at which its question was sent.
+    /// Questions and grants arrive, get lost or are repeated in any order. The program runs only
+    /// until the latest granted deadline minus the stop budget. Each deadline counts from the
+    /// moment at which its question was sent.
     #[test]
     fn runs_only_while_granted(steps in proptest::collection::vec((0u64..50, 0u8..3, 0usize..8, 0u64..200), 1..60)) {
         let (mut guard, mut now) = (guard(), 1_000u64);

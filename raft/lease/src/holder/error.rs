@@ -5,14 +5,22 @@ use crate::number::Incarnation;
 /// Why a desired state was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, thiserror::Error)]
 pub enum AdoptError {
-    #[error("nothing is activated after a start before the desired state was read linearizably: read it so")]
+    #[error(
+        "nothing is activated after a start before the desired state was read linearizably: read it so"
+    )]
     NotRead,
-    #[error("the desired state of index {index} is older than that of {known}, which is known already")]
+    #[error(
+        "the desired state of index {index} is older than that of {known}, which is known already"
+    )]
     Older { index: u64, known: u64 },
-    #[error("the desired state of index {index} is from before the lease was opened at {opened}: read it again")]
+    #[error(
+        "the desired state of index {index} is from before the lease was opened at {opened}: read it again"
+    )]
     BeforeOpening { index: u64, opened: u64 },
     /// Two agents run for the same cluster.
-    #[error("incarnation {registered} of this agent has started after this one ({own}): this process must end")]
+    #[error(
+        "incarnation {registered} of this agent has started after this one ({own}): this process must end"
+    )]
     Superseded { own: Incarnation, registered: Incarnation },
     /// The state was read before the registration of this incarnation was applied there.
     #[error(

@@ -23,7 +23,8 @@ fn desired(index: u64, generation: u64) -> Desired {
     Desired { index, lease: Some(granted), active: BTreeMap::new() }
 }
 
-/// Returns a holder that started at 1,000, has read its desired state, and knows the voters 1, 2 and 3.
+/// Returns a holder that started at 1,000, has read its desired state, and knows the voters 1, 2
+/// and 3.
 fn holder() -> Holder {
     let mut holder = Holder::start(cluster(), Incarnation(4), 1_000);
     holder.know(OLD, Voters::uniform([1, 2, 3].map(NodeId)), 1_000);
@@ -90,7 +91,8 @@ fn rejects_answers_to_other_renewals() {
     let other = Renewal { nonce: Nonce(9), ..renewal.clone() };
     assert_eq!(holder.answered(&answer(&other, 1, OLD), 1_006), Err(AnswerError::NotWaitedFor));
 
-    // Late answers do not grant a lease that is already over, and do not start the wait for earlier incarnations.
+    // Late answers do not grant a lease that is already over, and do not start the wait for earlier
+    // incarnations.
     for voter in [1, 2] {
         assert_eq!(holder.answered(&answer(&renewal, voter, OLD), 1_105), Ok(None));
     }
@@ -114,10 +116,16 @@ fn new_holder_needs_a_linearizable_read() {
     assert_eq!(holder.renew(1_000), Err(RenewError::NotRead));
     assert_eq!(holder.may_activate(10, 1_000), Err(NoLease::NotRead));
     assert_eq!(holder.adopt(&desired(10, 1), Read::Followed), Err(AdoptError::NotRead));
-    assert_eq!(holder.adopt(&desired(10, 1), Read::Linearizable { begun: 999 }), Err(AdoptError::NotRead));
+    assert_eq!(
+        holder.adopt(&desired(10, 1), Read::Linearizable { begun: 999 }),
+        Err(AdoptError::NotRead)
+    );
     assert_eq!(holder.adopt(&desired(10, 1), Read::Linearizable { begun: 1_000 }), Ok(()));
     assert_eq!(holder.adopt(&desired(11, 1), Read::Followed), Ok(()));
-    assert_eq!(holder.adopt(&desired(10, 1), Read::Followed), Err(AdoptError::Older { index: 10, known: 11 }));
+    assert_eq!(
+        holder.adopt(&desired(10, 1), Read::Followed),
+        Err(AdoptError::Older { index: 10, known: 11 })
+    );
 }
 
 #[test]
@@ -192,7 +200,10 @@ fn rejects_a_state_from_before_its_registration() {
     let mut early = desired(12, 1);
     early.lease = early.lease.map(|granted| Granted { incarnation: Incarnation(3), ..granted });
     let found = holder.adopt(&early, Read::Linearizable { begun: 1_000 });
-    assert_eq!(found, Err(AdoptError::Unregistered { own: Incarnation(4), registered: Incarnation(3) }));
+    assert_eq!(
+        found,
+        Err(AdoptError::Unregistered { own: Incarnation(4), registered: Incarnation(3) })
+    );
 }
 
 #[test]

@@ -14,10 +14,17 @@ fn cluster() -> ClusterName {
     "nord-1".parse().unwrap()
 }
 
-/// Returns the step for generation 4 with five voters, of which the first ones reported `age` ms ago.
-fn step(reported: &[Option<Expiry>], age: u64, change: impl FnOnce(&mut LeaseFacts<'_>)) -> Option<LeaseStep> {
-    let report =
-        |expiry: &Option<Expiry>| ExpiryReport { age, expiries: expiry.iter().map(|one| (cluster(), *one)).collect() };
+/// Returns the step for generation 4 with five voters, of which the first ones reported `age` ms
+/// ago.
+fn step(
+    reported: &[Option<Expiry>],
+    age: u64,
+    change: impl FnOnce(&mut LeaseFacts<'_>),
+) -> Option<LeaseStep> {
+    let report = |expiry: &Option<Expiry>| ExpiryReport {
+        age,
+        expiries: expiry.iter().map(|one| (cluster(), *one)).collect(),
+    };
     let reports = (0..).map(NodeId).zip(reported.iter().map(report)).collect();
     let mut facts = LeaseFacts {
         cluster: &cluster(),
@@ -46,7 +53,10 @@ fn one_refusal_is_enough_while_the_agent_asks() {
 
 #[test]
 fn minority_without_renewals_is_not_asked() {
-    assert_eq!(step(&[EXPIRED, EXPIRED, GRANTS, GRANTS, GRANTS], 0, |facts| facts.asked = None), None);
+    assert_eq!(
+        step(&[EXPIRED, EXPIRED, GRANTS, GRANTS, GRANTS], 0, |facts| facts.asked = None),
+        None
+    );
 }
 
 #[test]
@@ -81,12 +91,16 @@ fn closed_lease_opens_only_for_an_agent_that_asks() {
 fn outdated_requests_are_not_current() {
     let terms = Terms { length: 100, margin: 20 };
     let (generation, incarnation) = (Generation(4), Incarnation(2));
-    let open = BTreeMap::from([(cluster(), OpenLease { generation, terms, longest: terms, incarnation })]);
+    let open =
+        BTreeMap::from([(cluster(), OpenLease { generation, terms, longest: terms, incarnation })]);
     let closed = BTreeMap::<ClusterName, OpenLease>::new();
-    let renewal = Renewal { cluster: cluster(), generation, length: 100, nonce: Nonce(1), incarnation };
+    let renewal =
+        Renewal { cluster: cluster(), generation, length: 100, nonce: Nonce(1), incarnation };
     let announcement = Renewal { generation: Generation(0), ..renewal.clone() };
     assert!(is_current_request(&renewal, &open) && !is_current_request(&renewal, &closed));
-    assert!(is_current_request(&announcement, &closed) && !is_current_request(&announcement, &open));
+    assert!(
+        is_current_request(&announcement, &closed) && !is_current_request(&announcement, &open)
+    );
 
     for outdated in [
         Renewal { generation: Generation(3), ..renewal.clone() },

@@ -16,7 +16,8 @@ fn site() -> SiteName {
     "nord".parse().unwrap()
 }
 
-/// Lets time pass until `until` in steps of 100 ms, with a heartbeat of the site at each step if `heard` is true.
+/// Lets time pass until `until` in steps of 100 ms, with a heartbeat of the site at each step if
+/// `heard` is true.
 fn pass(detector: &mut Liveness, now: &mut Tick, until: Tick, heard: bool) {
     while *now < until {
         *now += 100;
@@ -124,8 +125,8 @@ fn forgotten_site_has_no_status() {
     assert_eq!(detector.standing(&site(), now), None);
 }
 
-/// Returns a detector that received heartbeats of the site until tick 10,000, when the site's daemon announced a
-/// restart.
+/// Returns a detector that received heartbeats of the site until tick 10,000, when the site's
+/// daemon announced a restart.
 fn restarting() -> (Liveness, Tick) {
     let (mut detector, mut now) = detector();
     pass(&mut detector, &mut now, 10_000, true);
@@ -185,7 +186,10 @@ fn restart_soon_after_another_gets_no_extra_time() {
     pass(&mut detector, &mut now, 15_000, true);
     detector.restarts(&site(), SECOND, 10_000, now);
     pass(&mut detector, &mut now, 17_000, false);
-    assert!(detector.unreachable(&site(), now), "4 s after a restart, another one must get no extra time");
+    assert!(
+        detector.unreachable(&site(), now),
+        "4 s after a restart, another one must get no extra time"
+    );
 
     let (mut detector, mut now) = restarting();
     pass(&mut detector, &mut now, 11_000, false);
@@ -193,7 +197,10 @@ fn restart_soon_after_another_gets_no_extra_time() {
     pass(&mut detector, &mut now, 16_000, true);
     detector.restarts(&site(), SECOND, 10_000, now);
     pass(&mut detector, &mut now, 25_900, false);
-    assert!(!detector.unreachable(&site(), now), "5 s after a restart, another one must get extra time");
+    assert!(
+        !detector.unreachable(&site(), now),
+        "5 s after a restart, another one must get extra time"
+    );
 }
 
 #[test]
@@ -221,7 +228,8 @@ fn daemons_of_a_site_may_restart_together() {
 
 const LONG_SILENCE: LivenessSettings = LivenessSettings { silence: 20_000, ..SETTINGS };
 
-/// Returns a detector and its time after each event that lets it count silence from the start. The site is dead.
+/// Returns a detector and its time after each event that lets it count silence from the start. The
+/// site is dead.
 fn after_each_new_start() -> Vec<(&'static str, Liveness, Tick)> {
     let lost = |settings: LivenessSettings| {
         let (mut detector, mut now) = (Liveness::new(settings, 0), 0);
@@ -239,7 +247,8 @@ fn after_each_new_start() -> Vec<(&'static str, Liveness, Tick)> {
     pass(&mut paused_before_the_loss, &mut now, 10_000, true);
     paused_before_the_loss.look(60_000);
 
-    let (mut started, mut welcomed) = (Liveness::new(LONG_SILENCE, 0), Liveness::new(LONG_SILENCE, 0));
+    let (mut started, mut welcomed) =
+        (Liveness::new(LONG_SILENCE, 0), Liveness::new(LONG_SILENCE, 0));
     started.expect(&site(), 0);
     welcomed.welcome(&site(), 0);
     vec![
@@ -255,7 +264,11 @@ fn after_each_new_start() -> Vec<(&'static str, Liveness, Tick)> {
 fn dead_site_never_becomes_reachable() {
     for (event, mut detector, mut now) in after_each_new_start() {
         for _ in 0..300 {
-            assert_ne!(detector.standing(&site(), now), Some(Standing::Reachable), "{event}, at {now}");
+            assert_ne!(
+                detector.standing(&site(), now),
+                Some(Standing::Reachable),
+                "{event}, at {now}"
+            );
             let next = now + 100;
             pass(&mut detector, &mut now, next, false);
         }
@@ -268,7 +281,11 @@ fn living_site_becomes_reachable_after_steady_heartbeats() {
     for (event, mut detector, began) in after_each_new_start() {
         let mut now = began;
         pass(&mut detector, &mut now, began + 5_000, true);
-        assert_eq!(detector.standing(&site(), now), Some(Standing::Presumed { until: Some(began + 5_100) }), "{event}");
+        assert_eq!(
+            detector.standing(&site(), now),
+            Some(Standing::Presumed { until: Some(began + 5_100) }),
+            "{event}"
+        );
         pass(&mut detector, &mut now, began + 5_100, true);
         assert_eq!(detector.standing(&site(), now), Some(Standing::Reachable), "{event}");
     }

@@ -35,9 +35,18 @@ fn every_field_changes_the_message() {
     let mut others = vec![base.clone()];
     others.push(Statement { federation: FederationId(Hash([8; 32])), ..base.clone() });
     others.push(Statement { federation_generation: 2, ..base.clone() });
-    others.push(Statement { membership: MembershipId { term: 3, ..base.membership }, ..base.clone() });
-    others.push(Statement { membership: MembershipId { node: 4, ..base.membership }, ..base.clone() });
-    others.push(Statement { membership: MembershipId { index: 5, ..base.membership }, ..base.clone() });
+    others.push(Statement {
+        membership: MembershipId { term: 3, ..base.membership },
+        ..base.clone()
+    });
+    others.push(Statement {
+        membership: MembershipId { node: 4, ..base.membership },
+        ..base.clone()
+    });
+    others.push(Statement {
+        membership: MembershipId { index: 5, ..base.membership },
+        ..base.clone()
+    });
     others.push(Statement { node: NodeId(6), ..base.clone() });
     for finding in [
         VoterFinding::LeaseEnded { cluster: "nord-1".parse().unwrap(), generation: 7 },

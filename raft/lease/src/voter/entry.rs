@@ -18,8 +18,8 @@ pub(super) struct Entry {
 }
 
 impl Entry {
-    /// Creates the record of a lease that was just opened, or first seen after a start. It counts as granted now, with the
-    /// largest terms that may be in use (rule 6).
+    /// Creates the record of a lease that was just opened, or first seen after a start. It counts
+    /// as granted now, with the largest terms that may be in use (rule 6).
     pub(super) fn new(lease: OpenLease, now: Tick) -> Self {
         let hold_until = now.saturating_add(lease.longest.hold());
         Self {
@@ -38,7 +38,8 @@ impl Entry {
         self.granted_until
     }
 
-    /// Updates the terms from the applied state. Greater earlier terms stay allowed for as long as their L + m.
+    /// Updates the terms from the applied state. Greater earlier terms stay allowed for as long as
+    /// their L + m.
     pub(super) fn see(&mut self, lease: OpenLease, now: Tick) {
         let new = lease.terms;
         if new.length < self.terms.length || new.margin < self.terms.margin {

@@ -7,7 +7,8 @@ use crate::Tick;
 use crate::number::Generation;
 use crate::statement::Statement;
 
-/// A voter stores this before it states that a lease has ended. It never answers this generation or an earlier one again.
+/// A voter stores this before it states that a lease has ended. It never answers this generation or
+/// an earlier one again.
 ///
 /// If a cluster is removed and registered again, its generations must continue from the last one.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -22,8 +23,8 @@ pub struct Refusal {
 pub enum Memory {
     /// All of them. The list is empty for a new node.
     Intact(Vec<Refusal>),
-    /// Some may be missing, for instance after a lost disk or a restored backup. The node does not grant leases or sign
-    /// statements, and must be replaced (rule 13).
+    /// Some may be missing, for instance after a lost disk or a restored backup. The node does not
+    /// grant leases or sign statements, and must be replaced (rule 13).
     Lost,
 }
 
@@ -40,7 +41,9 @@ pub enum Closing {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, thiserror::Error)]
 pub enum CannotClose {
     /// Rule 13.
-    #[error("this node may have lost its record of refused leases, so it confirms nothing; replace it by a new node")]
+    #[error(
+        "this node may have lost its record of refused leases, so it confirms nothing; replace it by a new node"
+    )]
     Lost,
     #[error("generation {asked} of the lease is not open here (open: {}): nothing to end", open.map_or("none".to_owned(), |open| open.to_string()))]
     NotOpen { asked: Generation, open: Option<Generation> },

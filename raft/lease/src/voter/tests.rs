@@ -7,15 +7,23 @@ use crate::number::Nonce;
 use crate::settings::Terms;
 
 const TERMS: Terms = Terms { length: 100, margin: 20 };
-const IDENTITY: VoterIdentity =
-    VoterIdentity { federation: FederationId(Hash([1; 32])), federation_generation: 1, node: NodeId(2) };
+const IDENTITY: VoterIdentity = VoterIdentity {
+    federation: FederationId(Hash([1; 32])),
+    federation_generation: 1,
+    node: NodeId(2),
+};
 
 fn cluster() -> ClusterName {
     "nord-1".parse().unwrap()
 }
 
 fn lease(generation: u64) -> OpenLease {
-    OpenLease { generation: Generation(generation), terms: TERMS, longest: TERMS, incarnation: Incarnation(1) }
+    OpenLease {
+        generation: Generation(generation),
+        terms: TERMS,
+        longest: TERMS,
+        incarnation: Incarnation(1),
+    }
 }
 
 fn leases(lease: OpenLease) -> BTreeMap<ClusterName, OpenLease> {
@@ -63,17 +71,26 @@ fn close_durably(voter: &mut Voter, view: &View<'_>, now: Tick) -> Result<Statem
 fn an_answer_names_the_renewal_and_the_membership() {
     let leases = leases(lease(1));
     let answer = fresh().answer(&renewal(1, 1), &view(&leases), 0).unwrap();
-    assert_eq!(answer, Answer { renewal: renewal(1, 1), voter: NodeId(2), membership: membership(5) });
+    assert_eq!(
+        answer,
+        Answer { renewal: renewal(1, 1), voter: NodeId(2), membership: membership(5) }
+    );
 }
 
 #[test]
 fn lagging_voter_answers_nothing() {
     let leases = leases(lease(1));
     let behind = View { applied: 2, ..view(&leases) };
-    assert_eq!(fresh().answer(&renewal(1, 1), &behind, 0), Err(Refused::Behind { needed: 3, applied: 2 }));
+    assert_eq!(
+        fresh().answer(&renewal(1, 1), &behind, 0),
+        Err(Refused::Behind { needed: 3, applied: 2 })
+    );
     assert!(fresh().answer(&renewal(1, 1), &View { applied: 3, ..behind }, 0).is_ok());
     let mut restarted = Voter::start(IDENTITY, Memory::Intact(Vec::new()), 11);
-    assert_eq!(restarted.answer(&renewal(1, 1), &view(&leases), 0), Err(Refused::Behind { needed: 11, applied: 10 }));
+    assert_eq!(
+        restarted.answer(&renewal(1, 1), &view(&leases), 0),
+        Err(Refused::Behind { needed: 11, applied: 10 })
+    );
     assert!(restarted.answer(&renewal(1, 1), &View { applied: 11, ..view(&leases) }, 0).is_ok());
 }
 
@@ -99,7 +116,8 @@ fn closing_a_lease_waits_after_start_answer_and_membership_change() {
     let joint = View { effective: membership(7), previous: 5, ..view };
     voter.observe(&joint, 1_200);
     assert_eq!(close(&mut voter, &joint, 1_319), Err(CannotClose::Waiting { until: 1_320 }));
-    // The log was truncated. The previous membership is effective again, and the waiting time starts over.
+    // The log was truncated. The previous membership is effective again, and the waiting time
+    // starts over.
     voter.observe(&view, 1_310);
     assert_eq!(close(&mut voter, &view, 1_429), Err(CannotClose::Waiting { until: 1_430 }));
     assert_eq!(close_durably(&mut voter, &view, 1_430).unwrap().membership, membership(5));
@@ -173,13 +191,15 @@ fn only_the_registered_incarnation_is_answered() {
     let registered = leases(OpenLease { incarnation: Incarnation(7), ..lease(1) });
     let superseded = Err(Refused::Superseded { asked: Incarnation(6), newest: Incarnation(7) });
     assert_eq!(fresh().answer(&renewal(1, 6), &view(&registered), 0), superseded);
-    let unregistered = Err(Refused::Unregistered { asked: Incarnation(8), registered: Incarnation(7) });
+    let unregistered =
+        Err(Refused::Unregistered { asked: Incarnation(8), registered: Incarnation(7) });
     assert_eq!(fresh().answer(&renewal(1, 8), &view(&registered), 0), unregistered);
     assert!(fresh().answer(&renewal(1, 7), &view(&registered), 0).is_ok());
     // No incarnation is registered, so none is answered.
     let none = leases(OpenLease { incarnation: Incarnation(0), ..lease(1) });
     for asked in [0, 1] {
-        let unregistered = Err(Refused::Unregistered { asked: Incarnation(asked), registered: Incarnation(0) });
+        let unregistered =
+            Err(Refused::Unregistered { asked: Incarnation(asked), registered: Incarnation(0) });
         assert_eq!(fresh().answer(&renewal(1, asked), &view(&none), 0), unregistered);
     }
 }
@@ -194,7 +214,10 @@ fn shorter_length_takes_effect_after_the_old_lease() {
     voter.observe(&view(&short), 50);
     // Until 50 + 100 + 20, the long lease is still granted, and voters wait for its end.
     voter.answer(&renewal(1, 1), &view(&short), 169).unwrap();
-    assert_eq!(voter.answer(&renewal(1, 1), &view(&short), 170), Err(Refused::TooLong { asked: 100, allowed: 10 }));
+    assert_eq!(
+        voter.answer(&renewal(1, 1), &view(&short), 170),
+        Err(Refused::TooLong { asked: 100, allowed: 10 })
+    );
     assert_eq!(close(&mut voter, &view(&short), 288), Err(CannotClose::Waiting { until: 289 }));
     assert!(close_durably(&mut voter, &view(&short), 289).is_ok());
 }
@@ -217,7 +240,10 @@ fn a_longer_length_takes_effect_at_once() {
     });
     let long = leases(lease(1));
     let mut voter = fresh();
-    assert_eq!(voter.answer(&renewal(1, 1), &view(&short), 0), Err(Refused::TooLong { asked: 100, allowed: 10 }));
+    assert_eq!(
+        voter.answer(&renewal(1, 1), &view(&short), 0),
+        Err(Refused::TooLong { asked: 100, allowed: 10 })
+    );
     voter.answer(&renewal(1, 1), &view(&long), 1).unwrap();
     assert_eq!(close(&mut voter, &view(&long), 120), Err(CannotClose::Waiting { until: 121 }));
 }
@@ -234,7 +260,9 @@ fn voter_with_lost_refusals_answers_nothing() {
 fn reporting_an_expiry_refuses_nothing() {
     let leases = leases(lease(1));
     let (mut voter, view) = (fresh(), view(&leases));
-    let expiry = |refused, wait| BTreeMap::from([(cluster(), Expiry { generation: Generation(1), refused, wait })]);
+    let expiry = |refused, wait| {
+        BTreeMap::from([(cluster(), Expiry { generation: Generation(1), refused, wait })])
+    };
     assert_eq!(voter.expiries(&view, 0), BTreeMap::new());
     assert_eq!(voter.expiries(&view, 70), expiry(false, 50));
     assert_eq!(voter.expiries(&view, 500), expiry(false, 0));
@@ -248,7 +276,9 @@ fn refusals_in_memory_and_on_disk_are_reported() {
     let leases = leases(lease(1));
     let (mut voter, view) = (fresh(), view(&leases));
     voter.observe(&view, 0);
-    let Ok(Closing::MustPersist(refusal)) = close(&mut voter, &view, 120) else { panic!("the wait must be over") };
+    let Ok(Closing::MustPersist(refusal)) = close(&mut voter, &view, 120) else {
+        panic!("the wait must be over")
+    };
     assert!(voter.expiries(&view, 120)[&cluster()].refused);
 
     let mut restarted = Voter::start(IDENTITY, Memory::Intact(vec![refusal]), 0);

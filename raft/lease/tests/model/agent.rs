@@ -1,10 +1,11 @@
-//! One process of the cluster's agent: the crate's holder and grants. A case can leave out one of their rules.
+//! One process of the cluster's agent: the crate's holder and grants. A case can leave out one of
+//! their rules.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use verbund_lease::{
-    Answer, Desired, Gone, Grant, GuardGrants, Holder, Incarnation, MembershipId, Nonce, Question, Read, Renewal,
-    Stopped, Tick, Voters,
+    Answer, Desired, Gone, Grant, GuardGrants, Holder, Incarnation, MembershipId, Nonce, Question,
+    Read, Renewal, Stopped, Tick, Voters,
 };
 use verbund_model::NodeId;
 
@@ -39,7 +40,8 @@ impl Agent {
     /// Reads the state after entry `which`. Returns `None` if nothing changed.
     pub fn read(&mut self, which: usize, log: &Log, case: &Case, now: Tick) -> Option<()> {
         let state = &log.0[which];
-        let read = if self.read.is_none() { Read::Linearizable { begun: now } } else { Read::Followed };
+        let read =
+            if self.read.is_none() { Read::Linearizable { begun: now } } else { Read::Followed };
         let desired = self.desired(state, log, case);
         if case.without == Without::NewEpoch && self.forgets_stop(state) {
             self.grants = GuardGrants::new();
@@ -65,10 +67,12 @@ impl Agent {
         if matches!(case.without, Without::Registration | Without::ReadAtStart) {
             // The incarnation is not registered, or not compared.
             let incarnation = self.holder.incarnation();
-            desired.lease = desired.lease.map(|lease| verbund_lease::Granted { incarnation, ..lease });
+            desired.lease =
+                desired.lease.map(|lease| verbund_lease::Granted { incarnation, ..lease });
         }
         if case.without == Without::OpeningRead {
-            desired.lease = log.last().lease.map(|lease| verbund_lease::Granted { opened: 0, ..lease });
+            desired.lease =
+                log.last().lease.map(|lease| verbund_lease::Granted { opened: 0, ..lease });
         }
         desired
     }

@@ -1,11 +1,11 @@
-//! The time after the last fault. Every node has the whole log, messages arrive at once, and the leader does its periodic work with
-//! the crate's [`LeaseFacts`].
+//! The time after the last fault. Every node has the whole log, messages arrive at once, and the
+//! leader does its periodic work with the crate's [`LeaseFacts`].
 
 use std::collections::BTreeMap;
 
 use verbund_lease::{
-    Demand, Generation, Incarnation, LeaseFacts, LeaseStep, MembershipId, Nonce, RECENT, Renewal, Statement,
-    Strictness, Tick, Voters, count, is_current_request,
+    Demand, Generation, Incarnation, LeaseFacts, LeaseStep, MembershipId, Nonce, RECENT, Renewal,
+    Statement, Strictness, Tick, Voters, count, is_current_request,
 };
 
 use crate::agent::Agent;
@@ -14,7 +14,8 @@ use crate::log::{Entry, Log, Tail, WorkloadLocation, cluster};
 use crate::node::{FEDERATION, Node};
 use crate::world::World;
 
-/// The length of a tick for the leader, in milliseconds. Only a request in the current tick is recent.
+/// The length of a tick for the leader, in milliseconds. Only a request in the current tick is
+/// recent.
 const TICK: u64 = RECENT + 1;
 
 /// The rule by which the leader asks whether a lease has ended.
@@ -57,17 +58,19 @@ pub struct Calm<'a> {
 }
 
 impl<'a> Calm<'a> {
-    /// Drops all messages and uncommitted entries, and ends older processes of the agent. Refusals that are being written stay in
-    /// memory.
+    /// Drops all messages and uncommitted entries, and ends older processes of the agent. Refusals
+    /// that are being written stay in memory.
     pub fn after(world: &World, case: &'a Case, rule: Leader, leader: usize, reach: Reach) -> Self {
         let nodes = world.nodes.iter().map(|node| Node::clone(node)).collect();
         let (log, agent) = (Log::clone(&world.log), Agent::clone(world.agents.last().unwrap()));
-        let mut calm = Self { case, rule, leader, reach, now: world.now, log, nodes, agent, asked: None };
+        let mut calm =
+            Self { case, rule, leader, reach, now: world.now, log, nodes, agent, asked: None };
         calm.replicate();
         calm
     }
 
-    /// Runs until everything has healed, for at most three times L + m and some ticks for the steps in between.
+    /// Runs until everything has healed, for at most three times L + m and some ticks for the steps
+    /// in between.
     pub fn heal(&mut self) -> Health {
         let mut health = Health::NoCopy;
         for _ in 0..3 * self.case.terms.hold() + 4 {
@@ -86,7 +89,9 @@ impl<'a> Calm<'a> {
         let here = self.reach != Reach::Nobody && self.agent.active(&self.log, self.now);
         let health = match self.reach {
             _ if !here && state.location != WorkloadLocation::Elsewhere => Health::NoCopy,
-            Reach::All | Reach::AllBut(_) if !granted_by_all || !self.agent.holder.holds(self.now) => {
+            Reach::All | Reach::AllBut(_)
+                if !granted_by_all || !self.agent.holder.holds(self.now) =>
+            {
                 Health::LeaseRefused
             }
             _ => Health::Healed,
@@ -111,7 +116,8 @@ impl<'a> Calm<'a> {
         }
     }
 
-    /// Reads, renews and signs a receipt if one is due. Returns true if every voter that the renewal reached has granted it.
+    /// Reads, renews and signs a receipt if one is due. Returns true if every voter that the
+    /// renewal reached has granted it.
     fn run_agent(&mut self) -> bool {
         let (case, now, voters) = (self.case, self.now, self.voters());
         self.agent.read(self.log.len() - 1, &self.log, case, now);
@@ -124,7 +130,8 @@ impl<'a> Calm<'a> {
             nonce: Nonce(0),
             incarnation: Incarnation(0),
         });
-        let counts = self.rule == Leader::WithoutReports || is_current_request(&renewal, &self.log.last().leases());
+        let counts = self.rule == Leader::WithoutReports
+            || is_current_request(&renewal, &self.log.last().leases());
         if counts && self.reaches(self.leader) {
             self.asked = Some(now);
         }
@@ -152,7 +159,8 @@ impl<'a> Calm<'a> {
     fn finish_change(&mut self) {
         let state = self.log.last();
         if self.voters().configs.len() > 1 {
-            let id = MembershipId { term: u64::MAX, node: self.leader as u64, index: state.index + 1 };
+            let id =
+                MembershipId { term: u64::MAX, node: self.leader as u64, index: state.index + 1 };
             self.commit(Entry::Membership(Tail { id, step: state.membership.step + 1 }));
         }
     }
@@ -161,7 +169,11 @@ impl<'a> Calm<'a> {
         let (now, voters, cluster) = (self.now, self.voters(), cluster());
         let mut reports = BTreeMap::new();
         if self.rule == Leader::WithRule14 {
-            reports.extend(self.nodes.iter_mut().map(|node| (node.id, node.report(&self.log, now + node.ahead))));
+            reports.extend(
+                self.nodes
+                    .iter_mut()
+                    .map(|node| (node.id, node.report(&self.log, now + node.ahead))),
+            );
         }
 
         let state = self.log.last();
@@ -185,10 +197,16 @@ impl<'a> Calm<'a> {
 
     fn ask(&mut self, may_replace: bool) {
         let (case, now, voters, log) = (self.case, self.now, self.voters(), &self.log);
-        let state =
-            |node: &mut Node| node.close(log, case, now + node.ahead).or_else(|| node.persisted(log, now + node.ahead));
-        let statements: Vec<Statement> =
-            self.nodes.iter_mut().filter(|node| voters.contains(node.id)).filter_map(state).collect();
+        let state = |node: &mut Node| {
+            node.close(log, case, now + node.ahead)
+                .or_else(|| node.persisted(log, now + node.ahead))
+        };
+        let statements: Vec<Statement> = self
+            .nodes
+            .iter_mut()
+            .filter(|node| voters.contains(node.id))
+            .filter_map(state)
+            .collect();
         let Some(first) = statements.first() else { return };
 
         let demand = Demand {

@@ -8,7 +8,8 @@ use verbund_model::NodeId;
 use crate::step::Action;
 use crate::world::World;
 
-/// The rule that is left out, by its number, and what happens instead. Only the model has this switch, not the crate.
+/// The rule that is left out, by its number, and what happens instead. Only the model has this
+/// switch, not the crate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Without {
     Nothing,
@@ -18,8 +19,8 @@ pub enum Without {
     GuardsOwnSend,
     /// 2: voters ignore incarnations.
     Incarnations,
-    /// 2: the log registers no incarnations. Each agent takes the next number, and voters refuse those below the newest that
-    /// they remember.
+    /// 2: the log registers no incarnations. Each agent takes the next number, and voters refuse
+    /// those below the newest that they remember.
     Registration,
     /// 3: the holder ignores the membership that answers name.
     OneMembership,
@@ -57,7 +58,8 @@ pub enum Without {
     GrantsEnd,
     /// 11: cancelling a stop keeps the epoch.
     NewEpoch,
-    /// Not in the table: a restarted voter answers before it has caught up with what it may have applied before.
+    /// Not in the table: a restarted voter answers before it has caught up with what it may have
+    /// applied before.
     CatchUp,
     /// Not in the table: there is no margin, although a clock runs fast.
     Margin,
@@ -76,10 +78,11 @@ pub struct Case {
     pub leaders: Vec<usize>,
     /// If true, nodes receive and apply entries one by one. Otherwise, all do so at the same time.
     pub lag: bool,
-    /// If true, any majority proposes and commits a membership in one event. A node outside of this majority keeps its old
-    /// log until it is part of the majority of a later entry.
+    /// If true, any majority proposes and commits a membership in one event. A node outside of this
+    /// majority keeps its old log until it is part of the majority of a later entry.
     pub at_once: bool,
-    /// If true, a new generation may replace one that a voter refuses (rule 14). Otherwise, it opens only after a verdict.
+    /// If true, a new generation may replace one that a voter refuses (rule 14). Otherwise, it
+    /// opens only after a verdict.
     pub in_place: bool,
     /// If true, the agent may read any state since its last one, not only the newest.
     pub stale_reads: bool,
@@ -87,7 +90,8 @@ pub struct Case {
     pub delays: bool,
     /// If true, a refusal becomes durable some time after it was made.
     pub slow_disk: bool,
-    /// If true, containers run as long as their guards have a grant. Otherwise, they run as long as the agent holds the lease.
+    /// If true, containers run as long as their guards have a grant. Otherwise, they run as long as
+    /// the agent holds the lease.
     pub guards: bool,
     /// If true, the old process of a restarted agent keeps running.
     pub zombie: bool,
@@ -121,7 +125,8 @@ pub fn sets(sets: &[&[u64]]) -> Voters {
 }
 
 impl Case {
-    /// Creates a case with three voters and a lease of two ticks. No optional events are allowed yet.
+    /// Creates a case with three voters and a lease of two ticks. No optional events are allowed
+    /// yet.
     pub fn new() -> Self {
         Self {
             without: Without::Nothing,
@@ -160,13 +165,23 @@ impl Case {
     pub fn remove_and_add() -> Self {
         let three: &[u64] = &[0, 1, 2];
         let other: &[u64] = &[0, 1, 3];
-        let plan = vec![sets(&[three]), sets(&[three, other]), sets(&[other]), sets(&[other, three]), sets(&[three])];
+        let plan = vec![
+            sets(&[three]),
+            sets(&[three, other]),
+            sets(&[other]),
+            sets(&[other, three]),
+            sets(&[three]),
+        ];
         Self { plan, nodes: 4, lag: true, ..Self::new() }
     }
 
     /// Returns the same case, but with the rule.
     pub fn kept(&self) -> Self {
-        let margin = if self.without == Without::Margin { u64::from(self.left.gains) } else { self.terms.margin };
+        let margin = if self.without == Without::Margin {
+            u64::from(self.left.gains)
+        } else {
+            self.terms.margin
+        };
         Self { without: Without::Nothing, terms: Terms { margin, ..self.terms }, ..self.clone() }
     }
 

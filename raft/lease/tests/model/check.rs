@@ -29,7 +29,9 @@ impl Model for Case {
 
     fn properties(&self) -> Vec<Property<Self>> {
         vec![
-            Property::always(NEVER_TWO, |case: &Self, world: &World| !(world.elsewhere() && world.here(case))),
+            Property::always(NEVER_TWO, |case: &Self, world: &World| {
+                !(world.elsewhere() && world.here(case))
+            }),
             // Without these, a check would also pass if nothing ever happened.
             Property::sometimes("runs here", |case: &Self, world: &World| world.here(case)),
             Property::sometimes("runs elsewhere", |_: &Self, world: &World| world.elsewhere()),
@@ -51,23 +53,31 @@ fn steps(path: Path<World, Action>) -> Vec<Action> {
     path.into_actions()
 }
 
-/// Explores all states within the bound of the case. Panics with the steps if two copies are ever active, or if the workload
-/// never runs here or never elsewhere. `VERBUND_MODEL_STEPS=n` raises the bound on the number of events by n, for a longer
-/// search.
+/// Explores all states within the bound of the case. Panics with the steps if two copies are ever
+/// active, or if the workload never runs here or never elsewhere. `VERBUND_MODEL_STEPS=n` raises
+/// the bound on the number of events by n, for a longer search.
 pub fn assert_safe(name: &str, case: Case) {
     let began = Instant::now();
-    let more = std::env::var("VERBUND_MODEL_STEPS").ok().and_then(|steps| steps.parse::<usize>().ok()).unwrap_or(0);
+    let more = std::env::var("VERBUND_MODEL_STEPS")
+        .ok()
+        .and_then(|steps| steps.parse::<usize>().ok())
+        .unwrap_or(0);
     if case.depth == 0 {
         // Depth first finds the same set of states, and the queue stays small.
-        let checker = case.checker().threads(2).finish_when(HasDiscoveries::AnyFailures).spawn_dfs().join();
+        let checker =
+            case.checker().threads(2).finish_when(HasDiscoveries::AnyFailures).spawn_dfs().join();
         return assert_safe_result(name, "every state", &checker, began);
     }
     let depth = case.depth + more;
     let kind = format!("every state within {depth} events");
-    // Breadth first with one thread, so that each state is first reached by its shortest path. Then the depth limit does not
-    // exclude any state.
-    let checker =
-        case.checker().target_max_depth(depth + 2).finish_when(HasDiscoveries::AnyFailures).spawn_bfs().join();
+    // Breadth first with one thread, so that each state is first reached by its shortest path. Then
+    // the depth limit does not exclude any state.
+    let checker = case
+        .checker()
+        .target_max_depth(depth + 2)
+        .finish_when(HasDiscoveries::AnyFailures)
+        .spawn_bfs()
+        .join();
     assert_safe_result(name, &kind, &checker, began);
 }
 
@@ -77,17 +87,29 @@ fn assert_safe_result(name: &str, kind: &str, checker: &impl Checker<Case>, bega
     if let Some(path) = discoveries.remove(NEVER_TWO) {
         panic!("{name}: two active copies after {:#?}", steps(path));
     }
-    assert_eq!(discoveries.len(), 2, "{name}: the workload must have run here and elsewhere, or nothing was shown");
+    assert_eq!(
+        discoveries.len(),
+        2,
+        "{name}: the workload must have run here and elsewhere, or nothing was shown"
+    );
 }
 
-/// Searches for a counterexample, breadth first. Panics if there is none, or if the same search also finds one with the rule.
+/// Searches for a counterexample, breadth first. Panics if there is none, or if the same search
+/// also finds one with the rule.
 pub fn assert_breaks(name: &str, case: Case) {
     let began = Instant::now();
     let limit = Duration::from_secs(600);
-    let checker = case.clone().checker().timeout(limit).finish_when(HasDiscoveries::AnyFailures).spawn_bfs().join();
+    let checker = case
+        .clone()
+        .checker()
+        .timeout(limit)
+        .finish_when(HasDiscoveries::AnyFailures)
+        .spawn_bfs()
+        .join();
     let found = checker.discoveries().remove(NEVER_TWO).map(steps);
-    let kind =
-        found.as_ref().map_or("NO COUNTEREXAMPLE".to_owned(), |steps| format!("two actives in {} steps", steps.len()));
+    let kind = found.as_ref().map_or("NO COUNTEREXAMPLE".to_owned(), |steps| {
+        format!("two actives in {} steps", steps.len())
+    });
     report(name, &kind, &checker, began);
     let steps = found.unwrap_or_else(|| panic!("{name}: no counterexample was found"));
     for (number, step) in steps.iter().enumerate() {
@@ -100,9 +122,18 @@ pub fn assert_breaks(name: &str, case: Case) {
 fn control(name: &str, case: &Case, depth: usize) {
     let began = Instant::now();
     let kept = case.kept();
-    let checker =
-        kept.checker().target_max_depth(depth + 2).finish_when(HasDiscoveries::AnyFailures).spawn_bfs().join();
-    report(name, &format!("with the rule kept, every state within {depth} events"), &checker, began);
+    let checker = kept
+        .checker()
+        .target_max_depth(depth + 2)
+        .finish_when(HasDiscoveries::AnyFailures)
+        .spawn_bfs()
+        .join();
+    report(
+        name,
+        &format!("with the rule kept, every state within {depth} events"),
+        &checker,
+        began,
+    );
     if let Some(path) = checker.discoveries().remove(NEVER_TWO) {
         panic!("{name}: two active copies although the rule is kept, after {:#?}", steps(path));
     }

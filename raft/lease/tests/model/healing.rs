@@ -1,4 +1,5 @@
-//! From every reachable state, a calm network leads to a running copy, whichever voter leads (rule 14).
+//! From every reachable state, a calm network leads to a running copy, whichever voter leads (rule
+//! 14).
 
 use std::collections::HashSet;
 use std::hash::{BuildHasher, RandomState};
@@ -28,7 +29,12 @@ struct Healing {
 }
 
 impl Healing {
-    fn new(case: Case, rule: Leader, reaches: &'static [Reach], accepts: fn(Health) -> bool) -> Self {
+    fn new(
+        case: Case,
+        rule: Leader,
+        reaches: &'static [Reach],
+        accepts: fn(Health) -> bool,
+    ) -> Self {
         Self { case, rule, reaches, accepts, tried: Mutex::default(), hasher: RandomState::new() }
     }
 
@@ -36,8 +42,11 @@ impl Healing {
     fn stuck(&self, world: &World) -> Option<(usize, Reach, Health)> {
         let voters = &self.case.plan[world.log.last().membership.step];
         let leaders = (0..self.case.nodes).filter(|node| voters.contains(NodeId(*node as u64)));
-        let heal = |leader, reach| (leader, reach, Calm::after(world, &self.case, self.rule, leader, reach).heal());
-        let mut outcomes = leaders.flat_map(|leader| self.reaches.iter().map(move |reach| heal(leader, *reach)));
+        let heal = |leader, reach| {
+            (leader, reach, Calm::after(world, &self.case, self.rule, leader, reach).heal())
+        };
+        let mut outcomes =
+            leaders.flat_map(|leader| self.reaches.iter().map(move |reach| heal(leader, *reach)));
         outcomes.find(|(_, _, health)| !(self.accepts)(*health))
     }
 
@@ -49,14 +58,24 @@ impl Healing {
     /// Searches breadth first, and describes the shortest way to a state that does not heal.
     fn counterexample(self, name: &str) -> Option<String> {
         let depth = if self.case.depth == 0 { 0 } else { self.case.depth + 2 };
-        let checker =
-            self.checker().target_max_depth(depth).finish_when(HasDiscoveries::AnyFailures).spawn_bfs().join();
+        let checker = self
+            .checker()
+            .target_max_depth(depth)
+            .finish_when(HasDiscoveries::AnyFailures)
+            .spawn_bfs()
+            .join();
         let tried = checker.model().tried.lock().unwrap().len();
-        println!("{name}: {} states, {tried} of them differ for a calm network", checker.unique_state_count());
+        println!(
+            "{name}: {} states, {tried} of them differ for a calm network",
+            checker.unique_state_count()
+        );
 
         let path = checker.discoveries().remove(HEALS)?;
         let (leader, reach, health) = checker.model().stuck(path.last_state())?;
-        Some(format!("{name}: {health:?} with leader {leader} and reach {reach:?} after {:#?}", path.into_actions()))
+        Some(format!(
+            "{name}: {health:?} with leader {leader} and reach {reach:?} after {:#?}",
+            path.into_actions()
+        ))
     }
 }
 
@@ -83,15 +102,19 @@ impl Model for Healing {
 
 fn assert_heals(name: &str, case: Case) {
     let reaches = &[Reach::All, Reach::AllBut(2), Reach::OnlyLeader, Reach::Nobody];
-    // A leader that is cut off from the agent cannot open a lease for it, so only the copy is checked with that reach.
-    let runs = Healing::new(case.clone(), Leader::WithRule14, reaches, |health| health != Health::NoCopy);
-    let heals = Healing::new(case, Leader::WithRule14, &[Reach::All], |health| health == Health::Healed);
+    // A leader that is cut off from the agent cannot open a lease for it, so only the copy is
+    // checked with that reach.
+    let runs =
+        Healing::new(case.clone(), Leader::WithRule14, reaches, |health| health != Health::NoCopy);
+    let heals =
+        Healing::new(case, Leader::WithRule14, &[Reach::All], |health| health == Health::Healed);
     if let Some(found) = runs.counterexample(name).or_else(|| heals.counterexample(name)) {
         panic!("{found}");
     }
 }
 
-/// Voters refuse in memory or on disk, crash, and have their statements lost. Generations are closed and replaced.
+/// Voters refuse in memory or on disk, crash, and have their statements lost. Generations are
+/// closed and replaced.
 fn refusals() -> Case {
     let left = Left { verdicts: 1, renewals: 1, crashes: 1, opens: 1, ..Left::default() };
     Case { slow_disk: true, in_place: true, ticks: 1, left, ..Case::new() }
@@ -104,21 +127,28 @@ fn copy_runs_again_after_refusals_and_crashes() {
 
 #[test]
 fn copy_runs_again_after_a_stop_and_a_restart_of_the_agent() {
-    let left = Left { verdicts: 1, renewals: 1, restarts: 1, stops: 1, cancels: 1, ..Left::default() };
+    let left =
+        Left { verdicts: 1, renewals: 1, restarts: 1, stops: 1, cancels: 1, ..Left::default() };
     assert_heals("restart", Case { zombie: true, ticks: 0, left, ..Case::new() });
 }
 
 #[test]
 fn copy_runs_again_after_a_fast_clock() {
     let left = Left { verdicts: 1, renewals: 1, gains: 1, ..Left::default() };
-    assert_heals("fast clock", Case { terms: Terms { length: 2, margin: 1 }, ticks: 2, left, ..Case::new() });
+    assert_heals(
+        "fast clock",
+        Case { terms: Terms { length: 2, margin: 1 }, ticks: 2, left, ..Case::new() },
+    );
 }
 
 /// Refusals are from an older membership, or from the joint step.
 #[test]
 fn copy_runs_again_after_a_voter_is_replaced() {
     let left = Left { verdicts: 1, renewals: 1, proposals: 2, ..Left::default() };
-    assert_heals("replace one", Case { at_once: true, ticks: 1, left, depth: 5, ..Case::replace_one() });
+    assert_heals(
+        "replace one",
+        Case { at_once: true, ticks: 1, left, depth: 5, ..Case::replace_one() },
+    );
 }
 
 /// Positive controls: the agent keeps asking, so a leader without the voters' reports does nothing.
@@ -131,12 +161,14 @@ fn without_reports_leases_stay_unusable() {
         ("the agent reaches only the leader", &[Reach::OnlyLeader], runs),
     ];
     for (name, reaches, accepts) in controls {
-        let found = Healing::new(refusals(), Leader::WithoutReports, reaches, accepts).counterexample(name);
+        let found =
+            Healing::new(refusals(), Leader::WithoutReports, reaches, accepts).counterexample(name);
         println!("{}", found.unwrap_or_else(|| panic!("{name}: no counterexample was found")));
     }
 }
 
-/// Returns true if a generation was refused or replaced while the agent could not reach one voter for a long time.
+/// Returns true if a generation was refused or replaced while the agent could not reach one voter
+/// for a long time.
 fn churns(rule: Leader, leader: usize, cut: usize) -> bool {
     let case = Case::new();
     let mut calm = Calm::after(&World::begin(&case), &case, rule, leader, Reach::AllBut(cut));

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use verbund_lease::{Desired, Epoch, Generation, Granted, Incarnation, Leases, MembershipId, OpenLease};
+use verbund_lease::{
+    Desired, Epoch, Generation, Granted, Incarnation, Leases, MembershipId, OpenLease,
+};
 use verbund_model::{ClusterName, WorkloadName};
 
 use crate::case::Case;
@@ -35,8 +37,8 @@ pub struct Tail {
     pub step: usize,
 }
 
-/// The place where the workload runs. It starts here. Once it has moved elsewhere, it stays there, and counts as running there
-/// immediately.
+/// The place where the workload runs. It starts here. Once it has moved elsewhere, it stays there,
+/// and counts as running there immediately.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum WorkloadLocation {
     Here(Epoch),
@@ -68,11 +70,8 @@ impl State {
     }
 
     pub fn leases(&self) -> OneLease {
-        OneLease(self.lease.map(|Granted { generation, terms, longest, incarnation, .. }| OpenLease {
-            generation,
-            terms,
-            longest,
-            incarnation,
+        OneLease(self.lease.map(|Granted { generation, terms, longest, incarnation, .. }| {
+            OpenLease { generation, terms, longest, incarnation }
         }))
     }
 }
@@ -98,7 +97,8 @@ impl Leases for OneLease {
 pub struct Log(pub Vec<State>);
 
 impl Log {
-    /// Creates a log with a membership at index 1 and an open lease at index 2. Earlier states are never read.
+    /// Creates a log with a membership at index 1 and an open lease at index 2. Earlier states are
+    /// never read.
     pub fn genesis(case: &Case) -> Self {
         let registered = Incarnation(1);
         let lease = Granted {
@@ -145,7 +145,8 @@ impl Log {
                 state.generation.0 += 1;
                 let (generation, opened, terms) = (state.generation, state.index, case.terms);
                 let incarnation = state.incarnation;
-                state.lease = Some(Granted { generation, opened, terms, longest: terms, incarnation });
+                state.lease =
+                    Some(Granted { generation, opened, terms, longest: terms, incarnation });
             }
             Entry::Verdict => {
                 state.lease = None;
@@ -153,7 +154,8 @@ impl Log {
             }
             Entry::Register => {
                 state.incarnation.0 += 1;
-                state.lease = state.lease.map(|lease| Granted { incarnation: state.incarnation, ..lease });
+                state.lease =
+                    state.lease.map(|lease| Granted { incarnation: state.incarnation, ..lease });
             }
             Entry::Stop => state.location = WorkloadLocation::Stopping(state.epoch),
             Entry::Cancel => {

@@ -15,7 +15,8 @@ pub struct EndStatement {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Default)]
 pub struct Mail {
-    /// Each comes with the tick at which the renewal was sent. This also applies to the next two sets.
+    /// Each comes with the tick at which the renewal was sent. This also applies to the next two
+    /// sets.
     pub renewals: BTreeSet<(Tick, Renewal)>,
     pub answers: BTreeSet<(Tick, Answer)>,
     pub grants: BTreeSet<(Tick, Grant)>,
@@ -24,7 +25,8 @@ pub struct Mail {
 }
 
 impl Mail {
-    /// Drops renewals, answers and grants that are too old to give a lease. They could only make voters wait longer.
+    /// Drops renewals, answers and grants that are too old to give a lease. They could only make
+    /// voters wait longer.
     pub fn forget(&mut self, now: Tick, length: u64) {
         self.renewals.retain(|(sent, _)| now < sent + length);
         self.answers.retain(|(sent, _)| now < sent + length);

@@ -1,9 +1,10 @@
-//! The model check of the lease protocol. stateright runs the crate's own voter, holder, grants, guard and `count` through
-//! every order of events within a bound.
+//! The model check of the lease protocol. stateright runs the crate's own voter, holder, grants,
+//! guard and `count` through every order of events within a bound.
 //!
-//! The tests in [`safe`] keep all rules and find no state with two active copies. Each test in [`needed_rules`] leaves out
-//! one rule, in a wrapper that only the model has, and fails if no counterexample is found. The tests in [`healing`] show
-//! that a copy runs again after every reachable state.
+//! The tests in [`safe`] keep all rules and find no state with two active copies. Each test in
+//! [`needed_rules`] leaves out one rule, in a wrapper that only the model has, and fails if no
+//! counterexample is found. The tests in [`healing`] show that a copy runs again after every
+//! reachable state.
 
 #![allow(clippy::unwrap_used)]
 

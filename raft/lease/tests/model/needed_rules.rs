@@ -1,5 +1,6 @@
-//! Each rule is needed: without it, a search finds a shortest path to two active copies. With the rule, the same search finds
-//! none within as many events. So the missing rule is the cause of the counterexample.
+//! Each rule is needed: without it, a search finds a shortest path to two active copies. With the
+//! rule, the same search finds none within as many events. So the missing rule is the cause of the
+//! counterexample.
 
 use verbund_lease::Terms;
 
@@ -8,8 +9,9 @@ use crate::check::assert_breaks;
 use crate::step::Action;
 use crate::world::World;
 
-/// Narrows a search. Renewals reach only the nodes in `deliver`, only those in `close` are asked to end the lease, and only those
-/// in `follow` receive and apply entries. The agent does not read any new state.
+/// Narrows a search. Renewals reach only the nodes in `deliver`, only those in `close` are asked to
+/// end the lease, and only those in `follow` receive and apply entries. The agent does not read any
+/// new state.
 fn roles(action: &Action, deliver: &[usize], close: &[usize], follow: &[usize]) -> bool {
     match action {
         Action::Deliver { node, .. } => deliver.contains(node),
@@ -26,12 +28,23 @@ fn failover(without: Without, left: Left) -> Case {
 }
 
 fn replacing(without: Without, base: Case) -> Case {
-    Case { without, left: Left { verdicts: 1, renewals: 1, proposals: 2, ..Left::default() }, at_once: true, ..base }
+    Case {
+        without,
+        left: Left { verdicts: 1, renewals: 1, proposals: 2, ..Left::default() },
+        at_once: true,
+        ..base
+    }
 }
 
 /// Relocation: containers under guards, a stop and a receipt.
 fn relocation(without: Without, left: Left) -> Case {
-    Case { without, ticks: 2, guards: true, left: Left { stops: 1, asks: 1, renewals: 2, ..left }, ..Case::new() }
+    Case {
+        without,
+        ticks: 2,
+        guards: true,
+        left: Left { stops: 1, asks: 1, renewals: 2, ..left },
+        ..Case::new()
+    }
 }
 
 #[test]
@@ -42,27 +55,36 @@ fn rule_1_lease_counts_from_sending() {
 #[test]
 fn rule_1_grant_counts_from_sending() {
     let only = |_: &World, action: &Action| !matches!(action, Action::Deliver { node: 2, .. });
-    assert_breaks("rule 1, guard", Case { delays: true, only, ..relocation(Without::GuardsOwnSend, Left::default()) });
+    assert_breaks(
+        "rule 1, guard",
+        Case { delays: true, only, ..relocation(Without::GuardsOwnSend, Left::default()) },
+    );
 }
 
 #[test]
 fn rule_2_older_incarnations_are_refused() {
     let left = Left { restarts: 1, ..Left::default() };
-    // The old process does not read a new state, and lets the container run. The new process stops the container and signs the
-    // receipt.
+    // The old process does not read a new state, and lets the container run. The new process stops
+    // the container and signs the receipt.
     let only = |_: &World, action: &Action| match action {
         Action::Deliver { node, .. } => *node < 2,
         Action::Ask { agent, .. } => *agent == 0,
         Action::Read { agent, .. } | Action::Sign { agent } => *agent == 1,
         _ => true,
     };
-    assert_breaks("rule 2", Case { zombie: true, ticks: 2, only, ..relocation(Without::Incarnations, left) });
+    assert_breaks(
+        "rule 2",
+        Case { zombie: true, ticks: 2, only, ..relocation(Without::Incarnations, left) },
+    );
 }
 
 #[test]
 fn rule_3_answers_name_one_membership() {
     let only = |_: &World, action: &Action| roles(action, &[1, 2], &[0, 3], &[]);
-    assert_breaks("rule 3, one membership", Case { only, ..replacing(Without::OneMembership, Case::replace_one()) });
+    assert_breaks(
+        "rule 3, one membership",
+        Case { only, ..replacing(Without::OneMembership, Case::replace_one()) },
+    );
 }
 
 #[test]
@@ -81,13 +103,19 @@ fn rule_3_joint_membership_needs_both_majorities() {
 #[test]
 fn rule_4_lagging_voter_answers_nothing() {
     let only = |_: &World, action: &Action| roles(action, &[1, 3], &[0, 2], &[1, 3]);
-    assert_breaks("rule 4, applied", Case { ticks: 0, only, ..replacing(Without::Applied, Case::replace_one()) });
+    assert_breaks(
+        "rule 4, applied",
+        Case { ticks: 0, only, ..replacing(Without::Applied, Case::replace_one()) },
+    );
 }
 
 #[test]
 fn rule_4_closed_generation_is_not_granted() {
     let only = |_: &World, action: &Action| roles(action, &[3, 4], &[0, 1], &[3, 4]);
-    assert_breaks("rule 4, closed", Case { ticks: 0, only, ..replacing(Without::Closed, Case::replace_two()) });
+    assert_breaks(
+        "rule 4, closed",
+        Case { ticks: 0, only, ..replacing(Without::Closed, Case::replace_two()) },
+    );
 }
 
 #[test]
@@ -123,7 +151,10 @@ fn rule_6_membership_change_counts_as_a_grant() {
 #[test]
 fn rule_7_statements_name_their_membership() {
     let only = |_: &World, action: &Action| roles(action, &[1, 2], &[0, 3], &[]);
-    assert_breaks("rule 7, membership", Case { ticks: 0, only, ..replacing(Without::Membership, Case::replace_one()) });
+    assert_breaks(
+        "rule 7, membership",
+        Case { ticks: 0, only, ..replacing(Without::Membership, Case::replace_one()) },
+    );
 }
 
 #[test]
@@ -133,7 +164,14 @@ fn rule_7_log_id_identifies_the_membership() {
         Action::Change { quorum } | Action::Commit { quorum, .. } => quorum.nodes().count() == 2,
         _ => roles(action, &[1, 3], &[0, 2], &[1, 3]),
     };
-    let case = Case { without: Without::LogId, ticks: 0, at_once: true, left, only, ..Case::remove_and_add() };
+    let case = Case {
+        without: Without::LogId,
+        ticks: 0,
+        at_once: true,
+        left,
+        only,
+        ..Case::remove_and_add()
+    };
     assert_breaks("rule 7, log id", case);
 }
 
@@ -147,7 +185,10 @@ fn rule_8_verdict_names_its_generation() {
 #[test]
 fn rule_8_new_generation_needs_a_new_desired_state() {
     let left = Left { opens: 1, ..Left::default() };
-    assert_breaks("rule 8, desired state", Case { stale_reads: true, ..failover(Without::OpeningRead, left) });
+    assert_breaks(
+        "rule 8, desired state",
+        Case { stale_reads: true, ..failover(Without::OpeningRead, left) },
+    );
 }
 
 #[test]
@@ -186,7 +227,10 @@ fn rule_11_receipt_waits_until_grants_have_ended() {
 #[test]
 fn rule_11_cancelled_stop_gets_a_new_epoch() {
     let base = relocation(Without::NewEpoch, Left::default());
-    assert_breaks("rule 11, epoch", Case { left: Left { stops: 2, cancels: 1, ..base.left }, ..base });
+    assert_breaks(
+        "rule 11, epoch",
+        Case { left: Left { stops: 2, cancels: 1, ..base.left }, ..base },
+    );
 }
 
 #[test]
@@ -196,17 +240,21 @@ fn margin_covers_a_fast_clock() {
     assert_breaks("margin", Case { terms: Terms { length: 2, margin: 0 }, ..case });
 }
 
-/// The old process of the agent does not read a new state, and lets the container run. The new process stops the container and
-/// signs the receipt. Voters 0 and 1 crash when the waiting time of the new process has ended.
+/// The old process of the agent does not read a new state, and lets the container run. The new
+/// process stops the container and signs the receipt. Voters 0 and 1 crash when the waiting time of
+/// the new process has ended.
 fn old_and_new(world: &World, action: &Action) -> bool {
     match action {
-        Action::Deliver { node, .. } | Action::Apply { node } | Action::Append { node } => *node < 2,
+        Action::Deliver { node, .. } | Action::Apply { node } | Action::Append { node } => {
+            *node < 2
+        }
         Action::Crash { node } => *node < 2 && world.now == 4,
         Action::Ask { agent, .. } => *agent == 0 && world.now == 4,
         Action::Read { agent, .. } | Action::Sign { agent } => *agent == 1,
         Action::Restart { quorum } => world.log.len() == 1 && quorum.nodes().all(|node| node < 2),
         Action::Commit { quorum, .. } | Action::Receive { quorum, .. } => {
-            world.agents.len() == 2 && (quorum.nodes().all(|node| node < 2) || quorum.nodes().count() == 3)
+            world.agents.len() == 2
+                && (quorum.nodes().all(|node| node < 2) || quorum.nodes().count() == 3)
         }
         Action::Renew { agent } => (*agent == 0) == (world.now == 4),
         _ => true,
@@ -223,10 +271,14 @@ fn restarted_voter_catches_up_before_it_answers() {
 
 #[test]
 fn rule_2_registration_survives_voter_restarts() {
-    // Two voters answer the new process, restart, forget which process they answered, and answer the old one.
+    // Two voters answer the new process, restart, forget which process they answered, and answer
+    // the old one.
     let left = Left { restarts: 1, crashes: 2, ..Left::default() };
     let case = relocation(Without::Registration, left);
-    assert_breaks("rule 2, forgotten incarnation", Case { zombie: true, lag: true, only: old_and_new, ..case });
+    assert_breaks(
+        "rule 2, forgotten incarnation",
+        Case { zombie: true, lag: true, only: old_and_new, ..case },
+    );
 }
 
 #[test]

@@ -1,8 +1,8 @@
 //! A node: its log, and the crate's voter. A case can leave out one of the voter's rules.
 
 use verbund_lease::{
-    Answer, Closing, ExpiryReport, Generation, Incarnation, Memory, OpenLease, Refusal, Renewal, Statement, Tick, View,
-    Voter, VoterIdentity,
+    Answer, Closing, ExpiryReport, Generation, Incarnation, Memory, OpenLease, Refusal, Renewal,
+    Statement, Tick, View, Voter, VoterIdentity,
 };
 use verbund_model::{FederationId, NodeId};
 
@@ -39,7 +39,12 @@ struct LocalState {
 
 impl LocalState {
     fn view(&self) -> View<'_> {
-        View { applied: self.applied, effective: self.effective.id, previous: self.previous, leases: &self.leases }
+        View {
+            applied: self.applied,
+            effective: self.effective.id,
+            previous: self.previous,
+            leases: &self.leases,
+        }
     }
 }
 
@@ -88,7 +93,11 @@ impl Node {
     }
 
     pub fn crash(&mut self, log: &Log, case: &Case, now: Tick) {
-        let refusals = if case.without == Without::Durability { Vec::new() } else { self.voter.refusals().collect() };
+        let refusals = if case.without == Without::Durability {
+            Vec::new()
+        } else {
+            self.voter.refusals().collect()
+        };
         let last = log.0[self.len - 1].index + u64::from(self.tail.is_some());
         let catch_up = if case.without == Without::CatchUp { 0 } else { last };
         self.voter = Voter::start(*self.voter.identity(), Memory::Intact(refusals), catch_up);
@@ -101,25 +110,35 @@ impl Node {
         self.observe(log, at);
     }
 
-    pub fn answer(&mut self, renewal: &Renewal, log: &Log, case: &Case, now: Tick) -> Option<Answer> {
+    pub fn answer(
+        &mut self,
+        renewal: &Renewal,
+        log: &Log,
+        case: &Case,
+        now: Tick,
+    ) -> Option<Answer> {
         let mut local = self.local_state(log);
         let mut asked = renewal.clone();
         match case.without {
             Without::Applied => local.previous = 0,
             Without::Closed => {
-                let incarnation = local.leases.0.map_or(renewal.incarnation, |lease| lease.incarnation);
+                let incarnation =
+                    local.leases.0.map_or(renewal.incarnation, |lease| lease.incarnation);
                 let (generation, terms) = (renewal.generation, case.terms);
-                local.leases = OneLease(Some(OpenLease { generation, terms, longest: terms, incarnation }));
+                local.leases =
+                    OneLease(Some(OpenLease { generation, terms, longest: terms, incarnation }));
             }
             Without::Incarnations => {
-                asked.incarnation = local.leases.0.map_or(Incarnation(0), |lease| lease.incarnation);
+                asked.incarnation =
+                    local.leases.0.map_or(Incarnation(0), |lease| lease.incarnation);
             }
             Without::Registration => {
                 if renewal.incarnation < self.newest {
                     return None;
                 }
                 let incarnation = renewal.incarnation;
-                local.leases = OneLease(local.leases.0.map(|lease| OpenLease { incarnation, ..lease }));
+                local.leases =
+                    OneLease(local.leases.0.map(|lease| OpenLease { incarnation, ..lease }));
             }
             _ => {}
         }
@@ -147,8 +166,10 @@ impl Node {
         if case.without == Without::RestartedWait
             && self.voter.refusals().any(|refusal| refusal.generation >= generation)
         {
-            // Without the wait after a change of membership: closes a copy of the voter at a far later time.
-            let closing = self.voter.clone().close(&cluster(), generation, &local.view(), Tick::MAX / 2);
+            // Without the wait after a change of membership: closes a copy of the voter at a far
+            // later time.
+            let closing =
+                self.voter.clone().close(&cluster(), generation, &local.view(), Tick::MAX / 2);
             return statement(closing.ok()?);
         }
         match self.voter.close(&cluster(), generation, &local.view(), now).ok()? {
@@ -156,7 +177,9 @@ impl Node {
                 self.writing = Some(refusal);
                 None
             }
-            Closing::MustPersist(refusal) => statement(self.voter.persisted(&refusal, &local.view(), now).ok()?),
+            Closing::MustPersist(refusal) => {
+                statement(self.voter.persisted(&refusal, &local.view(), now).ok()?)
+            }
             closing @ Closing::Statement(_) => statement(closing),
         }
     }

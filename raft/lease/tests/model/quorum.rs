@@ -14,7 +14,8 @@ impl Quorum {
 
     /// Returns every set of nodes that contains a majority of this membership.
     pub fn majorities(voters: &Voters, nodes: usize) -> Vec<Self> {
-        let is_majority = |set: &Self| voters.is_majority(&set.nodes().map(|node| NodeId(node as u64)).collect());
+        let is_majority =
+            |set: &Self| voters.is_majority(&set.nodes().map(|node| NodeId(node as u64)).collect());
         (1..1 << nodes).map(Self).filter(is_majority).collect()
     }
 

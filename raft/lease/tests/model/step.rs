@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use verbund_lease::{
-    Answer, Demand, Epoch, Grant, Guard, MembershipId, Statement, Stopped, Strictness, VoterFinding, count,
+    Answer, Demand, Epoch, Grant, Guard, MembershipId, Statement, Stopped, Strictness,
+    VoterFinding, count,
 };
 
 use crate::agent::Agent;
@@ -78,13 +79,19 @@ pub fn actions(world: &World, case: &Case, actions: &mut Vec<Action>) {
             }
         }
     };
-    entry(Entry::Verdict, left.verdicts > 0 && last.lease.is_some() && !world.mail.statements.is_empty());
+    entry(
+        Entry::Verdict,
+        left.verdicts > 0 && last.lease.is_some() && !world.mail.statements.is_empty(),
+    );
     entry(Entry::Blank, left.blanks > 0);
-    let refused =
-        case.in_place && world.mail.statements.iter().any(|statement| statement.generation == last.generation);
+    let refused = case.in_place
+        && world.mail.statements.iter().any(|statement| statement.generation == last.generation);
     entry(Entry::Open, left.opens > 0 && (last.lease.is_none() || refused));
     entry(Entry::Stop, left.stops > 0 && matches!(last.location, WorkloadLocation::Here(_)));
-    entry(Entry::Cancel, left.cancels > 0 && matches!(last.location, WorkloadLocation::Stopping(_)));
+    entry(
+        Entry::Cancel,
+        left.cancels > 0 && matches!(last.location, WorkloadLocation::Stopping(_)),
+    );
 
     for receipt in 0..world.mail.receipts.len() {
         for quorum in quorums(world, case) {
@@ -93,7 +100,8 @@ pub fn actions(world: &World, case: &Case, actions: &mut Vec<Action>) {
     }
 }
 
-/// Returns the nodes that may have the next entry when it is committed: every majority, or all nodes if they do not lag.
+/// Returns the nodes that may have the next entry when it is committed: every majority, or all
+/// nodes if they do not lag.
 fn quorums(world: &World, case: &Case) -> Vec<Quorum> {
     if !case.lag {
         return vec![Quorum::all(case.nodes)];
@@ -253,12 +261,14 @@ impl World {
             }
             Action::Close { node } => {
                 let (log, now) = (self.log.clone(), self.now);
-                let statement = self.nodes[node].edit(|node| node.close(&log, case, now + node.ahead));
+                let statement =
+                    self.nodes[node].edit(|node| node.close(&log, case, now + node.ahead));
                 self.send_statement(statement);
             }
             Action::Persisted { node } => {
                 let (log, now) = (self.log.clone(), self.now);
-                let statement = self.nodes[node].edit(|node| node.persisted(&log, now + node.ahead));
+                let statement =
+                    self.nodes[node].edit(|node| node.persisted(&log, now + node.ahead));
                 self.send_statement(statement);
             }
             Action::Crash { node } => {
@@ -292,7 +302,9 @@ impl World {
         let over = |guard: &Guard| guard.deadline() > 0 && now >= guard.deadline();
         if self.guards.iter().any(over) {
             self.guards.edit(|guards| {
-                for (before, guard) in guards.iter_mut().enumerate().filter(|(_, guard)| over(guard)) {
+                for (before, guard) in
+                    guards.iter_mut().enumerate().filter(|(_, guard)| over(guard))
+                {
                     *guard = Self::guard(Epoch(before as u64 + 1));
                 }
             });
@@ -302,7 +314,8 @@ impl World {
     fn deliver(&mut self, renewal: usize, node: usize, case: &Case) -> Option<()> {
         let (log, now) = (self.log.clone(), self.now);
         let (sent, renewal) = self.mail.renewals.iter().nth(renewal)?.clone();
-        let answer = self.nodes[node].edit(|node| node.answer(&renewal, &log, case, now + node.ahead))?;
+        let answer =
+            self.nodes[node].edit(|node| node.answer(&renewal, &log, case, now + node.ahead))?;
         if case.delays {
             self.mail.edit(|mail| mail.answers.insert((sent, answer)));
             return Some(());
@@ -314,7 +327,8 @@ impl World {
     }
 
     fn take(&mut self, answer: &Answer, agent: usize, case: &Case) -> Option<()> {
-        let (now, first, voters) = (self.now, self.log.0[0].membership.id, self.voters(answer.membership, case));
+        let (now, first, voters) =
+            (self.now, self.log.0[0].membership.id, self.voters(answer.membership, case));
         let mut agent_after = self.agents[agent].clone();
         agent_after.edit(|agent| agent.take(answer, &|_| voters.clone(), first, case, now))?;
         self.agents[agent] = agent_after;
@@ -414,10 +428,15 @@ impl World {
         for statement in &self.mail.statements {
             let mut membership = statement.membership;
             let same_sets = self.voters(membership, case) == *voters;
-            if case.without == Without::Membership || (case.without == Without::LogId && same_sets) {
+            if case.without == Without::Membership || (case.without == Without::LogId && same_sets)
+            {
                 membership = in_force;
             }
-            let named = if case.without == Without::VerdictsGeneration { generation } else { statement.generation };
+            let named = if case.without == Without::VerdictsGeneration {
+                generation
+            } else {
+                statement.generation
+            };
             if membership == in_force
                 && named == generation
                 && voters.contains(statement.node)
@@ -451,11 +470,17 @@ impl World {
     }
 
     fn send_statement(&mut self, statement: Option<Statement>) {
-        let Some(Statement { finding: VoterFinding::LeaseEnded { generation, .. }, membership, node, .. }) = statement
+        let Some(Statement {
+            finding: VoterFinding::LeaseEnded { generation, .. },
+            membership,
+            node,
+            ..
+        }) = statement
         else {
             return;
         };
-        let statement = EndStatement { node, generation: verbund_lease::Generation(generation), membership };
+        let statement =
+            EndStatement { node, generation: verbund_lease::Generation(generation), membership };
         if !self.mail.statements.contains(&statement) {
             self.mail.edit(|mail| mail.statements.insert(statement));
         }
@@ -504,7 +529,8 @@ impl World {
         self.guards.edit(|guards| {
             let guard = guards.get_mut(grant.question.epoch.0 as usize - 1)?;
             if case.without == Without::GuardsOwnSend {
-                // Without the rule, the grant counts from its arrival, as if the question had just been sent.
+                // Without the rule, the grant counts from its arrival, as if the question had just
+                // been sent.
                 grant.question = guard.ask(now);
             }
             guard.granted(&grant).ok()?;

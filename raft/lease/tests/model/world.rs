@@ -26,11 +26,12 @@ pub struct World {
 }
 
 impl World {
-    /// Creates the initial state: the workload runs here under epoch 1, and the lease that the agent was granted at tick 0
-    /// has just ended.
+    /// Creates the initial state: the workload runs here under epoch 1, and the lease that the
+    /// agent was granted at tick 0 has just ended.
     pub fn begin(case: &Case) -> Self {
         let log = Log::genesis(case);
-        let mut nodes: Vec<Node> = (0..case.nodes).map(|id| Node::new(NodeId(id as u64), &log, 0)).collect();
+        let mut nodes: Vec<Node> =
+            (0..case.nodes).map(|id| Node::new(NodeId(id as u64), &log, 0)).collect();
         let mut agent = Agent::start(Incarnation(1), 0);
         agent.read(0, &log, case, 0).unwrap();
 
@@ -54,8 +55,8 @@ impl World {
         }
     }
 
-    /// Returns true if the workload may run at the other cluster. The model assumes that it starts as soon as the log allows
-    /// it.
+    /// Returns true if the workload may run at the other cluster. The model assumes that it starts
+    /// as soon as the log allows it.
     pub fn elsewhere(&self) -> bool {
         self.log.last().location == WorkloadLocation::Elsewhere
     }
@@ -76,7 +77,11 @@ impl World {
     fn step_of(&self, id: MembershipId) -> Option<usize> {
         let committed = self.log.0.iter().map(|state| state.membership);
         let held = self.nodes.iter().filter_map(|node| node.tail);
-        committed.chain(held).chain(self.proposals.iter().copied()).find(|tail| tail.id == id).map(|tail| tail.step)
+        committed
+            .chain(held)
+            .chain(self.proposals.iter().copied())
+            .find(|tail| tail.id == id)
+            .map(|tail| tail.step)
     }
 
     /// Returns the newest epoch that runs or ran here.

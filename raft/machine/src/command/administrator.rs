@@ -1,9 +1,9 @@
 //! Coordinators appoint an administrator for an organisation.
 //!
-//! Only an organisation's own users register keys and give roles. Once its last administrator has lost the key, it
-//! could never change anything again. So m coordinators may appoint another one. **That is power over the
-//! organisation**, so it is limited and visible: nobody loses a key or a role, a remaining administrator can delete the
-//! new one, and the status of every site shows it.
+//! Only an organisation's own users register keys and give roles. Once its last administrator has
+//! lost the key, it could never change anything again. So m coordinators may appoint another one.
+//! **That is power over the organisation**, so it is limited and visible: nobody loses a key or a
+//! role, a remaining administrator can delete the new one, and the status of every site shows it.
 
 use std::collections::BTreeSet;
 
@@ -35,7 +35,8 @@ impl CommandContext<'_> {
         user: &UserId,
         key: &PublicKey,
     ) -> Result<(), Refusal> {
-        // This includes suspended organisations: after a key was stolen, its organisation is suspended first.
+        // This includes suspended organisations: after a key was stolen, its organisation is
+        // suspended first.
         let standing = self.existing::<Organisation>(organisation)?.value.standing;
         if !standing.is_member() {
             return Err(gone(standing, label::<Organisation>(organisation)));
@@ -51,13 +52,21 @@ impl CommandContext<'_> {
         }
 
         // Coordinators cannot give another key to a user who already has a name and other roles.
-        let has_key = self.state.index.live_keys.get(&owner).is_some_and(|keys| keys.contains(&key_id(key)));
-        let exists = || Refusal::AlreadyExists { what: label::<User>(&owner), version: found.version };
+        let has_key =
+            self.state.index.live_keys.get(&owner).is_some_and(|keys| keys.contains(&key_id(key)));
+        let exists =
+            || Refusal::AlreadyExists { what: label::<User>(&owner), version: found.version };
         if has_key { Ok(()) } else { Err(exists()) }
     }
 
-    /// Creates the user, the key and the role as far as they are missing. Everything was checked before.
-    pub(crate) fn appoint_administrator(&mut self, organisation: &OrgName, user: &UserId, key: &PublicKey) {
+    /// Creates the user, the key and the role as far as they are missing. Everything was checked
+    /// before.
+    pub(crate) fn appoint_administrator(
+        &mut self,
+        organisation: &OrgName,
+        user: &UserId,
+        key: &PublicKey,
+    ) {
         if self.state.find::<User>(&(organisation.clone(), user.clone())).is_none() {
             self.put(User { organisation: organisation.clone(), id: user.clone() });
         }

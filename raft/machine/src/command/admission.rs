@@ -6,10 +6,12 @@ use verbund_model::phrase::{self, Phrase};
 use verbund_identity::certificate::is_issued_by;
 use verbund_identity::{CaCertificate, CaCertificateError, admission_binding, key_id, sha256};
 use verbund_model::resource::{
-    Admission, AdmissionRefusal, AdmissionRequest, Der, Invitation, InvitationUse, KeyOwner, Maintenance, Millis,
-    Organisation, Proofs, RegisteredKey, Site, Standing,
+    Admission, AdmissionRefusal, AdmissionRequest, Der, Invitation, InvitationUse, KeyOwner,
+    Maintenance, Millis, Organisation, Proofs, RegisteredKey, Site, Standing,
 };
-use verbund_model::{Accepted, Algorithm, Hash, KeyId, NodeId, OrgName, PublicKey, Refusal, SiteName};
+use verbund_model::{
+    Accepted, Algorithm, Hash, KeyId, NodeId, OrgName, PublicKey, Refusal, SiteName,
+};
 
 use super::coordinators::Count;
 use super::form::text;
@@ -47,7 +49,12 @@ impl CommandContext<'_> {
         }
 
         let id = self.fresh_author("key", key)?;
-        self.put(RegisteredKey { id, key: key.clone(), owner: KeyOwner::Invitation, revoked: false });
+        self.put(RegisteredKey {
+            id,
+            key: key.clone(),
+            owner: KeyOwner::Invitation,
+            revoked: false,
+        });
         self.put(Invitation {
             key: key.clone(),
             site: site.clone(),
@@ -75,7 +82,11 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    pub(crate) fn request_admission(&mut self, request: &AdmissionRequest, proofs: &Proofs) -> Decision {
+    pub(crate) fn request_admission(
+        &mut self,
+        request: &AdmissionRequest,
+        proofs: &Proofs,
+    ) -> Decision {
         let (key, hash) = (self.author.key, self.author.payload);
         let invitation = self.existing::<Invitation>(&key)?.value.clone();
         self.check_invitation(&invitation, request)?;
@@ -85,11 +96,25 @@ impl CommandContext<'_> {
         self.check_proof(phrase::issuing_ca(), &authority.issuing_key, &binding, &proofs.issuing)?;
         self.put(Invitation { used: InvitationUse::Used { request: hash }, ..invitation });
         let approvals = BTreeSet::new();
-        self.put(Admission { hash, request: request.clone(), approvals, admitted: None, refused: None });
-        Ok(Accepted::Waiting { subject: hash, have: 0, need: self.federation().coordinators.threshold })
+        self.put(Admission {
+            hash,
+            request: request.clone(),
+            approvals,
+            admitted: None,
+            refused: None,
+        });
+        Ok(Accepted::Waiting {
+            subject: hash,
+            have: 0,
+            need: self.federation().coordinators.threshold,
+        })
     }
 
-    fn check_invitation(&self, invitation: &Invitation, request: &AdmissionRequest) -> Result<(), Refusal> {
+    fn check_invitation(
+        &self,
+        invitation: &Invitation,
+        request: &AdmissionRequest,
+    ) -> Result<(), Refusal> {
         let spent = |reason: Phrase| Err(Refusal::InvitationSpent { reason });
         match invitation.used {
             InvitationUse::Open => {}
@@ -103,12 +128,16 @@ impl CommandContext<'_> {
             return Err(invalid("request.site", phrase::invites_site(&invitation.site)));
         }
         if invitation.organisation != request.organisation {
-            return Err(invalid("request.organisation", phrase::invites_organisation(&invitation.organisation)));
+            return Err(invalid(
+                "request.organisation",
+                phrase::invites_organisation(&invitation.organisation),
+            ));
         }
         Ok(())
     }
 
-    /// Checked for the request and again for the admission, because the state can change in between.
+    /// Checked for the request and again for the admission, because the state can change in
+    /// between.
     fn check_request(&self, request: &AdmissionRequest) -> Result<Authority, Refusal> {
         self.state.check_organisation(&request.organisation)?;
         self.state.never_excluded_site(&request.site)?;
@@ -148,10 +177,11 @@ impl CommandContext<'_> {
             let anchor = self.certificate("request.anchors", der)?;
             marks.insert(Mark::Key(key_id(&anchor.key)));
             marks.insert(Mark::Subject(sha256(&anchor.subject)));
-            // In an authority's PKI, the issuing CA itself is the anchor. Otherwise it is the site's root, which signed
-            // the CA.
+            // In an authority's PKI, the issuing CA itself is the anchor. Otherwise it is the
+            // site's root, which signed the CA.
             anchored |= *der == request.issuing_certificate
-                || (anchor.path_len != Some(0) && is_issued_by(&request.issuing_certificate.0, &anchor, self.verifier));
+                || (anchor.path_len != Some(0)
+                    && is_issued_by(&request.issuing_certificate.0, &anchor, self.verifier));
         }
 
         if anchored {
@@ -200,9 +230,10 @@ impl CommandContext<'_> {
         }
     }
 
-    /// One coordinator is enough, as for revoking an invitation. Keeping a site out takes less than letting it in: a
-    /// coordinator who approved by mistake can undo it, and the others can replace one who only obstructs. A refusal is
-    /// final, so that nobody has to wonder whether earlier approvals still count.
+    /// One coordinator is enough, as for revoking an invitation. Keeping a site out takes less than
+    /// letting it in: a coordinator who approved by mistake can undo it, and the others can replace
+    /// one who only obstructs. A refusal is final, so that nobody has to wonder whether earlier
+    /// approvals still count.
     pub(crate) fn refuse_admission(&mut self, request: &Hash, reason: &str) -> Decision {
         let found = self.existing::<Admission>(request)?;
         if found.value.refused.is_some() {
@@ -240,7 +271,13 @@ impl CommandContext<'_> {
             standing: Standing::Active,
             succession: None,
         });
-        self.put_node(node, &request.site, key_id(&request.node_key), &request.node_key, &request.addresses);
+        self.put_node(
+            node,
+            &request.site,
+            key_id(&request.node_key),
+            &request.node_key,
+            &request.addresses,
+        );
         Ok(node)
     }
 }

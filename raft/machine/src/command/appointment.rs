@@ -1,4 +1,5 @@
-//! Sites appoint coordinators if fewer than m are left whose keys have not lapsed ([`crate::coordinators`]).
+//! Sites appoint coordinators if fewer than m are left whose keys have not lapsed
+//! ([`crate::coordinators`]).
 //!
 //! ```text
 //! roots of sites sign  ─▶  two thirds of the sites: notice  ─▶  seven days  ─▶  the new set is in force
@@ -6,19 +7,22 @@
 //!                          a site withdraws its signature and too few are left, or m coordinators object: it is void
 //! ```
 //!
-//! **Every site counts**, even a suspended one, because a single coordinator can suspend it. A signature proves itself,
-//! so anybody may submit it, also for a site whose users cannot. While fewer than m coordinators are left, one alone
-//! cannot suspend an organisation: nobody could resume it, and the last coordinator would choose who appoints the next.
+//! **Every site counts**, even a suspended one, because a single coordinator can suspend it. A
+//! signature proves itself, so anybody may submit it, also for a site whose users cannot. While
+//! fewer than m coordinators are left, one alone cannot suspend an organisation: nobody could
+//! resume it, and the last coordinator would choose who appoints the next.
 //!
-//! **m coordinators can stop it, even with lapsed keys**, as long as those count for exclusions. Coordinators who could
-//! still exclude the sites that signed can also declare that the federation has its coordinators. A lapsed key has no
-//! other use here.
+//! **m coordinators can stop it, even with lapsed keys**, as long as those count for exclusions.
+//! Coordinators who could still exclude the sites that signed can also declare that the federation
+//! has its coordinators. A lapsed key has no other use here.
 
 use std::collections::{BTreeMap, BTreeSet};
 use verbund_model::phrase::{self};
 
 use verbund_identity::{CaCertificate, appointment_binding, is_fixed_form, key_id, sha256};
-use verbund_model::resource::{Appointment, CoordinatorSet, Millis, Organisation, Site, SiteSignature};
+use verbund_model::resource::{
+    Appointment, CoordinatorSet, Millis, Organisation, Site, SiteSignature,
+};
 use verbund_model::{Accepted, Hash, KeyId, Refusal, SiteName};
 
 use super::coordinators::Count;
@@ -34,7 +38,8 @@ impl CommandContext<'_> {
         signatures: &[SiteSignature],
     ) -> Decision {
         let federation = self.federation();
-        let (living, need) = (self.state.living_coordinators(self.now), federation.coordinators.threshold);
+        let (living, need) =
+            (self.state.living_coordinators(self.now), federation.coordinators.threshold);
         if living >= need as usize {
             return Err(conflict(phrase::enough_coordinators(living, need)));
         }
@@ -45,7 +50,8 @@ impl CommandContext<'_> {
 
         let binding = appointment_binding(&federation.id, federation.generation, coordinators);
         let hash = sha256(&binding);
-        let found = self.state.find::<Appointment>(&hash).map(|found| (found.version, found.value.clone()));
+        let found =
+            self.state.find::<Appointment>(&hash).map(|found| (found.version, found.value.clone()));
         let (version, mut appointment) = match found {
             Some((version, found)) => (Some(version), found),
             None => (None, self.begin_appointment(hash, coordinators)?),
@@ -63,7 +69,8 @@ impl CommandContext<'_> {
             return Ok(Accepted::Unchanged { version });
         }
 
-        // If support fell below two thirds in the meantime, for example by an exclusion, the notice starts again.
+        // If support fell below two thirds in the meantime, for example by an exclusion, the notice
+        // starts again.
         if !self.state.is_wanted(&Appointment { sites: before, ..appointment.clone() }) {
             appointment.effective = None;
         }
@@ -73,11 +80,19 @@ impl CommandContext<'_> {
         }
 
         self.put(appointment);
-        Ok(if have >= need { self.changed() } else { Accepted::Waiting { subject: hash, have, need } })
+        Ok(if have >= need {
+            self.changed()
+        } else {
+            Accepted::Waiting { subject: hash, have, need }
+        })
     }
 
     /// Returns a new appointment. Fails if these keys could not be the coordinators.
-    fn begin_appointment(&self, hash: Hash, coordinators: &CoordinatorSet) -> Result<Appointment, Refusal> {
+    fn begin_appointment(
+        &self,
+        hash: Hash,
+        coordinators: &CoordinatorSet,
+    ) -> Result<Appointment, Refusal> {
         let next = self.federation().coordinators.version.saturating_add(1);
         let CoordinatorSet { version, keys, threshold } = coordinators;
         if *version != next {
@@ -95,8 +110,8 @@ impl CommandContext<'_> {
         })
     }
 
-    /// Returns the key with which a site signed an appointment. Fails if the key is none of its trust anchors', or the
-    /// site does not count.
+    /// Returns the key with which a site signed an appointment. Fails if the key is none of its
+    /// trust anchors', or the site does not count.
     fn check_site_signature(
         &self,
         appointment: &Appointment,
@@ -117,9 +132,12 @@ impl CommandContext<'_> {
             is_fixed_form(key.algorithm(), &signature.signature.0)
                 && self.verifier.verify(key, binding, &signature.signature.0)
         };
-        let anchors = site.anchors.iter().filter_map(|anchor| CaCertificate::from_der(&anchor.0).ok());
+        let anchors =
+            site.anchors.iter().filter_map(|anchor| CaCertificate::from_der(&anchor.0).ok());
         let key = anchors.map(|anchor| anchor.key).find(holds);
-        let key = key.ok_or_else(|| invalid(&format!("signatures.{name}"), phrase::no_signature_of_site()))?;
+        let key = key.ok_or_else(|| {
+            invalid(&format!("signatures.{name}"), phrase::no_signature_of_site())
+        })?;
 
         if !appointment.sites.contains_key(name) {
             let named = |one: &&crate::Held<Appointment>| {
@@ -131,7 +149,8 @@ impl CommandContext<'_> {
         Ok(key_id(&key))
     }
 
-    /// Stopping an appointment needs less than signing it: the site's users can do it without the root's key.
+    /// Stopping an appointment needs less than signing it: the site's users can do it without the
+    /// root's key.
     pub(crate) fn withdraw_appointment(&mut self, site: &SiteName, hash: &Hash) -> Decision {
         let found = self.existing::<Appointment>(hash)?;
         if found.value.withdrawn.contains(site) {
@@ -168,8 +187,8 @@ impl CommandContext<'_> {
         }
     }
 
-    /// Puts the coordinators whom the sites appointed into office, and removes the previous ones unless the sites kept
-    /// them. Any node may submit it, because the state shows when it is due.
+    /// Puts the coordinators whom the sites appointed into office, and removes the previous ones
+    /// unless the sites kept them. Any node may submit it, because the state shows when it is due.
     pub(crate) fn install_coordinators(&mut self, hash: &Hash) -> Decision {
         let appointment = &self.existing::<Appointment>(hash)?.value;
         if !self.state.is_due_appointment(appointment, self.now) {
@@ -185,13 +204,15 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    /// Signatures for one set of coordinators, or for one federation generation, do not count for the next.
+    /// Signatures for one set of coordinators, or for one federation generation, do not count for
+    /// the next.
     pub(crate) fn drop_appointments(&mut self) {
         let all: Vec<Hash> = self.state.appointments().map(|one| one.value.hash).collect();
         all.iter().for_each(|hash| self.delete::<Appointment>(hash));
     }
 
-    /// Fails if too few coordinators are left to suspend an organisation: they could not be replaced without it.
+    /// Fails if too few coordinators are left to suspend an organisation: they could not be
+    /// replaced without it.
     pub(crate) fn may_suspend(&self, name: &verbund_model::OrgName) -> Result<(), Refusal> {
         let need = self.federation().coordinators.threshold as usize;
         if self.state.living_coordinators(self.now) >= need {
@@ -203,13 +224,15 @@ impl CommandContext<'_> {
 }
 
 impl crate::State {
-    /// Returns how many active sites support an appointment, and how many are needed: two thirds. A signature of a root
-    /// that was replaced since no longer counts.
+    /// Returns how many active sites support an appointment, and how many are needed: two thirds. A
+    /// signature of a root that was replaced since no longer counts.
     #[must_use]
     pub fn support(&self, appointment: &Appointment) -> (u32, u32) {
         let sites: BTreeMap<&SiteName, &Site> =
             self.active_nodes().map(|(_, site)| (&site.value.name, &site.value)).collect();
-        let wants = |site: &&&Site| appointment.sites.get(&site.name).is_some_and(|key| is_anchor(site, key));
+        let wants = |site: &&&Site| {
+            appointment.sites.get(&site.name).is_some_and(|key| is_anchor(site, key))
+        };
         let have = sites.values().filter(wants).count();
         let count = |n: usize| u32::try_from(n).unwrap_or(u32::MAX);
         (count(have), count((2 * sites.len()).div_ceil(3)))

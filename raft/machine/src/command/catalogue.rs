@@ -27,7 +27,9 @@ impl CommandContext<'_> {
         };
 
         match self.state.find::<CatalogueEntry>(name) {
-            Some(old) if old.value == entry => return Ok(Accepted::Unchanged { version: old.version }),
+            Some(old) if old.value == entry => {
+                return Ok(Accepted::Unchanged { version: old.version });
+            }
             Some(old) if old.value.organisation != *organisation => {
                 let owner = &old.value.organisation;
                 return Err(conflict(phrase::entry_of_another(name, owner)));
@@ -59,21 +61,37 @@ impl CommandContext<'_> {
         self.forget_versions(name);
     }
 
-    /// Adds the entry's present version to its history, unless the `next` document has the same version.
+    /// Adds the entry's present version to its history, unless the `next` document has the same
+    /// version.
     fn keep_version(&mut self, name: &CatalogueName, next: Option<&OfferVersion>) {
-        if let Some((entry, offer)) = self.state.offered(name).filter(|(_, offer)| Some(&offer.version) != next) {
+        if let Some((entry, offer)) =
+            self.state.offered(name).filter(|(_, offer)| Some(&offer.version) != next)
+        {
             let (organisation, document) = (entry.organisation.clone(), entry.document.clone());
-            self.put(CatalogueVersion { entry: name.clone(), version: offer.version, organisation, document });
+            self.put(CatalogueVersion {
+                entry: name.clone(),
+                version: offer.version,
+                organisation,
+                document,
+            });
         }
         if let Some(next) = next {
             self.delete::<CatalogueVersion>(&(name.clone(), next.clone()));
         }
     }
 
-    /// Deletes earlier versions without orders, except the latest ones of the organisation that has the entry.
+    /// Deletes earlier versions without orders, except the latest ones of the organisation that has
+    /// the entry.
     pub(super) fn forget_versions(&mut self, name: &CatalogueName) {
         let owner = self.state.catalogue_entry(name).map(|entry| &entry.value.organisation);
-        let keys = self.state.index.orders.versions.of(name).into_iter().map(|version| (name.clone(), version));
+        let keys = self
+            .state
+            .index
+            .orders
+            .versions
+            .of(name)
+            .into_iter()
+            .map(|version| (name.clone(), version));
         let mut unused: Vec<_> = keys
             .filter(|key| self.state.index.orders.of_version.count(key) == 0)
             .filter_map(|key| {
@@ -99,33 +117,43 @@ impl State {
     pub(crate) fn offer(&self, name: &CatalogueName, version: &OfferVersion) -> Option<Offer> {
         match self.catalogue_version(&(name.clone(), version.clone())) {
             Some(earlier) => Offer::read(&earlier.value.document),
-            None => self.offered(name).map(|(_, offer)| offer).filter(|offer| offer.version == *version),
+            None => {
+                self.offered(name).map(|(_, offer)| offer).filter(|offer| offer.version == *version)
+            }
         }
     }
 
-    /// Returns the offer in an entry that is being applied, or `None` for a draft. Fails if it breaks a rule.
+    /// Returns the offer in an entry that is being applied, or `None` for a draft. Fails if it
+    /// breaks a rule.
     fn checked_offer(&self, entry: &CatalogueEntry) -> Result<Option<Offer>, Refusal> {
         if self.format() < ORDERS || !Offer::is_meant(entry.schema_version, &entry.document) {
             return Ok(None);
         }
-        let offer = Offer::read(&entry.document).ok_or_else(|| invalid("document", phrase::not_an_offer()))?;
+        let offer = Offer::read(&entry.document)
+            .ok_or_else(|| invalid("document", phrase::not_an_offer()))?;
         super::offer_form::check(&offer)?;
         self.check_relations(entry, &offer)?;
         let key = (entry.name.clone(), offer.version.clone());
         if self.index.orders.of_version.count(&key) > 0 {
-            let other_provider =
-                self.catalogue_version(&key).is_some_and(|old| old.value.organisation != entry.organisation);
-            let ordered = self.offer(&key.0, &key.1).map(|old| Offer { orderable_until: offer.orderable_until, ..old });
+            let other_provider = self
+                .catalogue_version(&key)
+                .is_some_and(|old| old.value.organisation != entry.organisation);
+            let ordered = self
+                .offer(&key.0, &key.1)
+                .map(|old| Offer { orderable_until: offer.orderable_until, ..old });
             if other_provider || ordered.as_ref() != Some(&offer) {
-                return Err(invalid("document.version", phrase::version_has_orders(&offer.version)));
+                return Err(invalid(
+                    "document.version",
+                    phrase::version_has_orders(&offer.version),
+                ));
             }
         }
         Ok(Some(offer))
     }
 }
 
-/// Returns the offer of an entry, or `None` if the entry is a draft. Entries from before log format 6 were never checked,
-/// so this checks the form again.
+/// Returns the offer of an entry, or `None` if the entry is a draft. Entries from before log format
+/// 6 were never checked, so this checks the form again.
 #[must_use]
 pub fn offer_of(entry: &CatalogueEntry) -> Option<Offer> {
     let offer = (entry.schema_version == Offer::SCHEMA).then(|| Offer::read(&entry.document))??;

@@ -3,8 +3,8 @@
 use verbund_identity::key_id;
 use verbund_model::phrase::{self};
 use verbund_model::resource::{
-    Cluster, ClusterAddresses, ClusterSpec, ClusterStanding, KeyOwner, Lease, Observation, RegisteredKey, Site,
-    SiteFacts,
+    Cluster, ClusterAddresses, ClusterSpec, ClusterStanding, KeyOwner, Lease, Observation,
+    RegisteredKey, Site, SiteFacts,
 };
 use verbund_model::{Accepted, ClusterName, PublicKey, Refusal, SiteName};
 
@@ -75,8 +75,8 @@ impl CommandContext<'_> {
         self.put(RegisteredKey { id: key_id(key), key: key.clone(), owner, revoked: false });
     }
 
-    /// Fails if a cluster with copies would change its zone, protection need or stage, or lose something that the
-    /// copies rely on.
+    /// Fails if a cluster with copies would change its zone, protection need or stage, or lose
+    /// something that the copies rely on.
     fn check_respecified(&self, old: &Cluster, new: &ClusterSpec) -> Result<(), Refusal> {
         let copies = self.state.index.copies.count(&old.name);
         if copies == 0 {
@@ -90,13 +90,18 @@ impl CommandContext<'_> {
             ("spec.stage", before.stage == new.stage),
             ("spec.confidentiality", before.confidentiality <= new.confidentiality),
             ("spec.networks", before.networks.is_subset(&new.networks)),
-            ("spec.labels", before.labels.iter().all(|(key, value)| new.labels.get(key) == Some(value))),
+            (
+                "spec.labels",
+                before.labels.iter().all(|(key, value)| new.labels.get(key) == Some(value)),
+            ),
             ("spec.clusterKinds", before.cluster_kinds.is_subset(&new.cluster_kinds)),
         ];
 
         match kept.iter().find(|(_, kept)| !kept) {
             None => Ok(()),
-            Some((field, _)) => Err(conflict(phrase::copies_rely_on(field, copies, label::<Cluster>(&old.name)))),
+            Some((field, _)) => {
+                Err(conflict(phrase::copies_rely_on(field, copies, label::<Cluster>(&old.name))))
+            }
         }
     }
 
@@ -111,7 +116,8 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    /// No copy is left, so the cluster's lease can be closed without the voters. Its generation stays known.
+    /// No copy is left, so the cluster's lease can be closed without the voters. Its generation
+    /// stays known.
     pub(crate) fn remove_cluster(&mut self, name: &ClusterName) -> Decision {
         let agent = self.existing::<Cluster>(name)?.value.agent;
         let copies = self.state.index.copies.count(name);
@@ -124,7 +130,12 @@ impl CommandContext<'_> {
             let closed = Lease { open: false, ..lease.value.clone() };
             self.put(closed);
         }
-        for evidence in self.state.index.evidence.of(&verbund_model::resource::EvidenceSubject::Cluster(name.clone())) {
+        for evidence in self
+            .state
+            .index
+            .evidence
+            .of(&verbund_model::resource::EvidenceSubject::Cluster(name.clone()))
+        {
             self.forget_evidence(&evidence);
         }
         self.resolve_incidents(name);
@@ -135,10 +146,12 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    /// Registers a start of the agent. The entry's index is the number of this start, so it always increases, even if a
-    /// cluster was removed and registered again. Voters that have applied this no longer answer an earlier start.
+    /// Registers a start of the agent. The entry's index is the number of this start, so it always
+    /// increases, even if a cluster was removed and registered again. Voters that have applied this
+    /// no longer answer an earlier start.
     pub(crate) fn register_start(&mut self, name: &ClusterName) -> Decision {
-        let started = Cluster { incarnation: self.index, ..self.existing::<Cluster>(name)?.value.clone() };
+        let started =
+            Cluster { incarnation: self.index, ..self.existing::<Cluster>(name)?.value.clone() };
         self.put(started);
         Ok(self.changed())
     }

@@ -11,7 +11,10 @@ impl CommandContext<'_> {
     pub(crate) fn give_consent(&mut self, consent: &Consent) -> Decision {
         let workload = &self.existing::<Workload>(&consent.workload)?.value;
         if workload.customer.as_ref() != Some(&consent.customer) {
-            return Err(invalid("consent.customer", phrase::data_of_another(&consent.workload, &consent.customer)));
+            return Err(invalid(
+                "consent.customer",
+                phrase::data_of_another(&consent.workload, &consent.customer),
+            ));
         }
         within(|| phrase::number_of("consent.sites"), consent.sites.len() as u64, MAX_LIST)?;
         for site in &consent.sites {
@@ -25,7 +28,7 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    /// Running copies stay until their operator moves them. Nothing new is placed without consent.
+    /// Without consent, nothing is placed, and the next plan stops the running copies.
     pub(crate) fn withdraw_consent(&mut self, workload: &WorkloadName) -> Decision {
         self.existing::<Consent>(workload)?;
         self.delete::<Consent>(workload);

@@ -28,7 +28,9 @@ impl Written for CoordinatorName {
         if !self.contact.is_empty() {
             form::line("contact", &self.contact)?;
         }
-        self.organisation.as_ref().map_or(Ok(()), |name| context.existing::<Organisation>(name).map(drop))
+        self.organisation
+            .as_ref()
+            .map_or(Ok(()), |name| context.existing::<Organisation>(name).map(drop))
     }
 
     /// Any coordinator may delete the name of a key that no longer counts.

@@ -1,11 +1,13 @@
-//! Actions that need m of n coordinators: one proposes, the others approve, and the m-th approval carries it out.
+//! Actions that need m of n coordinators: one proposes, the others approve, and the m-th approval
+//! carries it out.
 
 use std::collections::BTreeSet;
 use verbund_model::phrase::{self};
 
 use verbund_identity::key_id;
 use verbund_model::resource::{
-    Action, Admission, CoordinatorSet, Federation, KeyOwner, Node, NodeStanding, Policy, Proposal, RegisteredKey,
+    Action, Admission, CoordinatorSet, Federation, KeyOwner, Node, NodeStanding, Policy, Proposal,
+    RegisteredKey,
 };
 use verbund_model::{Accepted, Algorithm, Hash, KeyId, NodeId, PublicKey, Refusal};
 
@@ -27,7 +29,11 @@ impl CommandContext<'_> {
         let coordinators = &self.federation().coordinators;
         let have = coordinators.keys.iter().filter(|key| approvals.contains(&key_id(key))).count();
         let (have, need) = (u32::try_from(have).unwrap_or(u32::MAX), coordinators.threshold);
-        if have >= need { Count::Enough } else { Count::Waiting(Accepted::Waiting { subject, have, need }) }
+        if have >= need {
+            Count::Enough
+        } else {
+            Count::Waiting(Accepted::Waiting { subject, have, need })
+        }
     }
 
     pub(crate) fn propose(&mut self, action: &Action) -> Decision {
@@ -63,7 +69,8 @@ impl CommandContext<'_> {
         if found.value.done || found.value.approvals.contains(&self.author.key) {
             return Ok(Accepted::Unchanged { version: found.version });
         }
-        let (made, current) = (found.value.coordinator_set_version, self.federation().coordinators.version);
+        let (made, current) =
+            (found.value.coordinator_set_version, self.federation().coordinators.version);
         if made != current {
             return Err(conflict(phrase::proposal_void(made, current)));
         }
@@ -76,7 +83,8 @@ impl CommandContext<'_> {
         self.settle(proposal)
     }
 
-    /// Stores the proposal, and carries it out if enough coordinators agree. The action was checked before.
+    /// Stores the proposal, and carries it out if enough coordinators agree. The action was checked
+    /// before.
     fn settle(&mut self, mut proposal: Proposal) -> Decision {
         match self.tally(&proposal) {
             Count::Waiting(waiting) => {
@@ -98,7 +106,11 @@ impl CommandContext<'_> {
             Action::SetPolicy { name, document } => {
                 within(phrase::document, document.len() as u64, MAX_DOCUMENT)?;
                 let new = u64::from(self.state.policy(name).is_none());
-                within(phrase::policies, self.state.tables.policies.len() as u64 + new, MAX_POLICIES)
+                within(
+                    phrase::policies,
+                    self.state.tables.policies.len() as u64 + new,
+                    MAX_POLICIES,
+                )
             }
             Action::DeletePolicy { name } => self.existing::<Policy>(name).map(|_| ()),
             Action::ReplaceVoter { lost } => self.check_lost(*lost),
@@ -107,9 +119,15 @@ impl CommandContext<'_> {
             }
             Action::SetTimings { timings } => super::timings::check_timings(timings),
             Action::SwitchOn { format } => self.check_format(*format),
-            Action::SetCryptoProfile { profile, leave_behind } => self.check_crypto_profile(profile, leave_behind),
-            Action::ReplaceAnchor { site, certificate, voucher } => self.check_anchor(site, certificate, voucher),
-            Action::HandOverWorkload { workload, organisation } => self.check_hand_over(workload, organisation),
+            Action::SetCryptoProfile { profile, leave_behind } => {
+                self.check_crypto_profile(profile, leave_behind)
+            }
+            Action::ReplaceAnchor { site, certificate, voucher } => {
+                self.check_anchor(site, certificate, voucher)
+            }
+            Action::HandOverWorkload { workload, organisation } => {
+                self.check_hand_over(workload, organisation)
+            }
             Action::AppointAdministrator { organisation, user, key } => {
                 self.check_administrator(organisation, user, key)
             }
@@ -127,7 +145,12 @@ impl CommandContext<'_> {
     }
 
     /// Fails if these keys could not be the coordinators. `field` is where they are in the command.
-    pub(crate) fn check_coordinators(&self, field: &str, keys: &[PublicKey], threshold: u32) -> Result<(), Refusal> {
+    pub(crate) fn check_coordinators(
+        &self,
+        field: &str,
+        keys: &[PublicKey],
+        threshold: u32,
+    ) -> Result<(), Refusal> {
         within(phrase::coordinators, keys.len() as u64, MAX_COORDINATORS)?;
         let set = CoordinatorSet { version: 0, keys: keys.to_vec(), threshold };
         if !set.is_sound() {
@@ -161,8 +184,12 @@ impl CommandContext<'_> {
             Action::SetTimings { timings } => self.set_timings(timings),
             Action::SwitchOn { format } => self.switch_on(format),
             Action::SetCryptoProfile { profile, .. } => self.put(profile),
-            Action::ReplaceAnchor { site, certificate, voucher } => self.replace_anchor(&site, certificate, voucher),
-            Action::HandOverWorkload { workload, organisation } => self.hand_over(&workload, &organisation),
+            Action::ReplaceAnchor { site, certificate, voucher } => {
+                self.replace_anchor(&site, certificate, voucher)
+            }
+            Action::HandOverWorkload { workload, organisation } => {
+                self.hand_over(&workload, &organisation)
+            }
             Action::AppointAdministrator { organisation, user, key } => {
                 self.appoint_administrator(&organisation, &user, &key);
             }
@@ -184,7 +211,8 @@ impl CommandContext<'_> {
         Err(invalid("action.switchOn.format", reason))
     }
 
-    /// Switches on a format and all between. Anything that a format converts must also be converted when it is skipped.
+    /// Switches on a format and all between. Anything that a format converts must also be converted
+    /// when it is skipped.
     fn switch_on(&mut self, format: u32) {
         let single = self.state.single().clone();
         self.state.tables.single.put((), Single { format, ..single });
@@ -201,9 +229,15 @@ impl CommandContext<'_> {
         }
         for key in keys.iter().filter(|key| !old.keys.contains(key)) {
             let id = key_id(key);
-            self.put(RegisteredKey { id, key: key.clone(), owner: KeyOwner::Coordinator, revoked: false });
+            self.put(RegisteredKey {
+                id,
+                key: key.clone(),
+                owner: KeyOwner::Coordinator,
+                revoked: false,
+            });
         }
-        let coordinators = CoordinatorSet { version: old.version.saturating_add(1), keys, threshold };
+        let coordinators =
+            CoordinatorSet { version: old.version.saturating_add(1), keys, threshold };
         self.put(Federation { coordinators, ..federation });
     }
 }

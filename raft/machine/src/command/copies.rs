@@ -12,7 +12,11 @@ use crate::object::label;
 
 impl CommandContext<'_> {
     /// Ignores reports on copies that no longer exist, or have another epoch by now.
-    pub(crate) fn report_copies(&mut self, cluster: &ClusterName, copies: &[CopyReport]) -> Decision {
+    pub(crate) fn report_copies(
+        &mut self,
+        cluster: &ClusterName,
+        copies: &[CopyReport],
+    ) -> Decision {
         let version = self.existing::<Cluster>(cluster)?.version;
         within(phrase::copies, copies.len() as u64, MAX_REPORTS)?;
         for (at, report) in copies.iter().enumerate() {
@@ -48,15 +52,21 @@ impl CommandContext<'_> {
         let Some(placement) = self.state.find::<Placement>(name) else { return };
         let ticket = Ticket::existing(placement.value.change.clone());
         if self.living(name).is_ok()
-            && let Ok(plan) = self.plan_on(&self.state.index.inventory, name, Cause::Released, None, &ticket)
+            && let Ok(plan) =
+                self.plan_on(&self.state.index.inventory, name, Cause::Released, None, &ticket)
         {
             self.put_plan(plan, ticket);
         }
     }
 
-    /// Handles an agent's receipt, or a person's confirmation, that a copy has stopped and does not come back. Changes
-    /// nothing if that is already known.
-    pub(crate) fn stopped(&mut self, name: &WorkloadName, cluster: &ClusterName, epoch: u64) -> Decision {
+    /// Handles an agent's receipt, or a person's confirmation, that a copy has stopped and does not
+    /// come back. Changes nothing if that is already known.
+    pub(crate) fn stopped(
+        &mut self,
+        name: &WorkloadName,
+        cluster: &ClusterName,
+        epoch: u64,
+    ) -> Decision {
         self.existing::<Cluster>(cluster)?;
         let found = self.existing::<Placement>(name)?;
         let Some(copy) = found.value.copies.iter().find(|copy| copy.cluster == *cluster) else {
@@ -81,8 +91,8 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    /// Plans a workload after a stopped copy was removed from its placement. The copy stays removed even if the checker
-    /// rejects the plan.
+    /// Plans a workload after a stopped copy was removed from its placement. The copy stays removed
+    /// even if the checker rejects the plan.
     fn release(&mut self, without: Placement) -> Result<(), Refusal> {
         let name = without.workload.clone();
         if self.living(&name).is_err() {

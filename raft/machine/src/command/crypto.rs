@@ -1,4 +1,5 @@
-//! The crypto profile. m coordinators set it, and it is only ever raised. They must name every node that cannot follow.
+//! The crypto profile. m coordinators set it, and it is only ever raised. They must name every node
+//! that cannot follow.
 
 use std::collections::BTreeSet;
 use verbund_model::phrase::{self, Phrase, Whole};
@@ -11,19 +12,26 @@ use crate::limits::MAX_LEFT_BEHIND;
 
 impl CommandContext<'_> {
     /// Stores the crypto abilities of the author. Authority was checked before, so it is a node.
-    pub(crate) fn report_crypto(&mut self, groups: &BTreeSet<Group>, suites: &BTreeSet<Suite>) -> Decision {
+    pub(crate) fn report_crypto(
+        &mut self,
+        groups: &BTreeSet<Group>,
+        suites: &BTreeSet<Suite>,
+    ) -> Decision {
         let KeyOwner::Node { node } = self.author.owner else {
             return Err(conflict(phrase::only_nodes_can()));
         };
         let ability = CryptoAbility { node, groups: groups.clone(), suites: suites.clone() };
-        if let Some(found) = self.state.find::<CryptoAbility>(&node).filter(|found| found.value == ability) {
+        if let Some(found) =
+            self.state.find::<CryptoAbility>(&node).filter(|found| found.value == ability)
+        {
             return Ok(Accepted::Unchanged { version: found.version });
         }
         self.put(ability);
         Ok(self.changed())
     }
 
-    /// Checked for the proposal and for each approval, so that a node that falls behind in between stops it, too.
+    /// Checked for the proposal and for each approval, so that a node that falls behind in between
+    /// stops it, too.
     pub(crate) fn check_crypto_profile(
         &self,
         profile: &CryptoProfile,
@@ -32,14 +40,18 @@ impl CommandContext<'_> {
         within(phrase::nodes_left_behind, leave_behind.len() as u64, MAX_LEFT_BEHIND)?;
         let rises = profile.rises_from(&self.state.crypto_profile());
         rises.map_err(|why| {
-            invalid(&format!("action.setCryptoProfile.profile.{}", why.field()), Phrase::Text(why.to_string()))
+            invalid(
+                &format!("action.setCryptoProfile.profile.{}", why.field()),
+                Phrase::Text(why.to_string()),
+            )
         })?;
 
         let stragglers = self.state.stragglers(profile);
         let unnamed = stragglers.iter().filter(|straggler| !leave_behind.contains(&straggler.node));
         let unnamed: Vec<Whole> = unnamed
             .map(|straggler| {
-                let why: Vec<String> = straggler.obstacles.iter().map(ToString::to_string).collect();
+                let why: Vec<String> =
+                    straggler.obstacles.iter().map(ToString::to_string).collect();
                 Whole(phrase::straggler(straggler.node, &straggler.site, why.join("; ")))
             })
             .collect();

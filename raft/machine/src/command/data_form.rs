@@ -40,7 +40,8 @@ pub(super) fn check_data(spec: &WorkloadSpec, format: u32) -> Result<(), Refusal
     }
     form::number("spec.data.wait", data.wait.into(), 0, MAX_DATA_WAIT.into())?;
 
-    let no_cluster = || form::wrong("spec.data.postgres", &data.postgres, phrase::name_of_database());
+    let no_cluster =
+        || form::wrong("spec.data.postgres", &data.postgres, phrase::name_of_database());
     let authority = data.authority().ok_or_else(no_cluster)?;
     if !spec.secrets.contains(&authority) {
         return Err(invalid("spec.secrets", phrase::data_needs_authority(authority)));
@@ -50,9 +51,16 @@ pub(super) fn check_data(spec: &WorkloadSpec, format: u32) -> Result<(), Refusal
     let mut found = spec.manifests.is_empty();
     for (number, manifest) in spec.manifests.iter().enumerate() {
         let (field, manifest) = (format!("spec.manifests[{number}]"), manifest.to_value());
-        let items = manifest["items"].as_array().filter(|_| manifest["kind"] == "List").into_iter().flatten();
-        let items = items.enumerate().map(|(number, item)| (format!("{field}.items[{number}]"), item));
-        for (field, cluster) in items.chain([(field.clone(), &manifest)]).filter(|(_, one)| data.is_cluster(one)) {
+        let items = manifest["items"]
+            .as_array()
+            .filter(|_| manifest["kind"] == "List")
+            .into_iter()
+            .flatten();
+        let items =
+            items.enumerate().map(|(number, item)| (format!("{field}.items[{number}]"), item));
+        for (field, cluster) in
+            items.chain([(field.clone(), &manifest)]).filter(|(_, one)| data.is_cluster(one))
+        {
             check_cluster(&field, &cluster["spec"], spec.rpo == 0)?;
             if format >= DATABASE_CHECKS {
                 check_durability(&field, &cluster["spec"])?;
@@ -73,7 +81,9 @@ fn check_cluster(field: &str, spec: &Value, synchronous: bool) -> Result<(), Ref
     }
 
     match other_value(spec, "synchronous_commit", &WAITING_COMMITS).filter(|_| synchronous) {
-        Some((name, value)) => Err(form::wrong(&parameter(field, name), &value, phrase::waiting_commit())),
+        Some((name, value)) => {
+            Err(form::wrong(&parameter(field, name), &value, phrase::waiting_commit()))
+        }
         None => Ok(()),
     }
 }
@@ -89,13 +99,16 @@ fn check_durability(field: &str, spec: &Value) -> Result<(), Refusal> {
     Ok(())
 }
 
-/// Returns the name and the value of a parameter, if that is not one of `allowed`. PostgreSQL ignores the case of both.
+/// Returns the name and the value of a parameter, if that is not one of `allowed`. PostgreSQL
+/// ignores the case of both.
 fn other_value<'a>(spec: &'a Value, wanted: &str, allowed: &[&str]) -> Option<(&'a str, String)> {
     let parameters = spec["postgresql"]["parameters"].as_object()?;
-    parameters.iter().filter(|(name, _)| name.eq_ignore_ascii_case(wanted)).find_map(|(name, value)| {
-        let value = value.as_str().map_or_else(|| value.to_string(), str::to_ascii_lowercase);
-        (!allowed.contains(&value.as_str())).then_some((name.as_str(), value))
-    })
+    parameters.iter().filter(|(name, _)| name.eq_ignore_ascii_case(wanted)).find_map(
+        |(name, value)| {
+            let value = value.as_str().map_or_else(|| value.to_string(), str::to_ascii_lowercase);
+            (!allowed.contains(&value.as_str())).then_some((name.as_str(), value))
+        },
+    )
 }
 
 fn parameter(field: &str, name: &str) -> String {

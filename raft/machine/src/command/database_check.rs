@@ -1,13 +1,17 @@
-//! The measurements of databases: the lag of a standby, and the proof that its database may be deleted (architecture/data.md).
+//! The measurements of databases: the lag of a standby, and the proof that its database may be
+//! deleted (architecture/data.md).
 
-use verbund_model::resource::{DatabaseCheck, Lag, Measurement, Millis, ReplicaState, Replication, Stuck, Workload};
+use verbund_model::resource::{
+    DatabaseCheck, Lag, Measurement, Millis, ReplicaState, Replication, Stuck, Workload,
+};
 use verbund_model::{ClusterName, WorkloadName};
 
 use crate::command_context::CommandContext;
 use crate::reason::IncidentReason;
 
 impl CommandContext<'_> {
-    /// Records a measurement. Returns false if it changes nothing, as one of an earlier round or lineage does.
+    /// Records a measurement. Returns false if it changes nothing, as one of an earlier round or
+    /// lineage does.
     pub(super) fn record_measurement(
         &mut self,
         replication: &mut Replication,
@@ -18,7 +22,8 @@ impl CommandContext<'_> {
         let before = stored.map_or_else(|| empty(replication), |held| held.value.clone());
         let mut check = before.clone();
 
-        let (is_primary, is_standby) = (replication.primary == *cluster, replication.standby.as_ref() == Some(cluster));
+        let (is_primary, is_standby) =
+            (replication.primary == *cluster, replication.standby.as_ref() == Some(cluster));
         let detached_in = replication.detached().map(|_| replication.round);
         let is_followed = replication.serving && replication.follower().is_some();
         match measurement {
@@ -30,20 +35,29 @@ impl CommandContext<'_> {
                 }
             }
             Measurement::Stuck { round, end }
-                if is_standby && detached_in == Some(round) && check.stuck.is_none_or(|stuck| stuck.end != end) =>
+                if is_standby
+                    && detached_in == Some(round)
+                    && check.stuck.is_none_or(|stuck| stuck.end != end) =>
             {
                 let proofs = check.stuck.map_or(0, |stuck| stuck.proofs);
                 check.stuck = Some(Stuck { end, contained: None, proofs });
             }
-            Measurement::Compared { round, standby, primary } if is_primary && detached_in == Some(round) => {
-                if let Some(stuck) = check.stuck.as_mut().filter(|one| one.end == standby && one.contained.is_none()) {
-                    let contained = primary.contains(&standby) || (check.upgrading && primary.major > standby.major);
+            Measurement::Compared { round, standby, primary }
+                if is_primary && detached_in == Some(round) =>
+            {
+                if let Some(stuck) =
+                    check.stuck.as_mut().filter(|one| one.end == standby && one.contained.is_none())
+                {
+                    let contained = primary.contains(&standby)
+                        || (check.upgrading && primary.major > standby.major);
                     stuck.contained = Some(contained);
                     stuck.proofs = stuck.proofs.saturating_add(contained.into());
                     keep_standby(replication, !contained);
                 }
             }
-            Measurement::Upgrading { round } if is_primary && is_followed && round == replication.round => {
+            Measurement::Upgrading { round }
+                if is_primary && is_followed && round == replication.round =>
+            {
                 self.set_state(replication, ReplicaState::Detached);
                 check.upgrading = true;
             }
@@ -60,9 +74,13 @@ impl CommandContext<'_> {
         changes
     }
 
-    /// The log learns only after some seconds that a standby is gone. Commits that do not wait have continued meanwhile.
+    /// The log learns only after some seconds that a standby is gone. Commits that do not wait have
+    /// continued meanwhile.
     fn correct_complete_until(&self, replication: &mut Replication, proven: Millis) {
-        let waited = self.state.find::<Workload>(&replication.workload).is_none_or(|one| one.value.spec.rpo == 0);
+        let waited = self
+            .state
+            .find::<Workload>(&replication.workload)
+            .is_none_or(|one| one.value.spec.rpo == 0);
         let standby = replication.detached().filter(|_| !waited).cloned();
 
         if let Some(copy) = standby.and_then(|standby| replication.copies.get_mut(&standby)) {
@@ -94,19 +112,29 @@ impl CommandContext<'_> {
         self.delete::<DatabaseCheck>(workload);
     }
 
-    /// Writes into the incident of a failover which rows the new primary may lack, if that is known.
+    /// Writes into the incident of a failover which rows the new primary may lack, if that is
+    /// known.
     pub(super) fn report_lost_rows(&mut self, before: &Replication, after: &Replication) {
-        let fails_over = after.lineage != before.lineage && before.standby.as_ref() == Some(&after.primary);
+        let fails_over =
+            after.lineage != before.lineage && before.standby.as_ref() == Some(&after.primary);
 
-        if let Some(since) = self.behind_since(before).filter(|_| fails_over && before.current().is_none()) {
-            let reason = IncidentReason::RowsLeftBehind { cluster: before.primary.clone(), since, until: self.now };
+        if let Some(since) =
+            self.behind_since(before).filter(|_| fails_over && before.current().is_none())
+        {
+            let reason = IncidentReason::RowsLeftBehind {
+                cluster: before.primary.clone(),
+                since,
+                until: self.now,
+            };
             self.explain(&before.workload, &before.primary, &reason);
         }
     }
 
     /// Returns true if the primary may have acknowledged rows that even a current standby lacks.
     pub(super) fn skips_standby(&self, replication: &Replication) -> bool {
-        self.state.find::<DatabaseCheck>(&replication.workload).is_some_and(|check| check.value.skips_standby)
+        self.state
+            .find::<DatabaseCheck>(&replication.workload)
+            .is_some_and(|check| check.value.skips_standby)
     }
 }
 

@@ -1,11 +1,13 @@
-//! Directives in the log. Each is recorded once, in the order of their chain. It does not matter who submits it.
+//! Directives in the log. Each is recorded once, in the order of their chain. It does not matter
+//! who submits it.
 //!
-//! A directive proves itself, and daemons act on it before the log records it. The log gives it an index, and from
-//! there on apply trusts nothing that was excluded. **Two directives with the same number both stay in force.**
-//! Coordinators who have no access to the log can issue two, by mistake or in bad faith, and no exclusion may be lost
-//! because of another exclusion. Exclusions only add up, so both can be carried out in either order. The chain is therefore a
-//! tree, in which every directive follows a recorded one with the number before. A fork raises an alarm, because at
-//! least one coordinator signed both.
+//! A directive proves itself, and daemons act on it before the log records it. The log gives it an
+//! index, and from there on apply trusts nothing that was excluded. **Two directives with the same
+//! number both stay in force.** Coordinators who have no access to the log can issue two, by
+//! mistake or in bad faith, and no exclusion may be lost because of another exclusion. Exclusions
+//! only add up, so both can be carried out in either order. The chain is therefore a tree, in which
+//! every directive follows a recorded one with the number before. A fork raises an alarm, because
+//! at least one coordinator signed both.
 
 use verbund_identity::{Directive, DirectiveError};
 use verbund_model::phrase::{self, ToPhrase as _};
@@ -46,7 +48,12 @@ impl CommandContext<'_> {
     }
 
     /// Stores a verified directive, and notes whether another one has the same number.
-    pub(crate) fn store_directive(&mut self, hash: Hash, directive: Directive, signed: &SignedDirective) {
+    pub(crate) fn store_directive(
+        &mut self,
+        hash: Hash,
+        directive: Directive,
+        signed: &SignedDirective,
+    ) {
         let beside = self.state.directives().find(|other| other.value.number == directive.number);
         let beside = beside.map(|other| other.value.hash);
         self.forked = beside.map(|_| directive.number);
@@ -65,11 +72,13 @@ impl CommandContext<'_> {
 
     /// Records a directive whose signatures were collected in the log, and carries it out.
     pub(crate) fn enter_directive(&mut self, signed: &SignedDirective) -> Decision {
-        let directive = Directive::verify(signed, self.federation(), self.verifier).map_err(|error| refusal(&error))?;
+        let directive = Directive::verify(signed, self.federation(), self.verifier)
+            .map_err(|error| refusal(&error))?;
         self.enter(directive, signed)
     }
 
-    /// Fails unless a directive follows the federation itself, or a recorded one with the number before.
+    /// Fails unless a directive follows the federation itself, or a recorded one with the number
+    /// before.
     pub(crate) fn check_chain(&self, directive: &Directive) -> Result<(), Refusal> {
         if directive.number == 1 {
             return Ok(()); // its form demands the federation's id

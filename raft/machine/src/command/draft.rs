@@ -1,8 +1,9 @@
 //! Directives that collect their signatures in the log.
 //!
-//! A proposal contains the directive's bytes with the proposer's signature, and all other coordinators sign exactly
-//! these bytes. So the result proves itself to every daemon and in every export, like a directive that was passed on as
-//! a file. A leader cannot add, change or replace anything. The m-th signature records the directive.
+//! A proposal contains the directive's bytes with the proposer's signature, and all other
+//! coordinators sign exactly these bytes. So the result proves itself to every daemon and in every
+//! export, like a directive that was passed on as a file. A leader cannot add, change or replace
+//! anything. The m-th signature records the directive.
 
 use std::collections::BTreeSet;
 use verbund_model::phrase::{self};
@@ -33,14 +34,22 @@ impl CommandContext<'_> {
             .map(|held| &held.value)
             .filter(|one| drafted(one).is_some())
             .partition(|one| self.is_void(one));
-        let own = waiting.iter().filter(|one| proposer(one) == Some(self.author.key)).count() as u64;
+        let own =
+            waiting.iter().filter(|one| proposer(one) == Some(self.author.key)).count() as u64;
         within(phrase::drafts_of_coordinator, own + 1, MAX_DRAFTS)?;
 
-        // Void proposals are deleted: they are large, and directives that were issued are stored by themselves.
+        // Void proposals are deleted: they are large, and directives that were issued are stored by
+        // themselves.
         let void: Vec<Hash> = void.into_iter().map(|one| one.hash).collect();
         let coordinator_set_version = self.federation().coordinators.version;
         let action = Action::IssueDirective { directive: signed.clone() };
-        let accepted = self.gather(Proposal { hash, action, coordinator_set_version, approvals, done: false })?;
+        let accepted = self.gather(Proposal {
+            hash,
+            action,
+            coordinator_set_version,
+            approvals,
+            done: false,
+        })?;
         void.iter().for_each(|hash| self.delete::<Proposal>(hash));
         Ok(accepted)
     }
@@ -54,7 +63,9 @@ impl CommandContext<'_> {
             return Ok(Accepted::Unchanged { version: found.version });
         }
         let mut directive = draft.clone();
-        directive.signatures.push(DirectiveSignature { key: self.author.key, signature: signature.clone() });
+        directive
+            .signatures
+            .push(DirectiveSignature { key: self.author.key, signature: signature.clone() });
         let approvals = self.check_draft(&directive)?;
         let found = found.value.clone();
         self.gather(Proposal { action: Action::IssueDirective { directive }, approvals, ..found })
@@ -76,11 +87,12 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    /// Returns the signers of a directive that could be issued now. Fails if it cannot be issued, or if anybody else
-    /// signed.
+    /// Returns the signers of a directive that could be issued now. Fails if it cannot be issued,
+    /// or if anybody else signed.
     fn check_draft(&self, signed: &SignedDirective) -> Result<BTreeSet<KeyId>, Refusal> {
         let federation = self.federation();
-        let directive = Directive::for_federation(&signed.payload.0, federation).map_err(|error| refusal(&error))?;
+        let directive = Directive::for_federation(&signed.payload.0, federation)
+            .map_err(|error| refusal(&error))?;
         if directive.generation != federation.generation {
             let (found, current) = (directive.generation, federation.generation);
             return Err(Refusal::WrongGeneration { found, current });
@@ -97,7 +109,8 @@ impl CommandContext<'_> {
         signatures(signed, federation, self.verifier).map_err(|error| refusal(&error))
     }
 
-    /// Returns true if another directive has this number already. Two with the same number would be a fork.
+    /// Returns true if another directive has this number already. Two with the same number would be
+    /// a fork.
     fn is_overtaken(&self, directive: &Directive) -> bool {
         self.state.directives().any(|other| other.value.number == directive.number)
     }
@@ -105,16 +118,24 @@ impl CommandContext<'_> {
     /// Returns true if a proposed directive can no longer be signed.
     fn is_void(&self, proposal: &Proposal) -> bool {
         let is_old = proposal.coordinator_set_version != self.federation().coordinators.version;
-        let directive = drafted(proposal).and_then(|signed| Directive::from_payload(&signed.payload.0).ok());
+        let directive =
+            drafted(proposal).and_then(|signed| Directive::from_payload(&signed.payload.0).ok());
         proposal.done || is_old || directive.is_none_or(|directive| self.is_overtaken(&directive))
     }
 
-    /// Marks the proposal of a recorded directive as done. The directive may have been submitted with all its
-    /// signatures.
+    /// Marks the proposal of a recorded directive as done. The directive may have been submitted
+    /// with all its signatures.
     pub(crate) fn settle_draft(&mut self, hash: &Hash, signed: &SignedDirective) {
-        let waits = |one: &Proposal| !one.done && drafted(one).is_some_and(|draft| Directive::hash_of(draft) == *hash);
-        let found: Vec<Proposal> =
-            self.state.proposals().map(|held| &held.value).filter(|one| waits(one)).cloned().collect();
+        let waits = |one: &Proposal| {
+            !one.done && drafted(one).is_some_and(|draft| Directive::hash_of(draft) == *hash)
+        };
+        let found: Vec<Proposal> = self
+            .state
+            .proposals()
+            .map(|held| &held.value)
+            .filter(|one| waits(one))
+            .cloned()
+            .collect();
         for proposal in found {
             let approvals = signed.signatures.iter().map(|signature| signature.key).collect();
             let action = Action::IssueDirective { directive: signed.clone() };
@@ -122,7 +143,8 @@ impl CommandContext<'_> {
         }
     }
 
-    /// Withdraws the author's approval of a proposal. Anybody who kept the signature of a directive can still use it.
+    /// Withdraws the author's approval of a proposal. Anybody who kept the signature of a directive
+    /// can still use it.
     pub(crate) fn withdraw_approval(&mut self, hash: &Hash) -> Decision {
         let found = self.existing::<Proposal>(hash)?;
         if found.value.done {

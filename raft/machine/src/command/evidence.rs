@@ -21,7 +21,9 @@ impl CommandContext<'_> {
         }
 
         match self.state.find::<Evidence>(&evidence.name) {
-            Some(old) if old.value == *evidence => return Ok(Accepted::Unchanged { version: old.version }),
+            Some(old) if old.value == *evidence => {
+                return Ok(Accepted::Unchanged { version: old.version });
+            }
             Some(old) if old.value.subject != evidence.subject => {
                 return Err(conflict(phrase::evidence_of_another(&evidence.name)));
             }

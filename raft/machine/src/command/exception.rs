@@ -1,4 +1,5 @@
-//! Exceptions from standards: requested with a reason and an end, approved by two coordinators (Rahmenwerk 2.2).
+//! Exceptions from standards: requested with a reason and an end, approved by two coordinators
+//! (Rahmenwerk 2.2).
 
 use std::collections::BTreeSet;
 use verbund_model::phrase::{self, Phrase};
@@ -33,7 +34,8 @@ impl CommandContext<'_> {
 
         let latest = self.now.saturating_add(MAX_EXCEPTION);
         if until <= self.now || until > latest {
-            let (found, now, latest) = (Phrase::Time(until), Phrase::Time(self.now), Phrase::Time(latest));
+            let (found, now, latest) =
+                (Phrase::Time(until), Phrase::Time(self.now), Phrase::Time(latest));
             return Err(invalid("until", phrase::allowed_between(found, now, latest)));
         }
         let count = self.state.index.exceptions.count(workload);

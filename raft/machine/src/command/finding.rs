@@ -1,5 +1,5 @@
-//! Findings about sites. Everybody sees the summary, but only those who fix a finding can open its details. A finding
-//! never changes: a later discovery is another finding.
+//! Findings about sites. Everybody sees the summary, but only those who fix a finding can open its
+//! details. A finding never changes: a later discovery is another finding.
 
 use std::collections::BTreeSet;
 use verbund_model::phrase::{self};
@@ -27,7 +27,8 @@ impl CommandContext<'_> {
             }
             check_sealed(sealed)?;
             self.state.check_recipients("sealed.recipients", &sealed.recipients)?;
-            let others = names.iter().filter_map(|name| self.state.finding(name)?.value.sealed.as_ref());
+            let others =
+                names.iter().filter_map(|name| self.state.finding(name)?.value.sealed.as_ref());
             let bytes = others.map(size).sum::<usize>() + size(sealed);
             within(phrase::finding_bytes_of_site, bytes as u64, MAX_FINDING_BYTES)?;
         }
@@ -41,7 +42,8 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    /// Deletes the findings about a site that is no longer a member. Nobody is left who could fix or delete them.
+    /// Deletes the findings about a site that is no longer a member. Nobody is left who could fix
+    /// or delete them.
     pub(super) fn drop_findings(&mut self, site: &SiteName) {
         for name in self.state.index.findings.of(site) {
             self.delete::<ReportedFinding>(&name);
@@ -56,7 +58,8 @@ impl State {
         sites: &'a BTreeSet<SiteName>,
     ) -> impl Iterator<Item = &'a Held<ReportedFinding>> {
         self.findings().filter(|finding| {
-            let mut recipients = finding.value.sealed.iter().flat_map(|sealed| sealed.recipients.keys());
+            let mut recipients =
+                finding.value.sealed.iter().flat_map(|sealed| sealed.recipients.keys());
             !sites.contains(&finding.value.site) && recipients.any(|site| sites.contains(site))
         })
     }

@@ -1,5 +1,5 @@
-//! Checks texts in documents against the forms of Kubernetes. Each refusal contains the path of the field, what was
-//! found and what is allowed.
+//! Checks texts in documents against the forms of Kubernetes. Each refusal contains the path of the
+//! field, what was found and what is allowed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use verbund_model::phrase::{self, Phrase};
@@ -23,7 +23,8 @@ pub(super) fn shown(text: &str) -> String {
     text.chars().take(SHOWN).map(|c| if c.is_control() { '?' } else { c }).collect()
 }
 
-/// Checks free text: at most [`MAX_TEXT`] characters, no control characters except line breaks, and not empty if `needed`.
+/// Checks free text: at most [`MAX_TEXT`] characters, no control characters except line breaks, and
+/// not empty if `needed`.
 pub(crate) fn text(field: &str, text: &str, needed: bool) -> Result<(), Refusal> {
     within(|| Phrase::Text(field.to_owned()), text.chars().count() as u64, MAX_TEXT)?;
     if text.chars().any(|c| c.is_control() && c != '\n') || (needed && text.trim().is_empty()) {
@@ -47,7 +48,10 @@ pub(crate) fn subdomain(field: &str, text: &str) -> Result<(), Refusal> {
         let inner = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
         let ends = |b: Option<&u8>| b.is_some_and(|b| *b != b'-');
         let bytes = label.as_bytes();
-        (1..=63).contains(&bytes.len()) && bytes.iter().all(|b| inner(*b)) && ends(bytes.first()) && ends(bytes.last())
+        (1..=63).contains(&bytes.len())
+            && bytes.iter().all(|b| inner(*b))
+            && ends(bytes.first())
+            && ends(bytes.last())
     };
     if text.len() <= 253 && text.split('.').all(label) {
         return Ok(());
@@ -60,7 +64,10 @@ fn qualified_part(text: &str) -> bool {
     let inner = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_' || b == b'.';
     let ends = |b: Option<&u8>| b.is_some_and(u8::is_ascii_alphanumeric);
     let bytes = text.as_bytes();
-    (1..=63).contains(&bytes.len()) && bytes.iter().all(|b| inner(*b)) && ends(bytes.first()) && ends(bytes.last())
+    (1..=63).contains(&bytes.len())
+        && bytes.iter().all(|b| inner(*b))
+        && ends(bytes.first())
+        && ends(bytes.last())
 }
 
 /// Checks a qualified name of Kubernetes: `name` or `prefix/name`.
@@ -104,7 +111,10 @@ pub(crate) fn api_kind(field: &str, kind: &ApiKind) -> Result<(), Refusal> {
         return Err(wrong(&format!("{field}.version"), &kind.version, phrase::api_version()));
     }
     let name = kind.kind.as_bytes();
-    if !(1..=63).contains(&name.len()) || !name.iter().all(u8::is_ascii_alphanumeric) || !name[0].is_ascii_uppercase() {
+    if !(1..=63).contains(&name.len())
+        || !name.iter().all(u8::is_ascii_alphanumeric)
+        || !name[0].is_ascii_uppercase()
+    {
         return Err(wrong(&format!("{field}.kind"), &kind.kind, phrase::api_kind()));
     }
     Ok(())
@@ -113,7 +123,10 @@ pub(crate) fn api_kind(field: &str, kind: &ApiKind) -> Result<(), Refusal> {
 /// Checks the names of storage classes or ingress classes.
 pub(crate) fn classes(field: &str, classes: &BTreeSet<String>) -> Result<(), Refusal> {
     within(|| phrase::number_of(field), classes.len() as u64, MAX_LIST)?;
-    classes.iter().enumerate().try_for_each(|(at, class)| subdomain(&format!("{field}[{at}]"), class))
+    classes
+        .iter()
+        .enumerate()
+        .try_for_each(|(at, class)| subdomain(&format!("{field}[{at}]"), class))
 }
 
 /// Checks the names of extended resources.
@@ -124,7 +137,10 @@ pub(crate) fn amounts(field: &str, amounts: &Amounts) -> Result<(), Refusal> {
 }
 
 /// Fails if a range of Kubernetes versions is empty.
-pub(crate) fn versions(min: Option<KubernetesVersion>, max: Option<KubernetesVersion>) -> Result<(), Refusal> {
+pub(crate) fn versions(
+    min: Option<KubernetesVersion>,
+    max: Option<KubernetesVersion>,
+) -> Result<(), Refusal> {
     match (min, max) {
         (Some(min), Some(max)) if max < min => {
             let field = "spec.requirements.kubernetesMax";

@@ -1,17 +1,19 @@
 //! Hands a workload of an excluded organisation over to another one.
 //!
-//! The operator of a workload decides which programs get its secrets and its data. So a handover needs m coordinators,
-//! as the exclusion did. It also needs the consent of a user who may run workloads in the new organisation, because
-//! nobody is made responsible for what others built.
+//! The operator of a workload decides which programs get its secrets and its data. So a handover
+//! needs m coordinators, as the exclusion did. It also needs the consent of a user who may run
+//! workloads in the new organisation, because nobody is made responsible for what others built.
 //!
-//! The former owner knows the values of the secrets, so the secrets keep that owner until the new one replaces the
-//! values.
+//! The former owner knows the values of the secrets, so the secrets keep that owner until the new
+//! one replaces the values.
 
 use std::collections::BTreeSet;
 use verbund_model::phrase::{self};
 
 use verbund_identity::key_id;
-use verbund_model::resource::{ChangeTicket, Incident, KeyOwner, Organisation, Proposal, UserRole, Workload};
+use verbund_model::resource::{
+    ChangeTicket, Incident, KeyOwner, Organisation, Proposal, UserRole, Workload,
+};
 use verbund_model::{Accepted, Hash, KeyId, OrgName, Refusal, WorkloadName};
 
 use super::coordinators::Count;
@@ -46,13 +48,21 @@ impl CommandContext<'_> {
         self.agree(hash)
     }
 
-    /// Counts the approvals of a proposal. A handover needs one more: the consent of the new operator.
+    /// Counts the approvals of a proposal. A handover needs one more: the consent of the new
+    /// operator.
     pub(crate) fn tally(&self, proposal: &Proposal) -> Count {
-        let Some(organisation) = new_owner(proposal) else { return self.count(proposal.hash, &proposal.approvals) };
+        let Some(organisation) = new_owner(proposal) else {
+            return self.count(proposal.hash, &proposal.approvals);
+        };
         let coordinators = &self.federation().coordinators;
-        let agreed = coordinators.keys.iter().filter(|key| proposal.approvals.contains(&key_id(key))).count();
+        let agreed = coordinators
+            .keys
+            .iter()
+            .filter(|key| proposal.approvals.contains(&key_id(key)))
+            .count();
         let agreed = u32::try_from(agreed).unwrap_or(u32::MAX).min(coordinators.threshold);
-        let have = agreed + u32::from(self.consenting_key(organisation, &proposal.approvals).is_some());
+        let have =
+            agreed + u32::from(self.consenting_key(organisation, &proposal.approvals).is_some());
         let need = coordinators.threshold.saturating_add(1);
         if have < need {
             Count::Waiting(Accepted::Waiting { subject: proposal.hash, have, need })
@@ -68,26 +78,37 @@ impl CommandContext<'_> {
 
     fn consenting_key(&self, organisation: &OrgName, approvals: &BTreeSet<KeyId>) -> Option<KeyId> {
         let may_run = |key: &&KeyId| {
-            let Some(key) = self.state.key(key).filter(|key| !key.value.revoked) else { return false };
+            let Some(key) = self.state.key(key).filter(|key| !key.value.revoked) else {
+                return false;
+            };
             let KeyOwner::User { organisation: of, user } = &key.value.owner else { return false };
             let binding = (of.clone(), user.clone(), UserRole::Softwarebetreiber);
-            of == organisation && self.state.role_binding(&binding).is_some_and(|found| found.value.sites.is_empty())
+            of == organisation
+                && self
+                    .state
+                    .role_binding(&binding)
+                    .is_some_and(|found| found.value.sites.is_empty())
         };
         approvals.iter().find(may_run).copied()
     }
 
-    /// Gives the workload, with its orders, changes and incidents, to another organisation. Everything was checked before.
+    /// Gives the workload, with its orders, changes and incidents, to another organisation.
+    /// Everything was checked before.
     pub(crate) fn hand_over(&mut self, name: &WorkloadName, to: &OrgName) {
         let Ok(workload) = self.living(name).cloned() else { return };
         self.hand_orders_over(name, &workload.organisation, to);
         self.put(Workload { organisation: to.clone(), ..workload });
         for change in self.state.index.changes.of(name) {
-            if let Some(change) = self.state.find::<ChangeTicket>(&change).map(|found| found.value.clone()) {
+            if let Some(change) =
+                self.state.find::<ChangeTicket>(&change).map(|found| found.value.clone())
+            {
                 self.put(ChangeTicket { organisation: to.clone(), ..change });
             }
         }
         for incident in self.state.index.incidents.of(name) {
-            if let Some(incident) = self.state.find::<Incident>(&incident).map(|found| found.value.clone()) {
+            if let Some(incident) =
+                self.state.find::<Incident>(&incident).map(|found| found.value.clone())
+            {
                 self.put(Incident { organisation: to.clone(), ..incident });
             }
         }

@@ -1,11 +1,12 @@
-//! Incidents inform a workload's operator of problems, and of decisions that a person must make (Rahmenwerk 5.3.4).
+//! Incidents inform a workload's operator of problems, and of decisions that a person must make
+//! (Rahmenwerk 5.3.4).
 
 use std::collections::BTreeSet;
 use verbund_model::phrase::{self};
 
 use verbund_model::resource::{
-    AwaitedDecision, CopyRole, FailoverAuthority, Incident, Lease, Observation, Placement, Presence, Replication, Rows,
-    VoterFinding, Waiting, Workload,
+    AwaitedDecision, CopyRole, FailoverAuthority, Incident, Lease, Observation, Placement,
+    Presence, Replication, Rows, VoterFinding, Waiting, Workload,
 };
 use verbund_model::view::Change;
 use verbund_model::{Accepted, ClusterName, OrgName, TicketName, WorkloadName};
@@ -45,7 +46,9 @@ impl CommandContext<'_> {
         let order = self.state.open_order(workload);
         let (organisation, served) = match order {
             Some(order) => (order.provider.clone(), Some(&order.customer)),
-            None => self.living(workload).map(|found| (found.organisation.clone(), found.customer.as_ref()))?,
+            None => self
+                .living(workload)
+                .map(|found| (found.organisation.clone(), found.customer.as_ref()))?,
         };
         if let Some(customer) = customer.filter(|customer| served != Some(*customer)) {
             return Err(conflict(phrase::not_customer(customer, workload)));
@@ -56,7 +59,9 @@ impl CommandContext<'_> {
         form::text("reason", reason, true)?;
 
         let incidents = self.state.index.incidents.of(workload).into_iter();
-        let incidents = incidents.filter_map(|name| self.state.find::<Incident>(&name)).map(|found| &found.value);
+        let incidents = incidents
+            .filter_map(|name| self.state.find::<Incident>(&name))
+            .map(|found| &found.value);
         let open = incidents.filter(|one| !one.resolved && is_reported(one)).count();
         within(phrase::reports_of_workload, open as u64 + 1, MAX_OPEN_REPORTS)?;
 
@@ -67,19 +72,31 @@ impl CommandContext<'_> {
         });
         let is_order = order.is_some();
         let nowhere = || ClusterName::new(NOWHERE).ok().filter(|_| is_order);
-        let cluster = serving.cloned().or_else(nowhere).ok_or_else(|| conflict(phrase::runs_nowhere(workload)))?;
+        let cluster = serving
+            .cloned()
+            .or_else(nowhere)
+            .ok_or_else(|| conflict(phrase::runs_nowhere(workload)))?;
 
         let reason = self.state.kept(&IncidentReason::Reported { report: reason.to_owned() });
         if is_order {
             self.forget_incidents(workload);
         }
         let (name, workload) = (name.clone(), workload.clone());
-        self.put(Incident { name, workload, organisation, cluster, reason, awaits: None, resolved: false });
+        self.put(Incident {
+            name,
+            workload,
+            organisation,
+            cluster,
+            reason,
+            awaits: None,
+            resolved: false,
+        });
         Ok(self.changed())
     }
 
-    /// Opens incidents when an agent newly reports its cluster as impaired, and resolves them when it reports it as
-    /// healthy. A repeated report opens nothing, because a person may have closed the incident.
+    /// Opens incidents when an agent newly reports its cluster as impaired, and resolves them when
+    /// it reports it as healthy. A repeated report opens nothing, because a person may have closed
+    /// the incident.
     pub(crate) fn note_impairment(
         &mut self,
         cluster: &ClusterName,
@@ -103,21 +120,26 @@ impl CommandContext<'_> {
         }
     }
 
-    /// Opens incidents for a batch of workloads because their cluster's agent does not answer, or their site
-    /// is lost.
+    /// Opens incidents for a batch of workloads because their cluster's agent does not answer, or
+    /// their site is lost.
     pub(crate) fn note_finding(&mut self, finding: &VoterFinding, batch: &[WorkloadName]) {
         match finding {
             VoterFinding::LeaseEnded { cluster, generation } => {
                 let (site_lost, generation) = (self.is_lost(cluster), *generation);
-                let reason = IncidentReason::LeaseEnded { cluster: cluster.clone(), generation, site_lost };
+                let reason =
+                    IncidentReason::LeaseEnded { cluster: cluster.clone(), generation, site_lost };
                 batch.iter().for_each(|name| self.report(name, cluster, &reason));
             }
             VoterFinding::Unreachable { site, .. } => {
                 let reason = IncidentReason::SiteLost { site: site.clone() };
                 for name in batch {
-                    let copies = self.state.find::<Placement>(name).map(|found| found.value.copies.clone());
-                    let at = |cluster: &ClusterName| self.state.cluster(cluster).is_some_and(|c| c.value.site == *site);
-                    let here: Vec<_> = copies.into_iter().flatten().filter(|copy| at(&copy.cluster)).collect();
+                    let copies =
+                        self.state.find::<Placement>(name).map(|found| found.value.copies.clone());
+                    let at = |cluster: &ClusterName| {
+                        self.state.cluster(cluster).is_some_and(|c| c.value.site == *site)
+                    };
+                    let here: Vec<_> =
+                        copies.into_iter().flatten().filter(|copy| at(&copy.cluster)).collect();
                     here.iter().for_each(|copy| self.report(name, &copy.cluster, &reason));
                 }
             }
@@ -140,17 +162,32 @@ impl CommandContext<'_> {
     }
 
     /// Replaces the reason of a workload's open incident at a cluster, or opens one.
-    pub(super) fn explain(&mut self, name: &WorkloadName, cluster: &ClusterName, reason: &IncidentReason) {
+    pub(super) fn explain(
+        &mut self,
+        name: &WorkloadName,
+        cluster: &ClusterName,
+        reason: &IncidentReason,
+    ) {
         match self.open_at(name, cluster) {
-            Some(incident) => self.put(Incident { reason: self.state.kept(reason), ..incident.clone() }),
+            Some(incident) => {
+                self.put(Incident { reason: self.state.kept(reason), ..incident.clone() })
+            }
             None => self.open_incident(name, cluster, reason, None),
         }
     }
 
     /// Returns the open incident that the federation has opened for a workload at a cluster.
     fn open_at(&self, name: &WorkloadName, cluster: &ClusterName) -> Option<&Incident> {
-        let found = self.state.index.incidents.of(name).into_iter().filter_map(|one| self.state.find::<Incident>(&one));
-        found.map(|found| &found.value).find(|one| !one.resolved && one.cluster == *cluster && !is_reported(one))
+        let found = self
+            .state
+            .index
+            .incidents
+            .of(name)
+            .into_iter()
+            .filter_map(|one| self.state.find::<Incident>(&one));
+        found
+            .map(|found| &found.value)
+            .find(|one| !one.resolved && one.cluster == *cluster && !is_reported(one))
     }
 
     /// Returns true if the cluster's site was found lost.
@@ -172,7 +209,9 @@ impl CommandContext<'_> {
 
         // Several clusters of one workload can have problems at the same time.
         let part = self.events.len();
-        let Ok(ticket) = TicketName::new(format!("{INCIDENT}{}-{part}-{name}", self.index)) else { return };
+        let Ok(ticket) = TicketName::new(format!("{INCIDENT}{}-{part}-{name}", self.index)) else {
+            return;
+        };
         self.put(Incident {
             name: ticket,
             workload: name.clone(),
@@ -185,7 +224,8 @@ impl CommandContext<'_> {
         self.forget_incidents(name);
     }
 
-    /// Resolves the open incidents at the cluster, except those that await a decision or were reported by a person.
+    /// Resolves the open incidents at the cluster, except those that await a decision or were
+    /// reported by a person.
     pub(crate) fn resolve_incidents(&mut self, cluster: &ClusterName) {
         for name in self.state.index.open_incidents.of(cluster) {
             let Some(found) = self.state.find::<Incident>(&name) else { continue };
@@ -201,7 +241,9 @@ impl CommandContext<'_> {
         let mut resolved: Vec<_> = names
             .into_iter()
             .filter_map(|name| {
-                self.state.find::<Incident>(&name).map(|found| (found.value.resolved, found.version, name))
+                self.state
+                    .find::<Incident>(&name)
+                    .map(|found| (found.value.resolved, found.version, name))
             })
             .filter(|(resolved, _, _)| *resolved)
             .collect();
@@ -214,7 +256,8 @@ impl CommandContext<'_> {
 
     /// Resolves the open incidents at a cluster if its last observation was good.
     pub(crate) fn resolve_if_well(&mut self, name: &ClusterName) {
-        let observation = self.state.cluster(name).and_then(|cluster| cluster.value.observation.as_ref());
+        let observation =
+            self.state.cluster(name).and_then(|cluster| cluster.value.observation.as_ref());
         if observation.is_some_and(is_well) {
             self.resolve_incidents(name);
         }
@@ -224,18 +267,22 @@ impl CommandContext<'_> {
     fn has_problem(&self, name: &ClusterName) -> bool {
         let Some(cluster) = self.state.cluster(name) else { return false };
         let closed = self.state.find::<Lease>(name).is_some_and(|lease| !lease.value.open);
-        closed || self.is_lost(name) || cluster.value.observation.as_ref().is_some_and(|seen| !is_well(seen))
+        closed
+            || self.is_lost(name)
+            || cluster.value.observation.as_ref().is_some_and(|seen| !is_well(seen))
     }
 
-    /// Updates the incidents of workloads whose placements this entry changed. If a person must decide, an incident
-    /// contains that and the possible loss. It is resolved once the decision is made, or no copy is left on the affected
-    /// cluster.
+    /// Updates the incidents of workloads whose placements this entry changed. If a person must
+    /// decide, an incident contains that and the possible loss. It is resolved once the decision is
+    /// made, or no copy is left on the affected cluster.
     pub(crate) fn settle_incidents(&mut self) {
         let moved: BTreeSet<WorkloadName> = self
             .events
             .iter()
             .filter_map(|event| match &event.object {
-                Object::Placement(held) if event.change != Change::Deleted => Some(held.value.workload.clone()),
+                Object::Placement(held) if event.change != Change::Deleted => {
+                    Some(held.value.workload.clone())
+                }
                 _ => None,
             })
             .collect();
@@ -243,7 +290,8 @@ impl CommandContext<'_> {
     }
 
     fn settle_incidents_of(&mut self, name: &WorkloadName) {
-        let (Some(placement), Some(workload)) = (self.state.find::<Placement>(name), self.state.find::<Workload>(name))
+        let (Some(placement), Some(workload)) =
+            (self.state.find::<Placement>(name), self.state.find::<Workload>(name))
         else {
             return;
         };
@@ -254,16 +302,21 @@ impl CommandContext<'_> {
 
         let names = self.state.index.incidents.of(name);
         let found = names.into_iter().filter_map(|name| self.state.find::<Incident>(&name));
-        let open: Vec<Incident> =
-            found.map(|found| &found.value).filter(|one| !one.resolved && !is_reported(one)).cloned().collect();
+        let open: Vec<Incident> = found
+            .map(|found| &found.value)
+            .filter(|one| !one.resolved && !is_reported(one))
+            .cloned()
+            .collect();
 
         if asks && placement.waiting == Some(Waiting::Person) {
             self.await_decision(&placement, &open, decision);
         } else {
-            let at = |cluster: &ClusterName| placement.copies.iter().any(|copy| copy.cluster == *cluster);
+            let at = |cluster: &ClusterName| {
+                placement.copies.iter().any(|copy| copy.cluster == *cluster)
+            };
             for incident in open {
-                let resolved =
-                    !at(&incident.cluster) || (incident.awaits.is_some() && !self.has_problem(&incident.cluster));
+                let resolved = !at(&incident.cluster)
+                    || (incident.awaits.is_some() && !self.has_problem(&incident.cluster));
                 if resolved || incident.awaits.is_some() {
                     self.put(Incident { awaits: None, resolved, ..incident });
                 }
@@ -271,22 +324,45 @@ impl CommandContext<'_> {
         }
     }
 
-    fn await_decision(&mut self, placement: &Placement, open: &[Incident], decision: AwaitedDecision) {
+    fn await_decision(
+        &mut self,
+        placement: &Placement,
+        open: &[Incident],
+        decision: AwaitedDecision,
+    ) {
         // A problem on a standby's cluster does not need this decision.
         let standby = |cluster: &ClusterName| {
-            placement.copies.iter().any(|copy| copy.cluster == *cluster && copy.role == CopyRole::Standby)
+            placement
+                .copies
+                .iter()
+                .any(|copy| copy.cluster == *cluster && copy.role == CopyRole::Standby)
         };
-        let left: Vec<&Incident> = open.iter().filter(|incident| !standby(&incident.cluster)).collect();
-        let missing = self.state.find::<Replication>(&placement.workload).and_then(|found| rows_missing(&found.value));
+        let left: Vec<&Incident> =
+            open.iter().filter(|incident| !standby(&incident.cluster)).collect();
+        let missing = self
+            .state
+            .find::<Replication>(&placement.workload)
+            .and_then(|found| rows_missing(&found.value));
         for incident in &left {
-            let reason = missing.as_ref().map_or_else(|| incident.reason.clone(), |reason| self.state.kept(reason));
+            let reason = missing
+                .as_ref()
+                .map_or_else(|| incident.reason.clone(), |reason| self.state.kept(reason));
             if incident.awaits.is_none() || incident.reason != reason {
-                self.put(Incident { awaits: incident.awaits.or(Some(decision)), reason, ..(*incident).clone() });
+                self.put(Incident {
+                    awaits: incident.awaits.or(Some(decision)),
+                    reason,
+                    ..(*incident).clone()
+                });
             }
         }
-        let serving = placement.copies.iter().find(|copy| copy.role != CopyRole::Standby).map(|copy| &copy.cluster);
+        let serving = placement
+            .copies
+            .iter()
+            .find(|copy| copy.role != CopyRole::Standby)
+            .map(|copy| &copy.cluster);
         if let (true, Some(cluster)) = (left.is_empty(), serving.or(placement.home.as_ref())) {
-            let reason = missing.unwrap_or_else(|| IncidentReason::NoCopy { cluster: cluster.clone() });
+            let reason =
+                missing.unwrap_or_else(|| IncidentReason::NoCopy { cluster: cluster.clone() });
             self.open_incident(&placement.workload, cluster, &reason, Some(decision));
         }
     }
@@ -294,8 +370,10 @@ impl CommandContext<'_> {
 
 /// Returns the reason against a failover, unless the standby has every acknowledged row.
 fn rows_missing(replication: &Replication) -> Option<IncidentReason> {
-    let standby = replication.standby.as_ref().map_or(Rows::None, |standby| replication.rows_at(standby));
-    (standby != Rows::All).then(|| IncidentReason::RowsMissing { cluster: replication.primary.clone(), standby })
+    let standby =
+        replication.standby.as_ref().map_or(Rows::None, |standby| replication.rows_at(standby));
+    (standby != Rows::All)
+        .then(|| IncidentReason::RowsMissing { cluster: replication.primary.clone(), standby })
 }
 
 /// Returns true if a person reported the incident. Then only a person closes it.

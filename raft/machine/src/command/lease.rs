@@ -1,7 +1,9 @@
 //! The generations of clusters' leases (lease.md 8 and 14).
 
 use verbund_model::phrase::{self};
-use verbund_model::resource::{Cluster, CopyRole, Lease, Placement, Presence, SignedFinding, Site, VoterFinding};
+use verbund_model::resource::{
+    Cluster, CopyRole, Lease, Placement, Presence, SignedFinding, Site, VoterFinding,
+};
 use verbund_model::{ClusterName, Refusal};
 
 use crate::command_context::{CommandContext, Decision, conflict, invalid};
@@ -39,8 +41,8 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    /// Checks why another generation is opened: none is open, or a voter refuses the open one. Returns true for a
-    /// refusal.
+    /// Checks why another generation is opened: none is open, or a voter refuses the open one.
+    /// Returns true for a refusal.
     fn check_cause(
         &mut self,
         name: &ClusterName,
@@ -55,19 +57,22 @@ impl CommandContext<'_> {
             let what = label::<Lease>(name);
             return Err(conflict(phrase::refusal_needed(open.generation, what)));
         };
-        let finding = VoterFinding::LeaseEnded { cluster: name.clone(), generation: open.generation };
+        let finding =
+            VoterFinding::LeaseEnded { cluster: name.clone(), generation: open.generation };
         self.check_refusal(&finding, refusal)?;
         Ok(true)
     }
 
-    /// Moves running copies to the generation that replaces theirs, because the lease's holder is alive. They count as
-    /// running until the *new* one has ended.
+    /// Moves running copies to the generation that replaces theirs, because the lease's holder is
+    /// alive. They count as running until the *new* one has ended.
     fn carry_over(&mut self, cluster: &ClusterName, from: u64, to: u64) {
         for name in self.state.index.copies.of(cluster) {
             let Some(found) = self.state.find::<Placement>(&name) else { continue };
             let mut placement = found.value.clone();
             let under = |copy: &&mut verbund_model::resource::PlacedCopy| {
-                copy.cluster == *cluster && copy.generation == from && copy.role != CopyRole::Standby
+                copy.cluster == *cluster
+                    && copy.generation == from
+                    && copy.role != CopyRole::Standby
             };
             let Some(copy) = placement.copies.iter_mut().find(under) else { continue };
             copy.generation = to;

@@ -1,5 +1,5 @@
-//! How an organisation, or one of its sites, leaves in good order: first all workloads move away, then the membership
-//! ends. Nothing is distrusted because of it.
+//! How an organisation, or one of its sites, leaves in good order: first all workloads move away,
+//! then the membership ends. Nothing is distrusted because of it.
 
 use verbund_identity::directive::Distrust;
 use verbund_model::phrase::{self};
@@ -10,28 +10,48 @@ use crate::command_context::{CommandContext, Decision, conflict, gone};
 use crate::object::label;
 
 impl CommandContext<'_> {
-    pub(crate) fn leave(&mut self, organisation: &OrgName, site: Option<&SiteName>, step: LeaveStep) -> Decision {
+    pub(crate) fn leave(
+        &mut self,
+        organisation: &OrgName,
+        site: Option<&SiteName>,
+        step: LeaveStep,
+    ) -> Decision {
         let sites = self.sites_to_leave(organisation, site)?;
         match step {
             LeaveStep::Begin => self.begin_to_leave(organisation, &sites),
-            LeaveStep::Stay => self.change_standing(organisation, &sites, Standing::Leaving, Standing::Active),
+            LeaveStep::Stay => {
+                self.change_standing(organisation, &sites, Standing::Leaving, Standing::Active)
+            }
             LeaveStep::Finish => self.finish_leaving(organisation, site.is_none(), &sites),
         }
     }
 
     /// Returns the named site, or all member sites of the organisation.
-    fn sites_to_leave(&self, organisation: &OrgName, site: Option<&SiteName>) -> Result<Vec<SiteName>, Refusal> {
+    fn sites_to_leave(
+        &self,
+        organisation: &OrgName,
+        site: Option<&SiteName>,
+    ) -> Result<Vec<SiteName>, Refusal> {
         let Some(name) = site else {
             let own = self.state.sites().map(|site| &site.value);
-            let own = own.filter(|site| site.organisation == *organisation && site.standing.is_member());
+            let own =
+                own.filter(|site| site.organisation == *organisation && site.standing.is_member());
             return Ok(own.map(|site| site.name.clone()).collect());
         };
         let found = &self.existing::<Site>(name)?.value;
         if found.organisation != *organisation {
             let what = label::<Site>(name);
-            return Err(conflict(phrase::of_organisation_not(what, &found.organisation, organisation)));
+            return Err(conflict(phrase::of_organisation_not(
+                what,
+                &found.organisation,
+                organisation,
+            )));
         }
-        if found.standing.is_member() { Ok(vec![name.clone()]) } else { Err(gone(found.standing, label::<Site>(name))) }
+        if found.standing.is_member() {
+            Ok(vec![name.clone()])
+        } else {
+            Err(gone(found.standing, label::<Site>(name)))
+        }
     }
 
     fn begin_to_leave(&mut self, organisation: &OrgName, sites: &[SiteName]) -> Decision {
@@ -41,7 +61,10 @@ impl CommandContext<'_> {
                 return Err(Refusal::Suspended { what: label::<Site>(name) });
             }
         }
-        self.keep_a_voter_beside(&Distrust { sites: sites.iter().cloned().collect(), ..Distrust::default() })?;
+        self.keep_a_voter_beside(&Distrust {
+            sites: sites.iter().cloned().collect(),
+            ..Distrust::default()
+        })?;
         self.change_standing(organisation, sites, Standing::Active, Standing::Leaving)
     }
 
@@ -65,8 +88,14 @@ impl CommandContext<'_> {
         Ok(if turned { self.changed() } else { Accepted::Unchanged { version } })
     }
 
-    fn finish_leaving(&mut self, organisation: &OrgName, whole: bool, sites: &[SiteName]) -> Decision {
-        let clusters: Vec<ClusterName> = sites.iter().flat_map(|site| self.state.clusters_of(site)).collect();
+    fn finish_leaving(
+        &mut self,
+        organisation: &OrgName,
+        whole: bool,
+        sites: &[SiteName],
+    ) -> Decision {
+        let clusters: Vec<ClusterName> =
+            sites.iter().flat_map(|site| self.state.clusters_of(site)).collect();
         self.check_moved_out(sites, &clusters)?;
         if whole {
             self.check_no_ties(organisation)?;
@@ -74,9 +103,11 @@ impl CommandContext<'_> {
         for cluster in &clusters {
             self.remove_cluster(cluster)?;
         }
-        let (sites, organisations) = (sites.iter().cloned().collect(), whole.then(|| organisation.clone()));
+        let (sites, organisations) =
+            (sites.iter().cloned().collect(), whole.then(|| organisation.clone()));
         let organisations = organisations.into_iter().collect();
-        let reach = self.state.with_belongings(Distrust { sites, organisations, ..Distrust::default() });
+        let reach =
+            self.state.with_belongings(Distrust { sites, organisations, ..Distrust::default() });
         self.dismiss(&reach, Standing::Left);
         Ok(self.changed())
     }
@@ -98,8 +129,9 @@ impl CommandContext<'_> {
         }
 
         let voters = self.state.membership().0.voters();
-        let votes =
-            |node: &verbund_model::NodeId| self.state.node(node).is_some_and(|node| sites.contains(&node.value.site));
+        let votes = |node: &verbund_model::NodeId| {
+            self.state.node(node).is_some_and(|node| sites.contains(&node.value.site))
+        };
         match voters.iter().find(|node| votes(node)) {
             Some(node) => Err(conflict(phrase::still_votes(node))),
             None => Ok(()),

@@ -13,8 +13,8 @@ use crate::coordinators::Proof;
 use crate::limits::PROOF_STEP;
 
 impl CommandContext<'_> {
-    /// Renews the author's key. Every accepted command of a coordinator does so. This command is for coordinators who
-    /// have nothing else to submit.
+    /// Renews the author's key. Every accepted command of a coordinator does so. This command is
+    /// for coordinators who have nothing else to submit.
     pub(crate) fn prove_coordinator(&mut self) -> Accepted {
         self.state.tables.losses.take(&self.author.key);
         self.state.tables.proofs.put(self.author.key, Proof(self.now));
@@ -34,14 +34,14 @@ impl CommandContext<'_> {
         }
     }
 
-    /// Removes the approvals of coordinators who may no longer decide, so that the stored approvals are those that
-    /// count.
+    /// Removes the approvals of coordinators who may no longer decide, so that the stored approvals
+    /// are those that count.
     pub(crate) fn keep_living(&self, approvals: &mut BTreeSet<KeyId>) {
         approvals.retain(|key| self.state.may_decide(key, self.now));
     }
 
-    /// Removes a key from the set, so that it no longer counts for exclusions either. Any node may submit it, because
-    /// the state shows when it is due.
+    /// Removes a key from the set, so that it no longer counts for exclusions either. Any node may
+    /// submit it, because the state shows when it is due.
     pub(crate) fn retire_coordinator(&mut self, key: &KeyId) -> Decision {
         let Some(life) = self.state.coordinators().find(|life| life.key == *key) else {
             return Ok(Accepted::Unchanged { version: self.state.federation().version });
@@ -52,8 +52,8 @@ impl CommandContext<'_> {
         }
         let CoordinatorSet { mut keys, threshold, .. } = self.federation().coordinators.clone();
         keys.retain(|other| key_id(other) != *key);
-        // If fewer than m are left, nobody can exclude members until there are new coordinators. After this long, that
-        // is better than valid keys with unknown holders.
+        // If fewer than m are left, nobody can exclude members until there are new coordinators.
+        // After this long, that is better than valid keys with unknown holders.
         self.set_coordinators(keys, threshold);
         Ok(self.changed())
     }

@@ -1,5 +1,5 @@
-//! Declares coordinators' keys lost ([`crate::coordinators`]), so that a federation with fewer than m coordinators is not
-//! stuck for a year.
+//! Declares coordinators' keys lost ([`crate::coordinators`]), so that a federation with fewer than
+//! m coordinators is not stuck for a year.
 //!
 //! ```text
 //! a remaining coordinator or two thirds of sites declare it  ─▶  thirty days  ─▶  the keys have lapsed: the sites appoint others
@@ -7,9 +7,10 @@
 //!                                         one of them signs anything: that key is not lost
 //! ```
 //!
-//! **Nobody gains power.** m stays the same, so the remaining coordinators cannot decide alone, as before. The command
-//! is refused while m others are left: they can replace a missing colleague themselves, and nobody is put under
-//! pressure. The only effect is that the sites may appoint coordinators, with seven more days of notice.
+//! **Nobody gains power.** m stays the same, so the remaining coordinators cannot decide alone, as
+//! before. The command is refused while m others are left: they can replace a missing colleague
+//! themselves, and nobody is put under pressure. The only effect is that the sites may appoint
+//! coordinators, with seven more days of notice.
 
 use std::collections::BTreeSet;
 use verbund_model::phrase::{self, Phrase};
@@ -21,7 +22,11 @@ use crate::command_context::{CommandContext, Decision, conflict, invalid};
 use crate::limits::LOSS_NOTICE;
 
 impl CommandContext<'_> {
-    pub(crate) fn declare_lost(&mut self, keys: &BTreeSet<KeyId>, site: Option<&SiteName>) -> Decision {
+    pub(crate) fn declare_lost(
+        &mut self,
+        keys: &BTreeSet<KeyId>,
+        site: Option<&SiteName>,
+    ) -> Decision {
         self.check_lost_keys(keys)?;
 
         let mut changes = Vec::new();
@@ -61,13 +66,19 @@ impl CommandContext<'_> {
         }
 
         let coordinators = &self.federation().coordinators;
-        let living: BTreeSet<KeyId> =
-            coordinators.keys.iter().map(key_id).filter(|key| self.state.may_decide(key, self.now)).collect();
+        let living: BTreeSet<KeyId> = coordinators
+            .keys
+            .iter()
+            .map(key_id)
+            .filter(|key| self.state.may_decide(key, self.now))
+            .collect();
         if let Some(other) = keys.difference(&living).next() {
             return wrong(phrase::key_of_nobody(other));
         }
 
-        let lapses = |key: &KeyId| self.state.tables.losses.get(key).is_some_and(|loss| loss.lapses.is_some());
+        let lapses = |key: &KeyId| {
+            self.state.tables.losses.get(key).is_some_and(|loss| loss.lapses.is_some())
+        };
         let left = living.iter().filter(|key| !keys.contains(key) && !lapses(key)).count();
         if left >= coordinators.threshold as usize {
             let need = coordinators.threshold;
@@ -78,7 +89,8 @@ impl CommandContext<'_> {
 
     /// Returns true if two thirds of the active sites are named, as many as an appointment needs.
     fn is_wanted_by_sites(&self, sites: &BTreeSet<SiteName>) -> bool {
-        let all: BTreeSet<&SiteName> = self.state.active_nodes().map(|(_, site)| &site.value.name).collect();
+        let all: BTreeSet<&SiteName> =
+            self.state.active_nodes().map(|(_, site)| &site.value.name).collect();
         let have = all.iter().filter(|site| sites.contains(**site)).count();
         have >= (2 * all.len()).div_ceil(3)
     }

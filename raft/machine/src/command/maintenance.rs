@@ -3,7 +3,8 @@
 use verbund_model::local::TimeOfDay;
 use verbund_model::phrase::{self};
 use verbund_model::resource::{
-    Closed, CopyRole, Maintenance, MaintenanceOf, Millis, Organisation, Placement, Site, Workload, next_open,
+    Closed, CopyRole, Maintenance, MaintenanceOf, Millis, Organisation, Placement, Site, Workload,
+    next_open,
 };
 use verbund_model::{Accepted, ClusterName, OrgName, Refusal, SiteName};
 
@@ -14,7 +15,11 @@ use crate::reason::FreezeReason;
 use crate::state::State;
 
 impl CommandContext<'_> {
-    pub(crate) fn set_site_maintenance(&mut self, name: &SiteName, maintenance: &Maintenance) -> Decision {
+    pub(crate) fn set_site_maintenance(
+        &mut self,
+        name: &SiteName,
+        maintenance: &Maintenance,
+    ) -> Decision {
         let found = self.existing::<Site>(name)?;
         check_maintenance("maintenance", maintenance)?;
         if found.value.maintenance == *maintenance {
@@ -25,7 +30,11 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    pub(crate) fn set_organisation_maintenance(&mut self, name: &OrgName, maintenance: &Maintenance) -> Decision {
+    pub(crate) fn set_organisation_maintenance(
+        &mut self,
+        name: &OrgName,
+        maintenance: &Maintenance,
+    ) -> Decision {
         let found = self.existing::<Organisation>(name)?;
         check_maintenance("maintenance", maintenance)?;
         if found.value.maintenance == *maintenance {
@@ -39,7 +48,11 @@ impl CommandContext<'_> {
 
 /// Checks windows and freezes. Fails with the path of the first invalid field.
 pub(super) fn check_maintenance(field: &str, maintenance: &Maintenance) -> Result<(), Refusal> {
-    within(|| phrase::number_of(format!("{field}.windows")), maintenance.windows.len() as u64, MAX_WINDOWS)?;
+    within(
+        || phrase::number_of(format!("{field}.windows")),
+        maintenance.windows.len() as u64,
+        MAX_WINDOWS,
+    )?;
     for (at, window) in maintenance.windows.iter().enumerate() {
         let at = format!("{field}.windows[{at}]");
         if window.days.is_empty() {
@@ -50,7 +63,11 @@ pub(super) fn check_maintenance(field: &str, maintenance: &Maintenance) -> Resul
         }
     }
 
-    within(|| phrase::number_of(format!("{field}.freezes")), maintenance.freezes.len() as u64, MAX_FREEZES)?;
+    within(
+        || phrase::number_of(format!("{field}.freezes")),
+        maintenance.freezes.len() as u64,
+        MAX_FREEZES,
+    )?;
     for (at, freeze) in maintenance.freezes.iter().enumerate() {
         let at = format!("{field}.freezes[{at}]");
         if freeze.to < freeze.from {
@@ -69,18 +86,24 @@ impl State {
         workload: &'a Workload,
         clusters: impl IntoIterator<Item = &'a ClusterName>,
     ) -> Vec<(MaintenanceOf, &'a Maintenance)> {
-        let mut all = vec![(MaintenanceOf::Workload(workload.name.clone()), &workload.spec.maintenance)];
+        let mut all =
+            vec![(MaintenanceOf::Workload(workload.name.clone()), &workload.spec.maintenance)];
         let organisation = self.organisation(&workload.organisation);
-        all.extend(
-            organisation
-                .map(|found| (MaintenanceOf::Organisation(workload.organisation.clone()), &found.value.maintenance)),
-        );
-        let mut sites: Vec<&SiteName> =
-            clusters.into_iter().filter_map(|cluster| Some(&self.cluster(cluster)?.value.site)).collect();
+        all.extend(organisation.map(|found| {
+            (MaintenanceOf::Organisation(workload.organisation.clone()), &found.value.maintenance)
+        }));
+        let mut sites: Vec<&SiteName> = clusters
+            .into_iter()
+            .filter_map(|cluster| Some(&self.cluster(cluster)?.value.site))
+            .collect();
         sites.sort();
         sites.dedup();
         let found = sites.into_iter().filter_map(|site| self.site(site));
-        all.extend(found.map(|site| (MaintenanceOf::Site(site.value.name.clone()), &site.value.maintenance)));
+        all.extend(
+            found.map(|site| {
+                (MaintenanceOf::Site(site.value.name.clone()), &site.value.maintenance)
+            }),
+        );
         all
     }
 
@@ -92,7 +115,8 @@ impl State {
         now: Millis,
     ) -> Option<Refusal> {
         let all = self.maintenance_of(workload, clusters);
-        let (by, closed) = all.iter().find_map(|(of, one)| one.closed(now).map(|closed| (of, closed)))?;
+        let (by, closed) =
+            all.iter().find_map(|(of, one)| one.closed(now).map(|closed| (of, closed)))?;
         let freeze = match closed {
             Closed::Frozen(freeze) => Some(freeze.reason.clone()),
             Closed::Outside => None,
@@ -112,7 +136,9 @@ impl State {
     pub(crate) fn freeze_of(&self, workload: &Workload, now: Millis) -> Option<FreezeReason> {
         let all = self.maintenance_of(workload, self.active_at(workload));
         all.iter().find_map(|(of, one)| match one.closed(now)? {
-            Closed::Frozen(freeze) => Some(FreezeReason { of: of.clone(), reason: freeze.reason.clone() }),
+            Closed::Frozen(freeze) => {
+                Some(FreezeReason { of: of.clone(), reason: freeze.reason.clone() })
+            }
             Closed::Outside => None,
         })
     }
@@ -127,25 +153,40 @@ impl State {
         self.sites().any(|site| site.value.maintenance.closed(now).is_some())
     }
 
-    /// Returns the refusal of a placement that moves running copies, if they may not be moved now. Lost copies may be
-    /// replaced at any time, and moves in progress finish.
-    pub(crate) fn closed_to(&self, workload: &Workload, after: &Placement, now: Millis) -> Option<Refusal> {
+    /// Returns the refusal of a placement that moves running copies, if they may not be moved now.
+    /// Lost copies may be replaced at any time, and moves in progress finish.
+    pub(crate) fn closed_to(
+        &self,
+        workload: &Workload,
+        after: &Placement,
+        now: Millis,
+    ) -> Option<Refusal> {
         let before = &self.placement(&workload.name)?.value;
         let is_active = |placement: &Placement, cluster: &ClusterName| {
-            placement.copies.iter().any(|copy| copy.cluster == *cluster && copy.role == CopyRole::Active)
+            placement
+                .copies
+                .iter()
+                .any(|copy| copy.cluster == *cluster && copy.role == CopyRole::Active)
         };
         let active = before.copies.iter().filter(|copy| copy.role == CopyRole::Active);
-        let alive: Vec<&ClusterName> = active.filter(|copy| self.serves(copy)).map(|copy| &copy.cluster).collect();
+        let alive: Vec<&ClusterName> =
+            active.filter(|copy| self.serves(copy)).map(|copy| &copy.cluster).collect();
         let leaving = alive.iter().copied().filter(|cluster| !is_active(after, cluster));
         let leaving: Vec<&ClusterName> = leaving.collect();
         let coming = arriving(before, after);
         let replaced = !leaving.is_empty() && (!coming.is_empty() || after.waiting.is_some());
         let sent = !alive.is_empty() && after.target.is_some() && after.target != before.target;
-        (replaced || sent).then(|| self.not_now(workload, leaving.into_iter().chain(coming), now))?
+        (replaced || sent)
+            .then(|| self.not_now(workload, leaving.into_iter().chain(coming), now))?
     }
 
     /// Returns true if a plan brings a copy to a site that is closed to it.
-    pub(crate) fn arrives_closed(&self, workload: &Workload, after: &Placement, now: Millis) -> bool {
+    pub(crate) fn arrives_closed(
+        &self,
+        workload: &Workload,
+        after: &Placement,
+        now: Millis,
+    ) -> bool {
         let Some(before) = self.placement(&workload.name) else { return false };
         self.not_now(workload, arriving(&before.value, after), now).is_some()
     }
@@ -156,7 +197,8 @@ fn arriving<'a>(before: &Placement, after: &'a Placement) -> Vec<&'a ClusterName
     let was = |cluster: &ClusterName| {
         before.copies.iter().any(|copy| copy.cluster == *cluster && copy.role == CopyRole::Active)
     };
-    let active = after.copies.iter().filter(|copy| copy.role == CopyRole::Active && !was(&copy.cluster));
+    let active =
+        after.copies.iter().filter(|copy| copy.role == CopyRole::Active && !was(&copy.cluster));
     let target = after.target.iter().filter(|target| before.target.as_ref() != Some(target));
     active.map(|copy| &copy.cluster).chain(target).collect()
 }

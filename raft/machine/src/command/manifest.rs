@@ -1,5 +1,5 @@
-//! The form of a workload's manifests, and what is forbidden on every cluster: access to a node or to another
-//! namespace. The agent checks each object again, in full, before it applies it.
+//! The form of a workload's manifests, and what is forbidden on every cluster: access to a node or
+//! to another namespace. The agent checks each object again, in full, before it applies it.
 
 use std::collections::BTreeSet;
 use verbund_model::phrase::{self};
@@ -39,8 +39,8 @@ pub(super) struct Allowed<'a> {
 }
 
 impl Allowed<'_> {
-    /// Checks a Kubernetes object, or a list of them, for the workload's own namespace. Fails with the first invalid
-    /// field.
+    /// Checks a Kubernetes object, or a list of them, for the workload's own namespace. Fails with
+    /// the first invalid field.
     pub(super) fn check(&self, field: &str, manifest: &Document) -> Result<(), Refusal> {
         let value = manifest.to_value();
         self.object(field, &value)?;
@@ -62,7 +62,8 @@ impl Allowed<'_> {
         let text = |pointer: &str, name: &str| {
             let found = value.pointer(pointer);
             found.and_then(Value::as_str).ok_or_else(|| {
-                let reason = if found.is_none() { phrase::nothing_for_text() } else { phrase::no_text() };
+                let reason =
+                    if found.is_none() { phrase::nothing_for_text() } else { phrase::no_text() };
                 invalid(&format!("{field}.{name}"), reason)
             })
         };
@@ -70,24 +71,41 @@ impl Allowed<'_> {
         let api_version = text("/apiVersion", "apiVersion")?;
         let (group, version) = api_version.rsplit_once('/').unwrap_or(("", api_version));
         let kind = text("/kind", "kind")?;
-        let named = ApiKind { group: group.to_owned(), version: version.to_owned(), kind: kind.to_owned() };
+        let named =
+            ApiKind { group: group.to_owned(), version: version.to_owned(), kind: kind.to_owned() };
         form::api_kind(field, &named)?;
 
         let name = text("/metadata/name", "metadata.name")?;
-        if name.is_empty() || name.len() > 253 || name.contains('/') || name.chars().any(char::is_control) {
+        if name.is_empty()
+            || name.len() > 253
+            || name.contains('/')
+            || name.chars().any(char::is_control)
+        {
             return Err(invalid(&format!("{field}.metadata.name"), phrase::no_object_name()));
         }
-        if group.is_empty() && kind == "Secret" && self.secrets.iter().any(|secret| secret.as_str() == name) {
-            return Err(invalid(&format!("{field}.metadata.name"), phrase::sealed_as_manifest(name)));
+        if group.is_empty()
+            && kind == "Secret"
+            && self.secrets.iter().any(|secret| secret.as_str() == name)
+        {
+            return Err(invalid(
+                &format!("{field}.metadata.name"),
+                phrase::sealed_as_manifest(name),
+            ));
         }
 
         let own = self.workload.as_str();
         let namespace = &value["metadata"]["namespace"];
         if !namespace.is_null() && namespace != own {
-            return Err(invalid(&format!("{field}.metadata.namespace"), phrase::other_namespace(own)));
+            return Err(invalid(
+                &format!("{field}.metadata.namespace"),
+                phrase::other_namespace(own),
+            ));
         }
         if group.is_empty() && kind == "Namespace" && name != own {
-            return Err(invalid(&format!("{field}.metadata.name"), phrase::makes_other_namespace(own)));
+            return Err(invalid(
+                &format!("{field}.metadata.name"),
+                phrase::makes_other_namespace(own),
+            ));
         }
 
         pods(field, kind, value, self.guarded)
@@ -104,7 +122,10 @@ fn pods(field: &str, kind: &str, value: &Value, guarded: bool) -> Result<(), Ref
     }
     for (number, volume) in list(pod, "volumes").iter().enumerate() {
         if is_set(&volume["hostPath"]) {
-            return Err(invalid(&at(&format!("volumes[{number}].hostPath")), phrase::path_of_node()));
+            return Err(invalid(
+                &at(&format!("volumes[{number}].hostPath")),
+                phrase::path_of_node(),
+            ));
         }
     }
     for containers in CONTAINERS {
@@ -131,7 +152,10 @@ fn unguarded(pod: &Value, at: &dyn Fn(&str) -> String) -> Result<(), Refusal> {
         for (number, container) in list(pod, containers).iter().enumerate() {
             let command = container.get("command").and_then(Value::as_array);
             if command.is_none_or(Vec::is_empty) {
-                return Err(invalid(&at(&format!("{containers}[{number}].command")), phrase::guard_needs_command()));
+                return Err(invalid(
+                    &at(&format!("{containers}[{number}].command")),
+                    phrase::guard_needs_command(),
+                ));
             }
         }
     }
@@ -142,7 +166,8 @@ fn list<'a>(pod: &'a Value, field: &str) -> &'a [Value] {
     pod.get(field).and_then(Value::as_array).map_or(&[][..], Vec::as_slice)
 }
 
-/// Returns true for any value except `null` and `false`, however a lenient reader would interpret it.
+/// Returns true for any value except `null` and `false`, however a lenient reader would interpret
+/// it.
 fn is_set(value: &Value) -> bool {
     !matches!(value, Value::Null | Value::Bool(false))
 }

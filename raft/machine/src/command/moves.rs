@@ -1,7 +1,9 @@
 //! Moves that people request, and due ones that nodes submit.
 
 use verbund_model::phrase::{self};
-use verbund_model::resource::{Cause, CopyRole, Lease, Millis, PlacedCopy, Placement, Presence, Waiting, Workload};
+use verbund_model::resource::{
+    Cause, CopyRole, Lease, Millis, PlacedCopy, Placement, Presence, Waiting, Workload,
+};
 use verbund_model::{ClusterName, Refusal, TicketName, WorkloadName};
 use verbund_planner::{Plan, Request, plan};
 
@@ -11,7 +13,12 @@ use crate::reason::Purpose;
 use crate::state::State;
 
 impl CommandContext<'_> {
-    pub(crate) fn failover(&mut self, name: &WorkloadName, to: Option<&ClusterName>, accept_loss: bool) -> Decision {
+    pub(crate) fn failover(
+        &mut self,
+        name: &WorkloadName,
+        to: Option<&ClusterName>,
+        accept_loss: bool,
+    ) -> Decision {
         let workload = self.living(name)?.clone();
         let serving = self.serving_alive(name);
         if let Some(cluster) = serving.filter(|_| !accept_loss) {
@@ -23,7 +30,8 @@ impl CommandContext<'_> {
         }
 
         let ticket = self.automatic_change(&workload, Purpose::Failover)?;
-        let plan = self.plan_on(&self.state.index.inventory, name, Cause::Failover, to.cloned(), &ticket)?;
+        let plan =
+            self.plan_on(&self.state.index.inventory, name, Cause::Failover, to.cloned(), &ticket)?;
         let accepted = self.accept_loss(&plan.placement, accept_loss)?;
         if !self.put_plan(plan, ticket) && accepted.is_none() {
             return Err(conflict(phrase::nothing_moves(name)));
@@ -42,7 +50,12 @@ impl CommandContext<'_> {
         active.find(|copy| self.state.serves(copy)).map(|copy| copy.cluster.clone())
     }
 
-    pub(crate) fn relocate(&mut self, name: &WorkloadName, to: &ClusterName, emergency: Option<&str>) -> Decision {
+    pub(crate) fn relocate(
+        &mut self,
+        name: &WorkloadName,
+        to: &ClusterName,
+        emergency: Option<&str>,
+    ) -> Decision {
         let workload = self.living(name)?.clone();
         let ticket = self.planned_change(&workload, Purpose::Relocate, emergency)?;
         self.move_to(name, Cause::Relocate, Some(to.clone()), ticket, emergency.is_some())
@@ -80,13 +93,17 @@ impl CommandContext<'_> {
         Err(conflict(phrase::nothing_moves(name)))
     }
 
-    /// Replans a workload. The move is due if the rules now demand another placement, so no other proof is needed.
+    /// Replans a workload. The move is due if the rules now demand another placement, so no other
+    /// proof is needed.
     pub(crate) fn replan(&mut self, name: &WorkloadName) -> Decision {
         let workload = self.living(name)?.clone();
         let cause = self.state.due_cause(&workload, self.now);
         let ticket = match self.state.find::<Placement>(name) {
-            // A move that was requested and is waiting or in progress continues under its own change.
-            _ if cause == Cause::Excluded => self.automatic_change(&workload, Purpose::Exclusion)?,
+            // A move that was requested and is waiting or in progress continues under its own
+            // change.
+            _ if cause == Cause::Excluded => {
+                self.automatic_change(&workload, Purpose::Exclusion)?
+            }
             Some(placement) if cause != Cause::EvidenceExpired => {
                 self.unfinished_change(&placement.value, &workload)?
             }
@@ -100,7 +117,11 @@ impl CommandContext<'_> {
     }
 
     /// Returns the change of an unfinished move. Otherwise returns one for an automatic move.
-    fn unfinished_change(&self, placement: &Placement, workload: &Workload) -> Result<Ticket, Refusal> {
+    fn unfinished_change(
+        &self,
+        placement: &Placement,
+        workload: &Workload,
+    ) -> Result<Ticket, Refusal> {
         let waits = placement.waiting.as_ref().is_some_and(|waiting| *waiting != Waiting::Window);
         let unfinished = waits || placement.target.is_some();
         if unfinished && self.state.change(&placement.change).is_some() {
@@ -111,19 +132,21 @@ impl CommandContext<'_> {
 }
 
 impl State {
-    /// Returns true unless an active copy was found lost: its site is lost or excluded, or its lease has ended.
+    /// Returns true unless an active copy was found lost: its site is lost or excluded, or its
+    /// lease has ended.
     pub(crate) fn serves(&self, copy: &PlacedCopy) -> bool {
         let site = self.cluster(&copy.cluster).map(|cluster| &cluster.value.site);
         let presence = site.and_then(|site| self.find::<Presence>(site));
         let lease = self.find::<Lease>(&copy.cluster);
         let ended = copy.generation > 0
-            && lease.is_some_and(|lease| !lease.value.open || lease.value.generation > copy.generation);
+            && lease
+                .is_some_and(|lease| !lease.value.open || lease.value.generation > copy.generation);
         let excluded = self.is_at_excluded_site(&copy.cluster);
         !presence.is_some_and(|presence| presence.value.lost) && !ended && !excluded
     }
 
-    /// Plans a workload by the rules alone. Running copies move to a better place only while the windows of both the
-    /// old and the new place are open.
+    /// Plans a workload by the rules alone. Running copies move to a better place only while the
+    /// windows of both the old and the new place are open.
     pub(crate) fn plan_due(
         &self,
         workload: &Workload,
@@ -132,7 +155,8 @@ impl State {
         change: TicketName,
     ) -> Result<Plan, Refusal> {
         let (inventory, held) = (&self.index.inventory, self.is_held(workload, now));
-        let mut request = Request { workload: workload.name.clone(), cause, now, target: None, change, held };
+        let mut request =
+            Request { workload: workload.name.clone(), cause, now, target: None, change, held };
         let mut found = plan(inventory, &request);
         if !held && found.changed && self.arrives_closed(workload, &found.placement, now) {
             request.held = true;

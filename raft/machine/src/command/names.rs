@@ -5,13 +5,16 @@ use std::net::IpAddr;
 
 use verbund_model::Refusal;
 use verbund_model::phrase::{self};
-use verbund_model::resource::{Address, Cluster, ClusterAddresses, DnsZone, Organisation, UserRole, Workload};
+use verbund_model::resource::{
+    Address, Cluster, ClusterAddresses, DnsZone, Organisation, UserRole, Workload,
+};
 
 use super::form;
 use crate::authority::{Needed, cluster_of};
 use crate::command_context::{CommandContext, invalid, within};
 use crate::limits::{
-    MAX_ACME_ALIASES, MAX_ADDRESSES, MAX_CLUSTER_ADDRESSES, MAX_NAME_SERVERS, MAX_NAMES, MAX_TTL, MAX_ZONES,
+    MAX_ACME_ALIASES, MAX_ADDRESSES, MAX_CLUSTER_ADDRESSES, MAX_NAME_SERVERS, MAX_NAMES, MAX_TTL,
+    MAX_ZONES,
 };
 use crate::state::State;
 use crate::written::Written;
@@ -39,8 +42,14 @@ impl Written for DnsZone {
             }
         }
 
-        within(|| phrase::number_of("acmeAliases"), self.acme_aliases.len() as u64, MAX_ACME_ALIASES)?;
-        if let Some(host) = self.acme_aliases.keys().find(|host| self.servers.is_empty() || !host.is_in(&self.name)) {
+        within(
+            || phrase::number_of("acmeAliases"),
+            self.acme_aliases.len() as u64,
+            MAX_ACME_ALIASES,
+        )?;
+        if let Some(host) =
+            self.acme_aliases.keys().find(|host| self.servers.is_empty() || !host.is_in(&self.name))
+        {
             return Err(invalid(&format!("acmeAliases.{host}"), phrase::alias_not_served()));
         }
 
@@ -61,7 +70,9 @@ impl Written for ClusterAddresses {
 
     fn check(&self, _before: Option<&Self>, context: &CommandContext<'_>) -> Result<(), Refusal> {
         context.existing::<Cluster>(&self.cluster)?;
-        self.addresses.iter().try_for_each(|(network, all)| check_addresses(&format!("addresses.{network}"), all))
+        self.addresses
+            .iter()
+            .try_for_each(|(network, all)| check_addresses(&format!("addresses.{network}"), all))
     }
 }
 
@@ -90,7 +101,9 @@ impl State {
                 (Some(zone), _) if !zone.organisations.contains(organisation) => {
                     phrase::zone_of_others(&zone.name, organisation)
                 }
-                (Some(zone), _) if zone.servers.contains_key(host) => phrase::name_of_server(host, &zone.name),
+                (Some(zone), _) if zone.servers.contains_key(host) => {
+                    phrase::name_of_server(host, &zone.name)
+                }
                 (_, Some(owner)) => phrase::name_is_taken(owner, host),
                 (Some(_), None) => continue,
             };

@@ -38,15 +38,20 @@ pub(super) fn check(offer: &Offer) -> Result<(), Refusal> {
     form::number("document.terms.retentionDays", offer.terms.retention_days.into(), 0, 3_660)?;
 
     within(|| phrase::number_of("document.plans"), offer.plans.len() as u64, MAX_PLANS)?;
-    for (field, is_empty) in
-        [("document.plans", offer.plans.is_empty()), ("document.promises.networks", offer.promises.networks.is_empty())]
-    {
+    for (field, is_empty) in [
+        ("document.plans", offer.plans.is_empty()),
+        ("document.promises.networks", offer.promises.networks.is_empty()),
+    ] {
         if is_empty {
             return Err(invalid(field, phrase::at_least_one()));
         }
     }
     unique("document.plans", offer.plans.iter().map(|plan| &plan.name))?;
-    offer.plans.iter().enumerate().try_for_each(|(at, plan)| check_plan(&format!("document.plans[{at}]"), plan))
+    offer
+        .plans
+        .iter()
+        .enumerate()
+        .try_for_each(|(at, plan)| check_plan(&format!("document.plans[{at}]"), plan))
 }
 
 fn check_texts(offer: &Offer) -> Result<(), Refusal> {
@@ -63,7 +68,11 @@ fn check_texts(offer: &Offer) -> Result<(), Refusal> {
     offer.protection.iter().try_for_each(|text| form::text("document.protection", text, true))?;
     // Pages link to it, so it must not be a script.
     if !["https://", "http://"].iter().any(|scheme| offer.documentation.starts_with(scheme)) {
-        return Err(form::wrong("document.documentation", &offer.documentation, phrase::web_address()));
+        return Err(form::wrong(
+            "document.documentation",
+            &offer.documentation,
+            phrase::web_address(),
+        ));
     }
 
     for (field, all) in [
@@ -95,16 +104,27 @@ fn check_parameters(field: &str, parameters: &Parameters) -> Result<(), Refusal>
     for (name, parameter) in &parameters.properties {
         let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
         if !(1..=63).contains(&name.len()) || !name.bytes().all(is_allowed) {
-            return Err(form::wrong(&format!("{field}.properties"), name, phrase::parameter_name()));
+            return Err(form::wrong(
+                &format!("{field}.properties"),
+                name,
+                phrase::parameter_name(),
+            ));
         }
         let field = format!("{field}.properties.{name}");
-        parameter.title.iter().chain(&parameter.description).try_for_each(|text| form::line(&field, text))?;
+        parameter
+            .title
+            .iter()
+            .chain(&parameter.description)
+            .try_for_each(|text| form::line(&field, text))?;
         if contradicts_itself(parameter) {
             return Err(invalid(&field, phrase::parameter_contradicts()));
         }
     }
     match parameters.required.iter().find(|name| !parameters.properties.contains_key(*name)) {
-        Some(name) => Err(invalid(&format!("{field}.required"), phrase::parameter_undefined(form::shown(name)))),
+        Some(name) => Err(invalid(
+            &format!("{field}.required"),
+            phrase::parameter_undefined(form::shown(name)),
+        )),
         None => Ok(()),
     }
 }
@@ -126,14 +146,23 @@ pub(super) fn between(field: &str, found: Decimal, most: i32) -> Result<(), Refu
     Err(invalid(field, phrase::allowed_range(found, 0_u32, most)))
 }
 
-fn unique<T: Ord + ToPhrase + Copy>(field: &str, mut names: impl Iterator<Item = T>) -> Result<(), Refusal> {
+fn unique<T: Ord + ToPhrase + Copy>(
+    field: &str,
+    mut names: impl Iterator<Item = T>,
+) -> Result<(), Refusal> {
     let mut seen = BTreeSet::new();
-    names.find(|name| !seen.insert(*name)).map_or(Ok(()), |name| Err(invalid(field, phrase::listed_twice(name))))
+    names
+        .find(|name| !seen.insert(*name))
+        .map_or(Ok(()), |name| Err(invalid(field, phrase::listed_twice(name))))
 }
 
 impl State {
     /// Checks the workload and the entries that an offer names.
-    pub(super) fn check_relations(&self, entry: &CatalogueEntry, offer: &Offer) -> Result<(), Refusal> {
+    pub(super) fn check_relations(
+        &self,
+        entry: &CatalogueEntry,
+        offer: &Offer,
+    ) -> Result<(), Refusal> {
         if let Some(name) = &offer.workload {
             let workload = self.living(name)?;
             if workload.organisation != entry.organisation {
@@ -146,7 +175,8 @@ impl State {
         let below = |chain: &str, of: &Offer| -> Vec<(CatalogueName, String)> {
             of.depends_on.iter().map(|name| (name.clone(), format!("{chain} → {name}"))).collect()
         };
-        let (mut open, mut seen) = (VecDeque::from(below(entry.name.as_str(), offer)), BTreeSet::new());
+        let (mut open, mut seen) =
+            (VecDeque::from(below(entry.name.as_str(), offer)), BTreeSet::new());
 
         while let Some((name, chain)) = open.pop_front() {
             if name == entry.name {
@@ -156,8 +186,12 @@ impl State {
                 continue;
             }
             within(|| phrase::number_of(FIELD), seen.len() as u64, MAX_DEPENDENCIES)?;
-            let (_, needed) = self.offered(&name).ok_or_else(|| invalid(FIELD, phrase::dependency_unknown(&chain)))?;
-            if let Some(network) = offer.promises.networks.difference(&needed.promises.networks).next() {
+            let (_, needed) = self
+                .offered(&name)
+                .ok_or_else(|| invalid(FIELD, phrase::dependency_unknown(&chain)))?;
+            if let Some(network) =
+                offer.promises.networks.difference(&needed.promises.networks).next()
+            {
                 return Err(invalid(FIELD, phrase::dependency_hidden(chain, network.as_str())));
             }
             open.extend(below(&chain, &needed));

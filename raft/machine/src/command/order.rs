@@ -7,8 +7,8 @@ mod ties;
 use std::collections::BTreeSet;
 
 use verbund_model::catalogue::{
-    Approval, LifeCycle, Offer, OfferVersion, Order, OrderExport, OrderName, OrderState, OrderStep, OrderTerms,
-    RestoreDrill, SealedPart, WantedChange,
+    Approval, LifeCycle, Offer, OfferVersion, Order, OrderExport, OrderName, OrderState, OrderStep,
+    OrderTerms, RestoreDrill, SealedPart, WantedChange,
 };
 use verbund_model::local::months_later;
 use verbund_model::phrase::{self, Phrase};
@@ -47,7 +47,11 @@ impl CommandContext<'_> {
         }
 
         if next.consent != order.consent && self.state.workload(name).is_some() {
-            self.put(Consent { customer: next.customer.clone(), workload: name.clone(), sites: next.consent.clone() });
+            self.put(Consent {
+                customer: next.customer.clone(),
+                workload: name.clone(),
+                sites: next.consent.clone(),
+            });
         }
         self.put_order(next);
         Ok(self.changed())
@@ -64,7 +68,8 @@ impl CommandContext<'_> {
     fn after(&self, order: &Order, step: &OrderStep) -> Result<Order, Refusal> {
         use {OrderState as O, OrderStep as S};
         let (name, now, same) = (&order.name, self.now, order.clone());
-        let checked = |reason: &String| form::text("reason", reason, true).map(|()| Some(reason.clone()));
+        let checked =
+            |reason: &String| form::text("reason", reason, true).map(|()| Some(reason.clone()));
         let is_over = || match order.until.filter(|until| *until > now) {
             Some(until) => Err(conflict(phrase::order_runs_until(name, Phrase::Time(until)))),
             None => Ok(()),
@@ -78,9 +83,17 @@ impl CommandContext<'_> {
             }
             (S::End {}, O::Waiting, _) => self.entering(order, O::Withdrawn, None),
             (S::End {}, O::Providing | O::Active, _) => self.ending(order),
-            (S::End {}, O::Ending, _) if order.provider_excluded && !has_workload => self.ending(order),
-            (S::End {}, state, _) if state.is_final() || matches!(state, O::Ending | O::Retained) => same,
-            (S::ReleaseData {}, O::Retained, _) => Order { until: order.until.min(Some(now)), ..same },
+            (S::End {}, O::Ending, _) if order.provider_excluded && !has_workload => {
+                self.ending(order)
+            }
+            (S::End {}, state, _)
+                if state.is_final() || matches!(state, O::Ending | O::Retained) =>
+            {
+                same
+            }
+            (S::ReleaseData {}, O::Retained, _) => {
+                Order { until: order.until.min(Some(now)), ..same }
+            }
 
             (S::Approve {}, O::Waiting, _) => self.entering(order, O::Providing, None),
             (S::Approve {}, _, Some(wanted)) => {
@@ -89,7 +102,9 @@ impl CommandContext<'_> {
             (S::Refuse { reason }, O::Waiting, _) => {
                 Order { reason: checked(reason)?, ..self.entering(order, O::Refused, None) }
             }
-            (S::Refuse { reason }, _, Some(_)) => Order { reason: checked(reason)?, wanted: None, ..same },
+            (S::Refuse { reason }, _, Some(_)) => {
+                Order { reason: checked(reason)?, wanted: None, ..same }
+            }
             (S::SetAccess { access }, state, _) if state == O::Providing || order.serves(now) => {
                 self.check_sealed_part("access", access, [&order.customer, &order.provider])?;
                 Order { access: Some(access.clone()), ..same }
@@ -97,9 +112,11 @@ impl CommandContext<'_> {
             (S::Provided {}, O::Providing, _) if order.access.is_none() => {
                 return Err(conflict(phrase::order_lacks_access(name)));
             }
-            (S::Provided {}, O::Providing, _) => {
-                Order { activated: Some(now), has_workload, ..self.entering(order, O::Active, None) }
-            }
+            (S::Provided {}, O::Providing, _) => Order {
+                activated: Some(now),
+                has_workload,
+                ..self.entering(order, O::Active, None)
+            },
             (S::Provided {}, _, Some(wanted)) => {
                 self.check_room_for_lines(name)?;
                 let WantedChange { version, plan, request, .. } = wanted.clone();
@@ -108,7 +125,15 @@ impl CommandContext<'_> {
                     check_promises(&order.entry, offer, &workload.value)?;
                 }
                 let shared_workload = offer.and_then(|offer| offer.workload);
-                Order { version, plan, request, has_workload, shared_workload, wanted: None, ..same }
+                Order {
+                    version,
+                    plan,
+                    request,
+                    has_workload,
+                    shared_workload,
+                    wanted: None,
+                    ..same
+                }
             }
             // A workload may have left data, which the next attempt must not find.
             (S::Fail { reason }, O::Providing, _) if self.state.last_owner(name).is_some() => {
@@ -117,7 +142,9 @@ impl CommandContext<'_> {
             (S::Fail { reason }, O::Providing, _) => {
                 Order { reason: checked(reason)?, ..self.entering(order, O::Failed, None) }
             }
-            (S::Terminate { reason }, O::Active, _) => Order { reason: checked(reason)?, ..self.ending(order) },
+            (S::Terminate { reason }, O::Active, _) => {
+                Order { reason: checked(reason)?, ..self.ending(order) }
+            }
             (S::Stopped {}, O::Ending, _) => {
                 is_over()?;
                 if has_workload {
@@ -125,7 +152,9 @@ impl CommandContext<'_> {
                 }
                 self.entering(order, O::Retained, Some(now + self.retention(order)))
             }
-            (S::Cleared {}, O::Retained, _) => is_over().map(|()| self.entering(order, last_state(order), None))?,
+            (S::Cleared {}, O::Retained, _) => {
+                is_over().map(|()| self.entering(order, last_state(order), None))?
+            }
             (S::Exported { digest }, ..) if order.serves(now) => {
                 let wanted = wanted.map(|wanted| WantedChange { exported: true, ..wanted.clone() });
                 Order { export: Some(OrderExport { digest: *digest, at: now }), wanted, ..same }
@@ -137,7 +166,8 @@ impl CommandContext<'_> {
         })
     }
 
-    /// Returns the order in another state. Access data and a wanted change stay only while there is a service.
+    /// Returns the order in another state. Access data and a wanted change stay only while there is
+    /// a service.
     fn entering(&self, order: &Order, state: OrderState, until: Option<Millis>) -> Order {
         let mut next = Order { state, since: self.now, until, ..order.clone() };
         if !next.serves(self.now) {
@@ -146,7 +176,8 @@ impl CommandContext<'_> {
         next
     }
 
-    /// Returns the order after notice was given. The periods count only if it is active, between two members.
+    /// Returns the order after notice was given. The periods count only if it is active, between
+    /// two members.
     fn ending(&self, order: &Order) -> Order {
         if !self.is_member(&order.provider) && self.state.workload(&order.name).is_none() {
             return self.entering(order, OrderState::Closed, None);
@@ -154,7 +185,8 @@ impl CommandContext<'_> {
         let binds = self.is_member(&order.provider) && self.is_member(&order.customer);
         let until = order.activated.filter(|_| binds).map_or(self.now, |activated| {
             let terms = self.terms(order);
-            months_later(activated, terms.minimum_months).max(self.now + u64::from(terms.notice_days) * DAY)
+            months_later(activated, terms.minimum_months)
+                .max(self.now + u64::from(terms.notice_days) * DAY)
         });
         self.entering(order, OrderState::Ending, Some(until))
     }
@@ -184,17 +216,29 @@ impl CommandContext<'_> {
         let is_again = |old: &Order| old.customer == *customer && old.state.is_abandoned();
         if !self.state.order(name).is_some_and(|old| is_again(&old.value)) {
             self.absent::<Order>(name)?;
-            within(phrase::orders_of_organisation, self.state.index.counts_of(customer).orders + 1, MAX_ORDERS)?;
+            within(
+                phrase::orders_of_organisation,
+                self.state.index.counts_of(customer).orders + 1,
+                MAX_ORDERS,
+            )?;
         }
         self.absent::<Workload>(name)?;
 
         let (provider, offer) = self.orderable(entry, version)?;
-        // The volumes of a deleted workload stay. Only those of this order's earlier attempt are known to be cleared.
-        if self.state.last_owner(name).is_some_and(|owner| owner != provider || self.state.order(name).is_none()) {
+        // The volumes of a deleted workload stay. Only those of this order's earlier attempt are
+        // known to be cleared.
+        if self
+            .state
+            .last_owner(name)
+            .is_some_and(|owner| owner != provider || self.state.order(name).is_none())
+        {
             return Err(conflict(phrase::name_was_used(name)));
         }
-        let state =
-            if approval(&offer, plan)? == Approval::Manual { OrderState::Waiting } else { OrderState::Providing };
+        let state = if approval(&offer, plan)? == Approval::Manual {
+            OrderState::Waiting
+        } else {
+            OrderState::Providing
+        };
         self.check_sealed_part("request", request, [customer, provider])?;
 
         Ok(Order {
@@ -221,10 +265,16 @@ impl CommandContext<'_> {
         })
     }
 
-    /// Returns the provider and the offer of an entry. Fails unless this version can be ordered now.
-    fn orderable(&self, entry: &CatalogueName, version: &OfferVersion) -> Result<(&OrgName, Offer), Refusal> {
+    /// Returns the provider and the offer of an entry. Fails unless this version can be ordered
+    /// now.
+    fn orderable(
+        &self,
+        entry: &CatalogueName,
+        version: &OfferVersion,
+    ) -> Result<(&OrgName, Offer), Refusal> {
         self.existing::<CatalogueEntry>(entry)?;
-        let (found, offer) = self.state.offered(entry).ok_or_else(|| conflict(phrase::entry_is_draft(entry)))?;
+        let (found, offer) =
+            self.state.offered(entry).ok_or_else(|| conflict(phrase::entry_is_draft(entry)))?;
         self.state.check_organisation(&found.organisation)?;
         if offer.version != *version {
             return Err(conflict(phrase::other_version(entry, &offer.version)));
@@ -236,7 +286,8 @@ impl CommandContext<'_> {
         Ok((&found.organisation, offer))
     }
 
-    /// Returns a change within the order's version, or to the present version of the same provider's entry.
+    /// Returns a change within the order's version, or to the present version of the same
+    /// provider's entry.
     fn wanted(
         &self,
         order: &Order,
@@ -246,13 +297,16 @@ impl CommandContext<'_> {
     ) -> Result<WantedChange, Refusal> {
         self.state.check_organisation(&order.provider)?;
 
-        let offer = match self.state.offer(&order.entry, version).filter(|_| *version == order.version) {
-            Some(offer) => offer,
-            None => match self.orderable(&order.entry, version)? {
-                (provider, offer) if *provider == order.provider => offer,
-                (other, _) => return Err(conflict(phrase::entry_of_another(&order.entry, other))),
-            },
-        };
+        let offer =
+            match self.state.offer(&order.entry, version).filter(|_| *version == order.version) {
+                Some(offer) => offer,
+                None => match self.orderable(&order.entry, version)? {
+                    (provider, offer) if *provider == order.provider => offer,
+                    (other, _) => {
+                        return Err(conflict(phrase::entry_of_another(&order.entry, other)));
+                    }
+                },
+            };
         let approved = approval(&offer, plan)? == Approval::Automatic;
         self.check_sealed_part("request", request, [&order.customer, &order.provider])?;
 
@@ -272,13 +326,25 @@ impl CommandContext<'_> {
     }
 
     /// Fails unless a part is sealed for the present keys of exactly these organisations.
-    fn check_sealed_part(&self, field: &str, part: &SealedPart, parties: [&OrgName; 2]) -> Result<(), Refusal> {
-        within(|| phrase::ciphertext_bytes(field), part.ciphertext.0.len() as u64, MAX_SEALED_PART_BYTES)?;
+    fn check_sealed_part(
+        &self,
+        field: &str,
+        part: &SealedPart,
+        parties: [&OrgName; 2],
+    ) -> Result<(), Refusal> {
+        within(
+            || phrase::ciphertext_bytes(field),
+            part.ciphertext.0.len() as u64,
+            MAX_SEALED_PART_BYTES,
+        )?;
         check_sealed_keys(field, part.recipients.values())?;
         for party in parties {
-            let key =
-                self.state.organisation_key(party).ok_or_else(|| conflict(phrase::lacks_organisation_key(party)))?;
-            let is_current = part.recipients.get(party).is_some_and(|recipient| recipient.key == key.value.key);
+            let key = self
+                .state
+                .organisation_key(party)
+                .ok_or_else(|| conflict(phrase::lacks_organisation_key(party)))?;
+            let is_current =
+                part.recipients.get(party).is_some_and(|recipient| recipient.key == key.value.key);
             if !is_current || part.recipients.keys().any(|name| !parties.contains(&name)) {
                 return Err(invalid(field, phrase::sealed_for_parties()));
             }
@@ -295,7 +361,8 @@ fn approval(offer: &Offer, name: &PlanName) -> Result<Approval, Refusal> {
     })
 }
 
-/// Returns the state of an order whose data is deleted. One that was never active can be placed again.
+/// Returns the state of an order whose data is deleted. One that was never active can be placed
+/// again.
 const fn last_state(order: &Order) -> OrderState {
     match (order.activated, &order.reason) {
         (Some(_), _) => OrderState::Closed,

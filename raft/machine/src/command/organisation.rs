@@ -57,7 +57,8 @@ impl CommandContext<'_> {
     fn depth(&self, organisation: &Organisation) -> u64 {
         let (mut depth, mut at) = (0, organisation);
         while depth <= MAX_ORGANISATION_DEPTH {
-            let parent = at.parent.as_ref().and_then(|parent| self.state.find::<Organisation>(parent));
+            let parent =
+                at.parent.as_ref().and_then(|parent| self.state.find::<Organisation>(parent));
             let Some(parent) = parent else { break };
             (depth, at) = (depth + 1, &parent.value);
         }
@@ -86,7 +87,9 @@ impl CommandContext<'_> {
 
         match contact {
             Some("") => self.delete::<Contact>(name),
-            Some(contact) => self.put(Contact { organisation: name.clone(), contact: contact.to_owned() }),
+            Some(contact) => {
+                self.put(Contact { organisation: name.clone(), contact: contact.to_owned() })
+            }
             None => {}
         }
         if let Some(display_name) = display_name {
@@ -95,9 +98,13 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    /// Changes an organisation's roles. Fails if something that it has, or grants to others, needs a role that would be
-    /// removed.
-    pub(crate) fn set_organisation_roles(&mut self, name: &OrgName, roles: &BTreeSet<OrgRole>) -> Decision {
+    /// Changes an organisation's roles. Fails if something that it has, or grants to others, needs
+    /// a role that would be removed.
+    pub(crate) fn set_organisation_roles(
+        &mut self,
+        name: &OrgName,
+        roles: &BTreeSet<OrgRole>,
+    ) -> Decision {
         let found = self.existing::<Organisation>(name)?;
         let (version, organisation) = (found.version, found.value.clone());
         if !organisation.standing.is_member() {
@@ -118,10 +125,16 @@ impl CommandContext<'_> {
     }
 
     /// Fails if something needs a role that would be removed.
-    fn check_unused(&self, organisation: &Organisation, roles: &BTreeSet<OrgRole>) -> Result<(), Refusal> {
+    fn check_unused(
+        &self,
+        organisation: &Organisation,
+        roles: &BTreeSet<OrgRole>,
+    ) -> Result<(), Refusal> {
         let name = &organisation.name;
         let format = self.state.format();
-        let goes = |role: UserRole| can_give(&organisation.roles, role, format) && !can_give(roles, role, format);
+        let goes = |role: UserRole| {
+            can_give(&organisation.roles, role, format) && !can_give(roles, role, format)
+        };
 
         let below = |one: &&crate::Held<Organisation>| {
             one.value.parent.as_ref() == Some(name)
@@ -140,10 +153,17 @@ impl CommandContext<'_> {
         }
 
         let counts = self.state.index.counts_of(name);
-        let site = self.state.sites().find(|site| site.value.organisation == *name && site.value.standing.is_member());
+        let site = self
+            .state
+            .sites()
+            .find(|site| site.value.organisation == *name && site.value.standing.is_member());
         let rests = [
             (UserRole::Softwarebetreiber, counts.workloads > 0, phrase::has_workloads(name)),
-            (UserRole::CloudServiceAnbieter, counts.catalogue_entries > 0, phrase::has_entries(name)),
+            (
+                UserRole::CloudServiceAnbieter,
+                counts.catalogue_entries > 0,
+                phrase::has_entries(name),
+            ),
             (UserRole::Plattformbetreiber, site.is_some(), phrase::has_site(name)),
         ];
         match rests.into_iter().find(|(role, has, _)| *has && goes(*role)) {

@@ -1,8 +1,10 @@
-//! Placements: planned by the rules inside apply, verified by the independent checker, and never moved without a
-//! change.
+//! Placements: planned by the rules inside apply, verified by the independent checker, and never
+//! moved without a change.
 
 use verbund_model::phrase::{self, Phrase, ToPhrase as _, Whole};
-use verbund_model::resource::{Cause, ChangeKind, ChangeTicket, CopyRole, PlacedCopy, Placement, Workload};
+use verbund_model::resource::{
+    Cause, ChangeKind, ChangeTicket, CopyRole, PlacedCopy, Placement, Workload,
+};
 use verbund_model::{ClusterName, Refusal, TicketName, WorkloadName};
 use verbund_planner::{Inventory, Plan, Refused, Request, check, plan};
 
@@ -16,7 +18,8 @@ use crate::state::State;
 /// How many reasons a refusal names for a cluster that does not fit.
 const SHOWN: usize = 3;
 
-/// The change under which a workload is moved: an existing one, or one that this entry opens if anything moves.
+/// The change under which a workload is moved: an existing one, or one that this entry opens if
+/// anything moves.
 #[derive(Clone, Debug)]
 pub(crate) struct Ticket {
     pub(crate) name: TicketName,
@@ -39,11 +42,16 @@ impl Ticket {
 
 impl CommandContext<'_> {
     /// Prepares a change that its author approves by requesting it. It is closed from the start.
-    pub(crate) fn normal_change(&self, workload: &Workload, purpose: Purpose) -> Result<Ticket, Refusal> {
+    pub(crate) fn normal_change(
+        &self,
+        workload: &Workload,
+        purpose: Purpose,
+    ) -> Result<Ticket, Refusal> {
         self.new_change(workload, ChangeKind::Normal, &purpose.into())
     }
 
-    /// Prepares a normal change, or an emergency change with a reason if the move cannot wait for a window.
+    /// Prepares a normal change, or an emergency change with a reason if the move cannot wait for a
+    /// window.
     pub(crate) fn planned_change(
         &self,
         workload: &Workload,
@@ -56,17 +64,30 @@ impl CommandContext<'_> {
         self.new_change(workload, ChangeKind::Emergency, &reason)
     }
 
-    /// Returns the change for an automatic move: the standard change that was approved before, or an emergency change
-    /// that is reviewed afterwards. A standard change does not cover a freeze.
-    pub(crate) fn automatic_change(&self, workload: &Workload, purpose: Purpose) -> Result<Ticket, Refusal> {
+    /// Returns the change for an automatic move: the standard change that was approved before, or
+    /// an emergency change that is reviewed afterwards. A standard change does not cover a freeze.
+    pub(crate) fn automatic_change(
+        &self,
+        workload: &Workload,
+        purpose: Purpose,
+    ) -> Result<Ticket, Refusal> {
         let freeze = self.state.freeze_of(workload, self.now);
         match self.standard_change(&workload.name).filter(|_| freeze.is_none()) {
             Some(name) => Ok(Ticket::existing(name)),
-            None => self.new_change(workload, ChangeKind::Emergency, &ChangeReason { freeze, ..purpose.into() }),
+            None => self.new_change(
+                workload,
+                ChangeKind::Emergency,
+                &ChangeReason { freeze, ..purpose.into() },
+            ),
         }
     }
 
-    fn new_change(&self, workload: &Workload, kind: ChangeKind, reason: &ChangeReason) -> Result<Ticket, Refusal> {
+    fn new_change(
+        &self,
+        workload: &Workload,
+        kind: ChangeKind,
+        reason: &ChangeReason,
+    ) -> Result<Ticket, Refusal> {
         let name = self.change_name(&workload.name)?;
         let new = ChangeTicket {
             name: name.clone(),
@@ -91,7 +112,10 @@ impl CommandContext<'_> {
     ) -> Result<Plan, Refusal> {
         let (change, now) = (ticket.name.clone(), self.now);
         let held = self.living(workload).is_ok_and(|workload| self.state.is_held(workload, now));
-        sound_plan(inventory, &Request { workload: workload.clone(), cause, now, target, change, held })
+        sound_plan(
+            inventory,
+            &Request { workload: workload.clone(), cause, now, target, change, held },
+        )
     }
 
     /// Stores a plan with its change. Returns false if the plan changes nothing.
@@ -135,7 +159,9 @@ impl CommandContext<'_> {
 impl State {
     /// Returns the workload. Fails if it is being deleted.
     pub(crate) fn living(&self, name: &WorkloadName) -> Result<&Workload, Refusal> {
-        let found = self.find::<Workload>(name).ok_or_else(|| Refusal::NotFound { what: label::<Workload>(name) })?;
+        let found = self
+            .find::<Workload>(name)
+            .ok_or_else(|| Refusal::NotFound { what: label::<Workload>(name) })?;
         if found.value.deleting {
             return Err(conflict(phrase::workload_is_stopped(label::<Workload>(name))));
         }
@@ -151,8 +177,8 @@ fn runs_on(before: &Placement, after: &Placement) -> bool {
     serving(before) == serving(after)
 }
 
-/// Plans a request, and verifies the plan. Fails if the request cannot be met, or if the checker disagrees with the
-/// planner.
+/// Plans a request, and verifies the plan. Fails if the request cannot be met, or if the checker
+/// disagrees with the planner.
 pub(crate) fn sound_plan(inventory: &Inventory, request: &Request) -> Result<Plan, Refusal> {
     sound(inventory, plan(inventory, request), request)
 }
@@ -163,8 +189,9 @@ pub(crate) fn sound(inventory: &Inventory, plan: Plan, request: &Request) -> Res
         return Err(refused_move(&request.workload, refused));
     }
     if plan.changed {
-        check(inventory, &plan.placement, request.now)
-            .map_err(|violation| conflict(phrase::plan_breaks_rule(&request.workload, violation.to_string())))?;
+        check(inventory, &plan.placement, request.now).map_err(|violation| {
+            conflict(phrase::plan_breaks_rule(&request.workload, violation.to_string()))
+        })?;
     }
     Ok(plan)
 }
@@ -176,10 +203,15 @@ fn refused_move(workload: &WorkloadName, refused: &Refused) -> Refusal {
             return Refusal::NotFound { what: label::<verbund_model::resource::Cluster>(cluster) };
         }
         Refused::Unfit { cluster, reasons } => {
-            let shown = reasons.iter().take(SHOWN).map(|reason| Whole(reason.to_phrase())).collect();
+            let shown =
+                reasons.iter().take(SHOWN).map(|reason| Whole(reason.to_phrase())).collect();
             let shown = Phrase::Sentences(shown);
             let more = reasons.len().saturating_sub(SHOWN);
-            phrase::does_not_fit(cluster, workload, if more == 0 { shown } else { phrase::and_more(shown, more) })
+            phrase::does_not_fit(
+                cluster,
+                workload,
+                if more == 0 { shown } else { phrase::and_more(shown, more) },
+            )
         }
         Refused::AlreadyThere { cluster } => phrase::already_there(workload, cluster),
         Refused::NoPlace => phrase::no_other_cluster(workload),

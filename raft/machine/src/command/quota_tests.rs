@@ -1,4 +1,5 @@
-//! Quotas that are too large to be reached one entry at a time. These tests set the counters directly.
+//! Quotas that are too large to be reached one entry at a time. These tests set the counters
+//! directly.
 
 use data_encoding::HEXLOWER;
 use verbund_identity::{PureVerifier, Statement};
@@ -17,7 +18,8 @@ fn founders() -> OrgName {
 }
 
 fn run(counts: Counts, decide: impl FnOnce(&mut CommandContext<'_>) -> Decision) -> Decision {
-    let genesis = HEXLOWER.decode(include_str!("../../tests/golden/genesis.hex").trim().as_bytes()).unwrap();
+    let genesis =
+        HEXLOWER.decode(include_str!("../../tests/golden/genesis.hex").trim().as_bytes()).unwrap();
     let mut state = State::from_genesis(&genesis).unwrap();
     state.index.counts.insert(founders(), counts);
     let federation = state.federation().value.id;
@@ -31,7 +33,11 @@ fn run(counts: Counts, decide: impl FnOnce(&mut CommandContext<'_>) -> Decision)
 fn some_key() -> PublicKey {
     // The generator of P-256 is on its curve, and is nobody's key.
     let point = "046b17d1f2e12c4247f8bce6e563a440f277037d812deb33a0f4a13945d898c2964fe342e2fe1a7f9b8ee7eb4a7c0f9e162bce33576b315ececbb6406837bf51f5";
-    PublicKey::from_point(verbund_model::Algorithm::P256, HEXLOWER.decode(point.as_bytes()).unwrap()).unwrap()
+    PublicKey::from_point(
+        verbund_model::Algorithm::P256,
+        HEXLOWER.decode(point.as_bytes()).unwrap(),
+    )
+    .unwrap()
 }
 
 const CHANGED: Decision = Ok(Accepted::Changed { version: 7 });

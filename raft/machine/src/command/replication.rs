@@ -1,4 +1,5 @@
-//! The replication of databases: reports of agents, and what follows from a new placement (architecture/data.md).
+//! The replication of databases: reports of agents, and what follows from a new placement
+//! (architecture/data.md).
 
 use std::collections::BTreeSet;
 
@@ -13,7 +14,8 @@ use crate::command_context::{CommandContext, Decision, conflict, invalid};
 use crate::object::Object;
 
 impl CommandContext<'_> {
-    /// Ignores reports about an earlier epoch, round or lineage. So a delayed report never undoes a later one.
+    /// Ignores reports about an earlier epoch, round or lineage. So a delayed report never undoes a
+    /// later one.
     pub(crate) fn report_database(
         &mut self,
         cluster: &ClusterName,
@@ -31,7 +33,9 @@ impl CommandContext<'_> {
         let before = self.state.find::<Replication>(name).map(|found| found.value.clone());
         let mut after = match (&before, report) {
             (Some(before), _) => before.clone(),
-            (None, DatabaseReport::Serving { epoch }) if is_active(*epoch) => self.first(name, cluster, *epoch),
+            (None, DatabaseReport::Serving { epoch }) if is_active(*epoch) => {
+                self.first(name, cluster, *epoch)
+            }
             (None, _) => return Ok(unchanged),
         };
 
@@ -40,22 +44,33 @@ impl CommandContext<'_> {
             DatabaseReport::Reachable { address } => {
                 after.copies.entry(cluster.clone()).or_default().address = Some(address.clone());
             }
-            DatabaseReport::Serving { epoch } if is_primary && is_active(*epoch) && !after.serving => {
+            DatabaseReport::Serving { epoch }
+                if is_primary && is_active(*epoch) && !after.serving =>
+            {
                 serve(&mut after, self.now);
             }
             DatabaseReport::Standby { round, state } if is_primary && is_active(after.epoch) => {
                 let skips = *state == ReplicaState::Current && after.state != ReplicaState::Joining;
                 let unwanted = state.is_synchronous() && rpo > 0;
-                if *round == after.round && after.serving && after.standby.is_some() && !skips && !unwanted {
+                if *round == after.round
+                    && after.serving
+                    && after.standby.is_some()
+                    && !skips
+                    && !unwanted
+                {
                     self.set_state(&mut after, *state);
                 }
             }
             DatabaseReport::Demoted { epoch, token } if is_primary && *epoch == after.epoch => {
-                let is_awaited = copy.role == CopyRole::Stopping && after.serving && after.follower().is_some();
+                let is_awaited =
+                    copy.role == CopyRole::Stopping && after.serving && after.follower().is_some();
                 after.token = is_awaited.then(|| token.clone()).or(after.token);
             }
-            DatabaseReport::Discarded { lineage } if !is_primary && *lineage == after.lineage && after.serving => {
-                let is_needed = [after.follower(), after.loss_accepted.as_ref()].contains(&Some(cluster));
+            DatabaseReport::Discarded { lineage }
+                if !is_primary && *lineage == after.lineage && after.serving =>
+            {
+                let is_needed =
+                    [after.follower(), after.loss_accepted.as_ref()].contains(&Some(cluster));
                 if let Some(own) = after.copies.get_mut(cluster).filter(|_| !is_needed) {
                     (own.complete_until, own.kept) = (None, false);
                 }
@@ -97,7 +112,9 @@ impl CommandContext<'_> {
             return;
         }
         if let Some(standby) = replication.standby.clone() {
-            let behind = self.behind_since(replication).filter(|_| replication.state != ReplicaState::Current);
+            let behind = self
+                .behind_since(replication)
+                .filter(|_| replication.state != ReplicaState::Current);
             let copy = replication.copies.entry(standby).or_default();
             (copy.complete_until, copy.kept) = (behind.or(Some(self.now)), false);
         }
@@ -158,8 +175,10 @@ impl CommandContext<'_> {
         }
 
         let standbys = placement.copies.iter().filter(|copy| copy.role == CopyRole::Standby);
-        let standbys = standbys.map(|copy| &copy.cluster).filter(|cluster| **cluster != replication.primary);
-        let standby = standbys.min_by_key(|cluster| Some(*cluster) != replication.standby.as_ref()).cloned();
+        let standbys =
+            standbys.map(|copy| &copy.cluster).filter(|cluster| **cluster != replication.primary);
+        let standby =
+            standbys.min_by_key(|cluster| Some(*cluster) != replication.standby.as_ref()).cloned();
         if standby != replication.standby {
             if replication.serving {
                 replication.token = None;
@@ -168,73 +187,113 @@ impl CommandContext<'_> {
             (replication.standby, replication.round) = (standby, self.index);
         }
 
-        let is_placed = |cluster: &ClusterName| placement.copies.iter().any(|copy| copy.cluster == *cluster);
-        replication.copies.retain(|cluster, copy| copy.complete_until.is_some() || is_placed(cluster));
+        let is_placed =
+            |cluster: &ClusterName| placement.copies.iter().any(|copy| copy.cluster == *cluster);
+        replication
+            .copies
+            .retain(|cluster, copy| copy.complete_until.is_some() || is_placed(cluster));
     }
 
     fn promote(&self, replication: &mut Replication, cluster: &ClusterName, is_failover: bool) {
-        let planned = replication.heir() == Some(cluster) && replication.loss_accepted.is_none() && !is_failover;
+        let planned = replication.heir() == Some(cluster)
+            && replication.loss_accepted.is_none()
+            && !is_failover;
         let has_all = replication.current() == Some(cluster) && !self.skips_standby(replication);
-        replication.copies.entry(replication.primary.clone()).or_default().complete_until = Some(self.now);
+        replication.copies.entry(replication.primary.clone()).or_default().complete_until =
+            Some(self.now);
         self.set_state(replication, ReplicaState::Detached);
         (replication.primary, replication.serving) = (cluster.clone(), false);
-        (replication.standby, replication.round, replication.loss_accepted) = (None, self.index, None);
+        (replication.standby, replication.round, replication.loss_accepted) =
+            (None, self.index, None);
         replication.copies.entry(cluster.clone()).or_default().kept = false;
         if !planned {
             self.fork(replication, has_all);
         }
     }
 
-    /// Starts a lineage. Unless the primary has every acknowledged row, all other databases are kept.
+    /// Starts a lineage. Unless the primary has every acknowledged row, all other databases are
+    /// kept.
     fn fork(&self, replication: &mut Replication, has_all: bool) {
         (replication.lineage, replication.token) = (self.index, None);
-        for (_, copy) in replication.copies.iter_mut().filter(|(cluster, _)| **cluster != replication.primary) {
+        for (_, copy) in
+            replication.copies.iter_mut().filter(|(cluster, _)| **cluster != replication.primary)
+        {
             copy.kept |= !has_all && copy.complete_until.is_some();
         }
     }
 
-    /// Records that a person accepts the loss of rows by a failover to the active copy or target of `placement`. Fails if rows
-    /// may be lost there, and the person does not accept it.
-    pub(crate) fn accept_loss(&self, placement: &Placement, accepted: bool) -> Result<Option<Replication>, Refusal> {
-        let Some(replication) = self.state.find::<Replication>(&placement.workload) else { return Ok(None) };
+    /// Records that a person accepts the loss of rows by a failover to the active copy or target of
+    /// `placement`. Fails if rows may be lost there, and the person does not accept it.
+    pub(crate) fn accept_loss(
+        &self,
+        placement: &Placement,
+        accepted: bool,
+    ) -> Result<Option<Replication>, Refusal> {
+        let Some(replication) = self.state.find::<Replication>(&placement.workload) else {
+            return Ok(None);
+        };
         let replication = &replication.value;
-        let active = placement.copies.iter().find(|copy| copy.role == CopyRole::Active).map(|copy| &copy.cluster);
+        let active = placement
+            .copies
+            .iter()
+            .find(|copy| copy.role == CopyRole::Active)
+            .map(|copy| &copy.cluster);
         let Some(place) = placement.target.as_ref().or(active) else { return Ok(None) };
         match replication.rows_at(place) {
             Rows::All => Ok(None),
-            _ if accepted => Ok(Some(Replication { loss_accepted: Some(place.clone()), ..replication.clone() })),
-            Rows::Until(since) => Err(conflict(phrase::rows_missing_since(place, Phrase::Time(since)))),
+            _ if accepted => {
+                Ok(Some(Replication { loss_accepted: Some(place.clone()), ..replication.clone() }))
+            }
+            Rows::Until(since) => {
+                Err(conflict(phrase::rows_missing_since(place, Phrase::Time(since))))
+            }
             Rows::AllButTheLast | Rows::None => Err(conflict(phrase::last_rows_missing(place))),
         }
     }
 
-    /// Promotes the new primary of a planned move without the last rows, if it still waits for them. Otherwise it would wait
-    /// permanently for an old primary that is lost. Returns false if it does not wait.
-    pub(crate) fn stop_waiting_for_rows(&mut self, name: &WorkloadName, to: Option<&ClusterName>) -> bool {
+    /// Promotes the new primary of a planned move without the last rows, if it still waits for
+    /// them. Otherwise it would wait permanently for an old primary that is lost. Returns false if
+    /// it does not wait.
+    pub(crate) fn stop_waiting_for_rows(
+        &mut self,
+        name: &WorkloadName,
+        to: Option<&ClusterName>,
+    ) -> bool {
         let found = self.state.find::<Replication>(name).map(|found| &found.value);
-        let waits = |one: &&Replication| one.promotion_token().is_some() && to == Some(&one.primary);
+        let waits =
+            |one: &&Replication| one.promotion_token().is_some() && to == Some(&one.primary);
         let Some(mut replication) = found.filter(waits).cloned() else { return false };
         self.fork(&mut replication, false);
         self.put_replication(replication);
         true
     }
 
-    /// Lets each primary prove again that its standby is current. The entries that a recovery drops may have said otherwise.
+    /// Lets each primary prove again that its standby is current. The entries that a recovery drops
+    /// may have said otherwise.
     pub(crate) fn doubt_standbys(&mut self) {
-        let current = self.state.replications().filter(|held| held.value.state == ReplicaState::Current);
+        let current =
+            self.state.replications().filter(|held| held.value.state == ReplicaState::Current);
         let current: Vec<Replication> = current.map(|held| held.value.clone()).collect();
         for replication in current {
-            self.put(Replication { state: ReplicaState::Joining, round: self.index, ..replication });
+            self.put(Replication {
+                state: ReplicaState::Joining,
+                round: self.index,
+                ..replication
+            });
         }
     }
 }
 
-/// Notes that the primary accepts writes. After a failover, other databases cannot follow it, so their agents may delete
-/// those that are not kept.
+/// Notes that the primary accepts writes. After a failover, other databases cannot follow it, so
+/// their agents may delete those that are not kept.
 fn serve(replication: &mut Replication, now: Millis) {
     replication.serving = true;
     if replication.token.take().is_none() {
-        replication.copies.values_mut().filter(|copy| !copy.kept).for_each(|copy| copy.complete_until = None);
+        replication
+            .copies
+            .values_mut()
+            .filter(|copy| !copy.kept)
+            .for_each(|copy| copy.complete_until = None);
     }
     replication.copies.entry(replication.primary.clone()).or_default().complete_until = Some(now);
 }

@@ -1,9 +1,9 @@
-//! Coordinators review evidence. Evidence that a site's operator registers counts at once. A coordinator who rejects it
-//! ends that.
+//! Coordinators review evidence. Evidence that a site's operator registers counts at once. A
+//! coordinator who rejects it ends that.
 //!
-//! Rejected evidence counts again once a coordinator accepts it, or accepts its replacement under the same name. It
-//! cannot be deleted, and no other evidence of its kind can be registered beside it. Otherwise the operator could
-//! simply register it again.
+//! Rejected evidence counts again once a coordinator accepts it, or accepts its replacement under
+//! the same name. It cannot be deleted, and no other evidence of its kind can be registered beside
+//! it. Otherwise the operator could simply register it again.
 
 use verbund_model::phrase::{self};
 use verbund_model::resource::{Evidence, EvidenceReview};
@@ -14,7 +14,12 @@ use crate::command_context::{CommandContext, Decision, conflict};
 use crate::state::State;
 
 impl CommandContext<'_> {
-    pub(crate) fn review_evidence(&mut self, name: &EvidenceName, accepted: bool, reason: &str) -> Decision {
+    pub(crate) fn review_evidence(
+        &mut self,
+        name: &EvidenceName,
+        accepted: bool,
+        reason: &str,
+    ) -> Decision {
         let version = self.existing::<Evidence>(name)?.version;
         form::text("reason", reason, !accepted)?;
         let (evidence, reason, by) = (name.clone(), reason.to_owned(), self.author.key);
@@ -31,7 +36,9 @@ impl CommandContext<'_> {
     /// Fails if the evidence would bypass a rejection with another name or kind.
     pub(super) fn check_after_rejection(&self, evidence: &Evidence) -> Result<(), Refusal> {
         for name in self.state.index.evidence.of(&evidence.subject) {
-            let Some(other) = self.state.find::<Evidence>(&name).filter(|_| self.state.is_rejected(&name)) else {
+            let Some(other) =
+                self.state.find::<Evidence>(&name).filter(|_| self.state.is_rejected(&name))
+            else {
                 continue;
             };
             if (name == evidence.name) != (other.value.kind == evidence.kind) {

@@ -1,4 +1,5 @@
-//! Replaces a site's issuing CA: prepare, activate, taint, revoke. Until revoke, there is a way back.
+//! Replaces a site's issuing CA: prepare, activate, taint, revoke. Until revoke, there is a way
+//! back.
 
 use verbund_identity::certificate::is_issued_by;
 use verbund_identity::{CaCertificate, authority_binding, key_id};
@@ -20,7 +21,9 @@ impl CommandContext<'_> {
         let site = found.value.clone();
 
         let changed = match step {
-            AuthorityStep::Prepare { certificate, proof } => self.prepare(site, certificate, proof)?,
+            AuthorityStep::Prepare { certificate, proof } => {
+                self.prepare(site, certificate, proof)?
+            }
             AuthorityStep::Activate { key } => {
                 self.check_trusted(&site, key)?;
                 activate(site, key)?
@@ -36,7 +39,12 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    fn prepare(&mut self, mut site: Site, certificate: &Der, proof: &Der) -> Result<Option<Site>, Refusal> {
+    fn prepare(
+        &mut self,
+        mut site: Site,
+        certificate: &Der,
+        proof: &Der,
+    ) -> Result<Option<Site>, Refusal> {
         const FIELD: &str = "step.prepare.certificate";
         let ca = self.certificate(FIELD, certificate)?;
         check_key(FIELD, &ca.key, &[Algorithm::P384])?;
@@ -83,9 +91,12 @@ impl CommandContext<'_> {
 
     /// Returns the key of the site's root that issued a certificate.
     pub(crate) fn root_above(&self, site: &Site, certificate: &Der) -> Option<KeyId> {
-        let roots = site.anchors.iter().filter_map(|anchor| CaCertificate::from_der(&anchor.0).ok());
+        let roots =
+            site.anchors.iter().filter_map(|anchor| CaCertificate::from_der(&anchor.0).ok());
         let mut roots = roots.filter(|root| root.path_len != Some(0));
-        roots.find(|root| is_issued_by(&certificate.0, root, self.verifier)).map(|root| key_id(&root.key))
+        roots
+            .find(|root| is_issued_by(&certificate.0, root, self.verifier))
+            .map(|root| key_id(&root.key))
     }
 }
 
@@ -148,7 +159,8 @@ fn taint(mut site: Site, key: &KeyId) -> Result<Option<Site>, Refusal> {
         AuthorityPhase::Prepared => return Err(conflict(phrase::ca_never_issued())),
         AuthorityPhase::Previous => {}
     }
-    for authority in site.authorities.iter_mut().filter(|authority| key_id(&authority.key) == *key) {
+    for authority in site.authorities.iter_mut().filter(|authority| key_id(&authority.key) == *key)
+    {
         authority.phase = AuthorityPhase::Tainted;
     }
     Ok(Some(site))

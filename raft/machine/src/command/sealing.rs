@@ -1,15 +1,18 @@
 //! Sealing keys of people and organisations, and sealed signatures of exclusions.
 //!
-//! The log only carries these signatures from one coordinator to the next, and cannot check them. They have no effect
-//! here: the last signer submits the directive, which proves itself.
+//! The log only carries these signatures from one coordinator to the next, and cannot check them.
+//! They have no effect here: the last signer submits the directive, which proves itself.
 
-use verbund_model::resource::{KeyOwner, OrganisationKey, PublicSealingKey, Recipient, SealedSignature, UserRole};
+use verbund_model::resource::{
+    KeyOwner, OrganisationKey, PublicSealingKey, Recipient, SealedSignature, UserRole,
+};
 use verbund_model::{Algorithm, Hash, KeyId, Refusal, phrase};
 
 use crate::authority::{Needed, Scope};
 use crate::command_context::{CommandContext, check_key, conflict, invalid, within};
 use crate::limits::{
-    MAX_COORDINATORS, MAX_FORMER_KEY_BYTES, MAX_HOLDERS, MAX_SEALED_DRAFT_BYTES, MAX_SEALED_SIGNATURES,
+    MAX_COORDINATORS, MAX_FORMER_KEY_BYTES, MAX_HOLDERS, MAX_SEALED_DRAFT_BYTES,
+    MAX_SEALED_SIGNATURES,
 };
 use crate::state::State;
 use crate::written::Written;
@@ -18,7 +21,8 @@ use crate::written::Written;
 const SEALED_KEY: usize = 97 + 48 + 16;
 
 impl Written for PublicSealingKey {
-    /// Each registered key has at most one. A common limit would let one organisation lock the coordinators out.
+    /// Each registered key has at most one. A common limit would let one organisation lock the
+    /// coordinators out.
     const MAX_COUNT: u64 = u64::MAX;
 
     /// A lapsed key still counts for exclusions.
@@ -34,7 +38,11 @@ impl Written for PublicSealingKey {
     /// Any coordinator may delete the sealing key that belongs to a revoked key.
     fn check_deletion(&self, context: &CommandContext<'_>) -> Result<(), Refusal> {
         let is_revoked = context.state.key(&self.holder).is_none_or(|key| key.value.revoked);
-        if is_revoked && context.author.owner == KeyOwner::Coordinator { Ok(()) } else { context.own(&self.holder) }
+        if is_revoked && context.author.owner == KeyOwner::Coordinator {
+            Ok(())
+        } else {
+            context.own(&self.holder)
+        }
     }
 }
 
@@ -48,12 +56,19 @@ impl Written for OrganisationKey {
 
     fn check(&self, _before: Option<&Self>, context: &CommandContext<'_>) -> Result<(), Refusal> {
         check_key("key", &self.key, &[Algorithm::P384])?;
-        within(|| phrase::ciphertext_bytes("former"), self.former.0.len() as u64, MAX_FORMER_KEY_BYTES)?;
+        within(
+            || phrase::ciphertext_bytes("former"),
+            self.former.0.len() as u64,
+            MAX_FORMER_KEY_BYTES,
+        )?;
         within(|| phrase::number_of("holders"), self.holders.len() as u64, MAX_HOLDERS)?;
         check_sealed_keys("holders", self.holders.values())?;
-        let is_own = |key: &KeyId| context.state.user_of(key).is_some_and(|(of, _)| of == self.organisation);
+        let is_own =
+            |key: &KeyId| context.state.user_of(key).is_some_and(|(of, _)| of == self.organisation);
         match self.holders.keys().find(|key| !is_own(key)) {
-            Some(key) => Err(invalid("holders", phrase::holder_of_organisation(key, &self.organisation))),
+            Some(key) => {
+                Err(invalid("holders", phrase::holder_of_organisation(key, &self.organisation)))
+            }
             None => Ok(()),
         }
     }
@@ -68,9 +83,14 @@ impl Written for OrganisationKey {
 }
 
 /// Fails unless each recipient has a sealed private key of the right length.
-pub(super) fn check_sealed_keys<'a>(field: &str, mut all: impl Iterator<Item = &'a Recipient>) -> Result<(), Refusal> {
+pub(super) fn check_sealed_keys<'a>(
+    field: &str,
+    mut all: impl Iterator<Item = &'a Recipient>,
+) -> Result<(), Refusal> {
     let odd = all.find(|one| one.sealed.0.len() != SEALED_KEY);
-    odd.map_or(Ok(()), |odd| Err(invalid(field, phrase::other_bytes(odd.sealed.0.len(), SEALED_KEY))))
+    odd.map_or(Ok(()), |odd| {
+        Err(invalid(field, phrase::other_bytes(odd.sealed.0.len(), SEALED_KEY)))
+    })
 }
 
 impl Written for SealedSignature {
@@ -86,7 +106,11 @@ impl Written for SealedSignature {
         if context.is_void_signature(self) {
             return Err(conflict(phrase::sealed_draft_void()));
         }
-        within(|| phrase::ciphertext_bytes("ciphertext"), self.ciphertext.0.len() as u64, MAX_SEALED_DRAFT_BYTES)?;
+        within(
+            || phrase::ciphertext_bytes("ciphertext"),
+            self.ciphertext.0.len() as u64,
+            MAX_SEALED_DRAFT_BYTES,
+        )?;
         within(|| phrase::number_of("recipients"), self.recipients.len() as u64, MAX_COORDINATORS)?;
         check_sealed_keys("recipients", self.recipients.values())?;
         let all = context.state.sealed_signatures().map(|held| &held.value);
@@ -99,11 +123,13 @@ impl Written for SealedSignature {
         context.own(&self.signer)
     }
 
-    /// A new signature deletes the void ones. Until then, they tell their signers what became of the draft.
+    /// A new signature deletes the void ones. Until then, they tell their signers what became of
+    /// the draft.
     fn follow(_before: Option<&Self>, after: Option<&Self>, context: &mut CommandContext<'_>) {
         if after.is_some() {
             let all = context.state.sealed_signatures().map(|held| &held.value);
-            let void: Vec<Hash> = all.filter(|one| context.is_void_signature(one)).map(|one| one.name).collect();
+            let void: Vec<Hash> =
+                all.filter(|one| context.is_void_signature(one)).map(|one| one.name).collect();
             void.iter().for_each(|name| context.delete::<Self>(name));
         }
     }

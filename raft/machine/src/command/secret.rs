@@ -1,5 +1,6 @@
-//! Sealed secrets. The operator of their workload applies and deletes them, and a site that can open one seals it to
-//! further sites. No code here can open a secret, so only the site that opens it notices if its content is wrong.
+//! Sealed secrets. The operator of their workload applies and deletes them, and a site that can
+//! open one seals it to further sites. No code here can open a secret, so only the site that opens
+//! it notices if its content is wrong.
 
 use std::collections::{BTreeMap, BTreeSet};
 use verbund_model::phrase::{self};
@@ -33,7 +34,10 @@ impl CommandContext<'_> {
 
         let last = old.map_or(0, |old| old.sealed.revision);
         if sealed.revision != last + 1 {
-            return Err(invalid("sealed.revision", phrase::not_next_revision(sealed.revision, last + 1)));
+            return Err(invalid(
+                "sealed.revision",
+                phrase::not_next_revision(sealed.revision, last + 1),
+            ));
         }
         if same_values && old.is_none() {
             return Err(invalid("sameValues", phrase::no_revision_before()));
@@ -114,7 +118,10 @@ impl CommandContext<'_> {
     pub(crate) fn delete_secret(&mut self, workload: &WorkloadName, name: &SecretName) -> Decision {
         let key = (workload.clone(), name.clone());
         self.existing::<SealedSecret>(&key)?;
-        if self.living(workload).is_ok_and(|workload| workload.spec.sealed().any(|needed| needed == name)) {
+        if self
+            .living(workload)
+            .is_ok_and(|workload| workload.spec.sealed().any(|needed| needed == name))
+        {
             let what = label::<SealedSecret>(&key);
             return Err(conflict(phrase::secret_needed(what)));
         }
@@ -139,9 +146,16 @@ pub(super) fn check_sealed(sealed: &Sealed) -> Result<(), Refusal> {
         return Err(invalid("sealed.keys", phrase::bad_secret_key(super::form::shown(wrong))));
     }
     if sealed.ciphertext.0.len() < LEAST_CIPHERTEXT {
-        return Err(invalid("sealed.ciphertext", phrase::too_few_bytes(sealed.ciphertext.0.len(), LEAST_CIPHERTEXT)));
+        return Err(invalid(
+            "sealed.ciphertext",
+            phrase::too_few_bytes(sealed.ciphertext.0.len(), LEAST_CIPHERTEXT),
+        ));
     }
-    within(|| phrase::ciphertext_bytes("sealed.ciphertext"), sealed.ciphertext.0.len() as u64, MAX_SECRET_BYTES)
+    within(
+        || phrase::ciphertext_bytes("sealed.ciphertext"),
+        sealed.ciphertext.0.len() as u64,
+        MAX_SECRET_BYTES,
+    )
 }
 
 /// Returns true if Kubernetes accepts the text as a key of a Secret.
@@ -163,7 +177,9 @@ impl State {
         }
 
         for (name, recipient) in recipients {
-            let site = self.find::<Site>(name).ok_or_else(|| Refusal::NotFound { what: label::<Site>(name) })?;
+            let site = self
+                .find::<Site>(name)
+                .ok_or_else(|| Refusal::NotFound { what: label::<Site>(name) })?;
             if !site.value.standing.is_member() || self.is_excluded_site(name) {
                 return Err(Refusal::Excluded { what: label::<Site>(name) });
             }
@@ -173,45 +189,63 @@ impl State {
                 return Err(invalid(&at("key"), phrase::other_sealing_key()));
             }
             if recipient.sealed.0.len() != SEALED_KEY {
-                return Err(invalid(&at("sealed"), phrase::other_bytes(recipient.sealed.0.len(), SEALED_KEY)));
+                return Err(invalid(
+                    &at("sealed"),
+                    phrase::other_bytes(recipient.sealed.0.len(), SEALED_KEY),
+                ));
             }
         }
         Ok(())
     }
 
     /// Fails if this secret would bring a workload's secrets above their limit in bytes.
-    fn check_room(&self, workload: &WorkloadName, name: &SecretName, sealed: &Sealed) -> Result<(), Refusal> {
+    fn check_room(
+        &self,
+        workload: &WorkloadName,
+        name: &SecretName,
+        sealed: &Sealed,
+    ) -> Result<(), Refusal> {
         let others = self.secrets_of(workload).filter(|other| other.value.name != *name);
         let others: usize = others.map(|other| size(&other.value.sealed)).sum();
         within(phrase::secret_bytes_of_workload, (others + size(sealed)) as u64, MAX_SECRET_BYTES)
     }
 
     /// Returns the secrets of a workload, by name, including those that its document does not name.
-    pub fn secrets_of(&self, workload: &WorkloadName) -> impl Iterator<Item = &Held<SealedSecret>> + use<'_> {
+    pub fn secrets_of(
+        &self,
+        workload: &WorkloadName,
+    ) -> impl Iterator<Item = &Held<SealedSecret>> + use<'_> {
         let workload = workload.clone();
-        self.index.secrets.of(&workload).into_iter().filter_map(move |name| self.secret(&(workload.clone(), name)))
+        self.index
+            .secrets
+            .of(&workload)
+            .into_iter()
+            .filter_map(move |name| self.secret(&(workload.clone(), name)))
     }
 
-    /// Returns the secrets whose values must be replaced, because an excluded member knows them: a site that could open
-    /// them, or a former owner. Leaves out secrets whose present owner was excluded, because nobody is left to replace
-    /// them.
+    /// Returns the secrets whose values must be replaced, because an excluded member knows them: a
+    /// site that could open them, or a former owner. Leaves out secrets whose present owner was
+    /// excluded, because nobody is left to replace them.
     pub fn secrets_to_rotate(&self) -> impl Iterator<Item = &Held<SealedSecret>> {
         let any = self.directives().next().is_some();
         self.secrets().filter(move |secret| {
             let SealedSecret { workload, organisation, exposed, .. } = &secret.value;
-            let owner = self.workload(workload).map_or(organisation, |workload| &workload.value.organisation);
+            let owner = self
+                .workload(workload)
+                .map_or(organisation, |workload| &workload.value.organisation);
             any && !self.is_excluded_organisation(owner)
                 && (self.is_excluded_organisation(organisation)
                     || exposed.iter().any(|site| self.is_excluded_site(site)))
         })
     }
 
-    /// Returns the secrets that would have to be rotated if these sites were excluded, including those that already
-    /// have to be because of them.
+    /// Returns the secrets that would have to be rotated if these sites were excluded, including
+    /// those that already have to be because of them.
     pub(crate) fn secrets_exposed_to<'a>(
         &'a self,
         sites: &'a BTreeSet<SiteName>,
     ) -> impl Iterator<Item = &'a Held<SealedSecret>> {
-        self.secrets().filter(move |secret| secret.value.exposed.iter().any(|site| sites.contains(site)))
+        self.secrets()
+            .filter(move |secret| secret.value.exposed.iter().any(|site| sites.contains(site)))
     }
 }

@@ -7,7 +7,9 @@ use verbund_model::resource::{
 };
 use verbund_model::{Accepted, Algorithm, KeyId, NodeId, PublicKey, Refusal, SiteName};
 
-use crate::command_context::{CommandContext, Decision, check_key, conflict, gone, invalid, within};
+use crate::command_context::{
+    CommandContext, Decision, check_key, conflict, gone, invalid, within,
+};
 use crate::limits::{MAX_ADDRESSES, MAX_NODES};
 use crate::object::label;
 use crate::tables::Single;
@@ -23,8 +25,8 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    /// Secrets that were sealed for the old key stay unchanged until somebody seals them again. Until then, nothing
-    /// that needs them is placed there.
+    /// Secrets that were sealed for the old key stay unchanged until somebody seals them again.
+    /// Until then, nothing that needs them is placed there.
     pub(crate) fn replace_sealing_key(&mut self, name: &SiteName, key: &PublicKey) -> Decision {
         let site = self.active_site(name)?.clone();
         if site.sealing_key == *key {
@@ -62,7 +64,8 @@ impl CommandContext<'_> {
     ) -> Decision {
         let issuing_key = self.active_site(site)?.issuing_key.clone();
         check_addresses("addresses", addresses)?;
-        let nodes = self.state.active_nodes().filter(|(node, _)| node.value.site == *site).count() as u64;
+        let nodes =
+            self.state.active_nodes().filter(|(node, _)| node.value.site == *site).count() as u64;
         within(phrase::nodes_of_site, nodes + 1, MAX_NODES)?;
 
         let id = self.fresh_author("key", key)?;
@@ -118,7 +121,14 @@ impl CommandContext<'_> {
         Ok(NodeId::mint(self.federation().generation, nodes_minted))
     }
 
-    pub(crate) fn put_node(&mut self, id: NodeId, site: &SiteName, key: KeyId, public: &PublicKey, at: &[Address]) {
+    pub(crate) fn put_node(
+        &mut self,
+        id: NodeId,
+        site: &SiteName,
+        key: KeyId,
+        public: &PublicKey,
+        at: &[Address],
+    ) {
         let owner = KeyOwner::Node { node: id };
         self.put(RegisteredKey { id: key, key: public.clone(), owner, revoked: false });
         let standing = NodeStanding::Active;
@@ -133,7 +143,8 @@ impl CommandContext<'_> {
         binding: &[u8],
         proof: &Der,
     ) -> Result<(), Refusal> {
-        let holds = is_fixed_form(key.algorithm(), &proof.0) && self.verifier.verify(key, binding, &proof.0);
+        let holds = is_fixed_form(key.algorithm(), &proof.0)
+            && self.verifier.verify(key, binding, &proof.0);
         if holds { Ok(()) } else { Err(Refusal::BadProof { which }) }
     }
 }

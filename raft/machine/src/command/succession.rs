@@ -1,17 +1,20 @@
-//! Replaces a site's trust anchor. Nobody can do it alone: the current anchor signs for the new one, and m coordinators
-//! agree to exactly that one.
+//! Replaces a site's trust anchor. Nobody can do it alone: the current anchor signs for the new
+//! one, and m coordinators agree to exactly that one.
 //!
-//! This goes through the log instead of a directive. A directive takes effect before the log records it, so it must be
-//! safe in any order with the other entries. A new anchor may only take effect once every node knows it. Waiting for a
-//! quorum does no harm: after the agreement, the old anchors only cover CAs that the state names, so a stolen anchor
-//! key is useless. A site in the wrong hands is excluded, which needs no quorum.
+//! This goes through the log instead of a directive. A directive takes effect before the log
+//! records it, so it must be safe in any order with the other entries. A new anchor may only take
+//! effect once every node knows it. Waiting for a quorum does no harm: after the agreement, the old
+//! anchors only cover CAs that the state names, so a stolen anchor key is useless. A site in the
+//! wrong hands is excluded, which needs no quorum.
 
 use std::collections::BTreeSet;
 use verbund_model::phrase::{self, Phrase, Whole};
 
 use verbund_identity::certificate::is_issued_by;
 use verbund_identity::{CaCertificate, authority_binding, key_id, sha256};
-use verbund_model::resource::{AuthorityPhase, Der, KeyOwner, Site, SiteAuthority, Succession, Voucher};
+use verbund_model::resource::{
+    AuthorityPhase, Der, KeyOwner, Site, SiteAuthority, Succession, Voucher,
+};
 use verbund_model::{Accepted, Algorithm, KeyId, PublicKey, Refusal, SiteName};
 
 use super::rotation::check_room;
@@ -25,7 +28,12 @@ const LINK: &str = "action.replaceAnchor.voucher.root.link";
 
 impl CommandContext<'_> {
     /// Checked for the proposal and for each approval.
-    pub(crate) fn check_anchor(&self, name: &SiteName, der: &Der, voucher: &Voucher) -> Result<(), Refusal> {
+    pub(crate) fn check_anchor(
+        &self,
+        name: &SiteName,
+        der: &Der,
+        voucher: &Voucher,
+    ) -> Result<(), Refusal> {
         let site = self.active_site(name)?;
         let anchor = self.certificate(FIELD, der)?;
         check_key(FIELD, &anchor.key, &[Algorithm::P384])?;
@@ -39,20 +47,32 @@ impl CommandContext<'_> {
         within(phrase::trust_anchors, site.anchors.len() as u64 + 1, MAX_ANCHORS)?;
         match voucher {
             Voucher::Root { link } => self.check_link(site, der, &anchor, link),
-            Voucher::Authority { endorsement, proof } => self.check_endorsed(site, der, &anchor, endorsement, proof),
+            Voucher::Authority { endorsement, proof } => {
+                self.check_endorsed(site, der, &anchor, endorsement, proof)
+            }
         }
     }
 
     fn check_subject(&self, site: &SiteName, anchor: &CaCertificate) -> Result<(), Refusal> {
         match self.state.tables.marks.get(&Mark::Subject(sha256(&anchor.subject))) {
-            // Two anchors with the same name can only be confused if they belong to different sites.
-            Some(Marked(other)) if other != site => Err(conflict(phrase::anchor_of_name(label::<Site>(other)))),
+            // Two anchors with the same name can only be confused if they belong to different
+            // sites.
+            Some(Marked(other)) if other != site => {
+                Err(conflict(phrase::anchor_of_name(label::<Site>(other))))
+            }
             _ => Ok(()),
         }
     }
 
-    /// Fails unless the new root signed itself, and the current one issued a certificate for the same name and key.
-    fn check_link(&self, site: &Site, der: &Der, root: &CaCertificate, link: &Der) -> Result<(), Refusal> {
+    /// Fails unless the new root signed itself, and the current one issued a certificate for the
+    /// same name and key.
+    fn check_link(
+        &self,
+        site: &Site,
+        der: &Der,
+        root: &CaCertificate,
+        link: &Der,
+    ) -> Result<(), Refusal> {
         let linked = self.certificate(LINK, link)?;
         if root.path_len == Some(0) || linked.path_len == Some(0) {
             return Err(invalid(FIELD, phrase::no_room_below()));
@@ -69,7 +89,8 @@ impl CommandContext<'_> {
         }
     }
 
-    /// Fails unless the current CA, which is the anchor, signed for the next one, and the next one for itself.
+    /// Fails unless the current CA, which is the anchor, signed for the next one, and the next one
+    /// for itself.
     fn check_endorsed(
         &self,
         site: &Site,
@@ -92,7 +113,9 @@ impl CommandContext<'_> {
 
     /// Adds the new anchor to the current ones. The action was checked before.
     pub(crate) fn replace_anchor(&mut self, name: &SiteName, certificate: Der, voucher: Voucher) {
-        let (Some(found), Ok(anchor)) = (self.state.find::<Site>(name), CaCertificate::from_der(&certificate.0)) else {
+        let (Some(found), Ok(anchor)) =
+            (self.state.find::<Site>(name), CaCertificate::from_der(&certificate.0))
+        else {
             return;
         };
 
@@ -103,13 +126,15 @@ impl CommandContext<'_> {
         }
 
         let awaited = self.state.active_nodes().map(|(node, _)| node.value.id).collect();
-        let mut succession = Succession { anchor: id, link: None, awaited, authorities: BTreeSet::new() };
+        let mut succession =
+            Succession { anchor: id, link: None, awaited, authorities: BTreeSet::new() };
         match voucher {
             Voucher::Root { link } => succession.link = Some(link),
             Voucher::Authority { .. } => {
                 // The anchor is also the next issuing CA, so the agreement announces it.
                 succession.authorities.insert(id);
-                site.authorities.push(SiteAuthority { key: anchor.key, phase: AuthorityPhase::Prepared });
+                site.authorities
+                    .push(SiteAuthority { key: anchor.key, phase: AuthorityPhase::Prepared });
             }
         }
 
@@ -118,7 +143,8 @@ impl CommandContext<'_> {
         self.put(site);
     }
 
-    /// Records that the author, a node, trusts a new anchor. Changes nothing if this is no longer awaited.
+    /// Records that the author, a node, trusts a new anchor. Changes nothing if this is no longer
+    /// awaited.
     pub(crate) fn confirm_anchor(&mut self, name: &SiteName, anchor: &KeyId) -> Decision {
         let KeyOwner::Node { node } = self.author.owner else {
             return Err(conflict(phrase::only_nodes_trust()));
@@ -136,12 +162,18 @@ impl CommandContext<'_> {
 
     /// Fails until every node trusts the anchor above a CA that is about to issue.
     pub(crate) fn check_trusted(&self, site: &Site, ca: &KeyId) -> Result<(), Refusal> {
-        let Some(succession) = site.succession.as_ref().filter(|next| next.authorities.contains(ca)) else {
+        let Some(succession) =
+            site.succession.as_ref().filter(|next| next.authorities.contains(ca))
+        else {
             return Ok(());
         };
-        let awaited = self.state.active_nodes().filter(|(node, _)| succession.awaited.contains(&node.value.id));
-        let awaited: Vec<Whole> =
-            awaited.map(|(node, site)| Whole(phrase::node_of_site(node.value.id, &site.value.name))).collect();
+        let awaited = self
+            .state
+            .active_nodes()
+            .filter(|(node, _)| succession.awaited.contains(&node.value.id));
+        let awaited: Vec<Whole> = awaited
+            .map(|(node, site)| Whole(phrase::node_of_site(node.value.id, &site.value.name)))
+            .collect();
         if awaited.is_empty() {
             return Ok(());
         }
@@ -150,30 +182,37 @@ impl CommandContext<'_> {
 }
 
 fn is_anchor(site: &Site, key: &PublicKey) -> bool {
-    site.anchors.iter().any(|anchor| CaCertificate::from_der(&anchor.0).is_ok_and(|anchor| anchor.key == *key))
+    site.anchors
+        .iter()
+        .any(|anchor| CaCertificate::from_der(&anchor.0).is_ok_and(|anchor| anchor.key == *key))
 }
 
-/// Marks a key as permanently retired, and removes its anchor. The succession is over when only one anchor is left, or
-/// the new one is removed.
+/// Marks a key as permanently retired, and removes its anchor. The succession is over when only one
+/// anchor is left, or the new one is removed.
 pub(super) fn retire(site: &mut Site, key: &KeyId) {
-    let of_key = |der: &Der| CaCertificate::from_der(&der.0).is_ok_and(|anchor| key_id(&anchor.key) == *key);
+    let of_key =
+        |der: &Der| CaCertificate::from_der(&der.0).is_ok_and(|anchor| key_id(&anchor.key) == *key);
     site.anchors.retain(|anchor| !of_key(anchor));
     site.retired.insert(*key);
     let alone = site.anchors.len() == 1;
-    site.succession = site.succession.take().filter(|succession| succession.anchor != *key && !alone);
+    site.succession =
+        site.succession.take().filter(|succession| succession.anchor != *key && !alone);
     if let Some(succession) = &mut site.succession {
         succession.authorities.remove(key);
     }
 }
 
-/// Removes a root permanently during a succession: the old one to complete it, or the new one to cancel it.
+/// Removes a root permanently during a succession: the old one to complete it, or the new one to
+/// cancel it.
 pub(super) fn drop_root(mut site: Site, key: &KeyId) -> Result<Option<Site>, Refusal> {
     if site.retired.contains(key) {
         return Ok(None);
     }
     let anchors = site.anchors.iter().filter_map(|anchor| CaCertificate::from_der(&anchor.0).ok());
     if !anchors.map(|anchor| key_id(&anchor.key)).any(|anchor| anchor == *key) {
-        return Err(Refusal::NotFound { what: phrase::anchor_of_site(key, label::<Site>(&site.name)) });
+        return Err(Refusal::NotFound {
+            what: phrase::anchor_of_site(key, label::<Site>(&site.name)),
+        });
     }
 
     let Some(succession) = &site.succession else {

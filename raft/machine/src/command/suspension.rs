@@ -36,14 +36,21 @@ impl Written for Suspension {
             return Err(invalid("until", phrase::allowed_after(found, now)));
         }
 
-        for name in self.organisations.iter().filter(|name| before.is_none_or(|it| !it.organisations.contains(*name))) {
+        for name in self
+            .organisations
+            .iter()
+            .filter(|name| before.is_none_or(|it| !it.organisations.contains(*name)))
+        {
             let standing = context.existing::<Organisation>(name)?.value.standing;
-            let named = context.is_suspended_by(|suspension| suspension.organisations.contains(name));
+            let named =
+                context.is_suspended_by(|suspension| suspension.organisations.contains(name));
             check_can_suspend(standing, named, label::<Organisation>(name))?;
             context.may_suspend(name)?;
         }
 
-        for name in self.sites.iter().filter(|name| before.is_none_or(|it| !it.sites.contains(*name))) {
+        for name in
+            self.sites.iter().filter(|name| before.is_none_or(|it| !it.sites.contains(*name)))
+        {
             let standing = context.existing::<Site>(name)?.value.standing;
             let named = context.is_suspended_by(|suspension| suspension.sites.contains(name));
             check_can_suspend(standing, named, label::<Site>(name))?;
@@ -58,20 +65,29 @@ impl Written for Suspension {
                 Err(conflict(phrase::not_over(label::<Self>(&self.name))))
             }
             KeyOwner::Node { .. } => Ok(()),
-            _ => authority::may(context.state, Needed::Coordinator, &author.key, &author.owner, context.now),
+            _ => authority::may(
+                context.state,
+                Needed::Coordinator,
+                &author.key,
+                &author.owner,
+                context.now,
+            ),
         }
     }
 
     fn follow(before: Option<&Self>, after: Option<&Self>, context: &mut CommandContext<'_>) {
         for suspension in before.into_iter().chain(after) {
-            suspension.organisations.iter().for_each(|name| context.update_organisation_standing(name));
+            suspension
+                .organisations
+                .iter()
+                .for_each(|name| context.update_organisation_standing(name));
             suspension.sites.iter().for_each(|name| context.update_site_standing(name));
         }
     }
 }
 
-/// Fails if a member cannot be suspended for a limited time. A member that was suspended without an end stays so:
-/// nothing that expires may resume it.
+/// Fails if a member cannot be suspended for a limited time. A member that was suspended without an
+/// end stays so: nothing that expires may resume it.
 fn check_can_suspend(standing: Standing, named: bool, what: Phrase) -> Result<(), Refusal> {
     match standing {
         Standing::Left | Standing::Excluded => Err(gone(standing, what)),
@@ -87,26 +103,35 @@ impl CommandContext<'_> {
 
     /// Updates an organisation's standing to match the suspensions.
     fn update_organisation_standing(&mut self, name: &OrgName) {
-        let standing = suspended_if(self.is_suspended_by(|suspension| suspension.organisations.contains(name)));
+        let standing = suspended_if(
+            self.is_suspended_by(|suspension| suspension.organisations.contains(name)),
+        );
         let found = self.state.find::<Organisation>(name).map(|found| found.value.clone());
-        if let Some(found) = found.filter(|found| found.standing.is_member() && found.standing != standing) {
+        if let Some(found) =
+            found.filter(|found| found.standing.is_member() && found.standing != standing)
+        {
             self.put(Organisation { standing, ..found });
         }
     }
 
     /// Updates a site's standing to match the suspensions.
     fn update_site_standing(&mut self, name: &SiteName) {
-        let standing = suspended_if(self.is_suspended_by(|suspension| suspension.sites.contains(name)));
+        let standing =
+            suspended_if(self.is_suspended_by(|suspension| suspension.sites.contains(name)));
         let found = self.state.find::<Site>(name).map(|found| found.value.clone());
-        if let Some(found) = found.filter(|found| found.standing.is_member() && found.standing != standing) {
+        if let Some(found) =
+            found.filter(|found| found.standing.is_member() && found.standing != standing)
+        {
             self.put(Site { standing, ..found });
         }
     }
 
-    /// Removes a member from every suspension, because a command that sets its standing overrides them. `remove`
-    /// returns true if the member was in a suspension. Returns true if it was in any.
+    /// Removes a member from every suspension, because a command that sets its standing overrides
+    /// them. `remove` returns true if the member was in a suspension. Returns true if it was in
+    /// any.
     pub(super) fn lift_suspensions(&mut self, remove: impl Fn(&mut Suspension) -> bool) -> bool {
-        let mut changed: Vec<Suspension> = self.state.suspensions().map(|held| held.value.clone()).collect();
+        let mut changed: Vec<Suspension> =
+            self.state.suspensions().map(|held| held.value.clone()).collect();
         changed.retain_mut(|suspension| remove(suspension));
         for suspension in &changed {
             if suspension.organisations.is_empty() && suspension.sites.is_empty() {

@@ -15,7 +15,9 @@ impl Written for Task {
     const MAX_COUNT: u64 = MAX_TASKS;
 
     fn writer<'a>(&'a self, _: &'a State) -> Needed<'a> {
-        let of = |organisation| Needed::CoordinatorOr(UserRole::Administrator, Scope::Organisation(organisation));
+        let of = |organisation| {
+            Needed::CoordinatorOr(UserRole::Administrator, Scope::Organisation(organisation))
+        };
         self.organisation.as_ref().map_or(Needed::Coordinator, of)
     }
 
@@ -32,9 +34,12 @@ impl Written for Task {
             let (found, now) = (Phrase::Time(self.due), Phrase::Time(context.now));
             return Err(invalid("due", phrase::allowed_after(found, now)));
         }
-        let known = |number| context.state.directives().any(|directive| directive.value.number == number);
+        let known =
+            |number| context.state.directives().any(|directive| directive.value.number == number);
         match self.directive {
-            Some(number) if !known(number) => Err(Refusal::NotFound { what: phrase::directive_number(number) }),
+            Some(number) if !known(number) => {
+                Err(Refusal::NotFound { what: phrase::directive_number(number) })
+            }
             _ => Ok(()),
         }
     }

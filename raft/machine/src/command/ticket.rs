@@ -13,12 +13,19 @@ use crate::limits::{KEPT_TICKETS, MAX_OPEN_CHANGES};
 const CHANGE: &str = "chg-";
 
 impl CommandContext<'_> {
-    pub(crate) fn open_change(&mut self, name: &TicketName, workload: &WorkloadName, description: &str) -> Decision {
+    pub(crate) fn open_change(
+        &mut self,
+        name: &TicketName,
+        workload: &WorkloadName,
+        description: &str,
+    ) -> Decision {
         let organisation = self.existing::<Workload>(workload)?.value.organisation.clone();
         self.absent::<ChangeTicket>(name)?;
         given_name(name)?;
         form::text("description", description, true)?;
-        let open = self.changes_of(workload, |change| change.kind == ChangeKind::Standard && !change.closed).count();
+        let open = self
+            .changes_of(workload, |change| change.kind == ChangeKind::Standard && !change.closed)
+            .count();
         within(phrase::changes_of_workload, open as u64 + 1, MAX_OPEN_CHANGES)?;
         self.put(ChangeTicket {
             name: name.clone(),
@@ -39,14 +46,16 @@ impl CommandContext<'_> {
             return Ok(Accepted::Unchanged { version: found.version });
         }
         form::text("review", review, found.value.kind == ChangeKind::Emergency)?;
-        let closed = ChangeTicket { closed: true, review: review.to_owned(), ..found.value.clone() };
+        let closed =
+            ChangeTicket { closed: true, review: review.to_owned(), ..found.value.clone() };
         let workload = closed.workload.clone();
         self.put(closed);
         self.forget_changes(&workload);
         Ok(self.changed())
     }
 
-    /// Returns the workload's changes for which `wanted` is true, by name, each with the index of its last change.
+    /// Returns the workload's changes for which `wanted` is true, by name, each with the index of
+    /// its last change.
     fn changes_of(
         &self,
         workload: &WorkloadName,
@@ -61,23 +70,29 @@ impl CommandContext<'_> {
 
     /// Returns the standard change that covers automatic moves: the first open one, by name.
     pub(crate) fn standard_change(&self, workload: &WorkloadName) -> Option<TicketName> {
-        let mut open = self.changes_of(workload, |change| change.kind == ChangeKind::Standard && !change.closed);
+        let mut open = self
+            .changes_of(workload, |change| change.kind == ChangeKind::Standard && !change.closed);
         open.next().map(|(_, name)| name)
     }
 
-    /// Returns the name of the change that this entry opens for a workload. People cannot choose such a name.
+    /// Returns the name of the change that this entry opens for a workload. People cannot choose
+    /// such a name.
     pub(crate) fn change_name(&self, workload: &WorkloadName) -> Result<TicketName, Refusal> {
         let name = TicketName::new(format!("{CHANGE}{}-{workload}", self.index));
         name.map_err(|error| conflict(Phrase::Text(error.to_string())))
     }
 
-    /// Deletes the oldest closed changes of a workload, but never the one under which it was last moved.
+    /// Deletes the oldest closed changes of a workload, but never the one under which it was last
+    /// moved.
     pub(crate) fn forget_changes(&mut self, workload: &WorkloadName) {
-        let last = self.state.find::<Placement>(workload).map(|placement| placement.value.change.clone());
+        let last =
+            self.state.find::<Placement>(workload).map(|placement| placement.value.change.clone());
         let mut closed: Vec<_> = self.changes_of(workload, |change| change.closed).collect();
         closed.sort();
         let surplus = closed.len().saturating_sub(KEPT_TICKETS);
-        for (_, name) in closed.into_iter().take(surplus).filter(|(_, name)| Some(name) != last.as_ref()) {
+        for (_, name) in
+            closed.into_iter().take(surplus).filter(|(_, name)| Some(name) != last.as_ref())
+        {
             self.delete::<ChangeTicket>(&name);
         }
     }

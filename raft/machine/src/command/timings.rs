@@ -8,12 +8,13 @@ use super::form;
 use crate::command_context::{CommandContext, invalid};
 
 impl CommandContext<'_> {
-    /// Leases that were granted under the old timings, or under even older ones, may still be valid, so the state
-    /// remembers the longest (lease.md 12).
+    /// Leases that were granted under the old timings, or under even older ones, may still be
+    /// valid, so the state remembers the longest (lease.md 12).
     pub(crate) fn set_timings(&mut self, timings: Timings) {
         let old = self.state.timings();
         let (before, changed) = (old.value, old.changed);
-        let still = changed.saturating_add(u64::from(before.lease_before) + u64::from(before.margin_before));
+        let still = changed
+            .saturating_add(u64::from(before.lease_before) + u64::from(before.margin_before));
         let (mut lease_before, mut margin_before) = (before.timings.lease, before.timings.margin);
         if self.now < still {
             lease_before = lease_before.max(before.lease_before);

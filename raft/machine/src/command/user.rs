@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 use verbund_model::phrase::{self};
 
-use verbund_model::resource::{KeyOwner, Organisation, RegisteredKey, RoleBinding, Site, User, UserRole};
+use verbund_model::resource::{
+    KeyOwner, Organisation, RegisteredKey, RoleBinding, Site, User, UserRole,
+};
 use verbund_model::{Accepted, KeyId, OrgName, PublicKey, Refusal, SiteName, UserId};
 
 use crate::authority::{can_give, is_own};
@@ -12,15 +14,20 @@ use crate::limits::{MAX_BOUND_SITES, MAX_ORGANISATION_KEYS, MAX_USER_KEYS, MAX_U
 use crate::object::label;
 
 impl CommandContext<'_> {
-    pub(crate) fn create_user(&mut self, organisation: &OrgName, user: &UserId, key: &PublicKey) -> Decision {
+    pub(crate) fn create_user(
+        &mut self,
+        organisation: &OrgName,
+        user: &UserId,
+        key: &PublicKey,
+    ) -> Decision {
         let id = self.check_new_user("key", organisation, user, key)?;
         self.put(User { organisation: organisation.clone(), id: user.clone() });
         self.register(organisation, user, id, key);
         Ok(self.changed())
     }
 
-    /// Returns the id of the key with which a user could be created. Fails if the user exists, or a quota is used up.
-    /// `field` is where the key is in the command.
+    /// Returns the id of the key with which a user could be created. Fails if the user exists, or a
+    /// quota is used up. `field` is where the key is in the command.
     pub(super) fn check_new_user(
         &self,
         field: &str,
@@ -49,14 +56,19 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    pub(crate) fn add_user_key(&mut self, organisation: &OrgName, user: &UserId, key: &PublicKey) -> Decision {
+    pub(crate) fn add_user_key(
+        &mut self,
+        organisation: &OrgName,
+        user: &UserId,
+        key: &PublicKey,
+    ) -> Decision {
         let id = self.check_new_key("key", organisation, user, key)?;
         self.register(organisation, user, id, key);
         Ok(self.changed())
     }
 
-    /// Returns the id of a key that a user could get. Fails if the user does not exist, or a quota is used up. `field`
-    /// is where the key is in the command.
+    /// Returns the id of a key that a user could get. Fails if the user does not exist, or a quota
+    /// is used up. `field` is where the key is in the command.
     pub(super) fn check_new_key(
         &self,
         field: &str,
@@ -77,7 +89,11 @@ impl CommandContext<'_> {
         let found = self.existing::<RegisteredKey>(key)?;
         match &found.value.owner {
             KeyOwner::User { organisation: owner, .. } if owner == organisation => {}
-            _ => return Err(Refusal::NotFound { what: phrase::key_of_organisation(key, organisation) }),
+            _ => {
+                return Err(Refusal::NotFound {
+                    what: phrase::key_of_organisation(key, organisation),
+                });
+            }
         }
         if found.value.revoked {
             return Ok(Accepted::Unchanged { version: found.version });
@@ -111,8 +127,12 @@ impl CommandContext<'_> {
             }
         }
 
-        let binding =
-            RoleBinding { organisation: organisation.clone(), user: user.clone(), role, sites: sites.clone() };
+        let binding = RoleBinding {
+            organisation: organisation.clone(),
+            user: user.clone(),
+            role,
+            sites: sites.clone(),
+        };
         let old = self.state.find::<RoleBinding>(&(organisation.clone(), user.clone(), role));
         if let Some(old) = old.filter(|old| old.value == binding) {
             return Ok(Accepted::Unchanged { version: old.version });
@@ -122,7 +142,12 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    pub(crate) fn unbind_role(&mut self, organisation: &OrgName, user: &UserId, role: UserRole) -> Decision {
+    pub(crate) fn unbind_role(
+        &mut self,
+        organisation: &OrgName,
+        user: &UserId,
+        role: UserRole,
+    ) -> Decision {
         let binding = (organisation.clone(), user.clone(), role);
         self.existing::<RoleBinding>(&binding)?;
         if role == UserRole::Administrator {
@@ -132,12 +157,19 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    pub(super) fn register(&mut self, organisation: &OrgName, user: &UserId, id: KeyId, key: &PublicKey) {
+    pub(super) fn register(
+        &mut self,
+        organisation: &OrgName,
+        user: &UserId,
+        id: KeyId,
+        key: &PublicKey,
+    ) {
         let owner = KeyOwner::User { organisation: organisation.clone(), user: user.clone() };
         self.put(RegisteredKey { id, key: key.clone(), owner, revoked: false });
     }
 
-    /// Revokes a key permanently. Its sessions end with it, but their answers stay until they expire.
+    /// Revokes a key permanently. Its sessions end with it, but their answers stay until they
+    /// expire.
     pub(crate) fn revoke(&mut self, key: &KeyId) {
         let Some(found) = self.state.find::<RegisteredKey>(key) else { return };
         if !found.value.revoked {

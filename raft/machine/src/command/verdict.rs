@@ -1,5 +1,5 @@
-//! Verdicts: statements of a majority of voters close a lease, or declare a site lost or returned (lease.md 7 and 8).
-//! The workloads there are moved in batches of limited size.
+//! Verdicts: statements of a majority of voters close a lease, or declare a site lost or returned
+//! (lease.md 7 and 8). The workloads there are moved in batches of limited size.
 
 use verbund_lease::CountError;
 use verbund_model::phrase::{self};
@@ -18,13 +18,19 @@ use crate::statements::membership_id;
 use crate::voters::MAX_VOTERS;
 
 impl CommandContext<'_> {
-    pub(crate) fn submit_verdict(&mut self, finding: &VoterFinding, statements: &[SignedFinding]) -> Decision {
+    pub(crate) fn submit_verdict(
+        &mut self,
+        finding: &VoterFinding,
+        statements: &[SignedFinding],
+    ) -> Decision {
         self.check_finding(finding)?;
         within(phrase::statements, statements.len() as u64, 2 * MAX_VOTERS as u64)?;
         self.check_majority(finding, statements)?;
         self.record(finding);
         let living = |name: &WorkloadName| self.state.living(name).is_ok();
-        let concerned = lost(&self.state.index.inventory, finding).into_iter().chain(self.reported_only(finding));
+        let concerned = lost(&self.state.index.inventory, finding)
+            .into_iter()
+            .chain(self.reported_only(finding));
         let remaining = concerned.filter(living).collect();
         let (index, finding, by) = (self.index, finding.clone(), statements.to_vec());
         self.plan_some(Verdict { index, finding, by, remaining });
@@ -45,8 +51,8 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    /// Fails unless the finding is about the current situation: the open generation, or the last known presence (rule
-    /// 8).
+    /// Fails unless the finding is about the current situation: the open generation, or the last
+    /// known presence (rule 8).
     fn check_finding(&self, finding: &VoterFinding) -> Result<(), Refusal> {
         match finding {
             VoterFinding::LeaseEnded { cluster, generation } => {
@@ -61,7 +67,9 @@ impl CommandContext<'_> {
                     phrase::generation_is_closed(generation, what, found)
                 }))
             }
-            VoterFinding::Unreachable { site, presence } => self.check_presence(site, *presence, false),
+            VoterFinding::Unreachable { site, presence } => {
+                self.check_presence(site, *presence, false)
+            }
             VoterFinding::Returned { site, presence } => self.check_presence(site, *presence, true),
         }
     }
@@ -85,12 +93,18 @@ impl CommandContext<'_> {
         known.unwrap_or_else(|| Presence { site: site.clone(), number: 0, lost: false })
     }
 
-    /// Fails unless enough voters of the membership in force at this index signed the statements (rule 7).
+    /// Fails unless enough voters of the membership in force at this index signed the statements
+    /// (rule 7).
     ///
-    /// Nodes count and check statements before they submit them ([`State::counted`], [`State::check_statement`]). An
-    /// honest node can still be late, after a change of members or the removal of a node: then the statements name an
-    /// older membership, or a key that no longer counts. Any other fault raises an alarm.
-    fn check_majority(&mut self, finding: &VoterFinding, statements: &[SignedFinding]) -> Result<(), Refusal> {
+    /// Nodes count and check statements before they submit them ([`State::counted`],
+    /// [`State::check_statement`]). An honest node can still be late, after a change of members or
+    /// the removal of a node: then the statements name an older membership, or a key that no longer
+    /// counts. Any other fault raises an alarm.
+    fn check_majority(
+        &mut self,
+        finding: &VoterFinding,
+        statements: &[SignedFinding],
+    ) -> Result<(), Refusal> {
         let checked = self.state.check_count(finding, statements).map_err(|error| {
             let overtaken = match &error {
                 CountError::Membership { named, in_force, .. } => named < in_force,
@@ -107,14 +121,22 @@ impl CommandContext<'_> {
         statements.iter().try_for_each(|signed| self.check_signature(finding, signed))
     }
 
-    fn check_signature(&mut self, finding: &VoterFinding, signed: &SignedFinding) -> Result<(), Refusal> {
+    fn check_signature(
+        &mut self,
+        finding: &VoterFinding,
+        signed: &SignedFinding,
+    ) -> Result<(), Refusal> {
         let checked = self.state.check_statement(finding, signed, self.verifier);
         self.false_cause |= matches!(checked, Err(Refusal::BadSignature { .. }));
         checked
     }
 
     /// Fails unless a voter of the membership in force refuses the generation (rule 14).
-    pub(crate) fn check_refusal(&mut self, finding: &VoterFinding, signed: &SignedFinding) -> Result<(), Refusal> {
+    pub(crate) fn check_refusal(
+        &mut self,
+        finding: &VoterFinding,
+        signed: &SignedFinding,
+    ) -> Result<(), Refusal> {
         let (membership, in_force) = self.state.membership();
         if signed.membership != membership_id(in_force) {
             return Err(conflict(phrase::other_membership()));
@@ -129,16 +151,28 @@ impl CommandContext<'_> {
     fn record(&mut self, finding: &VoterFinding) {
         match finding {
             VoterFinding::LeaseEnded { cluster, .. } => {
-                let Some(lease) = self.state.find::<Lease>(cluster).map(|found| found.value.clone()) else { return };
+                let Some(lease) =
+                    self.state.find::<Lease>(cluster).map(|found| found.value.clone())
+                else {
+                    return;
+                };
                 self.put(Lease { open: false, ..lease });
             }
             VoterFinding::Unreachable { site, .. } => {
                 let before = self.presence(site);
-                self.put(Presence { number: before.number.saturating_add(1), lost: true, ..before });
+                self.put(Presence {
+                    number: before.number.saturating_add(1),
+                    lost: true,
+                    ..before
+                });
             }
             VoterFinding::Returned { site, .. } => {
                 let before = self.presence(site);
-                self.put(Presence { number: before.number.saturating_add(1), lost: false, ..before });
+                self.put(Presence {
+                    number: before.number.saturating_add(1),
+                    lost: false,
+                    ..before
+                });
                 for cluster in self.state.index.clusters.of(site) {
                     self.resolve_if_well(&cluster);
                 }
@@ -146,23 +180,27 @@ impl CommandContext<'_> {
         }
     }
 
-    /// Returns the workloads that stay where they are in spite of a finding, but get an incident: parallel ones keep
-    /// running while their agent does not answer and their site is present.
+    /// Returns the workloads that stay where they are in spite of a finding, but get an incident:
+    /// parallel ones keep running while their agent does not answer and their site is present.
     fn reported_only(&self, finding: &VoterFinding) -> Vec<WorkloadName> {
         match finding {
             VoterFinding::LeaseEnded { cluster, .. } if !self.is_lost(cluster) => {
                 let here = self.state.index.copies.of(cluster).into_iter();
-                here.filter(|name| !self.is_exclusive(name) && self.is_active_at(name, cluster)).collect()
+                here.filter(|name| !self.is_exclusive(name) && self.is_active_at(name, cluster))
+                    .collect()
             }
             _ => Vec::new(),
         }
     }
 
     fn is_exclusive(&self, name: &WorkloadName) -> bool {
-        self.state.find::<Workload>(name).is_some_and(|found| matches!(found.value.spec.mode, Mode::Exclusive { .. }))
+        self.state
+            .find::<Workload>(name)
+            .is_some_and(|found| matches!(found.value.spec.mode, Mode::Exclusive { .. }))
     }
 
-    /// Opens incidents for the next batch of a verdict's workloads and plans it, the most urgent first. Keeps the rest.
+    /// Opens incidents for the next batch of a verdict's workloads and plans it, the most urgent
+    /// first. Keeps the rest.
     fn plan_some(&mut self, mut verdict: Verdict) {
         let rest = verdict.remaining.split_off(verdict.remaining.len().min(BATCH));
         let mut batch = std::mem::replace(&mut verdict.remaining, rest);
@@ -178,15 +216,19 @@ impl CommandContext<'_> {
     /// Plans a batch of workloads for one cause, one after the other.
     pub(crate) fn move_batch(&mut self, batch: &[WorkloadName], cause: &Cause, purpose: &Purpose) {
         let mut moves: Vec<(Request, Ticket)> = Vec::with_capacity(batch.len());
-        // Only the plan shows which sites a move concerns. So while any site is closed, moves to a merely better place
-        // are left to `Replan`, which asks the sites.
+        // Only the plan shows which sites a move concerns. So while any site is closed, moves to a
+        // merely better place are left to `Replan`, which asks the sites.
         let closed = self.state.any_site_closed(self.now);
         for name in batch {
             let Some(workload) = self.state.living(name).ok().cloned() else { continue };
             let Ok(ticket) = self.automatic_change(&workload, purpose.clone()) else { continue };
-            let (held, change) = (closed || self.state.is_held(&workload, self.now), ticket.name.clone());
+            let (held, change) =
+                (closed || self.state.is_held(&workload, self.now), ticket.name.clone());
             let (workload, cause) = (name.clone(), cause.clone());
-            moves.push((Request { workload, cause, now: self.now, target: None, change, held }, ticket));
+            moves.push((
+                Request { workload, cause, now: self.now, target: None, change, held },
+                ticket,
+            ));
         }
 
         let requests: Vec<Request> = moves.iter().map(|(request, _)| request.clone()).collect();
@@ -194,7 +236,8 @@ impl CommandContext<'_> {
         let plans = plan_batch(&inventory, &requests);
 
         for (plan, (_, ticket)) in plans.into_iter().zip(moves) {
-            // If the checker rejects a plan, the workload stays as it is. `Replan` returns the reason.
+            // If the checker rejects a plan, the workload stays as it is. `Replan` returns the
+            // reason.
             if plan.changed && check(&inventory, &plan.placement, self.now).is_ok() {
                 inventory.put_placement(&plan.placement);
                 self.put_plan(plan, ticket);
@@ -205,7 +248,12 @@ impl CommandContext<'_> {
     /// Deletes the oldest verdicts whose workloads are all planned.
     fn forget_verdicts(&mut self) {
         let surplus = self.state.tables.verdicts.len().saturating_sub(KEPT_VERDICTS);
-        let done = self.state.tables.verdicts.iter().filter(|(_, verdict)| verdict.value.remaining.is_empty());
+        let done = self
+            .state
+            .tables
+            .verdicts
+            .iter()
+            .filter(|(_, verdict)| verdict.value.remaining.is_empty());
         let oldest: Vec<u64> = done.map(|(index, _)| *index).take(surplus).collect();
         for index in oldest {
             self.delete::<Verdict>(&index);

@@ -14,7 +14,9 @@ impl CommandContext<'_> {
         self.existing::<Workload>(&veto.workload)?;
         form::text("veto.reason", &veto.reason, true)?;
         match self.state.find::<LicenceVeto>(&(veto.site.clone(), veto.workload.clone())) {
-            Some(old) if old.value == *veto => return Ok(Accepted::Unchanged { version: old.version }),
+            Some(old) if old.value == *veto => {
+                return Ok(Accepted::Unchanged { version: old.version });
+            }
             Some(_) => {}
             None => {
                 let count = self.state.index.veto_counts.get(&veto.site).copied().unwrap_or(0);
@@ -25,7 +27,11 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    pub(crate) fn lift_licence_veto(&mut self, site: &SiteName, workload: &WorkloadName) -> Decision {
+    pub(crate) fn lift_licence_veto(
+        &mut self,
+        site: &SiteName,
+        workload: &WorkloadName,
+    ) -> Decision {
         let key = (site.clone(), workload.clone());
         self.existing::<LicenceVeto>(&key)?;
         self.delete::<LicenceVeto>(&key);

@@ -2,8 +2,8 @@
 
 use verbund_model::phrase::{self};
 use verbund_model::resource::{
-    Cause, ChangeTicket, Consent, CopyRole, Exception, FenceLevel, Incident, LicenceVeto, Millis, Mode, Organisation,
-    Placement, SealedSecret, Workload,
+    Cause, ChangeTicket, Consent, CopyRole, Exception, FenceLevel, Incident, LicenceVeto, Millis,
+    Mode, Organisation, Placement, SealedSecret, Workload,
 };
 use verbund_model::{Accepted, Hash, OrgName, Refusal, TicketName, WorkloadName};
 use verbund_planner::{Inventory, Plan, Request};
@@ -65,8 +65,8 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    /// Removes standbys at once, and active copies once their agents have stopped them. Without running copies, the
-    /// workload is deleted at once.
+    /// Removes standbys at once, and active copies once their agents have stopped them. Without
+    /// running copies, the workload is deleted at once.
     pub(crate) fn delete_workload(&mut self, name: &WorkloadName) -> Decision {
         let workload = self.living(name)?.clone();
         let placement = self.state.find::<Placement>(name).map(|found| found.value.clone());
@@ -80,15 +80,24 @@ impl CommandContext<'_> {
                 copy.role = CopyRole::Stopping;
                 copy.since = self.now;
             }
-            self.put(Placement { waiting: None, target: None, cause: Cause::Applied, change, ..placement });
+            self.put(Placement {
+                waiting: None,
+                target: None,
+                cause: Cause::Applied,
+                change,
+                ..placement
+            });
         }
         self.forget_if_stopped(name);
         Ok(self.changed())
     }
 
-    /// Deletes a workload that is marked for deletion, with everything about it, once no copy is left.
+    /// Deletes a workload that is marked for deletion, with everything about it, once no copy is
+    /// left.
     pub(crate) fn forget_if_stopped(&mut self, name: &WorkloadName) {
-        let Some(workload) = self.state.find::<Workload>(name).filter(|workload| workload.value.deleting) else {
+        let Some(workload) =
+            self.state.find::<Workload>(name).filter(|workload| workload.value.deleting)
+        else {
             return;
         };
 
@@ -135,7 +144,8 @@ impl State {
         present.or_else(|| self.tables.last_owners.get(name).map(|owner| &owner.0))
     }
 
-    /// Checks whether a workload may be applied, but not whether it fits anywhere. Fails with the first problem.
+    /// Checks whether a workload may be applied, but not whether it fits anywhere. Fails with the
+    /// first problem.
     pub(crate) fn check_applied(&self, workload: &Workload) -> Result<(), Refusal> {
         match self.find::<Workload>(&workload.name) {
             Some(old) if old.value.organisation != workload.organisation => {
@@ -144,7 +154,10 @@ impl State {
             }
             Some(_) => self.check_guard_change(self.living(&workload.name)?, workload)?,
             // Volumes outlive a workload, and the next workload of that name could mount them.
-            None if self.last_owner(&workload.name).is_some_and(|owner| *owner != workload.organisation) => {
+            None if self
+                .last_owner(&workload.name)
+                .is_some_and(|owner| *owner != workload.organisation) =>
+            {
                 return Err(conflict(phrase::name_was_used(&workload.name)));
             }
             None => {
@@ -163,10 +176,12 @@ impl State {
         self.check_names(workload)
     }
 
-    /// Fails if a running workload would change to the fence level `guard`, which cannot fence copies that were started
-    /// without it.
+    /// Fails if a running workload would change to the fence level `guard`, which cannot fence
+    /// copies that were started without it.
     fn check_guard_change(&self, old: &Workload, new: &Workload) -> Result<(), Refusal> {
-        let guarded = |workload: &Workload| workload.spec.mode == Mode::Exclusive { fence: FenceLevel::Guard };
+        let guarded = |workload: &Workload| {
+            workload.spec.mode == Mode::Exclusive { fence: FenceLevel::Guard }
+        };
         let copies = self.find::<Placement>(&new.name).map_or(&[][..], |found| &found.value.copies);
         let runs = copies.iter().any(|copy| copy.role != CopyRole::Standby);
         if !guarded(old) && guarded(new) && runs {
@@ -176,10 +191,18 @@ impl State {
     }
 
     /// Plans a workload as if it were already in the state.
-    pub(crate) fn plan_applied(&self, workload: &Workload, now: Millis, change: TicketName) -> Result<Plan, Refusal> {
+    pub(crate) fn plan_applied(
+        &self,
+        workload: &Workload,
+        now: Millis,
+        change: TicketName,
+    ) -> Result<Plan, Refusal> {
         let inventory = self.inventory_with(workload, &change);
         let workload = workload.name.clone();
-        sound_plan(&inventory, &Request { workload, cause: Cause::Applied, now, target: None, change, held: false })
+        sound_plan(
+            &inventory,
+            &Request { workload, cause: Cause::Applied, now, target: None, change, held: false },
+        )
     }
 
     /// Returns the planner's view of the state with the workload applied.
@@ -195,7 +218,9 @@ impl State {
         }
 
         inventory.put_workload(workload);
-        self.ordered_consent(&workload.name).iter().for_each(|consent| inventory.put_consent(consent));
+        self.ordered_consent(&workload.name)
+            .iter()
+            .for_each(|consent| inventory.put_consent(consent));
         if let Some(epoch) = self.last_epoch(&workload.name)
             && inventory.placement(&workload.name).is_none()
         {

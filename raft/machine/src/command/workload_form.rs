@@ -14,8 +14,13 @@ use crate::limits::{MAX_COPIES, MAX_LIST, MAX_MANIFESTS, MAX_SECRETS, MAX_STOP_B
 use crate::state::State;
 
 impl State {
-    /// Checks a workload's document, but not where it could run. Fails with the path of the first invalid field.
-    pub(crate) fn check_workload(&self, name: &WorkloadName, spec: &WorkloadSpec) -> Result<(), Refusal> {
+    /// Checks a workload's document, but not where it could run. Fails with the path of the first
+    /// invalid field.
+    pub(crate) fn check_workload(
+        &self,
+        name: &WorkloadName,
+        spec: &WorkloadSpec,
+    ) -> Result<(), Refusal> {
         self.check_requirements(&spec.requirements)?;
         check_maintenance("spec.maintenance", &spec.maintenance)?;
         form::number("spec.stopBudget", spec.stop_budget.into(), 1, MAX_STOP_BUDGET.into())?;
@@ -64,8 +69,9 @@ impl State {
     }
 }
 
-/// Checks whether a workload may have this manifest. Apply checks each one that it can read, and clients check one
-/// before they seal it. Fails with the path of the first invalid field, below `field`.
+/// Checks whether a workload may have this manifest. Apply checks each one that it can read, and
+/// clients check one before they seal it. Fails with the path of the first invalid field, below
+/// `field`.
 pub fn check_manifest(
     workload: &WorkloadName,
     spec: &WorkloadSpec,
@@ -76,8 +82,8 @@ pub fn check_manifest(
     Allowed { workload, secrets: &spec.secrets, guarded }.check(field, manifest)
 }
 
-/// The guard ends the program one stop budget before the lease ends, and renewing the lease needs time as well. Fails
-/// if the lease is too short for both (lease.md, Numbers).
+/// The guard ends the program one stop budget before the lease ends, and renewing the lease needs
+/// time as well. Fails if the lease is too short for both (lease.md, Numbers).
 fn check_guard_budget(stop_budget: u32, timings: &Timings) -> Result<(), Refusal> {
     let settings = LeaseSettings { stop_budget: 0, ..LeaseSettings::default() };
     let most = u64::from(timings.lease).saturating_sub(settings.used() + 1);

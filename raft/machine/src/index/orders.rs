@@ -20,7 +20,8 @@ pub(crate) struct Orders {
     pub(crate) sharing: Sets<WorkloadName, OrderName>,
     /// The month of each order's statement that is not closed.
     pub(crate) open_months: OrdMap<OrderName, Month>,
-    /// The orders whose availability is being measured, by the time up to which their statement counts.
+    /// The orders whose availability is being measured, by the time up to which their statement
+    /// counts.
     pub(crate) measuring: OrdSet<(Millis, OrderName)>,
     pub(crate) due: OrdSet<(Millis, Due)>,
 }
@@ -43,20 +44,34 @@ impl Orders {
             self.of_version.set(&(order.entry.clone(), version.clone()), name.clone(), present);
         }
         if order.state.is_final() {
-            return self.set_due(Month::of(order.since).plus(KEPT_MONTHS).end(), Due::Order(name.clone()), present);
+            return self.set_due(
+                Month::of(order.since).plus(KEPT_MONTHS).end(),
+                Due::Order(name.clone()),
+                present,
+            );
         }
-        [&order.customer, &order.provider].into_iter().for_each(|party| self.open.set(party, name.clone(), present));
-        order.shared_workload.iter().for_each(|workload| self.sharing.set(workload, name.clone(), present));
+        [&order.customer, &order.provider]
+            .into_iter()
+            .for_each(|party| self.open.set(party, name.clone(), present));
+        order
+            .shared_workload
+            .iter()
+            .for_each(|workload| self.sharing.set(workload, name.clone(), present));
     }
 
     pub(super) fn statement(&mut self, statement: &MonthlyStatement, present: bool) {
         let (order, month) = (statement.order.clone(), statement.month);
         if statement.closed {
-            return self.set_due(month.plus(KEPT_MONTHS).end(), Due::Statement(order, month), present);
+            return self.set_due(
+                month.plus(KEPT_MONTHS).end(),
+                Due::Statement(order, month),
+                present,
+            );
         }
         self.set_due(month.end(), Due::Closing(order.clone()), present);
         if present {
-            self.measuring.extend(statement.is_measuring().then(|| (statement.until, order.clone())));
+            self.measuring
+                .extend(statement.is_measuring().then(|| (statement.until, order.clone())));
             self.open_months.insert(order, month);
         } else {
             self.open_months.remove(&order);

@@ -1,5 +1,5 @@
-//! The JSON schemas of resources as people and programs see them. They follow from the types of the values, and from
-//! the same shape that [`Object::render`](crate::Object::render) uses.
+//! The JSON schemas of resources as people and programs see them. They follow from the types of the
+//! values, and from the same shape that [`Object::render`](crate::Object::render) uses.
 
 use schemars::{Schema, SchemaGenerator};
 use serde_json::{Map, Value, json};
@@ -28,22 +28,33 @@ pub(crate) fn schemas_of<T: Stored>(generator: &mut SchemaGenerator) -> Schemas 
         spec.take(field);
     }
     for time in shape.times {
-        if let Some(schema) = spec.properties.get_mut(*time).or_else(|| status.properties.get_mut(*time)) {
+        if let Some(schema) =
+            spec.properties.get_mut(*time).or_else(|| status.properties.get_mut(*time))
+        {
             as_date_time(schema);
         }
     }
 
     if T::KIND == Kind::Invitation {
-        status.properties.insert("used".to_owned(), generator.subschema_for::<InvitationState>().into());
+        status
+            .properties
+            .insert("used".to_owned(), generator.subschema_for::<InvitationState>().into());
     }
-    for (schema, _) in shape.lifted.iter().filter_map(|field| spec.take(field)).collect::<Vec<_>>() {
-        let name = schema["$ref"].as_str().and_then(|reference| reference.rsplit('/').next()).unwrap_or_default();
+    for (schema, _) in shape.lifted.iter().filter_map(|field| spec.take(field)).collect::<Vec<_>>()
+    {
+        let name = schema["$ref"]
+            .as_str()
+            .and_then(|reference| reference.rsplit('/').next())
+            .unwrap_or_default();
         let mut inner = Fields::of(generator.definitions().get(name).unwrap_or(&schema));
         spec.properties.append(&mut inner.properties);
         spec.required.append(&mut inner.required);
     }
 
-    Schemas { spec: spec.into_schema(), status: (!status.properties.is_empty()).then(|| status.into_schema()) }
+    Schemas {
+        spec: spec.into_schema(),
+        status: (!status.properties.is_empty()).then(|| status.into_schema()),
+    }
 }
 
 /// Turns a number of milliseconds into an RFC 3339 time. `null` stays allowed.
@@ -89,8 +100,7 @@ impl Fields {
 
     fn into_schema(self) -> Schema {
         let Self { properties, required } = self;
-        let whole =
-            json!({"type": "object", "properties": properties, "required": required, "additionalProperties": false});
+        let whole = json!({"type": "object", "properties": properties, "required": required, "additionalProperties": false});
         // A JSON object is always a valid schema.
         Schema::try_from(whole).unwrap_or_default()
     }

@@ -78,7 +78,12 @@ fn absence_needs_format_7() {
 #[test]
 fn only_the_sites_operator_announces() {
     let mut scenario = scenario();
-    for other in [scenario.ada(), scenario.federation.coordinator(0), scenario.agent("c-site-b"), scenario.node(1)] {
+    for other in [
+        scenario.ada(),
+        scenario.federation.coordinator(0),
+        scenario.agent("c-site-b"),
+        scenario.node(1),
+    ] {
         let refusal = scenario.refused_everywhere(&other, apply(absence(&scenario, 1, 5)));
         assert!(matches!(refusal, Refusal::NotAuthorised { .. }), "{refusal:?}");
     }
@@ -146,7 +151,10 @@ fn lost_site_cannot_be_away() {
 
 #[test]
 fn suspension_ends_the_protection() {
-    for suspend in [Command::SuspendSite { name: name("site-b") }, Command::SuspendOrganisation { name: name("b") }] {
+    for suspend in [
+        Command::SuspendSite { name: name("site-b") },
+        Command::SuspendOrganisation { name: name("b") },
+    ] {
         let mut scenario = scenario();
         announce(&mut scenario, 1, 5);
         scenario.federation.act(&scenario.federation.coordinator(0), suspend);

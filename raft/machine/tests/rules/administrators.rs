@@ -16,7 +16,11 @@ fn scenario() -> Scenario {
 }
 
 fn appoint(user: &str, key: &Signer) -> Command {
-    let action = Action::AppointAdministrator { organisation: name("b"), user: name(user), key: key.key.clone() };
+    let action = Action::AppointAdministrator {
+        organisation: name("b"),
+        user: name(user),
+        key: key.key.clone(),
+    };
     Command::Propose { action }
 }
 
@@ -43,7 +47,9 @@ fn appointed(scenario: &mut Scenario, user: &str) -> Signer {
 
 fn administrators(scenario: &Scenario) -> Vec<String> {
     let bindings = scenario.federation.state.role_bindings().map(|held| &held.value);
-    let of_b = |binding: &&RoleBinding| binding.organisation == name("b") && binding.role == UserRole::Administrator;
+    let of_b = |binding: &&RoleBinding| {
+        binding.organisation == name("b") && binding.role == UserRole::Administrator
+    };
     bindings.filter(of_b).map(|binding| binding.user.to_string()).collect()
 }
 
@@ -80,7 +86,9 @@ fn existing_administrator_can_delete_the_appointed_one() {
     let mut scenario = scenario();
     let key = appointed(&mut scenario, "neu");
     let chef = scenario.chefs[1].clone();
-    scenario.federation.act(&chef, Command::DeleteUser { organisation: name("b"), user: name("neu") });
+    scenario
+        .federation
+        .act(&chef, Command::DeleteUser { organisation: name("b"), user: name("neu") });
     assert_eq!(administrators(&scenario), ["chef"]);
     assert!(scenario.federation.state.key(&key.id).unwrap().value.revoked);
 }
@@ -88,8 +96,11 @@ fn existing_administrator_can_delete_the_appointed_one() {
 #[test]
 fn user_with_another_role_needs_their_own_key() {
     let mut scenario = scenario();
-    let (chef, own, foreign) =
-        (scenario.chefs[1].clone(), scenario.federation.ring.p256(), scenario.federation.ring.p256());
+    let (chef, own, foreign) = (
+        scenario.chefs[1].clone(),
+        scenario.federation.ring.p256(),
+        scenario.federation.ring.p256(),
+    );
     scenario.federation.act(&chef, create_user("leserin", &own));
     let first = scenario.federation.coordinator(0);
     let refusal = scenario.refused_everywhere(&first, appoint("leserin", &foreign));
@@ -113,11 +124,17 @@ fn registered_key_is_refused() {
 #[test]
 fn approval_fails_if_the_user_was_created_meanwhile() {
     let mut scenario = scenario();
-    let (key, chef, other) =
-        (scenario.federation.ring.p256(), scenario.chefs[1].clone(), scenario.federation.ring.p256());
+    let (key, chef, other) = (
+        scenario.federation.ring.p256(),
+        scenario.chefs[1].clone(),
+        scenario.federation.ring.p256(),
+    );
     let subject = propose(&mut scenario, "neu", &key);
     scenario.federation.act(&chef, create_user("neu", &other));
-    assert!(matches!(approve(&mut scenario, subject), Outcome::Refused(Refusal::AlreadyExists { .. })));
+    assert!(matches!(
+        approve(&mut scenario, subject),
+        Outcome::Refused(Refusal::AlreadyExists { .. })
+    ));
     assert_eq!(administrators(&scenario), ["chef"]);
 }
 
@@ -130,10 +147,14 @@ fn excluded_organisation_gets_no_administrator() {
     exclude(&mut scenario, order);
     assert!(matches!(approve(&mut scenario, subject), Outcome::Refused(Refusal::Excluded { .. })));
     let first = scenario.federation.coordinator(0);
-    assert!(matches!(scenario.refused_everywhere(&first, appoint("neu", &key)), Refusal::Excluded { .. }));
+    assert!(matches!(
+        scenario.refused_everywhere(&first, appoint("neu", &key)),
+        Refusal::Excluded { .. }
+    ));
 }
 
-/// If an organisation's only key was stolen, it is suspended first, and gets a new key before it resumes.
+/// If an organisation's only key was stolen, it is suspended first, and gets a new key before it
+/// resumes.
 #[test]
 fn suspended_organisation_gets_an_administrator() {
     let mut scenario = scenario();
@@ -141,7 +162,9 @@ fn suspended_organisation_gets_an_administrator() {
     scenario.federation.act(&first, Command::SuspendOrganisation { name: name("b") });
     let key = appointed(&mut scenario, "neu");
     scenario.federation.act(&first, Command::ResumeOrganisation { name: name("b") });
-    scenario.federation.act(&key, Command::DeleteUser { organisation: name("b"), user: name("chef") });
+    scenario
+        .federation
+        .act(&key, Command::DeleteUser { organisation: name("b"), user: name("chef") });
 }
 
 #[test]
@@ -167,32 +190,46 @@ fn withdrawn_proposal_cannot_be_approved() {
 fn only_coordinators_appoint_administrators() {
     let mut scenario = scenario();
     let (key, ada) = (scenario.federation.ring.p256(), scenario.ada());
-    assert!(matches!(scenario.refused_everywhere(&ada, appoint("neu", &key)), Refusal::NotAuthorised { .. }));
+    assert!(matches!(
+        scenario.refused_everywhere(&ada, appoint("neu", &key)),
+        Refusal::NotAuthorised { .. }
+    ));
 }
 
-/// A replica that only knows format 5 cannot read the action. A newer one must give the same answer until format 6 is
-/// switched on.
+/// A replica that only knows format 5 cannot read the action. A newer one must give the same answer
+/// until format 6 is switched on.
 #[test]
 fn format_5_refuses_the_appointment_as_an_unknown_action() {
     let mut scenario = Scenario::new();
     for format in 2..=5 {
-        let (first, second) = (scenario.federation.coordinator(0), scenario.federation.coordinator(1));
+        let (first, second) =
+            (scenario.federation.coordinator(0), scenario.federation.coordinator(1));
         let switch = Command::Propose { action: Action::SwitchOn { format } };
-        let Accepted::Waiting { subject, .. } = scenario.federation.act(&first, switch) else { panic!() };
+        let Accepted::Waiting { subject, .. } = scenario.federation.act(&first, switch) else {
+            panic!()
+        };
         scenario.federation.act(&second, Command::Approve { subject });
     }
 
     let (first, key) = (scenario.federation.coordinator(0), scenario.federation.ring.p256());
     let known = scenario.federation.statement(&first, appoint("neu", &key)).to_payload();
-    let unknown = String::from_utf8(known.clone()).unwrap().replace("appointAdministrator", "laterAction").into_bytes();
+    let unknown = String::from_utf8(known.clone())
+        .unwrap()
+        .replace("appointAdministrator", "laterAction")
+        .into_bytes();
 
     let before = scenario.federation.state.clone();
     let outcomes = [known, unknown].map(|payload| {
         scenario.federation.state = before.clone();
-        let applied = scenario.federation.apply_bytes(&entry(scenario.federation.clock, &signed(&first, payload)));
+        let applied = scenario
+            .federation
+            .apply_bytes(&entry(scenario.federation.clock, &signed(&first, payload)));
         (applied.outcome, applied.record.outcome, scenario.federation.state.head().state)
     });
 
-    assert!(matches!(&outcomes[0].0, Some(Outcome::Refused(Refusal::Malformed { .. }))), "{outcomes:?}");
+    assert!(
+        matches!(&outcomes[0].0, Some(Outcome::Refused(Refusal::Malformed { .. }))),
+        "{outcomes:?}"
+    );
     assert_eq!(outcomes[0], outcomes[1]);
 }

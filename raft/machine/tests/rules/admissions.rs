@@ -51,7 +51,10 @@ fn two_approvals_admit_a_site() {
     assert_eq!(site.value.issuing_key, asking.issuing.key);
     assert_eq!(site.value.anchors, asking.request.anchors);
     let admitted = federation.state.node(&node).unwrap();
-    assert_eq!((admitted.value.key, admitted.value.standing), (asking.node.id, NodeStanding::Active));
+    assert_eq!(
+        (admitted.value.key, admitted.value.standing),
+        (asking.node.id, NodeStanding::Active)
+    );
     assert_eq!(federation.state.admission(&asking.hash).unwrap().value.admitted, Some(node));
     // The node's key cannot manage nodes.
     let refusal = federation.refused(&asking.node, Command::RemoveNode { node });
@@ -65,7 +68,11 @@ fn invitation_works_once() {
     let waiting = Outcome::Accepted(Accepted::Waiting { subject: asking.hash, have: 0, need: 2 });
     assert_eq!(federation.apply(&asking.envelope), waiting, "the same bytes get the first answer");
     federation.act(&federation.coordinator(0), Command::Approve { subject: asking.hash });
-    assert_eq!(federation.apply(&asking.envelope), waiting, "the answer must not depend on later approvals");
+    assert_eq!(
+        federation.apply(&asking.envelope),
+        waiting,
+        "the answer must not depend on later approvals"
+    );
     for _ in 0..50 {
         let outcome = ask_with(&mut federation, &asking.invitation, |_, _, _| {});
         assert!(matches!(refused(outcome), Refusal::InvitationSpent { .. }));
@@ -85,7 +92,10 @@ fn invitation_key_only_requests_admission() {
     }
     let statement = federation.statement(&invitation, Command::OpenSession {});
     let in_session = verbund_identity::Statement { session: 1, ..statement.clone() };
-    assert_eq!(refused(federation.send(&invitation, in_session)), Refusal::NoSession { session: 1 });
+    assert_eq!(
+        refused(federation.send(&invitation, in_session)),
+        Refusal::NoSession { session: 1 }
+    );
     let later = verbund_identity::Statement { sequence: 1, ..statement };
     assert_eq!(invalid_field(federation.send(&invitation, later)), "sequence");
 }
@@ -93,9 +103,12 @@ fn invitation_key_only_requests_admission() {
 #[test]
 fn expired_or_revoked_invitation_is_refused() {
     let mut federation = federation();
-    let (first, second) = (federation.invitation("west", "amt"), federation.invitation("west", "amt"));
+    let (first, second) =
+        (federation.invitation("west", "amt"), federation.invitation("west", "amt"));
     federation.act(&federation.coordinator(1), Command::RevokeInvitation { invitation: first.id });
-    let Refusal::InvitationSpent { reason } = refused(ask_with(&mut federation, &first, |_, _, _| {})) else {
+    let Refusal::InvitationSpent { reason } =
+        refused(ask_with(&mut federation, &first, |_, _, _| {}))
+    else {
         panic!("the invitation is not spent")
     };
     assert_eq!(reason.to_string(), "was taken back");
@@ -108,7 +121,9 @@ fn expired_or_revoked_invitation_is_refused() {
 
     let third = federation.invitation("ost", "amt");
     federation.clock += 3_600_001;
-    let Refusal::InvitationSpent { reason } = refused(ask_with(&mut federation, &third, |_, _, _| {})) else {
+    let Refusal::InvitationSpent { reason } =
+        refused(ask_with(&mut federation, &third, |_, _, _| {}))
+    else {
         panic!("the invitation is not spent")
     };
     assert!(reason.to_string().starts_with("ended at 2026-01-01T0"), "{reason}");
@@ -121,9 +136,12 @@ fn request_must_match_the_invitation() {
     let mut federation = federation();
     federation.organisation("anderes");
     let invitation = federation.invitation("west", "amt");
-    let other_site = ask_with(&mut federation, &invitation, |_, request, _| request.site = name("ost"));
+    let other_site =
+        ask_with(&mut federation, &invitation, |_, request, _| request.site = name("ost"));
     assert_eq!(invalid_field(other_site), "request.site");
-    let other = ask_with(&mut federation, &invitation, |_, request, _| request.organisation = name("anderes"));
+    let other = ask_with(&mut federation, &invitation, |_, request, _| {
+        request.organisation = name("anderes")
+    });
     assert_eq!(invalid_field(other), "request.organisation");
     assert!(matches!(ask_with(&mut federation, &invitation, |_, _, _| {}), Outcome::Accepted(_)));
 }
@@ -135,10 +153,12 @@ fn admission_proofs_cover_every_field() {
     let (request, node, issuing) = federation.request("west", "amt", "DE-NW");
     let id = federation.state.federation().value.id;
     let good = proofs(&id, &invitation.id, &request, &node, &issuing);
-    let changed = verbund_model::resource::AdmissionRequest { land: name("DE-BY"), ..request.clone() };
+    let changed =
+        verbund_model::resource::AdmissionRequest { land: name("DE-BY"), ..request.clone() };
     let bad = |which: &str| Refusal::BadProof { which: Phrase::Text(which.to_owned()) };
     let mut send = |request: &verbund_model::resource::AdmissionRequest, proofs| {
-        federation.try_to(&invitation, Command::RequestAdmission { request: request.clone(), proofs })
+        federation
+            .try_to(&invitation, Command::RequestAdmission { request: request.clone(), proofs })
     };
 
     assert_eq!(refused(send(&changed, good.clone())), bad("node"));
@@ -180,7 +200,9 @@ fn issuing_ca_needs_a_trust_anchor() {
     });
     assert_eq!(invalid_field(damaged), field);
 
-    let garbage = ask_with(&mut federation, &invitation, |_, request, _| request.anchors = vec![Der(vec![1, 2, 3])]);
+    let garbage = ask_with(&mut federation, &invitation, |_, request, _| {
+        request.anchors = vec![Der(vec![1, 2, 3])]
+    });
     assert_eq!(invalid_field(garbage), "request.anchors");
 
     let no_ca = ask_with(&mut federation, &invitation, |f, request, issuing| {
@@ -246,7 +268,8 @@ fn sites_cannot_share_a_trust_anchor() {
     });
     assert!(matches!(refused(same_issuing), Refusal::Conflict { .. }));
 
-    // Two sites request admission with the same PKI: the second is refused when it would be admitted.
+    // Two sites request admission with the same PKI: the second is refused when it would be
+    // admitted.
     let first = federation.ask("ost", "amt", "DE-SN");
     let second = federation.invitation("sued", "amt");
     let (mut request, node, _) = federation.request("sued", "amt", "DE-BY");
@@ -262,7 +285,10 @@ fn sites_cannot_share_a_trust_anchor() {
     federation.act(&federation.coordinator(0), approve.clone());
     let refusal = federation.refused(&federation.coordinator(1), approve);
     assert!(matches!(refusal, Refusal::Conflict { .. }), "{refusal:?}");
-    assert_eq!(federation.state.admission(&envelope.payload_hash()).unwrap().value.approvals.len(), 1);
+    assert_eq!(
+        federation.state.admission(&envelope.payload_hash()).unwrap().value.approvals.len(),
+        1
+    );
 }
 
 #[test]
@@ -274,8 +300,10 @@ fn only_current_coordinators_approvals_count() {
     let again = federation.act(&federation.coordinator(0), approve.clone());
     assert!(matches!(again, Accepted::Unchanged { .. }), "one coordinator counts once");
 
-    let open = Action::SetPolicy { name: name("regel"), document: crate::support::build::document("{}") };
-    let statement = federation.statement(&federation.coordinator(0), Command::Propose { action: open });
+    let open =
+        Action::SetPolicy { name: name("regel"), document: crate::support::build::document("{}") };
+    let statement =
+        federation.statement(&federation.coordinator(0), Command::Propose { action: open });
     let envelope = signed(&federation.coordinator(0), statement.to_payload());
     federation.apply(&envelope);
     let new = federation.ring.p384();
@@ -284,7 +312,8 @@ fn only_current_coordinators_approvals_count() {
     let statement = federation.statement(&federation.coordinator(1), change);
     let proposal = signed(&federation.coordinator(1), statement.to_payload());
     federation.apply(&proposal);
-    federation.act(&federation.coordinator(2), Command::Approve { subject: proposal.payload_hash() });
+    federation
+        .act(&federation.coordinator(2), Command::Approve { subject: proposal.payload_hash() });
     assert_eq!(federation.state.federation().value.coordinators.version, 2);
 
     let refusal = federation.refused(&federation.coordinator(0), approve.clone());
@@ -294,57 +323,86 @@ fn only_current_coordinators_approvals_count() {
     assert_eq!(waiting, wanted, "the removed coordinator's approval no longer counts");
     let void = federation.refused(&new, Command::Approve { subject: envelope.payload_hash() });
     assert!(matches!(void, Refusal::Conflict { .. }), "open proposals are void: {void:?}");
-    assert!(matches!(federation.act(&federation.coordinator(1), approve), Accepted::Admitted { .. }));
+    assert!(matches!(
+        federation.act(&federation.coordinator(1), approve),
+        Accepted::Admitted { .. }
+    ));
 
     let keys = vec![federation.coordinator(0).key, new.key.clone()];
     let back = Command::Propose { action: Action::SetCoordinators { keys, threshold: 2 } };
     let refusal = federation.refused(&new, back);
-    assert!(matches!(refusal, Refusal::AlreadyExists { .. }), "a revoked key never comes back: {refusal:?}");
+    assert!(
+        matches!(refusal, Refusal::AlreadyExists { .. }),
+        "a revoked key never comes back: {refusal:?}"
+    );
 }
 
 #[test]
 fn refusal_by_one_coordinator_is_final() {
     let mut federation = federation();
     let asking = federation.ask("west", "amt", "DE-NW");
-    let refuse = |reason: &str| Command::RefuseAdmission { request: asking.hash, reason: reason.to_owned() };
+    let refuse =
+        |reason: &str| Command::RefuseAdmission { request: asking.hash, reason: reason.to_owned() };
     let (first, second) = (federation.coordinator(0), federation.coordinator(1));
 
     // Neither the site itself, nor another organisation, nor a node may refuse it.
     let chef = federation.organisation("anderes");
     for stranger in [&asking.invitation, &chef, &federation.founders.node.clone()] {
         let refusal = federation.refused(stranger, refuse("nein"));
-        let wanted =
-            |refusal: &Refusal| matches!(refusal, Refusal::NotAuthorised { .. } | Refusal::InvitationSpent { .. });
+        let wanted = |refusal: &Refusal| {
+            matches!(refusal, Refusal::NotAuthorised { .. } | Refusal::InvitationSpent { .. })
+        };
         assert!(wanted(&refusal), "{refusal:?}");
     }
-    let nothing = Command::RefuseAdmission { request: verbund_identity::sha256(b"nichts"), reason: "nein".to_owned() };
+    let nothing = Command::RefuseAdmission {
+        request: verbund_identity::sha256(b"nichts"),
+        reason: "nein".to_owned(),
+    };
     assert!(matches!(federation.refused(&first, nothing), Refusal::NotFound { .. }));
     for bad in ["", " \n", "a\u{7}b"] {
-        assert_eq!(invalid_field(Outcome::Refused(federation.refused(&first, refuse(bad)))), "reason");
+        assert_eq!(
+            invalid_field(Outcome::Refused(federation.refused(&first, refuse(bad)))),
+            "reason"
+        );
     }
-    assert!(matches!(federation.refused(&first, refuse(&"ä".repeat(1001))), Refusal::TooLarge { .. }));
+    assert!(matches!(
+        federation.refused(&first, refuse(&"ä".repeat(1001))),
+        Refusal::TooLarge { .. }
+    ));
 
-    // A coordinator who approved can still refuse. After that, the approvals of the others no longer admit the site.
+    // A coordinator who approved can still refuse. After that, the approvals of the others no
+    // longer admit the site.
     federation.act(&first, Command::Approve { subject: asking.hash });
     let accepted = federation.act(&first, refuse("Fingerabdruck\npasst nicht"));
     assert!(matches!(accepted, Accepted::Changed { .. }), "{accepted:?}");
     let kept = federation.state.admission(&asking.hash).unwrap().value.clone();
     let refused_by = kept.refused.unwrap();
-    assert_eq!((refused_by.by, refused_by.reason.as_str()), (first.id, "Fingerabdruck\npasst nicht"));
+    assert_eq!(
+        (refused_by.by, refused_by.reason.as_str()),
+        (first.id, "Fingerabdruck\npasst nicht")
+    );
     assert_eq!(kept.approvals, [first.id].into(), "earlier approvals must stay on record");
     for coordinator in [&second, &federation.coordinator(2)] {
-        let Refusal::Conflict { what } = federation.refused(coordinator, Command::Approve { subject: asking.hash })
+        let Refusal::Conflict { what } =
+            federation.refused(coordinator, Command::Approve { subject: asking.hash })
         else {
             panic!("a refused request can be approved")
         };
-        assert!(what.to_string().contains(&first.id.0.short()) && what.to_string().contains("Fingerabdruck"), "{what}");
+        assert!(
+            what.to_string().contains(&first.id.0.short())
+                && what.to_string().contains("Fingerabdruck"),
+            "{what}"
+        );
     }
     assert!(federation.state.site(&name("west")).is_none());
 
     // A second refusal changes nothing, and the first reason is kept.
     let again = federation.act(&second, refuse("auch nicht"));
     assert!(matches!(again, Accepted::Unchanged { .. }), "{again:?}");
-    assert_eq!(federation.state.admission(&asking.hash).unwrap().value.refused.as_ref().unwrap().by, first.id);
+    assert_eq!(
+        federation.state.admission(&asking.hash).unwrap().value.refused.as_ref().unwrap().by,
+        first.id
+    );
 
     // The invitation stays used. The site joins with a new invitation and the same keys.
     assert!(matches!(
@@ -359,10 +417,15 @@ fn refusal_by_one_coordinator_is_final() {
     assert!(matches!(federation.apply(&envelope), Outcome::Accepted(_)));
     let approve = Command::Approve { subject: envelope.payload_hash() };
     federation.act(&first, approve.clone());
-    let Accepted::Admitted { node } = federation.act(&second, approve) else { panic!("the site was not admitted") };
+    let Accepted::Admitted { node } = federation.act(&second, approve) else {
+        panic!("the site was not admitted")
+    };
 
     // An admitted request can no longer be refused.
-    let late = Command::RefuseAdmission { request: envelope.payload_hash(), reason: "zu spät".to_owned() };
+    let late = Command::RefuseAdmission {
+        request: envelope.payload_hash(),
+        reason: "zu spät".to_owned(),
+    };
     let Refusal::Conflict { what } = federation.refused(&first, late) else {
         panic!("an admitted request was refused")
     };
@@ -377,13 +440,17 @@ fn replacing_a_lost_voter_removes_it() {
     let statement = federation.statement(&federation.coordinator(0), replace(node));
     let proposal = signed(&federation.coordinator(0), statement.to_payload());
     federation.apply(&proposal);
-    federation.act(&federation.coordinator(2), Command::Approve { subject: proposal.payload_hash() });
+    federation
+        .act(&federation.coordinator(2), Command::Approve { subject: proposal.payload_hash() });
     let lost = federation.state.node(&node).unwrap();
     assert_eq!(lost.value.standing, NodeStanding::Removed);
     assert!(federation.state.key(&lost.value.key).unwrap().value.revoked);
     let coordinator = federation.coordinator(0);
     assert!(matches!(federation.refused(&coordinator, replace(node)), Refusal::Conflict { .. }));
-    assert!(matches!(federation.refused(&coordinator, replace(NodeId(77))), Refusal::NotFound { .. }));
+    assert!(matches!(
+        federation.refused(&coordinator, replace(NodeId(77))),
+        Refusal::NotFound { .. }
+    ));
     let last = federation.refused(&coordinator, replace(NodeId(1)));
     assert!(matches!(last, Refusal::Conflict { .. }), "the last voter stays: {last:?}");
 }
@@ -411,18 +478,26 @@ fn plattformbetreiber_manages_only_own_sites() {
     let refusal = federation.refused(&author, add(&issuing, &issuing));
     assert_eq!(refusal, Refusal::BadProof { which: Phrase::Text("node".to_owned()) });
 
-    assert_eq!(federation.act(&author, add(&issuing, &new)), Accepted::Admitted { node: NodeId(3) });
+    assert_eq!(
+        federation.act(&author, add(&issuing, &new)),
+        Accepted::Admitted { node: NodeId(3) }
+    );
 
     federation.act(&author, Command::RemoveNode { node: NodeId(3) });
     let again = federation.refused(&author, add(&issuing, &new));
-    assert!(matches!(again, Refusal::AlreadyExists { .. }), "the key of a removed node must not be registered again");
+    assert!(
+        matches!(again, Refusal::AlreadyExists { .. }),
+        "the key of a removed node must not be registered again"
+    );
 
     let addresses = vec![address("localhost:1")];
-    let refusal = federation.refused(&author, Command::UpdateNode { node: NodeId(3), addresses: addresses.clone() });
+    let refusal = federation
+        .refused(&author, Command::UpdateNode { node: NodeId(3), addresses: addresses.clone() });
     assert!(matches!(refusal, Refusal::Conflict { .. }), "a removed node does not return");
     federation.act(&author, Command::UpdateNode { node, addresses });
 
-    let statement = federation.statement(&author, Command::UpdateSite { site: name("west"), land: name("DE-BE") });
+    let statement = federation
+        .statement(&author, Command::UpdateSite { site: name("west"), land: name("DE-BE") });
     let version = federation.state.site(&name("west")).unwrap().version;
     let outcome = federation.send(&author, with(statement, Precondition::Version(version)));
     assert!(matches!(outcome, Outcome::Accepted(Accepted::Changed { .. })));
@@ -435,7 +510,8 @@ fn site_has_at_most_sixteen_nodes() {
     let (_, issuing) = federation.site("west", "drittes", "DE-NW");
     let mut add = || {
         let node = federation.ring.p256();
-        let binding = node_binding(&federation.state.federation().value.id, &name("west"), &node.key);
+        let binding =
+            node_binding(&federation.state.federation().value.id, &name("west"), &node.key);
         let command = Command::AddNode {
             site: name("west"),
             key: node.key.clone(),

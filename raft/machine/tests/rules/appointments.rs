@@ -1,12 +1,13 @@
-//! Sites appoint coordinators when fewer than the threshold are left. Two thirds of the sites must sign with their
-//! roots, and the notice is seven days.
+//! Sites appoint coordinators when fewer than the threshold are left. Two thirds of the sites must
+//! sign with their roots, and the notice is seven days.
 
 use verbund_identity::{AppointmentFile, appointment_binding};
 use verbund_machine::limits::{
     APPOINTMENT_NOTICE, COORDINATOR_GRACE, COORDINATOR_LIFE, MAX_APPOINTMENTS, MAX_SITE_SIGNATURES,
 };
 use verbund_model::resource::{
-    Action, Appointment, CoordinatorSet, CryptoProfile, Der, DirectiveAction, KeyOwner, SiteSignature,
+    Action, Appointment, CoordinatorSet, CryptoProfile, Der, DirectiveAction, KeyOwner,
+    SiteSignature,
 };
 use verbund_model::{Accepted, Algorithm, Command, Hash, NodeId, Outcome, Refusal};
 
@@ -45,7 +46,8 @@ impl Land {
     fn a_year_later(mut self, living: &[usize]) -> Self {
         self.federation.wait_until(START + COORDINATOR_LIFE - 1000);
         for number in living {
-            self.federation.act(&self.federation.coordinator(*number), Command::ProveCoordinator {});
+            self.federation
+                .act(&self.federation.coordinator(*number), Command::ProveCoordinator {});
         }
         self.federation.wait_until(START + COORDINATOR_LIFE + 10_000);
         self
@@ -55,7 +57,14 @@ impl Land {
     fn next(&mut self) -> (CoordinatorSet, Vec<Signer>) {
         let new: Vec<Signer> = (0..3).map(|_| self.federation.ring.p384()).collect();
         let version = self.federation.state.federation().value.coordinators.version + 1;
-        (CoordinatorSet { version, keys: new.iter().map(|one| one.key.clone()).collect(), threshold: 2 }, new)
+        (
+            CoordinatorSet {
+                version,
+                keys: new.iter().map(|one| one.key.clone()).collect(),
+                threshold: 2,
+            },
+            new,
+        )
     }
 
     fn signature(&self, site: &str, set: &CoordinatorSet) -> SiteSignature {
@@ -113,9 +122,12 @@ fn two_thirds_of_the_sites_appoint_after_seven_days() {
     let (set, new) = land.next();
     let ada = land.federation.ada();
 
-    // Anybody may submit the signatures, because each signature proves itself. Three of four sites are two thirds.
+    // Anybody may submit the signatures, because each signature proves itself. Three of four sites
+    // are two thirds.
     let two = land.appoint(&["nord", "ost"], &set);
-    let Accepted::Waiting { subject, have: 2, need: 3 } = land.federation.act(&ada, two) else { panic!() };
+    let Accepted::Waiting { subject, have: 2, need: 3 } = land.federation.act(&ada, two) else {
+        panic!()
+    };
     assert_eq!((land.only().hash, land.only().effective), (subject, None));
 
     let third = land.appoint(&["sued"], &set);
@@ -135,10 +147,19 @@ fn two_thirds_of_the_sites_appoint_after_seven_days() {
     land.federation.wait_until(at);
     assert!(land.takes_effect());
     assert_eq!(land.federation.state.federation().value.coordinators, set);
-    assert_eq!((land.federation.state.appointments().count(), land.federation.state.living_coordinators(at)), (0, 3));
+    assert_eq!(
+        (
+            land.federation.state.appointments().count(),
+            land.federation.state.living_coordinators(at)
+        ),
+        (0, 3)
+    );
 
-    // The new coordinators decide now. The old ones no longer do, not even the one whose key had not lapsed.
-    let rule = Command::Propose { action: Action::SetPolicy { name: name("neu"), document: document("{}") } };
+    // The new coordinators decide now. The old ones no longer do, not even the one whose key had
+    // not lapsed.
+    let rule = Command::Propose {
+        action: Action::SetPolicy { name: name("neu"), document: document("{}") },
+    };
     let Accepted::Waiting { subject, .. } = land.federation.act(&new[0], rule) else { panic!() };
     land.federation.act(&new[1], Command::Approve { subject });
     assert!(land.federation.state.key(&land.federation.coordinator(0).id).unwrap().value.revoked);
@@ -149,7 +170,8 @@ fn appointment_fails_while_enough_coordinators_are_left() {
     for (living, possible) in [(&[0, 1][..], false), (&[0], true), (&[], true)] {
         let mut land = Land::after_a_year(living);
         let (set, _) = land.next();
-        let (ada, all) = (land.federation.ada(), land.appoint(&["nord", "ost", "sued", "west"], &set));
+        let (ada, all) =
+            (land.federation.ada(), land.appoint(&["nord", "ost", "sued", "west"], &set));
         match land.federation.try_to(&ada, all) {
             Outcome::Accepted(Accepted::Changed { .. }) => assert!(possible, "{living:?}"),
             Outcome::Refused(refusal) => {
@@ -209,13 +231,20 @@ fn objections_of_enough_coordinators_stop_the_appointment() {
     let object = Command::ObjectToAppointment { appointment };
     assert!(matches!(land.federation.refused(&ada, object.clone()), Refusal::NotAuthorised { .. }));
 
-    // One objection is not enough. As for exclusions, an objection with a lapsed key counts as well.
+    // One objection is not enough. As for exclusions, an objection with a lapsed key counts as
+    // well.
     let waiting = Accepted::Waiting { subject: appointment, have: 1, need: 2 };
     assert_eq!(land.federation.act(&land.federation.coordinator(0), object.clone()), waiting);
-    assert!(matches!(land.federation.act(&land.federation.coordinator(0), object.clone()), Accepted::Unchanged { .. }));
+    assert!(matches!(
+        land.federation.act(&land.federation.coordinator(0), object.clone()),
+        Accepted::Unchanged { .. }
+    ));
 
     let mut one = land.federation.state.clone();
-    assert!(matches!(land.federation.act(&land.federation.coordinator(1), object), Accepted::Changed { .. }));
+    assert!(matches!(
+        land.federation.act(&land.federation.coordinator(1), object),
+        Accepted::Changed { .. }
+    ));
     assert!(land.only().stopped);
     conflict(&land.federation.refused(&ada, command), "stopped");
     land.federation.wait_until(at);
@@ -232,8 +261,12 @@ fn only_the_sites_root_can_sign_an_appointment() {
     let mut land = Land::after_a_year(&[]);
     let (set, _) = land.next();
     let ada = land.federation.ada();
-    let bring = |signature| Command::AppointCoordinators { coordinators: set.clone(), signatures: vec![signature] };
-    let (root, issuing) = (land.federation.roots["nord"].clone(), land.federation.founders.issuing.signer.clone());
+    let bring = |signature| Command::AppointCoordinators {
+        coordinators: set.clone(),
+        signatures: vec![signature],
+    };
+    let (root, issuing) =
+        (land.federation.roots["nord"].clone(), land.federation.founders.issuing.signer.clone());
     let other = CoordinatorSet { threshold: 3, ..set.clone() };
     let federation = land.federation.state.federation().value.clone();
     let of_generation = appointment_binding(&federation.id, 1, &set);
@@ -248,7 +281,10 @@ fn only_the_sites_root_can_sign_an_appointment() {
         signature(Vec::new()),
     ] {
         let refusal = land.federation.refused(&ada, bring(wrong));
-        assert!(matches!(&refusal, Refusal::Invalid { field, .. } if field.starts_with("signatures.")), "{refusal:?}");
+        assert!(
+            matches!(&refusal, Refusal::Invalid { field, .. } if field.starts_with("signatures.")),
+            "{refusal:?}"
+        );
     }
 
     let nowhere = SiteSignature { site: name("nirgends"), ..land.signature("nord", &set) };
@@ -256,7 +292,10 @@ fn only_the_sites_root_can_sign_an_appointment() {
     assert_eq!(land.federation.state.appointments().count(), 0);
 
     let good = land.signature("nord", &set);
-    assert!(matches!(land.federation.act(&ada, bring(good.clone())), Accepted::Waiting { have: 1, need: 3, .. }));
+    assert!(matches!(
+        land.federation.act(&ada, bring(good.clone())),
+        Accepted::Waiting { have: 1, need: 3, .. }
+    ));
     assert!(matches!(land.federation.act(&ada, bring(good)), Accepted::Unchanged { .. }));
 }
 
@@ -329,13 +368,16 @@ fn pending_appointments_are_limited_per_site() {
 fn last_coordinator_cannot_suspend_organisations() {
     for (living, may) in [(&[0, 1][..], true), (&[0], false)] {
         let mut land = Land::after_a_year(living);
-        let outcome =
-            land.federation.try_to(&land.federation.coordinator(0), Command::SuspendOrganisation { name: name("b") });
+        let outcome = land.federation.try_to(
+            &land.federation.coordinator(0),
+            Command::SuspendOrganisation { name: name("b") },
+        );
         assert_eq!(matches!(outcome, Outcome::Accepted(_)), may, "{outcome:?}");
     }
     // The signature of a suspended site still counts.
     let mut land = Land::after_a_year(&[0]);
-    land.federation.act(&land.federation.coordinator(0), Command::SuspendSite { name: name("ost") });
+    land.federation
+        .act(&land.federation.coordinator(0), Command::SuspendSite { name: name("ost") });
     let (set, _) = land.next();
     let (ada, command) = (land.federation.ada(), land.appoint(&["nord", "ost", "sued"], &set));
     assert!(matches!(land.federation.act(&ada, command), Accepted::Changed { .. }));
@@ -350,10 +392,16 @@ fn excluded_sites_do_not_count_for_an_appointment() {
     let at = land.only().effective.unwrap();
 
     let exclude = |f: &Federation, site: &str, after: Option<(u64, Hash)>| {
-        let order: DirectiveAction = f.state.exclude_site_order(&name(site), "Schlüssel entwendet").unwrap();
+        let order: DirectiveAction =
+            f.state.exclude_site_order(&name(site), "Schlüssel entwendet").unwrap();
         let directive = directive(f, order, after);
         let hash = verbund_identity::sha256(&directive.to_payload());
-        (Command::RecordDirective { directive: signed_by(&directive, &[f.coordinator(1), f.coordinator(2)]) }, hash)
+        (
+            Command::RecordDirective {
+                directive: signed_by(&directive, &[f.coordinator(1), f.coordinator(2)]),
+            },
+            hash,
+        )
     };
 
     let node = land.federation.founders.node.clone();
@@ -375,7 +423,8 @@ fn excluded_sites_do_not_count_for_an_appointment() {
     assert_eq!(land.only().effective, Some(land.federation.state.time() + APPOINTMENT_NOTICE));
 }
 
-/// Site roots are hard to reach, so their signatures stay valid while lapsed keys are removed from the set.
+/// Site roots are hard to reach, so their signatures stay valid while lapsed keys are removed from
+/// the set.
 #[test]
 fn appointment_survives_the_removal_of_lapsed_keys() {
     let mut land = Land::after_a_year(&[]);
@@ -385,7 +434,8 @@ fn appointment_survives_the_removal_of_lapsed_keys() {
     land.federation.wait_until(START + COORDINATOR_LIFE + COORDINATOR_GRACE + 1);
     let node = land.federation.founders.node.clone();
     for number in 0..3 {
-        land.federation.act(&node, Command::RetireCoordinator { key: land.federation.coordinator(number).id });
+        land.federation
+            .act(&node, Command::RetireCoordinator { key: land.federation.coordinator(number).id });
     }
     let left = &land.federation.state.federation().value.coordinators;
     assert_eq!((left.version, left.keys.len()), (4, 0));
@@ -408,14 +458,22 @@ fn user_cannot_take_over_an_appointed_key() {
     let authors = vec![Algorithm::P384, Algorithm::P256];
     let profile = CryptoProfile { version: 2, authors, ..CryptoProfile::default() };
     let set = crate::crypto::set(&profile, &[NodeId(2), NodeId(3), NodeId(4)]);
-    let Accepted::Waiting { subject, .. } = land.federation.act(&land.federation.coordinator(0), set) else { panic!() };
+    let Accepted::Waiting { subject, .. } =
+        land.federation.act(&land.federation.coordinator(0), set)
+    else {
+        panic!()
+    };
     land.federation.act(&land.federation.coordinator(1), Command::Approve { subject });
 
     let mut land = land.a_year_later(&[]);
     let (set, new) = land.next();
     let (ada, command) = (land.federation.ada(), land.appoint(&["nord", "ost", "sued"], &set));
     land.federation.act(&ada, command);
-    let take = Command::AddUserKey { organisation: name("kost"), user: name("ada"), key: new[0].key.clone() };
+    let take = Command::AddUserKey {
+        organisation: name("kost"),
+        user: name("ada"),
+        key: new[0].key.clone(),
+    };
     land.federation.act(&ada, take);
 
     land.federation.wait_until(land.only().effective.unwrap());

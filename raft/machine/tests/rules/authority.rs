@@ -1,12 +1,13 @@
-//! Decisions about moves of workloads, and the times at which they may move: changes, incidents, windows and freezes.
+//! Decisions about moves of workloads, and the times at which they may move: changes, incidents,
+//! windows and freezes.
 
 use std::collections::BTreeSet;
 
 use verbund_model::local::Weekday;
 use verbund_model::resource::{
-    Cause, ChangeKind, ChangeTicket, CopyRole, DistanceClass, Evidence, EvidenceKind, EvidenceSubject,
-    FailoverAuthority, FenceLevel, Freeze, Incident, Maintenance, MaintenanceOf, Millis, Mode, Standby, Waiting,
-    Window, WorkloadSpec,
+    Cause, ChangeKind, ChangeTicket, CopyRole, DistanceClass, Evidence, EvidenceKind,
+    EvidenceSubject, FailoverAuthority, FenceLevel, Freeze, Incident, Maintenance, MaintenanceOf,
+    Millis, Mode, Standby, Waiting, Window, WorkloadSpec,
 };
 use verbund_model::{Accepted, ClusterName, Command, Refusal, TicketName};
 
@@ -25,13 +26,20 @@ fn guarded(failover: FailoverAuthority) -> WorkloadSpec {
 
 /// Returns a window on Saturday night. 1 January 2026 is a Thursday.
 fn saturday_night() -> Maintenance {
-    let window = Window { days: [Weekday::Sat].into(), from: "22:00".parse().unwrap(), to: "04:00".parse().unwrap() };
+    let window = Window {
+        days: [Weekday::Sat].into(),
+        from: "22:00".parse().unwrap(),
+        to: "04:00".parse().unwrap(),
+    };
     Maintenance { windows: vec![window], freezes: vec![] }
 }
 
 fn turn_of_the_year() -> Maintenance {
     let (from, to) = ("2025-12-18".parse().unwrap(), "2026-01-06".parse().unwrap());
-    Maintenance { windows: vec![], freezes: vec![Freeze { from, to, reason: "Jahreswechsel".to_owned() }] }
+    Maintenance {
+        windows: vec![],
+        freezes: vec![Freeze { from, to, reason: "Jahreswechsel".to_owned() }],
+    }
 }
 
 struct Scene {
@@ -57,9 +65,10 @@ impl Scene {
 
     fn organisation(&mut self, maintenance: Maintenance) {
         let ada = self.scenario.ada();
-        self.scenario
-            .federation
-            .act(&ada, Command::SetOrganisationMaintenance { organisation: name("kost"), maintenance });
+        self.scenario.federation.act(
+            &ada,
+            Command::SetOrganisationMaintenance { organisation: name("kost"), maintenance },
+        );
     }
 
     /// Sets the windows and freezes of the cluster's site.
@@ -67,7 +76,9 @@ impl Scene {
         let site = cluster.trim_start_matches("c-");
         let number = ["nord", "site-b", "site-c"].iter().position(|known| *known == site).unwrap();
         let chef = self.scenario.chefs[number].clone();
-        self.scenario.federation.act(&chef, Command::SetSiteMaintenance { site: name(site), maintenance });
+        self.scenario
+            .federation
+            .act(&chef, Command::SetSiteMaintenance { site: name(site), maintenance });
     }
 
     fn refused(&mut self, command: Command) -> Refusal {
@@ -85,21 +96,35 @@ impl Scene {
     }
 
     fn change(&self) -> ChangeTicket {
-        self.scenario.federation.state.change(&self.scenario.placement("w").change).unwrap().value.clone()
+        self.scenario
+            .federation
+            .state
+            .change(&self.scenario.placement("w").change)
+            .unwrap()
+            .value
+            .clone()
     }
 }
 
 #[test]
 fn a_planned_move_waits_for_its_window() {
-    let mut scene = Scene::new(WorkloadSpec { maintenance: saturday_night(), ..guarded(AUTOMATIC) });
+    let mut scene =
+        Scene::new(WorkloadSpec { maintenance: saturday_night(), ..guarded(AUTOMATIC) });
 
     let not_now = scene.refused(scene.relocate(None));
     // Saturday, 3 January, 22:00 in Berlin.
     let opens = START + 2 * 24 * HOUR + 21 * HOUR;
     let by = MaintenanceOf::Workload(workload("w"));
-    assert_eq!(not_now, Refusal::NotNow { workload: workload("w"), by, freeze: None, next: Some(opens) });
+    assert_eq!(
+        not_now,
+        Refusal::NotNow { workload: workload("w"), by, freeze: None, next: Some(opens) }
+    );
     let text = not_now.to_string();
-    assert!(text.contains("2026-01-03 22:00 +01:00") && text.contains("no window of workload w is open"), "{text}");
+    assert!(
+        text.contains("2026-01-03 22:00 +01:00")
+            && text.contains("no window of workload w is open"),
+        "{text}"
+    );
     assert!(matches!(
         scene.refused(Command::StartDrill { workload: workload("w"), emergency: None }),
         Refusal::NotNow { .. }
@@ -123,13 +148,17 @@ fn a_planned_move_waits_for_its_window() {
 
 #[test]
 fn urgent_move_opens_an_emergency_change() {
-    let mut scene = Scene::new(WorkloadSpec { maintenance: saturday_night(), ..guarded(AUTOMATIC) });
+    let mut scene =
+        Scene::new(WorkloadSpec { maintenance: saturday_night(), ..guarded(AUTOMATIC) });
     assert!(matches!(scene.refused(scene.relocate(Some(" "))), Refusal::Invalid { .. }));
     scene.act(scene.relocate(Some("Der Strom wird abgeschaltet")));
     let change = scene.change();
     assert_eq!((change.kind, change.closed), (ChangeKind::Emergency, false));
     assert!(change.description.contains("Der Strom wird abgeschaltet"));
-    let close = |review: &str| Command::CloseChange { name: change.name.clone(), review: review.to_owned() };
+    let close = |review: &str| Command::CloseChange {
+        name: change.name.clone(),
+        review: review.to_owned(),
+    };
     assert!(matches!(scene.refused(close("")), Refusal::Invalid { .. }));
     scene.act(close("war nötig"));
     assert_eq!((scene.change().closed, scene.change().review.as_str()), (true, "war nötig"));
@@ -163,8 +192,13 @@ fn freezes_of_organisation_and_sites_block_a_move() {
 
 #[test]
 fn failover_ignores_a_freeze_but_names_it() {
-    let mut scene = Scene::new(WorkloadSpec { maintenance: saturday_night(), ..guarded(AUTOMATIC) });
-    let open = |name: TicketName| Command::OpenChange { name, workload: workload("w"), description: "Schwenk".into() };
+    let mut scene =
+        Scene::new(WorkloadSpec { maintenance: saturday_night(), ..guarded(AUTOMATIC) });
+    let open = |name: TicketName| Command::OpenChange {
+        name,
+        workload: workload("w"),
+        description: "Schwenk".into(),
+    };
     scene.act(open(name("jederzeit")));
     scene.organisation(turn_of_the_year());
     let (active, standby) = (scene.active.clone(), scene.standby.clone());
@@ -190,7 +224,9 @@ fn apply_waits_for_a_window_to_move_copies() {
     elsewhere.requirements.sites = [name(scene.standby.trim_start_matches("c-"))].into();
     elsewhere.standby = None;
     assert!(matches!(scene.refused(apply("w", elsewhere.clone())), Refusal::NotNow { .. }));
-    let Command::ApplyWorkload { name, organisation, customer, spec, expect, .. } = apply("w", elsewhere) else {
+    let Command::ApplyWorkload { name, organisation, customer, spec, expect, .. } =
+        apply("w", elsewhere)
+    else {
         panic!()
     };
     let emergency = Some("Vertrag endet".to_owned());
@@ -226,7 +262,8 @@ fn due_move_waits_for_its_window() {
     scenario.federation.act(&ada, apply("w", wanted));
     assert_eq!(scenario.copies("w"), [("c-nord".to_owned(), Active, 1)]);
 
-    // On Friday, the evidence has expired. The workload must leave the site, but waits for the window.
+    // On Friday, the evidence has expired. The workload must leave the site, but waits for the
+    // window.
     scenario.federation.wait_until(until(1) + HOUR);
     let now = scenario.federation.clock;
     assert!(scenario.federation.state.ended_between(START, now).contains(&workload("w")));
@@ -240,7 +277,8 @@ fn due_move_waits_for_its_window() {
     assert!(scenario.federation.state.restless().any(|name| *name == workload("w")));
     assert!(!scenario.federation.state.is_due(&workload("w"), now));
 
-    // A freeze delays the move further. Long after the evidence expired, the window opens and the move is due.
+    // A freeze delays the move further. Long after the evidence expired, the window opens and the
+    // move is due.
     let maintenance = Maintenance {
         windows: vec![],
         freezes: vec![Freeze {
@@ -249,7 +287,9 @@ fn due_move_waits_for_its_window() {
             reason: "Umbau".to_owned(),
         }],
     };
-    scenario.federation.act(&ada, Command::SetOrganisationMaintenance { organisation: name("kost"), maintenance });
+    scenario
+        .federation
+        .act(&ada, Command::SetOrganisationMaintenance { organisation: name("kost"), maintenance });
     let opens = until(23) + 21 * HOUR;
     let due = |now| scenario.federation.state.is_due(&workload("w"), now);
     assert!(!due(until(9) + 22 * HOUR) && !due(opens - 1) && due(opens));
@@ -270,10 +310,23 @@ fn failover_with_ask_awaits_a_decision() {
     scene.scenario.find(&ended(&active, 1));
     let incidents = scene.incidents();
     let awaited = incidents[0].awaits.unwrap();
-    assert_eq!((incidents.len(), awaited.rpo, awaited.since), (1, 30, scene.scenario.federation.state.time()));
-    assert!(incidents[0].reason.contains("is silent, and its site is there"), "{}", incidents[0].reason);
+    assert_eq!(
+        (incidents.len(), awaited.rpo, awaited.since),
+        (1, 30, scene.scenario.federation.state.time())
+    );
+    assert!(
+        incidents[0].reason.contains("is silent, and its site is there"),
+        "{}",
+        incidents[0].reason
+    );
     // The failover never becomes due without a decision.
-    assert!(!scene.scenario.federation.state.is_due(&workload("w"), scene.scenario.federation.clock + 30 * 24 * HOUR));
+    assert!(
+        !scene
+            .scenario
+            .federation
+            .state
+            .is_due(&workload("w"), scene.scenario.federation.clock + 30 * 24 * HOUR)
+    );
     scene.act(Command::Failover { workload: workload("w"), to: None, accept_loss: false });
     assert_eq!(scene.scenario.active("w")[0].cluster, name(&standby));
     // The decision is made. The incident stays open until the old copy is known to be gone.
@@ -291,7 +344,13 @@ fn manual_failover_opens_an_incident_that_awaits_nothing() {
     assert_eq!(scene.scenario.placement("w").waiting, Some(Waiting::Person));
     let incidents = scene.incidents();
     assert_eq!((incidents.len(), incidents[0].awaits, incidents[0].resolved), (1, None, false));
-    assert!(!scene.scenario.federation.state.is_due(&workload("w"), scene.scenario.federation.clock + 30 * 24 * HOUR));
+    assert!(
+        !scene
+            .scenario
+            .federation
+            .state
+            .is_due(&workload("w"), scene.scenario.federation.clock + 30 * 24 * HOUR)
+    );
 }
 
 #[test]
@@ -301,11 +360,19 @@ fn silent_agent_opens_incidents_for_parallel_workloads() {
     scenario.federation.act(&ada, apply("p", spec(Mode::Parallel { copies: 1 }, AUTOMATIC, None)));
     let cluster = scenario.copies("p")[0].0.clone();
     scenario.find(&ended(&cluster, 1));
-    let of =
-        |scenario: &Scenario| scenario.federation.state.incidents().map(|held| held.value.clone()).collect::<Vec<_>>();
+    let of = |scenario: &Scenario| {
+        scenario.federation.state.incidents().map(|held| held.value.clone()).collect::<Vec<_>>()
+    };
     let incidents = of(&scenario);
-    assert_eq!((incidents.len(), incidents[0].cluster.to_string(), incidents[0].resolved), (1, cluster.clone(), false));
-    assert_eq!(scenario.copies("p"), [(cluster.clone(), Active, 1)], "the workload must keep running");
+    assert_eq!(
+        (incidents.len(), incidents[0].cluster.to_string(), incidents[0].resolved),
+        (1, cluster.clone(), false)
+    );
+    assert_eq!(
+        scenario.copies("p"),
+        [(cluster.clone(), Active, 1)],
+        "the workload must keep running"
+    );
     // The agent is back.
     let open = Command::OpenLease { cluster: name(&cluster), generation: 2, refusal: None };
     let node = scenario.node(1);
@@ -321,18 +388,27 @@ fn repeated_impairment_opens_one_incident() {
     let say = |scene: &mut Scene, words: &str, measured: u64| {
         let mut observation = observation(true, words);
         observation.measured = measured;
-        scene.scenario.federation.act(&agent, Command::Observe { cluster: cluster.clone(), observation });
+        scene
+            .scenario
+            .federation
+            .act(&agent, Command::Observe { cluster: cluster.clone(), observation });
     };
 
     say(&mut scene, "kein Speicher", 10);
-    let open = |scene: &Scene| scene.incidents().into_iter().filter(|incident| !incident.resolved).collect::<Vec<_>>();
+    let open = |scene: &Scene| {
+        scene.incidents().into_iter().filter(|incident| !incident.resolved).collect::<Vec<_>>()
+    };
     let incident = open(&scene)[0].clone();
     assert!(incident.reason.contains("kein Speicher"));
 
-    // Only the workload's operator may close the incident. It stays closed until another problem is reported.
+    // Only the workload's operator may close the incident. It stays closed until another problem is
+    // reported.
     let close = Command::CloseIncident { name: incident.name.clone() };
     let other = scene.scenario.chefs[1].clone();
-    assert!(matches!(scene.scenario.refused_everywhere(&other, close.clone()), Refusal::NotAuthorised { .. }));
+    assert!(matches!(
+        scene.scenario.refused_everywhere(&other, close.clone()),
+        Refusal::NotAuthorised { .. }
+    ));
     assert!(matches!(scene.act(close.clone()), Accepted::Changed { .. }));
     assert!(matches!(scene.act(close), Accepted::Unchanged { .. }));
 
@@ -355,15 +431,18 @@ fn lost_site_opens_an_incident_for_each_workload() {
     scene.act(apply("p", parallel));
     let told = |scene: &Scene| {
         let incidents = scene.incidents().into_iter();
-        incidents.map(|incident| (incident.workload.to_string(), incident.reason)).collect::<BTreeSet<_>>()
+        incidents
+            .map(|incident| (incident.workload.to_string(), incident.reason))
+            .collect::<BTreeSet<_>>()
     };
     scene.scenario.find(&unreachable(&site, 0));
     let first = ("p".to_owned(), format!("site {site} was found lost"));
     assert_eq!(told(&scene), [first.clone()].into());
     // The exclusive workload gets its incident only when its lease has ended.
     scene.scenario.find(&ended(&active, 1));
-    let second =
-        format!("the agent of cluster {active} is silent, and its site is lost: generation 1 of its lease has ended");
+    let second = format!(
+        "the agent of cluster {active} is silent, and its site is lost: generation 1 of its lease has ended"
+    );
     assert_eq!(told(&scene), [first, ("w".to_owned(), second)].into());
 }
 
@@ -392,7 +471,10 @@ fn incidents_are_opened_in_batches() {
     }
 
     assert_eq!(told, [BATCH, 2 * BATCH, names.len()]);
-    assert!(before.iter().eq(scenario.federation.state.placements()), "the workloads must stay where they are");
+    assert!(
+        before.iter().eq(scenario.federation.state.placements()),
+        "the workloads must stay where they are"
+    );
 }
 
 #[test]
@@ -411,37 +493,63 @@ fn invalid_windows_and_freezes_are_refused() {
     let all = Weekday::ALL;
 
     let wrong = [
-        ("windows[0].days", Maintenance { windows: vec![window(&[], "10:00", "12:00")], freezes: vec![] }),
-        ("windows[0].from", Maintenance { windows: vec![window(&all, "10:00", "10:00")], freezes: vec![] }),
-        ("windows[0].from", Maintenance { windows: vec![window(&all, "24:00", "10:00")], freezes: vec![] }),
-        ("freezes[0].to", Maintenance { windows: vec![], freezes: vec![freeze("2026-02-02", "2026-02-01", "r")] }),
-        ("freezes[0].reason", Maintenance { windows: vec![], freezes: vec![freeze("2026-02-01", "2026-02-02", "")] }),
+        (
+            "windows[0].days",
+            Maintenance { windows: vec![window(&[], "10:00", "12:00")], freezes: vec![] },
+        ),
+        (
+            "windows[0].from",
+            Maintenance { windows: vec![window(&all, "10:00", "10:00")], freezes: vec![] },
+        ),
+        (
+            "windows[0].from",
+            Maintenance { windows: vec![window(&all, "24:00", "10:00")], freezes: vec![] },
+        ),
+        (
+            "freezes[0].to",
+            Maintenance { windows: vec![], freezes: vec![freeze("2026-02-02", "2026-02-01", "r")] },
+        ),
+        (
+            "freezes[0].reason",
+            Maintenance { windows: vec![], freezes: vec![freeze("2026-02-01", "2026-02-02", "")] },
+        ),
     ];
 
     for (part, maintenance) in wrong {
         let organisation = name("kost");
-        let refusal =
-            scene.refused(Command::SetOrganisationMaintenance { organisation, maintenance: maintenance.clone() });
+        let refusal = scene.refused(Command::SetOrganisationMaintenance {
+            organisation,
+            maintenance: maintenance.clone(),
+        });
         assert!(
             matches!(&refusal, Refusal::Invalid { field, .. } if field == &format!("maintenance.{part}")),
             "{refusal:?}"
         );
         let refusal = scene.refused(apply("w", WorkloadSpec { maintenance, ..guarded(AUTOMATIC) }));
-        assert!(matches!(&refusal, Refusal::Invalid { field, .. } if field == &format!("spec.maintenance.{part}")));
+        assert!(
+            matches!(&refusal, Refusal::Invalid { field, .. } if field == &format!("spec.maintenance.{part}"))
+        );
     }
 
     let many = Maintenance { windows: vec![window(&all, "10:00", "12:00"); 9], freezes: vec![] };
     let organisation = name("kost");
-    let refusal = scene.refused(Command::SetOrganisationMaintenance { organisation, maintenance: many });
+    let refusal =
+        scene.refused(Command::SetOrganisationMaintenance { organisation, maintenance: many });
     assert!(matches!(refusal, Refusal::TooLarge { .. }));
 
     // Only users of the organisation or the site may set them.
     let other = scene.scenario.chefs[1].clone();
     for command in [
-        Command::SetOrganisationMaintenance { organisation: name("kost"), maintenance: saturday_night() },
+        Command::SetOrganisationMaintenance {
+            organisation: name("kost"),
+            maintenance: saturday_night(),
+        },
         Command::SetSiteMaintenance { site: name("nord"), maintenance: saturday_night() },
     ] {
-        assert!(matches!(scene.scenario.refused_everywhere(&other, command.clone()), Refusal::NotAuthorised { .. }));
+        assert!(matches!(
+            scene.scenario.refused_everywhere(&other, command.clone()),
+            Refusal::NotAuthorised { .. }
+        ));
         assert!(matches!(scene.act(command.clone()), Accepted::Changed { .. }));
         assert!(matches!(scene.act(command), Accepted::Unchanged { .. }));
     }

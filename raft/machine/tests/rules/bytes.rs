@@ -22,7 +22,13 @@ fn corpus(federation: &mut Federation) -> Vec<Vec<u8>> {
     entries.push(entry(federation.clock, &signed(&author, statement.to_payload())));
     let payloads = [statement.to_payload(), b"other".to_vec(), b"third".to_vec()];
     entries.push(entry(federation.clock, &batch(&author, &payloads)[0]));
-    let opening = federation.statements().statement(&author.id, 7, 0, federation.clock, Command::OpenSession {});
+    let opening = federation.statements().statement(
+        &author.id,
+        7,
+        0,
+        federation.clock,
+        Command::OpenSession {},
+    );
     entries.push(entry(federation.clock, &signed(&author, opening.to_payload())));
     entries
 }
@@ -58,8 +64,8 @@ fn replicas_agree_on_damaged_entries() {
     for round in 0..20_000_u64 {
         let mut bytes = corpus[random.below(corpus.len())].clone();
         if round % 100 == 0 {
-            // Start again from the first state, with an undamaged entry. A damaged timestamp soon moves the log's time
-            // past every expiry.
+            // Start again from the first state, with an undamaged entry. A damaged timestamp soon
+            // moves the log's time past every expiry.
             (federation.state, second) = (start.clone(), start.clone());
         } else if round % 5 == 1 {
             bytes = (0..random.below(200)).map(|_| random.next() as u8).collect();
@@ -68,8 +74,15 @@ fn replicas_agree_on_damaged_entries() {
         }
 
         federation.index += 1;
-        let first = federation.state.apply(at(federation.index), LogEntry::Command(&bytes), &federation.verifier);
-        assert_eq!(second.apply(at(federation.index), LogEntry::Command(&bytes), &federation.verifier), first);
+        let first = federation.state.apply(
+            at(federation.index),
+            LogEntry::Command(&bytes),
+            &federation.verifier,
+        );
+        assert_eq!(
+            second.apply(at(federation.index), LogEntry::Command(&bytes), &federation.verifier),
+            first
+        );
         match first.outcome.unwrap() {
             Outcome::Accepted(_) => accepted += 1,
             Outcome::Refused(_) => refused += 1,

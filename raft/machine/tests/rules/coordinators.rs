@@ -1,4 +1,5 @@
-//! Coordinators' keys count for one year after their last use, and for exclusions half a year longer.
+//! Coordinators' keys count for one year after their last use, and for exclusions half a year
+//! longer.
 
 use verbund_machine::limits::{COORDINATOR_GRACE, COORDINATOR_LIFE, PROOF_STEP};
 use verbund_model::resource::{Action, CoordinatorLife, DirectiveAction, Millis};
@@ -47,14 +48,20 @@ fn key_lapses_a_year_after_its_last_use() {
     let mut f = Federation::new();
     let (busy, silent) = (f.coordinator(1), f.coordinator(2));
     let end = START + COORDINATOR_LIFE;
-    assert!((0..3).all(|number| life(&f, number).expires == end), "the year must begin at the founding");
+    assert!(
+        (0..3).all(|number| life(&f, number).expires == end),
+        "the year must begin at the founding"
+    );
     f.wait_until(end - 100);
     f.act(&busy, rule("rechtzeitig"));
     // The entry's own time decides. This entry is the first one that comes too late.
     f.wait_until(end);
     assert_eq!(lapsed(&f.try_to(&silent, rule("zu-spaet")), &silent), end);
     f.act(&busy, rule("weiter"));
-    assert_eq!((life(&f, 1).expires, f.state.living_coordinators(end)), (end - 100 + COORDINATOR_LIFE, 1));
+    assert_eq!(
+        (life(&f, 1).expires, f.state.living_coordinators(end)),
+        (end - 100 + COORDINATOR_LIFE, 1)
+    );
 }
 
 #[test]
@@ -63,7 +70,8 @@ fn accepted_commands_renew_the_key_once_a_day() {
     propose(&mut f, 0, "a");
     assert_eq!(life(&f, 0).proven, START, "a key must be renewed at most once a day");
     f.wait_until(START + PROOF_STEP + 5);
-    // A refused command does not renew the key, but the session that was opened for the command does.
+    // A refused command does not renew the key, but the session that was opened for the command
+    // does.
     let opened = f.clock;
     f.refused(&f.coordinator(0), Command::SuspendOrganisation { name: name("nichts") });
     assert_eq!(life(&f, 0).proven, opened);
@@ -102,14 +110,19 @@ fn lapsed_key_cannot_be_renewed() {
     year_of(&mut f, &[0, 1]);
     let gone = f.coordinator(2);
 
-    for command in [Command::ProveCoordinator {}, rule("x"), Command::ResumeOrganisation { name: name("kost") }] {
+    for command in [
+        Command::ProveCoordinator {},
+        rule("x"),
+        Command::ResumeOrganisation { name: name("kost") },
+    ] {
         lapsed(&f.try_to(&gone, command), &gone);
     }
     assert_eq!(life(&f, 2).proven, START, "an open session must not renew the key");
 
     // A copied list of keys does not bring it back either.
     let all: Vec<_> = (0..3).map(|number| f.coordinator(number).key).collect();
-    let copied = Command::Propose { action: Action::SetCoordinators { keys: all.clone(), threshold: 2 } };
+    let copied =
+        Command::Propose { action: Action::SetCoordinators { keys: all.clone(), threshold: 2 } };
     let first = f.coordinator(0);
     lapsed(&f.try_to(&first, copied), &gone);
 
@@ -140,7 +153,8 @@ fn lapsed_key_signs_exclusions_for_another_half_year() {
     year_of(&mut f, &[0]);
     // Both signers' keys have lapsed, and one of them even submits the directive.
     let signers = [f.coordinator(1), f.coordinator(2)];
-    let bring = |f: &Federation| Command::RecordDirective { directive: signed_by(&exclusion(f), &signers) };
+    let bring =
+        |f: &Federation| Command::RecordDirective { directive: signed_by(&exclusion(f), &signers) };
     let retire = |number: usize| Command::RetireCoordinator { key: signers[number].id };
     let leaves = START + COORDINATOR_LIFE + COORDINATOR_GRACE;
     assert_eq!(life(&f, 1).leaves, leaves);
@@ -158,14 +172,20 @@ fn lapsed_key_signs_exclusions_for_another_half_year() {
     // The same state without that directive, at the time when the keys may be removed.
     std::mem::swap(&mut f.state, &mut later);
     f.wait_until(leaves);
-    assert!(matches!(f.refused(&ada, retire(0)), Refusal::NotAuthorised { .. }), "only nodes may retire coordinators");
+    assert!(
+        matches!(f.refused(&ada, retire(0)), Refusal::NotAuthorised { .. }),
+        "only nodes may retire coordinators"
+    );
     for number in [0, 1] {
         assert!(matches!(f.act(&node, retire(number)), Accepted::Changed { .. }));
     }
     let version = f.state.federation().version;
     assert_eq!(f.act(&node, retire(1)), Accepted::Unchanged { version }, "once");
     let set = &f.state.federation().value.coordinators;
-    assert_eq!((set.version, set.threshold, set.keys.as_slice()), (3, 2, &[f.coordinator(0).key][..]));
+    assert_eq!(
+        (set.version, set.threshold, set.keys.as_slice()),
+        (3, 2, &[f.coordinator(0).key][..])
+    );
     assert!(signers.iter().all(|signer| f.state.key(&signer.id).unwrap().value.revoked));
     let command = bring(&f);
     let refusal = f.refused(&node, command);

@@ -1,5 +1,5 @@
-//! The crypto profile can only be raised. It cuts off only nodes that the change names, and applies to each entry as it
-//! was at that entry's index.
+//! The crypto profile can only be raised. It cuts off only nodes that the change names, and applies
+//! to each entry as it was at that entry's index.
 
 use std::collections::BTreeSet;
 
@@ -26,7 +26,10 @@ pub fn everything() -> Command {
 }
 
 fn report(groups: &[Group]) -> Command {
-    Command::ReportCrypto { groups: groups.iter().copied().collect(), suites: Suite::ALL.iter().copied().collect() }
+    Command::ReportCrypto {
+        groups: groups.iter().copied().collect(),
+        suites: Suite::ALL.iter().copied().collect(),
+    }
 }
 
 pub fn hybrid_only(version: u64) -> CryptoProfile {
@@ -68,7 +71,8 @@ impl Three {
             Accepted::Waiting { subject, .. } => subject,
             other => panic!("{other:?}"),
         };
-        let second = self.federation.act(&self.federation.coordinator(1), Command::Approve { subject });
+        let second =
+            self.federation.act(&self.federation.coordinator(1), Command::Approve { subject });
         assert!(matches!(second, Accepted::Changed { .. }), "{second:?}");
     }
 
@@ -100,13 +104,20 @@ fn profile_can_only_be_raised() {
     let back = CryptoProfile { version: 3, ..CryptoProfile::default() };
     let Refusal::Invalid { field, reason } = three.refused(set(&back, &[])) else { panic!() };
     assert_eq!(field, "action.setCryptoProfile.profile.groups");
-    assert!(reason.to_string().contains("secp384r1") && reason.to_string().contains("not stronger"), "{reason}");
+    assert!(
+        reason.to_string().contains("secp384r1") && reason.to_string().contains("not stronger"),
+        "{reason}"
+    );
     // A proposal must name the next version.
     for version in [1, 2, 4] {
-        let Refusal::Invalid { field, .. } = three.refused(set(&hybrid_only(version), &[])) else { panic!() };
+        let Refusal::Invalid { field, .. } = three.refused(set(&hybrid_only(version), &[])) else {
+            panic!()
+        };
         assert_eq!(field, "action.setCryptoProfile.profile.version");
     }
-    let Refusal::Invalid { reason, .. } = three.refused(set(&hybrid_only(3), &[])) else { panic!() };
+    let Refusal::Invalid { reason, .. } = three.refused(set(&hybrid_only(3), &[])) else {
+        panic!()
+    };
     assert_eq!(reason.to_string(), "it changes nothing");
 }
 
@@ -116,7 +127,8 @@ fn second_proposal_for_the_same_version_is_refused() {
     for number in 0..3 {
         three.act_as(number, everything());
     }
-    let other = CryptoProfile { version: 2, suites: vec![Suite::Aes256], ..CryptoProfile::default() };
+    let other =
+        CryptoProfile { version: 2, suites: vec![Suite::Aes256], ..CryptoProfile::default() };
     let late = three.federation.act(&three.federation.coordinator(2), set(&other, &[]));
     let Accepted::Waiting { subject, .. } = late else { panic!("{late:?}") };
     three.agree(set(&hybrid_only(2), &[]));
@@ -134,7 +146,12 @@ fn profile_must_name_nodes_that_cannot_follow() {
     three.act_as(0, everything());
     three.act_as(1, report(&classical));
     // Two of three voters could not follow. Even naming them is not enough.
-    let silent = Straggler { node: three.id(2), site: name("sued"), voter: true, obstacles: vec![Obstacle::Silent {}] };
+    let silent = Straggler {
+        node: three.id(2),
+        site: name("sued"),
+        voter: true,
+        obstacles: vec![Obstacle::Silent {}],
+    };
     let can: BTreeSet<Group> = classical.into();
     let obstacles = vec![Obstacle::Groups { can }];
     let weak = Straggler { node: three.id(1), site: name("ost"), voter: true, obstacles };
@@ -161,11 +178,16 @@ fn node_that_falls_behind_blocks_the_last_approval() {
     for number in 0..3 {
         three.act_as(number, everything());
     }
-    let proposed = three.federation.act(&three.federation.coordinator(0), set(&hybrid_only(2), &[]));
+    let proposed =
+        three.federation.act(&three.federation.coordinator(0), set(&hybrid_only(2), &[]));
     let Accepted::Waiting { subject, .. } = proposed else { panic!("{proposed:?}") };
     three.act_as(2, report(&[Group::Secp256r1]));
-    let refusal = three.federation.refused(&three.federation.coordinator(1), Command::Approve { subject });
-    assert!(matches!(&refusal, Refusal::Conflict { what } if what.to_string().contains("sued")), "{refusal:?}");
+    let refusal =
+        three.federation.refused(&three.federation.coordinator(1), Command::Approve { subject });
+    assert!(
+        matches!(&refusal, Refusal::Conflict { what } if what.to_string().contains("sued")),
+        "{refusal:?}"
+    );
     three.act_as(2, everything());
     three.federation.act(&three.federation.coordinator(1), Command::Approve { subject });
     assert_eq!(three.federation.state.crypto_version(), 2);
@@ -177,7 +199,10 @@ fn only_nodes_report_crypto_abilities() {
     let Accepted::Changed { version } = three.act_as(1, everything()) else { panic!() };
     assert_eq!(three.act_as(1, everything()), Accepted::Unchanged { version });
     assert_eq!(three.federation.state.crypto_abilities().count(), 1);
-    assert_eq!(three.federation.state.crypto_ability(&three.id(1)).unwrap().value.node, three.id(1));
+    assert_eq!(
+        three.federation.state.crypto_ability(&three.id(1)).unwrap().value.node,
+        three.id(1)
+    );
     for author in [three.federation.ada(), three.federation.coordinator(0)] {
         let refusal = three.federation.refused(&author, everything());
         assert!(matches!(refusal, Refusal::NotAuthorised { .. }), "{refusal:?}");
@@ -189,15 +214,22 @@ fn only_nodes_report_crypto_abilities() {
     let lost = Command::Propose { action: Action::ReplaceVoter { lost: three.id(1) } };
     three.agree(lost);
     assert_eq!(three.federation.state.crypto_abilities().count(), 0);
-    assert!(three.federation.state.stragglers(&hybrid_only(2)).iter().all(|straggler| straggler.node != three.id(1)));
+    assert!(
+        three
+            .federation
+            .state
+            .stragglers(&hybrid_only(2))
+            .iter()
+            .all(|straggler| straggler.node != three.id(1))
+    );
 }
 
 fn user(organisation: &str, id: &str) -> KeyOwner {
     KeyOwner::User { organisation: name(organisation), user: name(id) }
 }
 
-/// The profile changes from P-256 over both algorithms to P-384 alone. A node with the new kind of key replaces the
-/// only node.
+/// The profile changes from P-256 over both algorithms to P-384 alone. A node with the new kind of
+/// key replaces the only node.
 #[test]
 fn entries_are_checked_against_the_profile_at_their_index() {
     let mut f = Federation::new();
@@ -214,14 +246,19 @@ fn entries_are_checked_against_the_profile_at_their_index() {
     let first = f.founders.node.clone();
     f.act(&first, everything());
     let strong = f.ring.p384();
-    let add =
-        |key: &Signer| Command::AddUserKey { organisation: name("kost"), user: name("ada"), key: key.key.clone() };
+    let add = |key: &Signer| Command::AddUserKey {
+        organisation: name("kost"),
+        user: name("ada"),
+        key: key.key.clone(),
+    };
     let Refusal::Invalid { reason, .. } = f.refused(&ada, add(&strong)) else { panic!() };
     assert_eq!(reason.to_string(), "the key is of algorithm p384, wanted is p256");
 
     let (p256, p384) = (Algorithm::P256, Algorithm::P384);
     let agree = |f: &mut Federation, profile: &CryptoProfile| {
-        let Accepted::Waiting { subject, .. } = f.act(&f.coordinator(0), set(profile, &[])) else { panic!() };
+        let Accepted::Waiting { subject, .. } = f.act(&f.coordinator(0), set(profile, &[])) else {
+            panic!()
+        };
         f.act(&f.coordinator(1), Command::Approve { subject })
     };
     let both = CryptoProfile { version: 2, authors: vec![p384, p256], ..CryptoProfile::default() };
@@ -232,7 +269,8 @@ fn entries_are_checked_against_the_profile_at_their_index() {
 
     let alone = CryptoProfile { version: 3, authors: vec![p384], ..both };
     let plan = f.state.crypto_plan(&alone);
-    let owners: Vec<KeyOwner> = plan.retiring.iter().map(|RetiringKey { owner, .. }| owner.clone()).collect();
+    let owners: Vec<KeyOwner> =
+        plan.retiring.iter().map(|RetiringKey { owner, .. }| owner.clone()).collect();
     let node = |id| KeyOwner::Node { node: NodeId(id) };
     assert_eq!(owners, [user("kost", "ada"), user("kost", "bert"), node(1)]);
     let key = Obstacle::Key { key: first.id, algorithm: p256 };
@@ -244,8 +282,16 @@ fn entries_are_checked_against_the_profile_at_their_index() {
     let binding = node_binding(&federation, &site, &second.key);
     let proof = |signer: &Signer| Der(signer.sign(&binding));
     let (issuing_proof, node_proof) = (proof(&f.founders.issuing.signer), proof(&second));
-    let added = f
-        .act(&strong, Command::AddNode { site, key: second.key.clone(), addresses: vec![], issuing_proof, node_proof });
+    let added = f.act(
+        &strong,
+        Command::AddNode {
+            site,
+            key: second.key.clone(),
+            addresses: vec![],
+            issuing_proof,
+            node_proof,
+        },
+    );
     let Accepted::Admitted { node: id } = added else { panic!("{added:?}") };
     f.members(&[&[id]], &[NodeId(1)]);
     f.act(&strong, Command::RemoveNode { node: NodeId(1) });
@@ -253,8 +299,8 @@ fn entries_are_checked_against_the_profile_at_their_index() {
     let before = f.statement(&ada, Command::OpenSession {});
     agree(&mut f, &alone);
 
-    // A statement with a retired key is refused, even if it was signed before the change. Entries that were applied
-    // before stay valid.
+    // A statement with a retired key is refused, even if it was signed before the change. Entries
+    // that were applied before stay valid.
     let refused = f.send(&ada, before);
     let retired = Refusal::AlgorithmRetired { key: ada.id, algorithm: p256, profile: 3 };
     assert_eq!(refused, Outcome::Refused(retired));
@@ -262,7 +308,8 @@ fn entries_are_checked_against_the_profile_at_their_index() {
     let Refusal::Invalid { reason, .. } = f.refused(&strong, add(&weak)) else { panic!() };
     assert_eq!(reason.to_string(), "the key is of algorithm p256, wanted is p384");
     f.act(&strong, add(&next));
-    // Control: coordinators and P-384 keys still work, and a restored snapshot has the same profile.
+    // Control: coordinators and P-384 keys still work, and a restored snapshot has the same
+    // profile.
     f.act(&second, report(&[Group::Secp256r1MlKem768]));
     assert_eq!(f.state.crypto_version(), 3);
     let mut restore = Restore::new();
@@ -270,11 +317,13 @@ fn entries_are_checked_against_the_profile_at_their_index() {
     assert_eq!(restore.finish().unwrap().crypto_profile(), alone);
 }
 
-/// The records alone show which profile applied to each entry. Another profile would lead to other outcomes.
+/// The records alone show which profile applied to each entry. Another profile would lead to other
+/// outcomes.
 #[test]
 fn records_replay_under_the_profile_at_their_index() {
     let mut f = Federation::new();
-    let (ada, node, first, second) = (f.ada(), f.founders.node.clone(), f.coordinator(0), f.coordinator(1));
+    let (ada, node, first, second) =
+        (f.ada(), f.founders.node.clone(), f.coordinator(0), f.coordinator(1));
     // Opens the sessions first, so that each later statement is one record.
     for author in [&ada, &node, &first, &second] {
         drop(f.statement(author, everything()));
@@ -290,12 +339,18 @@ fn records_replay_under_the_profile_at_their_index() {
     let (p256, p384) = (Algorithm::P256, Algorithm::P384);
     let both = CryptoProfile { version: 2, authors: vec![p384, p256], ..CryptoProfile::default() };
     let strong = f.ring.p384();
-    let add = Command::AddUserKey { organisation: name("kost"), user: name("ada"), key: strong.key.clone() };
+    let add = Command::AddUserKey {
+        organisation: name("kost"),
+        user: name("ada"),
+        key: strong.key.clone(),
+    };
     does(&mut f, &node, everything());
     let early = does(&mut f, &ada, add.clone());
     assert!(matches!(early, Outcome::Refused(Refusal::Invalid { .. })), "{early:?}");
     let proposed = does(&mut f, &first, set(&both, &[]));
-    let Outcome::Accepted(Accepted::Waiting { subject, .. }) = proposed else { panic!("{proposed:?}") };
+    let Outcome::Accepted(Accepted::Waiting { subject, .. }) = proposed else {
+        panic!("{proposed:?}")
+    };
     does(&mut f, &second, Command::Approve { subject });
     let late = does(&mut f, &ada, add);
     assert!(matches!(late, Outcome::Accepted(Accepted::Changed { .. })), "{late:?}");
@@ -310,6 +365,7 @@ fn records_replay_under_the_profile_at_their_index() {
     };
     assert_eq!(differs(&records), None);
     // Control: without the approval, the later key is refused.
-    let without: Vec<AuditRecord> = records.iter().filter(|record| record.at != records[3].at).cloned().collect();
+    let without: Vec<AuditRecord> =
+        records.iter().filter(|record| record.at != records[3].at).cloned().collect();
     assert_eq!(differs(&without), Some(3));
 }

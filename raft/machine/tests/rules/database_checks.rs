@@ -3,7 +3,8 @@
 use serde_json::json;
 use verbund_model::resource::ReplicaState::{Current, Detached, Joining, Streaming};
 use verbund_model::resource::{
-    DatabaseCheck, DatabaseReport, FailoverAuthority, Lag, Measurement, Stuck, Waiting, WalEnd, WorkloadSpec,
+    DatabaseCheck, DatabaseReport, FailoverAuthority, Lag, Measurement, Stuck, Waiting, WalEnd,
+    WorkloadSpec,
 };
 use verbund_model::{Command, Document, Refusal};
 
@@ -51,9 +52,13 @@ fn within_rpo() -> WorkloadSpec {
 
 #[test]
 fn only_a_longer_wal_of_the_same_timeline_contains_the_standby() {
-    let others =
-        [WalEnd { position: 99, ..END }, WalEnd { timeline: 3, position: 200, ..END }, WalEnd { major: 17, ..END }];
-    for (primary, contained) in others.map(|other| (other, false)).into_iter().chain([(END, true)]) {
+    let others = [
+        WalEnd { position: 99, ..END },
+        WalEnd { timeline: 3, position: 200, ..END },
+        WalEnd { major: 17, ..END },
+    ];
+    for (primary, contained) in others.map(|other| (other, false)).into_iter().chain([(END, true)])
+    {
         let mut scene = detached();
 
         assert_eq!(scene.compare(primary).contained, Some(contained), "{primary:?}");
@@ -103,7 +108,10 @@ fn old_primary_is_kept_if_some_commits_did_not_wait() {
         scene.primary_measures(Measurement::Settings { skips_standby, has_own_wal_size: false });
         scene.lose(&scene.primary.clone());
 
-        assert_eq!((scene.active(), scene.kept(&scene.primary)), (Some(scene.standby.clone()), skips_standby));
+        assert_eq!(
+            (scene.active(), scene.kept(&scene.primary)),
+            (Some(scene.standby.clone()), skips_standby)
+        );
     }
 }
 
@@ -125,7 +133,11 @@ fn failover_within_the_rpo_keeps_the_old_database_and_states_the_window() {
     scene.lags(Lag::Since(since));
 
     scene.lose(&scene.primary.clone());
-    assert_eq!(scene.log().primary.as_str(), scene.primary, "the old primary may still acknowledge rows");
+    assert_eq!(
+        scene.log().primary.as_str(),
+        scene.primary,
+        "the old primary may still acknowledge rows"
+    );
     scene.scenario.find(&crate::scenario::ended(&scene.primary, 1));
 
     assert_eq!((scene.active(), scene.kept(&scene.primary)), (Some(scene.standby.clone()), true));
@@ -148,7 +160,11 @@ fn detached_standby_is_complete_only_until_its_measured_time() {
             scene.lags(Lag::Since(since));
         }
 
-        assert_eq!(scene.log().complete_until(&name(&scene.standby)), Some(since), "{is_measured_first}");
+        assert_eq!(
+            scene.log().complete_until(&name(&scene.standby)),
+            Some(since),
+            "{is_measured_first}"
+        );
     }
 }
 
@@ -191,13 +207,19 @@ fn unsafe_parameters_are_refused_from_format_7_on() {
             "apiVersion": "postgresql.cnpg.io/v1", "kind": "Cluster", "metadata": { "name": "db" },
             "spec": { "postgresql": { "parameters": { parameter: value } } },
         });
-        let spec = WorkloadSpec { manifests: vec![Document::from_value(&cluster).unwrap()], ..with_data() };
+        let spec = WorkloadSpec {
+            manifests: vec![Document::from_value(&cluster).unwrap()],
+            ..with_data()
+        };
 
         let refused = Scene::current().refused(apply("w", spec.clone()));
         assert!(refused.contains(&format!("parameters.{parameter}")), "{refused}");
 
         let mut older = Scene::at_format(6, with_data());
-        let answer = format!("{:?}", older.scenario.federation.try_to(&older.scenario.ada(), apply("w", spec)));
+        let answer = format!(
+            "{:?}",
+            older.scenario.federation.try_to(&older.scenario.ada(), apply("w", spec))
+        );
         assert!(!answer.contains(parameter), "{answer}");
     }
 }
@@ -206,10 +228,17 @@ fn unsafe_parameters_are_refused_from_format_7_on() {
 fn format_6_knows_neither_measurements_nor_within_rpo() {
     let mut scene = Scene::at_format(6, with_data());
     scene.observe(&[Streaming, Joining, Current]);
-    let report = DatabaseReport::Measured(Measurement::Settings { skips_standby: true, has_own_wal_size: false });
-    let report = Command::ReportDatabase { cluster: name(&scene.primary), workload: name("w"), report };
+    let report = DatabaseReport::Measured(Measurement::Settings {
+        skips_standby: true,
+        has_own_wal_size: false,
+    });
+    let report =
+        Command::ReportDatabase { cluster: name(&scene.primary), workload: name("w"), report };
 
     for command in [report, apply("w", within_rpo())] {
-        assert!(matches!(scene.scenario.federation.refused(&scene.scenario.ada(), command), Refusal::Malformed { .. }));
+        assert!(matches!(
+            scene.scenario.federation.refused(&scene.scenario.ada(), command),
+            Refusal::Malformed { .. }
+        ));
     }
 }

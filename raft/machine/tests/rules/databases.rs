@@ -4,8 +4,8 @@ use serde_json::{Value, json};
 use verbund_identity::Statement;
 use verbund_machine::LogEntry;
 use verbund_model::resource::{
-    Data, DatabaseReport, DistanceClass, FailoverAuthority, FenceLevel, Incident, Mode, ReplicaState, Replication,
-    ServedName, Standby, VoterFinding, Waiting, WorkloadSpec,
+    Data, DatabaseReport, DistanceClass, FailoverAuthority, FenceLevel, Incident, Mode,
+    ReplicaState, Replication, ServedName, Standby, VoterFinding, Waiting, WorkloadSpec,
 };
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, ClusterName, Command, Document, Outcome, Refusal};
@@ -20,22 +20,34 @@ pub const CLUSTERS: [&str; 3] = ["c-nord", "c-site-b", "c-site-c"];
 
 pub fn with_data() -> WorkloadSpec {
     let standby = Some(Standby { distance: DistanceClass::Betriebsredundant });
-    let plain = spec(Mode::Exclusive { fence: FenceLevel::Data }, FailoverAuthority::Automatic, standby);
-    WorkloadSpec { data: Some(Data { postgres: "db".into(), wait: 0 }), secrets: [name("db-sites-ca")].into(), ..plain }
+    let plain =
+        spec(Mode::Exclusive { fence: FenceLevel::Data }, FailoverAuthority::Automatic, standby);
+    WorkloadSpec {
+        data: Some(Data { postgres: "db".into(), wait: 0 }),
+        secrets: [name("db-sites-ca")].into(),
+        ..plain
+    }
 }
 
 pub fn site_of(cluster: &str) -> &str {
     cluster.trim_start_matches("c-")
 }
 
-/// Applies a workload with `data`, and reports that its database accepts writes. Returns the cluster of the primary.
+/// Applies a workload with `data`, and reports that its database accepts writes. Returns the
+/// cluster of the primary.
 pub fn start(scenario: &mut Scenario, workload: &str, wanted: WorkloadSpec) -> String {
     let ada = scenario.ada();
     scenario.federation.act(&ada, apply(workload, wanted));
     let (sealed, secret) = (sealed(scenario, 1, &CLUSTERS.map(site_of)), name("db-sites-ca"));
     scenario.federation.act(
         &ada,
-        Command::ApplySecret { workload: name(workload), name: secret, sealed, same_values: false, delegated: false },
+        Command::ApplySecret {
+            workload: name(workload),
+            name: secret,
+            sealed,
+            same_values: false,
+            delegated: false,
+        },
     );
     scenario.federation.act(&scenario.node(0), Command::Replan { workload: name(workload) });
     let primary = scenario.active(workload)[0].cluster.to_string();
@@ -80,8 +92,12 @@ impl Scene {
 
     /// Returns true if the report changed the state.
     pub fn report(&mut self, cluster: &str, report: DatabaseReport) -> bool {
-        let command = Command::ReportDatabase { cluster: name(cluster), workload: name("w"), report };
-        matches!(self.scenario.federation.act(&self.scenario.agent(cluster), command), Accepted::Changed { .. })
+        let command =
+            Command::ReportDatabase { cluster: name(cluster), workload: name("w"), report };
+        matches!(
+            self.scenario.federation.act(&self.scenario.agent(cluster), command),
+            Accepted::Changed { .. }
+        )
     }
 
     /// The primary reports these states of its standby, one after the other.
@@ -89,15 +105,22 @@ impl Scene {
         for state in states {
             let log = self.log();
             assert!(
-                self.report(log.primary.as_str(), DatabaseReport::Standby { round: log.round, state: *state }),
+                self.report(
+                    log.primary.as_str(),
+                    DatabaseReport::Standby { round: log.round, state: *state }
+                ),
                 "{state:?}"
             );
         }
     }
 
     pub fn lose(&mut self, cluster: &str) {
-        let presence =
-            self.scenario.federation.state.presence(&name(site_of(cluster))).map_or(0, |held| held.value.number);
+        let presence = self
+            .scenario
+            .federation
+            .state
+            .presence(&name(site_of(cluster)))
+            .map_or(0, |held| held.value.number);
         self.scenario.find(&unreachable(site_of(cluster), presence));
     }
 
@@ -122,8 +145,10 @@ impl Scene {
 
     pub fn incident(&self) -> (Incident, String) {
         let state = &self.scenario.federation.state;
-        let incident = state.incidents().map(|held| held.value.clone()).find(|one| !one.resolved).unwrap();
-        let reason = state.get(Kind::Incident, incident.name.as_str()).unwrap().spec["reason"].to_string();
+        let incident =
+            state.incidents().map(|held| held.value.clone()).find(|one| !one.resolved).unwrap();
+        let reason =
+            state.get(Kind::Incident, incident.name.as_str()).unwrap().spec["reason"].to_string();
         (incident, reason)
     }
 
@@ -156,13 +181,19 @@ fn current_standby_takes_over_before_the_lease_ends() {
     scene.lose(&old);
     assert_eq!(scene.active(), Some(new.clone()));
     let log = scene.log();
-    assert_eq!((log.primary.as_str(), log.epoch, log.serving, log.state), (new.as_str(), 2, false, Detached));
+    assert_eq!(
+        (log.primary.as_str(), log.epoch, log.serving, log.state),
+        (new.as_str(), 2, false, Detached)
+    );
     assert!(log.lineage > before.lineage && !scene.kept(&old));
     // The old database may be deleted only once the new one accepts writes.
     assert!(log.complete_until(&name(&old)).is_some());
     scene.report(&new, DatabaseReport::Serving { epoch: 2 });
     assert_eq!(scene.log().complete_until(&name(&old)), None);
-    assert_eq!(restored(&scene.scenario.federation.state).head(), scene.scenario.federation.state.head());
+    assert_eq!(
+        restored(&scene.scenario.federation.state).head(),
+        scene.scenario.federation.state.head()
+    );
 }
 
 #[test]
@@ -222,9 +253,13 @@ fn accepted_loss_still_waits_for_the_lease() {
 #[test]
 fn no_move_goes_to_a_cluster_without_the_database() {
     let mut scene = Scene::current();
-    let third = CLUSTERS.into_iter().find(|one| **one != scene.primary && **one != scene.standby).unwrap();
-    let forced = Command::Failover { workload: name("w"), to: Some(name(third)), accept_loss: true };
-    for command in [forced, Command::Relocate { workload: name("w"), to: name(third), emergency: None }] {
+    let third =
+        CLUSTERS.into_iter().find(|one| **one != scene.primary && **one != scene.standby).unwrap();
+    let forced =
+        Command::Failover { workload: name("w"), to: Some(name(third)), accept_loss: true };
+    for command in
+        [forced, Command::Relocate { workload: name("w"), to: name(third), emergency: None }]
+    {
         assert!(scene.refused(command).contains("does not have the database"));
     }
     scene.observe(&[Detached]);
@@ -249,13 +284,17 @@ fn delayed_report_cannot_make_a_standby_current() {
     let delayed = DatabaseReport::Standby { round: scene.log().round, state: Current };
     assert!(!scene.report(&standby, delayed.clone()), "only the primary knows");
     scene.observe(&[Detached, Streaming]);
-    assert!(!scene.report(&primary, DatabaseReport::Standby { round: scene.log().round, state: Current }));
+    assert!(
+        !scene
+            .report(&primary, DatabaseReport::Standby { round: scene.log().round, state: Current })
+    );
     scene.observe(&[Joining]);
     assert!(!scene.report(&primary, delayed));
     scene.observe(&[Current]);
 }
 
-/// The round is a setting of PostgreSQL. With a new one, the primary would have to prove the standby again.
+/// The round is a setting of PostgreSQL. With a new one, the primary would have to prove the
+/// standby again.
 #[test]
 fn standby_becomes_current_in_the_round_in_which_it_joined() {
     let mut scene = Scene::new(with_data());
@@ -311,19 +350,29 @@ fn person_ends_the_wait_for_the_last_rows() {
 #[test]
 fn failover_waits_for_the_return_of_the_site() {
     for returns in [false, true] {
-        let mut scene =
-            Scene::new(WorkloadSpec { data: Some(Data { postgres: "db".into(), wait: 60 }), ..with_data() });
+        let mut scene = Scene::new(WorkloadSpec {
+            data: Some(Data { postgres: "db".into(), wait: 60 }),
+            ..with_data()
+        });
         scene.observe(&[Streaming, Joining, Current]);
         let old = scene.primary.clone();
         scene.lose(&old);
-        let Some(Waiting::Return { until }) = scene.waiting() else { panic!("{:?}", scene.waiting()) };
+        let Some(Waiting::Return { until }) = scene.waiting() else {
+            panic!("{:?}", scene.waiting())
+        };
         assert!(!scene.scenario.federation.state.is_due(&name("w"), until - 1));
         if returns {
             scene.scenario.find(&VoterFinding::Returned { site: name(site_of(&old)), presence: 1 });
-            assert_eq!((scene.active(), scene.waiting(), scene.log().state), (Some(old), None, Current));
+            assert_eq!(
+                (scene.active(), scene.waiting(), scene.log().state),
+                (Some(old), None, Current)
+            );
         } else {
             scene.scenario.federation.wait_until(until);
-            scene.scenario.federation.act(&scene.scenario.node(0), Command::Replan { workload: name("w") });
+            scene
+                .scenario
+                .federation
+                .act(&scene.scenario.node(0), Command::Replan { workload: name("w") });
             assert_eq!(scene.active(), Some(scene.standby.clone()));
         }
     }
@@ -335,7 +384,10 @@ fn commits_stop_waiting_when_the_rpo_grows() {
     scene.act(apply("w", WorkloadSpec { rpo: 60, ..with_data() }));
     let log = scene.log();
     assert_eq!(log.state, Streaming);
-    assert!(!scene.report(log.primary.as_str(), DatabaseReport::Standby { round: log.round, state: Joining }));
+    assert!(!scene.report(
+        log.primary.as_str(),
+        DatabaseReport::Standby { round: log.round, state: Joining }
+    ));
 }
 
 #[test]
@@ -360,9 +412,13 @@ fn standby_is_not_current_after_a_recovery() {
 fn agents_report_only_for_their_own_cluster() {
     let mut scene = Scene::current();
     let report = DatabaseReport::Reachable { address: address("192.0.2.1:5432") };
-    let command = Command::ReportDatabase { cluster: name(&scene.primary), workload: name("w"), report };
+    let command =
+        Command::ReportDatabase { cluster: name(&scene.primary), workload: name("w"), report };
     let other = scene.scenario.agent(&scene.standby);
-    assert!(matches!(scene.scenario.refused_everywhere(&other, command), Refusal::NotAuthorised { .. }));
+    assert!(matches!(
+        scene.scenario.refused_everywhere(&other, command),
+        Refusal::NotAuthorised { .. }
+    ));
 }
 
 #[test]
@@ -371,22 +427,33 @@ fn refusal_names_the_field_that_would_lose_rows() {
         let body = json!({ "apiVersion": "postgresql.cnpg.io/v1", "kind": "Cluster", "metadata": { "name": "db" }, "spec": spec });
         WorkloadSpec { manifests: vec![Document::from_value(&body).unwrap()], ..with_data() }
     };
-    let commit = |value: &str| cluster(json!({ "postgresql": { "parameters": { "synchronous_commit": value } } }));
+    let commit = |value: &str| {
+        cluster(json!({ "postgresql": { "parameters": { "synchronous_commit": value } } }))
+    };
     let data = |postgres: &str, wait| WorkloadSpec {
         data: Some(Data { postgres: postgres.into(), wait }),
         ..cluster(json!({}))
     };
 
     let cases = [
-        (WorkloadSpec { mode: Mode::Exclusive { fence: FenceLevel::Agent }, ..with_data() }, "spec.mode"),
+        (
+            WorkloadSpec { mode: Mode::Exclusive { fence: FenceLevel::Agent }, ..with_data() },
+            "spec.mode",
+        ),
         (WorkloadSpec { standby: None, ..with_data() }, "spec.standby"),
         (WorkloadSpec { secrets: [].into(), ..with_data() }, "spec.secrets"),
         (data("db", 3_601), "spec.data.wait"),
         (data("D B", 0), "spec.data.postgres"),
-        (WorkloadSpec { secrets: [name("other-sites-ca")].into(), ..data("other", 0) }, "spec.data.postgres"),
+        (
+            WorkloadSpec { secrets: [name("other-sites-ca")].into(), ..data("other", 0) },
+            "spec.data.postgres",
+        ),
         (cluster(json!({ "replica": {} })), "spec.manifests[0].spec.replica"),
         (cluster(json!({ "minSyncReplicas": 1 })), "spec.manifests[0].spec.minSyncReplicas"),
-        (cluster(json!({ "postgresql": { "synchronous": {} } })), "spec.manifests[0].spec.postgresql.synchronous"),
+        (
+            cluster(json!({ "postgresql": { "synchronous": {} } })),
+            "spec.manifests[0].spec.postgresql.synchronous",
+        ),
         (commit("OFF"), "spec.manifests[0].spec.postgresql.parameters.synchronous_commit"),
         (commit("local"), "spec.manifests[0].spec.postgresql.parameters.synchronous_commit"),
     ];
@@ -397,15 +464,23 @@ fn refusal_names_the_field_that_would_lose_rows() {
 
     for (wanted, named) in cases {
         let refusal = scenario.federation.refused(&ada, apply("w", wanted));
-        assert!(matches!(&refusal, Refusal::Invalid { field, .. } if field == named), "{named}: {refusal}");
+        assert!(
+            matches!(&refusal, Refusal::Invalid { field, .. } if field == named),
+            "{named}: {refusal}"
+        );
     }
 
-    for wanted in [commit("on"), cluster(json!({ "minSyncReplicas": 0 })), WorkloadSpec { rpo: 5, ..commit("off") }] {
+    for wanted in [
+        commit("on"),
+        cluster(json!({ "minSyncReplicas": 0 })),
+        WorkloadSpec { rpo: 5, ..commit("off") },
+    ] {
         scenario.federation.act(&ada, apply("w", wanted));
     }
 }
 
-/// An earlier release cannot read these statements. Replicas of both releases must give the same answer.
+/// An earlier release cannot read these statements. Replicas of both releases must give the same
+/// answer.
 #[test]
 fn format_5_treats_new_fields_like_unknown_ones() {
     let mut scenario = Scenario::new();
@@ -419,16 +494,25 @@ fn format_5_treats_new_fields_like_unknown_ones() {
         let bytes = entry(scenario.federation.clock, &signed(&ada, payload.into_bytes()));
         let mut state = scenario.federation.state.clone();
         state
-            .apply(at(scenario.federation.index + 1), LogEntry::Command(&bytes), &scenario.federation.verifier)
+            .apply(
+                at(scenario.federation.index + 1),
+                LogEntry::Command(&bytes),
+                &scenario.federation.verifier,
+            )
             .record
             .outcome
     };
-    let with = |field: &str| answer(payload.replace("\"stopBudget\"", &format!("{field},\"stopBudget\"")));
+    let with =
+        |field: &str| answer(payload.replace("\"stopBudget\"", &format!("{field},\"stopBudget\"")));
 
     let unknown = with(r#""unknown":1"#);
     assert!(matches!(unknown, Some(Outcome::Refused(Refusal::Malformed { .. }))), "{unknown:?}");
-    for field in [r#""data":{"postgres":"db"}"#, r#""data":null"#, r#""names":[]"#, r#""names":[{"host":"a.example"}]"#]
-    {
+    for field in [
+        r#""data":{"postgres":"db"}"#,
+        r#""data":null"#,
+        r#""names":[]"#,
+        r#""names":[{"host":"a.example"}]"#,
+    ] {
         assert_eq!(with(field), unknown, "{field}");
     }
 
@@ -437,8 +521,8 @@ fn format_5_treats_new_fields_like_unknown_ones() {
         workload: name("w"),
         report: DatabaseReport::Serving { epoch: 1 },
     };
-    let deletions =
-        [Kind::Replication, Kind::Zone, Kind::ClusterAddresses].map(|kind| Command::Delete { kind, name: "w".into() });
+    let deletions = [Kind::Replication, Kind::Zone, Kind::ClusterAddresses]
+        .map(|kind| Command::Delete { kind, name: "w".into() });
     for command in deletions.into_iter().chain([report]) {
         assert!(matches!(scenario.federation.refused(&ada, command), Refusal::Malformed { .. }));
     }
@@ -451,15 +535,23 @@ fn stored_bytes_are_unchanged() {
     crate::names::name_one(&mut scene.scenario);
     scene.act(apply(
         "w",
-        WorkloadSpec { names: vec![ServedName { host: name("w.dvc.example"), ttl: 2 }], ..with_data() },
+        WorkloadSpec {
+            names: vec![ServedName { host: name("w.dvc.example"), ttl: 2 }],
+            ..with_data()
+        },
     ));
     let primary = scene.primary.clone();
     scene.report(&primary, DatabaseReport::Reachable { address: address("192.0.2.1:5432") });
     scene.act(drill());
     scene.demote();
     // The tables of workloads, replications, zones and addresses.
-    let rows: Vec<Vec<u8>> =
-        scene.scenario.federation.state.records().filter(|row| [14, 59, 60, 61].contains(&row[0])).collect();
+    let rows: Vec<Vec<u8>> = scene
+        .scenario
+        .federation
+        .state
+        .records()
+        .filter(|row| [14, 59, 60, 61].contains(&row[0]))
+        .collect();
     assert_eq!(rows.len(), 4);
     crate::golden::golden("database-rows.hex", &rows);
 }

@@ -29,7 +29,8 @@ fn sign(proposal: Hash, directive: &Directive, signer: &Signer) -> Command {
 /// Proposes the exclusion of a site as the first coordinator.
 fn proposed(scenario: &mut Scenario, site: &str) -> (Hash, Directive) {
     let order = site_order(&scenario.federation, site);
-    let last = scenario.federation.state.directives().map(|one| (one.value.number, one.value.hash)).max();
+    let last =
+        scenario.federation.state.directives().map(|one| (one.value.number, one.value.hash)).max();
     let drawn = directive(&scenario.federation, order, last);
     let first = scenario.federation.coordinator(0);
     match scenario.federation.act(&first, issue(signed_by(&drawn, std::slice::from_ref(&first)))) {
@@ -70,7 +71,10 @@ fn last_needed_signature_puts_the_directive_in_force() {
 
     // The recorded directive can be verified without the state.
     let federation = &state.federation().value;
-    assert_eq!(Directive::verify(&recorded.signed, federation, &scenario.federation.verifier), Ok(drawn));
+    assert_eq!(
+        Directive::verify(&recorded.signed, federation, &scenario.federation.verifier),
+        Ok(drawn)
+    );
     let done = proposal(&scenario, &hash);
     assert!(done.done && done.approvals == [first.id, second.id].into(), "{done:?}");
 }
@@ -81,7 +85,9 @@ fn fully_signed_directive_completes_its_proposal() {
     let (hash, drawn) = proposed(&mut scenario, "site-b");
     let signers = [scenario.federation.coordinator(0), scenario.federation.coordinator(2)];
     let node = scenario.node(0);
-    scenario.federation.act(&node, Command::RecordDirective { directive: signed_by(&drawn, &signers) });
+    scenario
+        .federation
+        .act(&node, Command::RecordDirective { directive: signed_by(&drawn, &signers) });
     let done = proposal(&scenario, &hash);
     assert!(done.done && done.approvals == [signers[0].id, signers[1].id].into(), "{done:?}");
 }
@@ -91,7 +97,8 @@ fn invalid_directive_proposals_are_refused() {
     let mut scenario = scenario();
     let order = site_order(&scenario.federation, "site-b");
     let drawn = directive(&scenario.federation, order.clone(), None);
-    let (first, second, ada) = (scenario.federation.coordinator(0), scenario.federation.coordinator(1), scenario.ada());
+    let (first, second, ada) =
+        (scenario.federation.coordinator(0), scenario.federation.coordinator(1), scenario.ada());
     let by = |signers: &[&Signer], drawn: &Directive| {
         issue(signed_by(drawn, &signers.iter().map(|one| (*one).clone()).collect::<Vec<_>>()))
     };
@@ -110,7 +117,10 @@ fn invalid_directive_proposals_are_refused() {
     refused(&mut scenario, &first, by(&[&first], &later), "record that one first");
 
     let recovery = crate::recoveries::recovery(&scenario, 2, &[0, 1]);
-    let recovery = Directive { order: verbund_model::resource::DirectiveAction::Recover(recovery), ..drawn.clone() };
+    let recovery = Directive {
+        order: verbund_model::resource::DirectiveAction::Recover(recovery),
+        ..drawn.clone()
+    };
     refused(&mut scenario, &first, by(&[&first], &recovery), "travels as a file");
 
     // Control: the unchanged directive is accepted.
@@ -121,14 +131,17 @@ fn invalid_directive_proposals_are_refused() {
 fn signature_must_match_the_directive_and_its_sender() {
     let mut scenario = scenario();
     let (hash, drawn) = proposed(&mut scenario, "site-b");
-    let (second, third, ada) = (scenario.federation.coordinator(1), scenario.federation.coordinator(2), scenario.ada());
+    let (second, third, ada) =
+        (scenario.federation.coordinator(1), scenario.federation.coordinator(2), scenario.ada());
     let other = Directive { issued: 1, ..drawn.clone() };
     refused(&mut scenario, &second, sign(hash, &other, &second), "is not one of coordinator");
     refused(&mut scenario, &second, sign(hash, &drawn, &third), "is not one of coordinator");
     refused(&mut scenario, &ada, sign(hash, &drawn, &ada), "a coordinator");
     refused(&mut scenario, &second, Command::Approve { subject: hash }, "is signed, not approved");
     let action = Action::SetPolicy { name: name("regel"), document: document("{}") };
-    let Accepted::Waiting { subject, .. } = scenario.federation.act(&third, Command::Propose { action }) else {
+    let Accepted::Waiting { subject, .. } =
+        scenario.federation.act(&third, Command::Propose { action })
+    else {
         panic!()
     };
     refused(&mut scenario, &second, sign(subject, &drawn, &second), "it is approved, not signed");
@@ -138,7 +151,8 @@ fn signature_must_match_the_directive_and_its_sender() {
 #[test]
 fn outdated_directive_proposals_cannot_be_signed() {
     let mut scenario = scenario();
-    let ((b, drawn_b), (c, drawn_c)) = (proposed(&mut scenario, "site-b"), proposed(&mut scenario, "site-c"));
+    let ((b, drawn_b), (c, drawn_c)) =
+        (proposed(&mut scenario, "site-b"), proposed(&mut scenario, "site-c"));
     let second = scenario.federation.coordinator(1);
 
     scenario.federation.act(&second, sign(b, &drawn_b, &second));
@@ -154,7 +168,9 @@ fn outdated_directive_proposals_cannot_be_signed() {
     keys[2] = scenario.federation.ring.p384().key;
     let action = Action::SetCoordinators { keys, threshold: 2 };
     let first = scenario.federation.coordinator(0);
-    let Accepted::Waiting { subject, .. } = scenario.federation.act(&first, Command::Propose { action }) else {
+    let Accepted::Waiting { subject, .. } =
+        scenario.federation.act(&first, Command::Propose { action })
+    else {
         panic!()
     };
     scenario.federation.act(&second, Command::Approve { subject });
@@ -182,11 +198,18 @@ fn approval_can_be_withdrawn_before_the_action() {
 
     // Once a proposal is carried out, its approvals cannot be withdrawn.
     let action = Action::SetPolicy { name: name("regel"), document: document("{}") };
-    let Accepted::Waiting { subject, .. } = scenario.federation.act(&first, Command::Propose { action }) else {
+    let Accepted::Waiting { subject, .. } =
+        scenario.federation.act(&first, Command::Propose { action })
+    else {
         panic!()
     };
     scenario.federation.act(&second, Command::Approve { subject });
-    refused(&mut scenario, &first, Command::WithdrawApproval { proposal: subject }, "was carried out");
+    refused(
+        &mut scenario,
+        &first,
+        Command::WithdrawApproval { proposal: subject },
+        "was carried out",
+    );
 }
 
 #[test]
@@ -197,10 +220,14 @@ fn directive_proposals_are_limited_per_coordinator() {
     }
     let (first, second) = (scenario.federation.coordinator(0), scenario.federation.coordinator(1));
     let drawn = directive(&scenario.federation, site_order(&scenario.federation, "site-b"), None);
-    let mut more =
-        |signer: &Signer| scenario.federation.try_to(signer, issue(signed_by(&drawn, std::slice::from_ref(signer))));
+    let mut more = |signer: &Signer| {
+        scenario.federation.try_to(signer, issue(signed_by(&drawn, std::slice::from_ref(signer))))
+    };
     assert!(matches!(more(&first), Outcome::Refused(Refusal::TooLarge { limit: MAX_DRAFTS, .. })));
-    assert!(matches!(more(&second), Outcome::Accepted(_)), "the limit must not affect other coordinators");
+    assert!(
+        matches!(more(&second), Outcome::Accepted(_)),
+        "the limit must not affect other coordinators"
+    );
 }
 
 /// The same holds for directives that are passed on as files.
@@ -212,41 +239,64 @@ fn lapsed_key_signs_but_cannot_propose_exclusions() {
     scenario.federation.act(&first, Command::ProveCoordinator {});
     scenario.federation.wait_until(START + COORDINATOR_LIFE);
     let drawn = directive(&scenario.federation, site_order(&scenario.federation, "site-b"), None);
-    refused(&mut scenario, &lapsed, issue(signed_by(&drawn, std::slice::from_ref(&lapsed))), "lapsed");
+    refused(
+        &mut scenario,
+        &lapsed,
+        issue(signed_by(&drawn, std::slice::from_ref(&lapsed))),
+        "lapsed",
+    );
     let (hash, drawn) = proposed(&mut scenario, "site-b");
     scenario.federation.act(&lapsed, sign(hash, &drawn, &lapsed));
     assert!(scenario.federation.state.is_excluded_site(&name("site-b")));
 }
 
-/// A replica of the previous release cannot read these commands, so newer ones must give the same answer.
+/// A replica of the previous release cannot read these commands, so newer ones must give the same
+/// answer.
 #[test]
 fn disabled_command_is_answered_like_an_unknown_one() {
     for words in [true, false] {
         let mut scenario = Scenario::new();
         if !words {
             let switch = Command::Propose { action: Action::SwitchOn { format: 2 } };
-            let (first, second) = (scenario.federation.coordinator(0), scenario.federation.coordinator(1));
-            let Accepted::Waiting { subject, .. } = scenario.federation.act(&first, switch) else { panic!() };
+            let (first, second) =
+                (scenario.federation.coordinator(0), scenario.federation.coordinator(1));
+            let Accepted::Waiting { subject, .. } = scenario.federation.act(&first, switch) else {
+                panic!()
+            };
             scenario.federation.act(&second, Command::Approve { subject });
         }
 
         let first = scenario.federation.coordinator(0);
-        let drawn = directive(&scenario.federation, site_order(&scenario.federation, "site-b"), None);
-        let statement = scenario.federation.statement(&first, issue(signed_by(&drawn, std::slice::from_ref(&first))));
-        let unknown = String::from_utf8(statement.to_payload()).unwrap().replace("issueDirective", "laterAction");
+        let drawn =
+            directive(&scenario.federation, site_order(&scenario.federation, "site-b"), None);
+        let statement = scenario
+            .federation
+            .statement(&first, issue(signed_by(&drawn, std::slice::from_ref(&first))));
+        let unknown = String::from_utf8(statement.to_payload())
+            .unwrap()
+            .replace("issueDirective", "laterAction");
 
-        // The previous release fails on the unknown action. Newer ones must not give more details, even if the
-        // statement's version is unknown.
+        // The previous release fails on the unknown action. Newer ones must not give more details,
+        // even if the statement's version is unknown.
         let later = Statement { v: 9, ..statement.clone() };
         let before = scenario.federation.state.clone();
         let mut outcomes = Vec::new();
         for payload in [unknown.into_bytes(), statement.to_payload(), later.to_payload()] {
             scenario.federation.state = before.clone();
-            let applied = scenario.federation.apply_bytes(&entry(scenario.federation.clock, &signed(&first, payload)));
-            outcomes.push((applied.outcome, applied.record.outcome, scenario.federation.state.head().state));
+            let applied = scenario
+                .federation
+                .apply_bytes(&entry(scenario.federation.clock, &signed(&first, payload)));
+            outcomes.push((
+                applied.outcome,
+                applied.record.outcome,
+                scenario.federation.state.head().state,
+            ));
         }
 
-        assert!(matches!(&outcomes[0].0, Some(Outcome::Refused(Refusal::Malformed { .. }))), "{outcomes:?}");
+        assert!(
+            matches!(&outcomes[0].0, Some(Outcome::Refused(Refusal::Malformed { .. }))),
+            "{outcomes:?}"
+        );
         assert!(outcomes.iter().all(|one| *one == outcomes[0]), "{outcomes:?}");
     }
 }

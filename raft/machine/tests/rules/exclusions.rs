@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 use verbund_identity::Directive;
 use verbund_machine::{Alarm, Membership, voter_plan};
 use verbund_model::resource::{
-    Action, Cause, CopyRole, DirectiveAction, DirectiveSignature, FailoverAuthority, FenceLevel, InvitationUse, Mode,
-    NodeStanding, SignedDirective, Standby, Standing, UserRole, Waiting,
+    Action, Cause, CopyRole, DirectiveAction, DirectiveSignature, FailoverAuthority, FenceLevel,
+    InvitationUse, Mode, NodeStanding, SignedDirective, Standby, Standing, UserRole, Waiting,
 };
 use verbund_model::{Accepted, Command, Hash, NodeId, Outcome, Phrase, Refusal};
 use verbund_planner::Protection;
@@ -26,11 +26,18 @@ pub fn site_order(federation: &Federation, site: &str) -> DirectiveAction {
 }
 
 pub fn organisation_order(federation: &Federation, organisation: &str) -> DirectiveAction {
-    federation.state.exclude_organisation_order(&name(organisation), "Schlüssel entwendet", 100).unwrap()
+    federation
+        .state
+        .exclude_organisation_order(&name(organisation), "Schlüssel entwendet", 100)
+        .unwrap()
 }
 
 /// Returns the first directive, or one that follows `after`.
-pub fn directive(federation: &Federation, order: DirectiveAction, after: Option<(u64, Hash)>) -> Directive {
+pub fn directive(
+    federation: &Federation,
+    order: DirectiveAction,
+    after: Option<(u64, Hash)>,
+) -> Directive {
     let found = &federation.state.federation().value;
     let (number, predecessor) = after.map_or((1, found.id.0), |(number, hash)| (number + 1, hash));
     Directive {
@@ -53,7 +60,10 @@ pub fn signed_by(directive: &Directive, signers: &[Signer]) -> SignedDirective {
         key: signer.id,
         signature: verbund_model::resource::Der(signer.sign(&message)),
     };
-    SignedDirective { signatures: signers.iter().map(sign).collect(), payload: verbund_model::resource::Der(payload) }
+    SignedDirective {
+        signatures: signers.iter().map(sign).collect(),
+        payload: verbund_model::resource::Der(payload),
+    }
 }
 
 /// Returns the command that records a directive, signed by two coordinators.
@@ -73,7 +83,15 @@ pub fn exclude(scenario: &mut Scenario, order: DirectiveAction) -> Hash {
 /// Records the exclusion of an unknown site.
 pub fn exclude_unknown_site(scenario: &mut Scenario) {
     let reason = "nie dagewesen".to_owned();
-    exclude(scenario, DirectiveAction::ExcludeSite { site: name("geist"), nodes: [].into(), keys: [].into(), reason });
+    exclude(
+        scenario,
+        DirectiveAction::ExcludeSite {
+            site: name("geist"),
+            nodes: [].into(),
+            keys: [].into(),
+            reason,
+        },
+    );
 }
 
 /// Opens a session while that is still possible.
@@ -155,7 +173,10 @@ fn excluded_voter_is_voted_out() {
         assert!(state.vet_membership(&now, &wrong, basis).is_err(), "{wrong:?}");
     }
     let back = Membership { learners: [NodeId(2)].into(), ..members(&[&[1]]) };
-    assert!(state.vet_membership(&members(&[&[1]]), &back, basis).is_err(), "an excluded node must not be a learner");
+    assert!(
+        state.vet_membership(&members(&[&[1]]), &back, basis).is_err(),
+        "an excluded node must not be a learner"
+    );
     assert_eq!(state.voter_target(before).unwrap().len(), 3);
 }
 
@@ -173,7 +194,11 @@ fn directive_needs_signatures_of_m_coordinators() {
         assert!(matches!(alarm, Some(Alarm::FalseCause { .. })), "{alarm:?}");
     };
 
-    tried(&mut scenario, signed_by(&good, &coordinators[..1]), "1 coordinators signed the directive, and 2 must");
+    tried(
+        &mut scenario,
+        signed_by(&good, &coordinators[..1]),
+        "1 coordinators signed the directive, and 2 must",
+    );
     tried(&mut scenario, signed_by(&good, &[]), "0 coordinators");
     let twice = [coordinators[1].clone(), coordinators[1].clone()];
     tried(&mut scenario, signed_by(&good, &twice), "stands twice");
@@ -223,13 +248,20 @@ fn directive_is_bound_to_federation_generation_and_coordinators() {
 
     // A recovery is only valid in its own kind of entry, never in a command.
     let recovery = crate::recoveries::recovery(&scenario, 2, &[0, 1]);
-    let (refusal, _) = tried(&mut scenario, &Directive { order: DirectiveAction::Recover(recovery), ..good.clone() });
+    let (refusal, _) = tried(
+        &mut scenario,
+        &Directive { order: DirectiveAction::Recover(recovery), ..good.clone() },
+    );
     assert!(matches!(refusal, Refusal::NotEnabled { .. }), "{refusal:?}");
 
     let later = Directive { coordinator_set_version: 2, ..good.clone() };
-    bad(&tried(&mut scenario, &later).0, "version 2 of the set of coordinators, but version 1 is in force");
+    bad(
+        &tried(&mut scenario, &later).0,
+        "version 2 of the set of coordinators, but version 1 is in force",
+    );
 
-    // Once the coordinators are replaced, a directive of the former ones is refused although all signatures are valid.
+    // Once the coordinators are replaced, a directive of the former ones is refused although all
+    // signatures are valid.
     let mut keys: Vec<_> = (0..3).map(|n| scenario.federation.coordinator(n).key).collect();
     let fresh = scenario.federation.ring.p384();
     keys[2] = fresh.key;
@@ -257,7 +289,8 @@ fn only_nodes_and_coordinators_submit_directives() {
     let command = record(&scenario.federation, &first);
     let invitation = scenario.federation.invitation("west", "b");
 
-    for author in [scenario.ada(), scenario.chefs[1].clone(), scenario.agent("c-nord"), invitation] {
+    for author in [scenario.ada(), scenario.chefs[1].clone(), scenario.agent("c-nord"), invitation]
+    {
         let refusal = scenario.refused_everywhere(&author, command.clone());
         assert!(matches!(refusal, Refusal::NotAuthorised { .. }), "{refusal:?}");
     }
@@ -284,8 +317,10 @@ fn both_forked_exclusions_stay_in_force() {
     scenario.federation.organisation("d");
     scenario.federation.site("site-d", "d", "DE-SN");
     let node = scenario.node(0);
-    let (b, c) = (site_order(&scenario.federation, "site-b"), site_order(&scenario.federation, "site-c"));
-    let (first, second) = (directive(&scenario.federation, b, None), directive(&scenario.federation, c, None));
+    let (b, c) =
+        (site_order(&scenario.federation, "site-b"), site_order(&scenario.federation, "site-c"));
+    let (first, second) =
+        (directive(&scenario.federation, b, None), directive(&scenario.federation, c, None));
     let hash = |directive: &Directive| verbund_identity::sha256(&directive.to_payload());
 
     // A directive has to wait until the one before it is recorded.
@@ -330,8 +365,8 @@ fn entries_of_an_excluded_site_are_refused() {
     let order = site_order(&scenario.federation, "site-b");
     exclude(&mut scenario, order);
 
-    // The excluded node may be the leader and append its own entries. They are refused without an alarm, because an
-    // honest leader might not have applied the exclusion yet.
+    // The excluded node may be the leader and append its own entries. They are refused without an
+    // alarm, because an honest leader might not have applied the exclusion yet.
     let replan = Command::Replan { workload: workload("w") };
     let start = Command::RegisterStart { cluster: name("c-site-b") };
     for (author, command) in [(node, replan), (agent, start)] {
@@ -340,7 +375,8 @@ fn entries_of_an_excluded_site_are_refused() {
         assert_eq!(alarm, None);
     }
 
-    // The site's operator may still be an active member, but the site's resources can no longer be changed.
+    // The site's operator may still be an active member, but the site's resources can no longer be
+    // changed.
     let chef = scenario.chefs[1].clone();
     let cordon = Command::CordonCluster { name: name("c-site-b"), cordoned: true };
     excluded(&scenario.refused_everywhere(&chef, cordon), "site site-b");
@@ -348,33 +384,47 @@ fn entries_of_an_excluded_site_are_refused() {
     excluded(&scenario.refused_everywhere(&chef, update), "site site-b");
 
     let coordinator = scenario.federation.coordinator(0);
-    for command in [Command::SuspendSite { name: name("site-b") }, Command::ResumeSite { name: name("site-b") }] {
+    for command in [
+        Command::SuspendSite { name: name("site-b") },
+        Command::ResumeSite { name: name("site-b") },
+    ] {
         excluded(&scenario.refused_everywhere(&coordinator, command), "site site-b");
     }
 
-    // An excluded voter's statement does not count. So these two of three voters are not a majority.
+    // An excluded voter's statement does not count. So these two of three voters are not a
+    // majority.
     let command = scenario.verdict(&ended("c-site-b", 1), &[0, 1]);
     let by = scenario.node(0);
     let refusal = scenario.refused_everywhere(&by, command);
-    assert!(matches!(refusal, Refusal::KeyRevoked { .. } | Refusal::Conflict { .. }), "{refusal:?}");
+    assert!(
+        matches!(refusal, Refusal::KeyRevoked { .. } | Refusal::Conflict { .. }),
+        "{refusal:?}"
+    );
 }
 
 #[test]
 fn excluded_names_and_keys_cannot_return() {
     let mut scenario = Scenario::new();
-    // One invitation is open, and one was used and waits for approvals. Neither counts after the exclusion.
+    // One invitation is open, and one was used and waits for approvals. Neither counts after the
+    // exclusion.
     let open = scenario.federation.invitation("site-x", "c");
     let waiting = scenario.federation.ask("site-y", "c", "DE-BY");
     let asking = scenario.federation.ask("site-b2", "b", "DE-HH");
 
     let order = organisation_order(&scenario.federation, "c");
     exclude(&mut scenario, order);
-    assert_eq!(scenario.federation.state.invitation(&open.id).unwrap().value.used, InvitationUse::Revoked);
+    assert_eq!(
+        scenario.federation.state.invitation(&open.id).unwrap().value.used,
+        InvitationUse::Revoked
+    );
 
     let coordinator = scenario.federation.coordinator(0);
     scenario.federation.act(&coordinator, Command::Approve { subject: waiting.hash });
     let other = scenario.federation.coordinator(1);
-    excluded(&scenario.refused_everywhere(&other, Command::Approve { subject: waiting.hash }), "organisation c");
+    excluded(
+        &scenario.refused_everywhere(&other, Command::Approve { subject: waiting.hash }),
+        "organisation c",
+    );
 
     let invite = |scenario: &mut Scenario, site: &str, organisation: &str, key| Command::Invite {
         key,
@@ -399,7 +449,8 @@ fn excluded_names_and_keys_cannot_return() {
     excluded(&scenario.refused_everywhere(&coordinator, command), "organisation c");
 
     // The old keys of a node, a user and an agent are refused under new names.
-    for old in [scenario.node(2).key, scenario.chefs[2].key.clone(), scenario.agent("c-site-c").key] {
+    for old in [scenario.node(2).key, scenario.chefs[2].key.clone(), scenario.agent("c-site-c").key]
+    {
         let command = invite(&mut scenario, "site-z", "b", old);
         excluded(&scenario.refused_everywhere(&coordinator, command), "key ");
     }
@@ -478,23 +529,35 @@ fn exclusion_covers_sub_organisations_and_offerings() {
 
     let state = &scenario.federation.state;
     for organisation in ["b", "b-sub"] {
-        assert_eq!(state.organisation(&name(organisation)).unwrap().value.standing, Standing::Excluded);
+        assert_eq!(
+            state.organisation(&name(organisation)).unwrap().value.standing,
+            Standing::Excluded
+        );
     }
-    assert_eq!(state.catalogue().map(|entry| entry.value.name.to_string()).collect::<Vec<_>>(), ["dienst-kost"]);
+    assert_eq!(
+        state.catalogue().map(|entry| entry.value.name.to_string()).collect::<Vec<_>>(),
+        ["dienst-kost"]
+    );
     for author in [&chef, &below] {
         let refusal = scenario.refused_everywhere(author, offer("neu", "b"));
         assert_eq!(refusal, Refusal::KeyRevoked { key: author.id });
     }
 
     let coordinator = scenario.federation.coordinator(0);
-    for command in [Command::ResumeOrganisation { name: name("b") }, Command::SuspendOrganisation { name: name("b") }] {
+    for command in [
+        Command::ResumeOrganisation { name: name("b") },
+        Command::SuspendOrganisation { name: name("b") },
+    ] {
         excluded(&scenario.refused_everywhere(&coordinator, command), "organisation b");
     }
 
     // Its workload keeps running until a coordinator deletes it.
     assert_eq!(scenario.copies("theirs"), [("c-nord".to_owned(), Active, 1)]);
     let delete = Command::DeleteWorkload { name: workload("theirs") };
-    assert!(matches!(scenario.refused_everywhere(&ada, delete.clone()), Refusal::NotAuthorised { .. }));
+    assert!(matches!(
+        scenario.refused_everywhere(&ada, delete.clone()),
+        Refusal::NotAuthorised { .. }
+    ));
     scenario.federation.act(&coordinator, delete);
     assert_eq!(scenario.copies("theirs"), [("c-nord".to_owned(), Stopping, 1)]);
 }
@@ -577,7 +640,10 @@ fn unreadable_directive_is_refused_with_our_own_text() {
     broken.payload.0.pop();
     let (refusal, _) = scenario.refused_with(&node, Command::RecordDirective { directive: broken });
     let reason = "the payload is not JSON of its schema".to_owned();
-    assert_eq!(refusal, Refusal::Invalid { field: "directive".to_owned(), reason: Phrase::Text(reason) });
+    assert_eq!(
+        refusal,
+        Refusal::Invalid { field: "directive".to_owned(), reason: Phrase::Text(reason) }
+    );
     let zero = Directive { number: 0, ..good.clone() };
     let zero = record(&scenario.federation, &zero);
     assert!(matches!(scenario.refused_everywhere(&node, zero), Refusal::Invalid { .. }));

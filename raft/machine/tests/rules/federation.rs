@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 
 use verbund_identity::{Envelope, Statement, appointment_binding};
 use verbund_machine::{Applied, LogEntry, Membership, State};
-use verbund_model::resource::{Action, AdmissionRequest, CoordinatorSet, Der, Millis, SiteSignature, UserRole};
+use verbund_model::resource::{
+    Action, AdmissionRequest, CoordinatorSet, Der, Millis, SiteSignature, UserRole,
+};
 use verbund_model::{Accepted, Command, Hash, KeyId, NodeId, Outcome, Refusal};
 
 use crate::support::build::{ALL_ROLES, Ca, Founders, Statements, at, entry, name, proofs, signed};
@@ -91,7 +93,11 @@ impl Federation {
         if self.state.entries() > 0 {
             self.index += 1;
         }
-        self.state.apply(at(self.index), LogEntry::Membership { membership: &membership, basis }, &self.verifier);
+        self.state.apply(
+            at(self.index),
+            LogEntry::Membership { membership: &membership, basis },
+            &self.verifier,
+        );
     }
 
     /// Moves the clock to a later time. All sessions have ended by then.
@@ -122,7 +128,10 @@ impl Federation {
     pub fn appoint(&self, sites: &[&str], coordinators: &CoordinatorSet) -> Command {
         let federation = &self.state.federation().value;
         let binding = appointment_binding(&federation.id, federation.generation, coordinators);
-        let sign = |site: &&str| SiteSignature { site: name(site), signature: Der(self.roots[*site].sign(&binding)) };
+        let sign = |site: &&str| SiteSignature {
+            site: name(site),
+            signature: Der(self.roots[*site].sign(&binding)),
+        };
         Command::AppointCoordinators {
             coordinators: coordinators.clone(),
             signatures: sites.iter().map(sign).collect(),
@@ -136,9 +145,18 @@ impl Federation {
             return self.statements().statement(&author.id, 0, 0, self.clock, command);
         }
         if !self.sessions.contains_key(&author.id) {
-            let opening = self.statements().statement(&author.id, self.session, 0, self.clock, Command::OpenSession {});
+            let opening = self.statements().statement(
+                &author.id,
+                self.session,
+                0,
+                self.clock,
+                Command::OpenSession {},
+            );
             let applied = self.apply(&signed(author, opening.to_payload()));
-            assert!(matches!(applied, Outcome::Accepted(Accepted::SessionOpened { .. })), "{applied:?}");
+            assert!(
+                matches!(applied, Outcome::Accepted(Accepted::SessionOpened { .. })),
+                "{applied:?}"
+            );
             self.sessions.insert(author.id, (self.session, 0));
         }
         let (session, sequence) = self.sessions[&author.id];
@@ -195,7 +213,9 @@ impl Federation {
     pub fn switch_on(&mut self, last: u32) {
         for format in self.state.format() + 1..=last {
             let propose = Command::Propose { action: Action::SwitchOn { format } };
-            let Accepted::Waiting { subject, .. } = self.act(&self.coordinator(0), propose) else { panic!() };
+            let Accepted::Waiting { subject, .. } = self.act(&self.coordinator(0), propose) else {
+                panic!()
+            };
             self.act(&self.coordinator(1), Command::Approve { subject });
         }
     }
@@ -227,7 +247,14 @@ impl Federation {
         administrator
     }
 
-    pub fn bind(&mut self, administrator: &Signer, organisation: &str, user: &str, role: UserRole, at: &[&str]) {
+    pub fn bind(
+        &mut self,
+        administrator: &Signer,
+        organisation: &str,
+        user: &str,
+        role: UserRole,
+        at: &[&str],
+    ) {
         let command = Command::BindRole {
             organisation: name(organisation),
             user: name(user),
@@ -240,14 +267,23 @@ impl Federation {
     pub fn invitation(&mut self, site: &str, organisation: &str) -> Signer {
         let key = self.ring.p256();
         let expires = self.clock + 3_600_000;
-        let command =
-            Command::Invite { key: key.key.clone(), site: name(site), organisation: name(organisation), expires };
+        let command = Command::Invite {
+            key: key.key.clone(),
+            site: name(site),
+            organisation: name(organisation),
+            expires,
+        };
         self.act(&self.coordinator(0), command);
         key
     }
 
     /// Returns a request with its own PKI: root and issuing CA.
-    pub fn request(&mut self, site: &str, organisation: &str, land: &str) -> (AdmissionRequest, Signer, Signer) {
+    pub fn request(
+        &mut self,
+        site: &str,
+        organisation: &str,
+        land: &str,
+    ) -> (AdmissionRequest, Signer, Signer) {
         let root = Ca::root(&format!("root {site}"), self.ring.p384());
         self.roots.insert(site.to_owned(), root.signer.clone());
         let issuing = root.below(&format!("issuing {site}"), self.ring.p384());
@@ -275,7 +311,10 @@ impl Federation {
         let envelope = signed(&invitation, statement.to_payload());
         let hash = envelope.payload_hash();
         let outcome = self.apply(&envelope);
-        assert_eq!(outcome, Outcome::Accepted(Accepted::Waiting { subject: hash, have: 0, need: 2 }));
+        assert_eq!(
+            outcome,
+            Outcome::Accepted(Accepted::Waiting { subject: hash, have: 0, need: 2 })
+        );
         Asking { hash, invitation, node, issuing, request, envelope }
     }
 

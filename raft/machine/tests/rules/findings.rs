@@ -10,7 +10,9 @@ use crate::support::build::name;
 
 pub fn report(finding: &str, site: &str, sealed: Option<Sealed>) -> Command {
     let summary = "Ein Zugang steht offen".to_owned();
-    Command::ReportFinding { finding: ReportedFinding { name: name(finding), site: name(site), summary, sealed } }
+    Command::ReportFinding {
+        finding: ReportedFinding { name: name(finding), site: name(site), summary, sealed },
+    }
 }
 
 fn known(scenario: &Scenario) -> Vec<FindingName> {

@@ -22,7 +22,8 @@ impl Log {
     fn from_format(format: u32) -> Self {
         let genesis = Genesis { format, ..founders().genesis(2) }.to_bytes();
         let written = WrittenLog::new(FederationId(sha256(&genesis)));
-        let mut log = Self { genesis, written, first: Signer::real384(1), second: Signer::real384(2) };
+        let mut log =
+            Self { genesis, written, first: Signer::real384(1), second: Signer::real384(2) };
         log.written.push(&log.first, Command::OpenSession {});
         log.written.push(&log.second, Command::OpenSession {});
         log
@@ -46,8 +47,8 @@ fn propose(format: u32) -> Command {
     Command::Propose { action: Action::SwitchOn { format } }
 }
 
-/// A replica of a release that knows formats up to `knows`. Like a node, it discards an entry that switches on a later
-/// format.
+/// A replica of a release that knows formats up to `knows`. Like a node, it discards an entry that
+/// switches on a later format.
 struct Replica {
     knows: u32,
     state: State,
@@ -58,8 +59,8 @@ impl Replica {
         Self { knows, state: State::from_genesis(&log.genesis).unwrap() }
     }
 
-    /// Applies the new entries of the log, and returns the last outcome. Fails with the format at which the replica
-    /// halts.
+    /// Applies the new entries of the log, and returns the last outcome. Fails with the format at
+    /// which the replica halts.
     fn replay(&mut self, log: &Log) -> Result<Outcome, u32> {
         let mut last = None;
         for (index, bytes) in (0..).zip(&log.written.entries).skip(self.state.entries() as usize) {
@@ -74,7 +75,8 @@ impl Replica {
     }
 }
 
-/// Returns the last outcome and the format in force, as a replica sees them that knows every format.
+/// Returns the last outcome and the format in force, as a replica sees them that knows every
+/// format.
 fn outcome(log: &Log) -> (Outcome, u32) {
     let mut replica = Replica::new(log, u32::MAX);
     let last = replica.replay(log).unwrap();
@@ -105,7 +107,10 @@ fn format_6_accepts_any_later_one_in_one_approval() {
     for format in [7, 8, 20] {
         let mut log = Log::from_format(6);
         let subject = log.propose(format);
-        assert_eq!(outcome(&log), (Outcome::Accepted(Accepted::Waiting { subject, have: 1, need: 2 }), 6));
+        assert_eq!(
+            outcome(&log),
+            (Outcome::Accepted(Accepted::Waiting { subject, have: 1, need: 2 }), 6)
+        );
         log.approve(subject);
         assert_eq!(outcome(&log).1, format);
     }
@@ -130,7 +135,11 @@ fn replica_halts_before_a_jump_to_an_unknown_format() {
     log.approve(subject);
     log.propose(9);
     assert_eq!(old.replay(&log), Err(8));
-    assert_eq!((old.state.head(), old.state.format()), (before, 6), "a halted replica must keep its state");
+    assert_eq!(
+        (old.state.head(), old.state.format()),
+        (before, 6),
+        "a halted replica must keep its state"
+    );
 
     new.replay(&log).unwrap();
     old.knows = 8;
@@ -203,7 +212,10 @@ fn repeated_approval_changes_nothing() {
     log.approve(subject);
     log.approve(subject);
     let (last, format) = outcome(&log);
-    assert!(matches!(last, Outcome::Accepted(Accepted::Unchanged { .. })) && format == 8, "{last:?}");
+    assert!(
+        matches!(last, Outcome::Accepted(Accepted::Unchanged { .. })) && format == 8,
+        "{last:?}"
+    );
 }
 
 #[test]

@@ -1,26 +1,32 @@
-//! Golden bytes. Every later version must read the bytes of a released version, and give the same answers.
+//! Golden bytes. Every later version must read the bytes of a released version, and give the same
+//! answers.
 //!
-//! After an intended change before the first release, run `VERBUND_BLESS=1 cargo test -p verbund-machine --test rules golden`.
+//! After an intended change before the first release, run `VERBUND_BLESS=1 cargo test -p
+//! verbund-machine --test rules golden`.
 
 use std::path::PathBuf;
 
 use data_encoding::HEXLOWER;
 use verbund_identity::{
-    Authentication, Directive, Envelope, PureVerifier, appointment_binding, authority_binding, sha256,
+    Authentication, Directive, Envelope, PureVerifier, appointment_binding, authority_binding,
+    sha256,
 };
 use verbund_lease::Statement as Stated;
 use verbund_machine::{AuditRecord, Entry, LogEntry, LogId, Membership, Restore, State};
 use verbund_model::local::Weekday;
 use verbund_model::resource::{
-    Action, AdmissionRequest, AuthorityStep, ChangeKind, Coordinates, CoordinatorSet, Der, DirectiveAction,
-    DirectiveSignature, ExcludedSite, FailoverAuthority, FenceLevel, Freeze, Maintenance, MembershipId, Millis, Mode,
-    Operator, Recipient, ReportedFinding, Sealed, SignedDirective, SignedFinding, SiteFacts, SiteSignature, UserRole,
-    Voucher, Waiting, Window, WorkloadSpec,
+    Action, AdmissionRequest, AuthorityStep, ChangeKind, Coordinates, CoordinatorSet, Der,
+    DirectiveAction, DirectiveSignature, ExcludedSite, FailoverAuthority, FenceLevel, Freeze,
+    Maintenance, MembershipId, Millis, Mode, Operator, Recipient, ReportedFinding, Sealed,
+    SignedDirective, SignedFinding, SiteFacts, SiteSignature, UserRole, Voucher, Waiting, Window,
+    WorkloadSpec,
 };
 use verbund_model::{Command, Hash, NodeId, Outcome};
 
 use crate::scenario::{apply, cluster_spec, ended, observation, spec};
-use crate::support::build::{Ca, Founders, START, Statements, batch, ca_params, document, name, proofs, signed};
+use crate::support::build::{
+    Ca, Founders, START, Statements, batch, ca_params, document, name, proofs, signed,
+};
 use crate::support::keys::Signer;
 
 pub fn golden(file: &str, lines: &[Vec<u8>]) {
@@ -48,14 +54,15 @@ pub fn founders() -> Founders {
     }
 }
 
-/// A small log with members, a term, a session, changes, refusals, a batch, reserved variants, a cluster whose agent starts, and
-/// an unreadable entry.
+/// A small log with members, a term, a session, changes, refusals, a batch, reserved variants, a
+/// cluster whose agent starts, and an unreadable entry.
 fn log(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let (author, coordinator) = (Signer::real256(1), Signer::real384(1));
     let say = Statements { federation };
     let at = START + 5000;
-    let opening =
-        |signer: &Signer| signed(signer, say.statement(&signer.id, 1, 0, at, Command::OpenSession {}).to_payload());
+    let opening = |signer: &Signer| {
+        signed(signer, say.statement(&signer.id, 1, 0, at, Command::OpenSession {}).to_payload())
+    };
 
     let bind = Command::BindRole {
         organisation: name("kost"),
@@ -90,9 +97,15 @@ fn log(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         ordinary.clone(),
         signed(&author, said(3, Command::DeleteCatalogueEntry { name: name("nichts") })),
         signed(&coordinator, creation),
-        Envelope { authentication: Authentication::Passkey { assertion: vec![1, 2] }, ..ordinary.clone() },
         Envelope {
-            authentication: Authentication::Gateway { signature: vec![3], on_behalf_of: "jemand".to_owned() },
+            authentication: Authentication::Passkey { assertion: vec![1, 2] },
+            ..ordinary.clone()
+        },
+        Envelope {
+            authentication: Authentication::Gateway {
+                signature: vec![3],
+                on_behalf_of: "jemand".to_owned(),
+            },
             ..ordinary
         },
         signed(&author, sealed.to_payload()),
@@ -112,14 +125,16 @@ fn log(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         spec: cluster_spec(),
         agent_key: agent.key.clone(),
     };
-    let start = say.statement(&agent.id, 1, 1, at, Command::RegisterStart { cluster: name("nord-a") });
+    let start =
+        say.statement(&agent.id, 1, 1, at, Command::RegisterStart { cluster: name("nord-a") });
     envelopes.push(signed(&author, said(10, platform)));
     envelopes.push(signed(&author, said(11, cluster)));
     envelopes.push(opening(&agent));
     envelopes.push(signed(&agent, start.to_payload()));
 
-    let entry =
-        |(envelope, stamp): (&Envelope, u64)| Entry { stamp: at + stamp, envelope: envelope.to_bytes() }.to_bytes();
+    let entry = |(envelope, stamp): (&Envelope, u64)| {
+        Entry { stamp: at + stamp, envelope: envelope.to_bytes() }.to_bytes()
+    };
     let mut entries: Vec<Vec<u8>> = envelopes.iter().zip(1..).map(entry).collect();
     entries.push(b"not an entry".to_vec());
     entries
@@ -162,8 +177,10 @@ fn admissions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         expires: at + 3_600_000,
     };
     let (west, ost) = (asks(&keys[0], 1, "west"), asks(&keys[1], 2, "ost"));
-    let refuse =
-        |request| Command::RefuseAdmission { request, reason: "Fingerabdruck\npasst nicht: „ab“".to_owned() };
+    let refuse = |request| Command::RefuseAdmission {
+        request,
+        reason: "Fingerabdruck\npasst nicht: „ab“".to_owned(),
+    };
 
     let envelopes = [
         by(0, 0, Command::OpenSession {}),
@@ -180,13 +197,14 @@ fn admissions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         by(0, 5, refuse(ost.payload_hash())),
     ];
 
-    let entry =
-        |(envelope, stamp): (&Envelope, u64)| Entry { stamp: at + stamp, envelope: envelope.to_bytes() }.to_bytes();
+    let entry = |(envelope, stamp): (&Envelope, u64)| {
+        Entry { stamp: at + stamp, envelope: envelope.to_bytes() }.to_bytes()
+    };
     envelopes.iter().zip(1..).map(entry).collect()
 }
 
-/// Windows and freezes, a move that they forbid, and an urgent move with its review. One incident is closed, and one awaits a
-/// decision.
+/// Windows and freezes, a move that they forbid, and an urgent move with its review. One incident
+/// is closed, and one awaits a decision.
 fn decisions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let (ada, node) = (Signer::real256(1), Signer::real256(2));
     let agents = [("nord-a", Signer::real256(60)), ("nord-b", Signer::real256(61))];
@@ -196,7 +214,8 @@ fn decisions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
 
     // Each author has one session, and numbers its statements by their place in the log.
     let mut push = |signer: &Signer, command: Command| {
-        let sequence = if command == (Command::OpenSession {}) { 0 } else { envelopes.len() as u64 };
+        let sequence =
+            if command == (Command::OpenSession {}) { 0 } else { envelopes.len() as u64 };
         let statement = say.statement(&signer.id, 1, sequence, at, command);
         envelopes.push(signed(signer, statement.to_payload()));
         // The membership and the blank entry come before these entries.
@@ -207,7 +226,15 @@ fn decisions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         push(signer, Command::OpenSession {});
     }
     for role in [UserRole::Plattformbetreiber, UserRole::Softwarebetreiber] {
-        push(&ada, Command::BindRole { organisation: name("kost"), user: name("ada"), role, sites: [].into() });
+        push(
+            &ada,
+            Command::BindRole {
+                organisation: name("kost"),
+                user: name("ada"),
+                role,
+                sites: [].into(),
+            },
+        );
     }
     let facts = SiteFacts {
         coordinates: Coordinates { latitude: 52_375_892, longitude: 9_732_010 },
@@ -223,14 +250,21 @@ fn decisions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     };
     let add = |push: &mut dyn FnMut(&Signer, Command) -> u64, (cluster, agent): &(&str, Signer)| {
         let (spec, agent_key) = (cluster_spec(), agent.key.clone());
-        push(&ada, Command::ApplyCluster { name: name(cluster), site: name("nord"), spec, agent_key });
+        push(
+            &ada,
+            Command::ApplyCluster { name: name(cluster), site: name("nord"), spec, agent_key },
+        );
         push(agent, Command::OpenSession {});
         push(agent, observe(cluster, ""));
         push(&node, Command::OpenLease { cluster: name(cluster), generation: 1, refusal: None });
     };
     add(&mut push, &agents[0]);
 
-    let night = Window { days: [Weekday::Sat].into(), from: "22:00".parse().unwrap(), to: "04:00".parse().unwrap() };
+    let night = Window {
+        days: [Weekday::Sat].into(),
+        from: "22:00".parse().unwrap(),
+        to: "04:00".parse().unwrap(),
+    };
     let wanted = WorkloadSpec {
         rpo: 30,
         maintenance: Maintenance { windows: vec![night.clone()], freezes: vec![] },
@@ -268,17 +302,29 @@ fn decisions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let change = push(&ada, relocate(Some("Der Strom wird abgeschaltet")));
     push(&agents[0].1, Command::Receipt { cluster: name("nord-a"), workload: name("w"), epoch: 1 });
     let change = name(&format!("chg-{change}-w"));
-    push(&ada, Command::CloseChange { name: change, review: "Der Plan war nicht abgestimmt.".to_owned() });
+    push(
+        &ada,
+        Command::CloseChange { name: change, review: "Der Plan war nicht abgestimmt.".to_owned() },
+    );
 
     let incident = push(&agents[1].1, observe("nord-b", "kein Speicher"));
     push(&ada, Command::CloseIncident { name: name(&format!("inc-{incident}-1-w")) });
 
     let (membership, finding) = (MembershipId { term: 3, node: 1, index: 0 }, ended("nord-b", 1));
-    let stated = Stated { federation, federation_generation: 0, finding: finding.clone(), membership, node: NodeId(1) };
+    let stated = Stated {
+        federation,
+        federation_generation: 0,
+        finding: finding.clone(),
+        membership,
+        node: NodeId(1),
+    };
     let signature = Der(node.sign(&stated.message()));
     push(
         &node,
-        Command::SubmitVerdict { finding, statements: vec![SignedFinding { node: NodeId(1), membership, signature }] },
+        Command::SubmitVerdict {
+            finding,
+            statements: vec![SignedFinding { node: NodeId(1), membership, signature }],
+        },
     );
 
     let recipient = Recipient { key: Signer::real384(12).key, sealed: Der(vec![7; 145]) };
@@ -304,22 +350,32 @@ fn decisions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     push(&ada, Command::DeleteSecret { workload: name("w"), name: name("mail") });
 
     let summary = "Ein Zugang steht offen".to_owned();
-    let details =
-        Sealed { revision: 1, keys: ["bericht".to_owned()].into(), ciphertext: Der(vec![9; 284]), recipients };
+    let details = Sealed {
+        revision: 1,
+        keys: ["bericht".to_owned()].into(),
+        ciphertext: Der(vec![9; 284]),
+        recipients,
+    };
     let finding = |finding: &str, sealed| Command::ReportFinding {
-        finding: ReportedFinding { name: name(finding), site: name("nord"), summary: summary.clone(), sealed },
+        finding: ReportedFinding {
+            name: name(finding),
+            site: name("nord"),
+            summary: summary.clone(),
+            sealed,
+        },
     };
     push(&ada, finding("zugang", Some(details)));
     push(&ada, finding("protokoll", None));
     push(&ada, Command::DeleteFinding { name: name("protokoll") });
 
-    let entry =
-        |(envelope, stamp): (&Envelope, u64)| Entry { stamp: at + stamp, envelope: envelope.to_bytes() }.to_bytes();
+    let entry = |(envelope, stamp): (&Envelope, u64)| {
+        Entry { stamp: at + stamp, envelope: envelope.to_bytes() }.to_bytes()
+    };
     envelopes.iter().zip(1..).map(entry).collect()
 }
 
-/// Suspension, a directive of two coordinators, the same directive again, one with too few signatures, a command of an excluded
-/// node, and a second directive with the same number.
+/// Suspension, a directive of two coordinators, the same directive again, one with too few
+/// signatures, a command of an excluded node, and a second directive with the same number.
 fn exclusions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let coordinators = [Signer::real384(1), Signer::real384(2)];
     let say = Statements { federation };
@@ -367,9 +423,14 @@ fn exclusions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         };
         let payload = directive.to_payload();
         let message = Directive::message(&payload);
-        let sign = |signer: &Signer| DirectiveSignature { key: signer.id, signature: Der(signer.sign(&message)) };
+        let sign = |signer: &Signer| DirectiveSignature {
+            key: signer.id,
+            signature: Der(signer.sign(&message)),
+        };
         let signatures = signers.iter().map(sign).collect();
-        Command::RecordDirective { directive: SignedDirective { payload: Der(payload), signatures } }
+        Command::RecordDirective {
+            directive: SignedDirective { payload: Der(payload), signatures },
+        }
     };
 
     let west = || DirectiveAction::ExcludeSite {
@@ -385,7 +446,9 @@ fn exclusions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         keys: [Signer::real256(60).id].into(),
         reason: "nie dagewesen".to_owned(),
     };
-    let nodes = |sequence, command| signed(&node, say.statement(&node.id, 1, sequence, at, command).to_payload());
+    let nodes = |sequence, command| {
+        signed(&node, say.statement(&node.id, 1, sequence, at, command).to_payload())
+    };
 
     let envelopes = [
         by(0, 0, Command::OpenSession {}),
@@ -405,13 +468,15 @@ fn exclusions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         by(1, 5, Command::ResumeSite { name: name("west") }),
     ];
 
-    let entry =
-        |(envelope, stamp): (&Envelope, u64)| Entry { stamp: at + stamp, envelope: envelope.to_bytes() }.to_bytes();
+    let entry = |(envelope, stamp): (&Envelope, u64)| {
+        Entry { stamp: at + stamp, envelope: envelope.to_bytes() }.to_bytes()
+    };
     envelopes.iter().zip(1..).map(entry).collect()
 }
 
-/// One coordinator's key is used, and the others lapse. A site appoints new coordinators: it withdraws the first set, and the
-/// second one takes office. Long after that, a key is removed from the set.
+/// One coordinator's key is used, and the others lapse. A site appoints new coordinators: it
+/// withdraws the first set, and the second one takes office. Long after that, a key is removed from
+/// the set.
 fn appointments(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     const DAY: u64 = 24 * 3_600_000;
     let coordinators = [Signer::real384(1), Signer::real384(2)];
@@ -447,11 +512,21 @@ fn appointments(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     }
     push(late, 1, &coordinators[1], Command::ProveCoordinator {});
     let role = UserRole::Plattformbetreiber;
-    push(late, 1, &ada, Command::BindRole { organisation: name("kost"), user: name("ada"), role, sites: [].into() });
+    push(
+        late,
+        1,
+        &ada,
+        Command::BindRole { organisation: name("kost"), user: name("ada"), role, sites: [].into() },
+    );
     let (first, second) = (set(40), set(50));
     push(late, 1, &ada, appoint(&first));
     push(late, 1, &coordinators[1], Command::ObjectToAppointment { appointment: hash(&first) });
-    push(late, 1, &ada, Command::WithdrawAppointment { site: name("nord"), appointment: hash(&first) });
+    push(
+        late,
+        1,
+        &ada,
+        Command::WithdrawAppointment { site: name("nord"), appointment: hash(&first) },
+    );
     push(late, 1, &ada, appoint(&first));
     push(late, 1, &ada, appoint(&second));
     push(late, 1, &node, Command::InstallCoordinators { appointment: hash(&second) });
@@ -466,8 +541,8 @@ fn appointments(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     entries
 }
 
-/// A new root replaces a site's old root. It is approved and trusted, a CA below it issues certificates, and the old root is
-/// dropped.
+/// A new root replaces a site's old root. It is approved and trusted, a CA below it issues
+/// certificates, and the old root is dropped.
 fn anchors(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let (ada, node) = (Signer::real256(1), Signer::real256(2));
     let coordinators = [Signer::real384(1), Signer::real384(2)];
@@ -476,8 +551,10 @@ fn anchors(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let mut envelopes: Vec<Envelope> = Vec::new();
 
     let mut push = |signer: &Signer, command: Command| {
-        let sequence = if command == (Command::OpenSession {}) { 0 } else { envelopes.len() as u64 };
-        let envelope = signed(signer, say.statement(&signer.id, 1, sequence, at, command).to_payload());
+        let sequence =
+            if command == (Command::OpenSession {}) { 0 } else { envelopes.len() as u64 };
+        let envelope =
+            signed(signer, say.statement(&signer.id, 1, sequence, at, command).to_payload());
         envelopes.push(envelope.clone());
         envelope.payload_hash()
     };
@@ -486,7 +563,10 @@ fn anchors(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         push(signer, Command::OpenSession {});
     }
     let role = UserRole::Plattformbetreiber;
-    push(&ada, Command::BindRole { organisation: name("kost"), user: name("ada"), role, sites: [].into() });
+    push(
+        &ada,
+        Command::BindRole { organisation: name("kost"), user: name("ada"), role, sites: [].into() },
+    );
 
     let old = founders();
     let next = Ca::root("root nord 2", Signer::real384(70));
@@ -498,8 +578,10 @@ fn anchors(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
 
     let issuing = next.below("issuing nord 2", Signer::real384(71));
     let binding = authority_binding(&federation, &name("nord"), &issuing.der);
-    let prepare =
-        AuthorityStep::Prepare { certificate: issuing.der.clone(), proof: Der(issuing.signer.sign(&binding)) };
+    let prepare = AuthorityStep::Prepare {
+        certificate: issuing.der.clone(),
+        proof: Der(issuing.signer.sign(&binding)),
+    };
     let (new, former) = (issuing.signer.id, old.issuing.signer.id);
     let mut rotate = |step| push(&ada, Command::RotateAuthority { site: name("nord"), step });
     rotate(prepare);
@@ -511,12 +593,14 @@ fn anchors(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     rotate(AuthorityStep::Revoke { key: former });
     rotate(AuthorityStep::DropRoot { key: old.root.signer.id });
 
-    let entry =
-        |(envelope, stamp): (&Envelope, u64)| Entry { stamp: at + stamp, envelope: envelope.to_bytes() }.to_bytes();
+    let entry = |(envelope, stamp): (&Envelope, u64)| {
+        Entry { stamp: at + stamp, envelope: envelope.to_bytes() }.to_bytes()
+    };
     envelopes.iter().zip(1..).map(entry).collect()
 }
 
-/// The stamp of the first entry of a [`WrittenLog`]. The validity of its statements is counted from here.
+/// The stamp of the first entry of a [`WrittenLog`]. The validity of its statements is counted from
+/// here.
 pub const WRITTEN: Millis = START + 5000;
 
 /// A log that is written entry by entry, with one session for each author.
@@ -536,12 +620,14 @@ impl WrittenLog {
         let sequence = if command == (Command::OpenSession {}) { 0 } else { number };
         let statement = self.say.statement(&signer.id, 1, sequence, WRITTEN, command);
         let envelope = signed(signer, statement.to_payload());
-        self.entries.push(Entry { stamp: WRITTEN + number, envelope: envelope.to_bytes() }.to_bytes());
+        self.entries
+            .push(Entry { stamp: WRITTEN + number, envelope: envelope.to_bytes() }.to_bytes());
         envelope.payload_hash()
     }
 }
 
-/// Applies a log, and compares all results with the golden files of this prefix. Returns the outcomes and the state.
+/// Applies a log, and compares all results with the golden files of this prefix. Returns the
+/// outcomes and the state.
 pub fn apply_golden(
     prefix: &str,
     log: impl FnOnce(verbund_model::FederationId) -> Vec<Vec<u8>>,
@@ -585,14 +671,20 @@ pub fn apply_golden(
 fn entry_record_and_snapshot_bytes_are_unchanged() {
     let (outcomes, state) = apply_golden("", log);
     let started = state.cluster(&name("nord-a")).map(|cluster| cluster.value.incarnation);
-    // The membership and the blank entry come before the log's own entries. The last of these is unreadable.
-    assert_eq!(started, Some(outcomes.len() as u64 - 2), "the last but one entry registered the agent's start");
+    // The membership and the blank entry come before the log's own entries. The last of these is
+    // unreadable.
+    assert_eq!(
+        started,
+        Some(outcomes.len() as u64 - 2),
+        "the last but one entry registered the agent's start"
+    );
 }
 
 #[test]
 fn admission_bytes_are_unchanged() {
     let (outcomes, _) = apply_golden("admission-", admissions);
-    let refused: Vec<bool> = outcomes[2..].iter().map(|outcome| matches!(outcome, Some(Outcome::Refused(_)))).collect();
+    let refused: Vec<bool> =
+        outcomes[2..].iter().map(|outcome| matches!(outcome, Some(Outcome::Refused(_)))).collect();
     let late = [false, false, false, false, false, false, false, false, true, false, false, true];
     assert_eq!(refused, late, "{outcomes:?}");
 }
@@ -612,8 +704,12 @@ fn decision_bytes_are_unchanged() {
     let placement = &state.placement(&name("w")).unwrap().value;
     assert_eq!(placement.waiting, Some(Waiting::Person));
     let change = &state.change(&placement.change).unwrap().value;
-    assert!(change.kind == ChangeKind::Emergency && change.closed && !change.review.is_empty(), "{change:?}");
-    let incidents: Vec<_> = state.incidents().map(|held| (held.value.resolved, held.value.awaits.is_some())).collect();
+    assert!(
+        change.kind == ChangeKind::Emergency && change.closed && !change.review.is_empty(),
+        "{change:?}"
+    );
+    let incidents: Vec<_> =
+        state.incidents().map(|held| (held.value.resolved, held.value.awaits.is_some())).collect();
     assert_eq!(incidents, [(true, false), (false, true)]);
 }
 
@@ -627,7 +723,23 @@ fn exclusion_bytes_are_unchanged() {
             _ => "",
         })
         .collect();
-    let wanted = ["", "", "", "", "", "", "", "", "", "bad-directive", "", "", "key-revoked", "", "excluded"];
+    let wanted = [
+        "",
+        "",
+        "",
+        "",
+        "",
+        "",
+        "",
+        "",
+        "",
+        "bad-directive",
+        "",
+        "",
+        "key-revoked",
+        "",
+        "excluded",
+    ];
     assert_eq!(refused, wanted, "{outcomes:?}");
     assert!(state.directives().any(|directive| directive.value.beside.is_some()));
 }
@@ -642,7 +754,25 @@ fn appointment_bytes_are_unchanged() {
             _ => "",
         })
         .collect();
-    let wanted = ["", "", "", "", "", "key-lapsed", "", "", "", "", "conflict", "", "conflict", "", "", "", ""];
+    let wanted = [
+        "",
+        "",
+        "",
+        "",
+        "",
+        "key-lapsed",
+        "",
+        "",
+        "",
+        "",
+        "conflict",
+        "",
+        "conflict",
+        "",
+        "",
+        "",
+        "",
+    ];
     assert_eq!(refused, wanted, "{outcomes:?}");
     let set = &state.federation().value.coordinators;
     assert_eq!((set.version, set.keys.len(), set.threshold), (3, 2, 2));
@@ -651,7 +781,8 @@ fn appointment_bytes_are_unchanged() {
 #[test]
 fn anchor_replacement_bytes_are_unchanged() {
     let (outcomes, state) = apply_golden("anchor-", anchors);
-    let refused = outcomes[2..].iter().filter(|outcome| matches!(outcome, Some(Outcome::Refused(_)))).count();
+    let refused =
+        outcomes[2..].iter().filter(|outcome| matches!(outcome, Some(Outcome::Refused(_)))).count();
     // The CA was activated before the node trusted the root above it.
     assert_eq!(refused, 1, "{outcomes:?}");
     let site = &state.site(&name("nord")).unwrap().value;

@@ -11,8 +11,8 @@ use crate::scenario::spec;
 use crate::support::build::name;
 use crate::support::keys::Signer;
 
-/// `kost` registers evidence and gets an exception. Coordinators reject the evidence, accept its replacement, and end
-/// the exception.
+/// `kost` registers evidence and gets an exception. Coordinators reject the evidence, accept its
+/// replacement, and end the exception.
 fn reviews(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let (first, second, ada) = (Signer::real384(1), Signer::real384(2), Signer::real256(1));
     let (at, mut log) = (WRITTEN, WrittenLog::new(federation));
@@ -22,7 +22,11 @@ fn reviews(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         push(signer, Command::OpenSession {});
     }
 
-    let reject = || Command::ReviewEvidence { name: name("c5"), accepted: false, reason: "unleserlich".to_owned() };
+    let reject = || Command::ReviewEvidence {
+        name: name("c5"),
+        accepted: false,
+        reason: "unleserlich".to_owned(),
+    };
     push(&first, reject());
     for format in [2, 3, 4] {
         let subject = push(&first, Command::Propose { action: Action::SwitchOn { format } });
@@ -30,9 +34,15 @@ fn reviews(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     }
 
     let role = UserRole::Softwarebetreiber;
-    push(&ada, Command::BindRole { organisation: name("kost"), user: name("ada"), role, sites: [].into() });
+    push(
+        &ada,
+        Command::BindRole { organisation: name("kost"), user: name("ada"), role, sites: [].into() },
+    );
     let role = UserRole::Plattformbetreiber;
-    push(&ada, Command::BindRole { organisation: name("kost"), user: name("ada"), role, sites: [].into() });
+    push(
+        &ada,
+        Command::BindRole { organisation: name("kost"), user: name("ada"), role, sites: [].into() },
+    );
 
     let register = |document| Command::ApplyEvidence {
         evidence: Evidence {
@@ -47,7 +57,10 @@ fn reviews(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     push(&ada, register(1));
     push(&first, reject());
     push(&ada, register(2));
-    push(&second, Command::ReviewEvidence { name: name("c5"), accepted: true, reason: String::new() });
+    push(
+        &second,
+        Command::ReviewEvidence { name: name("c5"), accepted: true, reason: String::new() },
+    );
 
     let apply = Command::ApplyWorkload {
         name: name("w"),

@@ -12,8 +12,9 @@ use crate::scenario::spec;
 use crate::support::build::name;
 use crate::support::keys::Signer;
 
-/// Organisation `amt` runs a workload. A directive whose signatures are collected in the log excludes `amt`, and `kost`
-/// takes the workload over. Then two of three coordinators are declared lost, and one of them uses the key.
+/// Organisation `amt` runs a workload. A directive whose signatures are collected in the log
+/// excludes `amt`, and `kost` takes the workload over. Then two of three coordinators are declared
+/// lost, and one of them uses the key.
 fn together(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let coordinators = [Signer::real384(1), Signer::real384(2), Signer::real384(3)];
     let (ada, chef) = (Signer::real256(1), Signer::real256(3));
@@ -42,7 +43,8 @@ fn together(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     push(first, create);
     push(&chef, Command::OpenSession {});
     push(first, Command::SetOrganisationRoles { organisation: name("amt"), roles: roles.into() });
-    let (display_name, contact) = (Some("Amt für Digitales".to_owned()), Some("Leitstelle".to_owned()));
+    let (display_name, contact) =
+        (Some("Amt für Digitales".to_owned()), Some("Leitstelle".to_owned()));
     push(&chef, Command::UpdateOrganisation { organisation: name("amt"), display_name, contact });
 
     let bind = |organisation, user, role| Command::BindRole {
@@ -80,7 +82,9 @@ fn together(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         },
         accept_quorum_loss: false,
     };
-    let issue = |directive: SignedDirective| Command::Propose { action: Action::IssueDirective { directive } };
+    let issue = |directive: SignedDirective| Command::Propose {
+        action: Action::IssueDirective { directive },
+    };
 
     // The proposal is withdrawn and then made again.
     for _ in 0..2 {
@@ -114,5 +118,8 @@ fn joint_decision_bytes_are_unchanged() {
     assert_eq!(refused, [3], "only the command before its format may be refused: {outcomes:?}");
     assert_eq!(state.workload(&name("w")).unwrap().value.organisation, name("kost"));
     assert!(state.contact(&name("amt")).is_some() && state.is_excluded_organisation(&name("amt")));
-    assert_eq!(state.declared_lost(state.time()).map(|lost| lost.key).collect::<Vec<_>>(), [Signer::real384(3).id]);
+    assert_eq!(
+        state.declared_lost(state.time()).map(|lost| lost.key).collect::<Vec<_>>(),
+        [Signer::real384(3).id]
+    );
 }

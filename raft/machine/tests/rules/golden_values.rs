@@ -1,6 +1,9 @@
-//! Golden bytes of format 5: reasons as values, suspensions, names of coordinators, reported incidents.
+//! Golden bytes of format 5: reasons as values, suspensions, names of coordinators, reported
+//! incidents.
 
-use verbund_model::resource::{Action, CoordinatorName, FailoverAuthority, Mode, Suspension, UserRole};
+use verbund_model::resource::{
+    Action, CoordinatorName, FailoverAuthority, Mode, Suspension, UserRole,
+};
 use verbund_model::view::Kind;
 use verbund_model::{Command, Outcome, WrittenResource};
 
@@ -34,7 +37,10 @@ fn log(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     push(&first, named());
 
     let role = UserRole::Softwarebetreiber;
-    push(&ada, Command::BindRole { organisation: name("kost"), user: name("ada"), role, sites: [].into() });
+    push(
+        &ada,
+        Command::BindRole { organisation: name("kost"), user: name("ada"), role, sites: [].into() },
+    );
     push(
         &ada,
         Command::ApplyWorkload {

@@ -1,6 +1,8 @@
 //! Workloads of an excluded organisation, taken over by another one.
 
-use verbund_model::resource::{Action, CopyRole, FailoverAuthority, Mode, OrgRole, Proposal, UserRole, WorkloadSpec};
+use verbund_model::resource::{
+    Action, CopyRole, FailoverAuthority, Mode, OrgRole, Proposal, UserRole, WorkloadSpec,
+};
 use verbund_model::{Accepted, Command, Hash, Refusal};
 
 use crate::exclusions::{exclude, organisation_order};
@@ -9,7 +11,8 @@ use crate::secrets::sealed;
 use crate::support::build::name;
 use crate::support::keys::Signer;
 
-/// Organisation `b` runs the workload `w` at `nord` with the secret `db`. Also returns the key of its operator.
+/// Organisation `b` runs the workload `w` at `nord` with the secret `db`. Also returns the key of
+/// its operator.
 fn scenario() -> (Scenario, Signer) {
     let mut scenario = Scenario::new();
     scenario.federation.switch_all_on();
@@ -21,12 +24,23 @@ fn scenario() -> (Scenario, Signer) {
     let spec = spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None);
     let spec = WorkloadSpec { requirements, secrets: [name("db")].into(), ..spec };
     let (organisation, customer, expect, emergency) = (name("b"), None, None, None);
-    let apply = Command::ApplyWorkload { name: workload("w"), organisation, customer, spec, expect, emergency };
+    let apply = Command::ApplyWorkload {
+        name: workload("w"),
+        organisation,
+        customer,
+        spec,
+        expect,
+        emergency,
+    };
     scenario.federation.act(&chef, apply);
 
     let secret = set(&scenario, 1, false);
     scenario.federation.act(&chef, secret);
-    let open = Command::OpenChange { name: name("immer"), workload: workload("w"), description: "x".to_owned() };
+    let open = Command::OpenChange {
+        name: name("immer"),
+        workload: workload("w"),
+        description: "x".to_owned(),
+    };
     scenario.federation.act(&chef, open);
     let node = scenario.node(0);
     scenario.federation.act(&node, Command::Replan { workload: workload("w") });
@@ -37,11 +51,19 @@ fn scenario() -> (Scenario, Signer) {
 
 fn set(scenario: &Scenario, revision: u64, same_values: bool) -> Command {
     let sealed = sealed(scenario, revision, &["nord"]);
-    Command::ApplySecret { workload: workload("w"), name: name("db"), sealed, same_values, delegated: false }
+    Command::ApplySecret {
+        workload: workload("w"),
+        name: name("db"),
+        sealed,
+        same_values,
+        delegated: false,
+    }
 }
 
 fn hand_over(to: &str) -> Command {
-    Command::Propose { action: Action::HandOverWorkload { workload: workload("w"), organisation: name(to) } }
+    Command::Propose {
+        action: Action::HandOverWorkload { workload: workload("w"), organisation: name(to) },
+    }
 }
 
 fn propose(scenario: &mut Scenario, number: usize, to: &str) -> Hash {
@@ -75,24 +97,35 @@ fn workload_keeps_running_under_its_new_owner() {
     let (hash, ada) = (propose(&mut scenario, 0, "kost"), scenario.ada());
     let second = scenario.federation.coordinator(1);
 
-    // The new operator may agree before the last coordinator does. Then the last coordinator completes the handover.
+    // The new operator may agree before the last coordinator does. Then the last coordinator
+    // completes the handover.
     let taken = scenario.federation.act(&ada, Command::TakeWorkload { proposal: hash });
     assert_eq!(taken, Accepted::Waiting { subject: hash, have: 2, need: 3 });
     assert_eq!(owner(&scenario), "b");
 
     scenario.federation.act(&second, Command::Approve { subject: hash });
     assert_eq!(owner(&scenario), "kost");
-    assert_eq!(scenario.copies("w"), [("c-nord".to_owned(), CopyRole::Active, 1)], "the workload must keep running");
+    assert_eq!(
+        scenario.copies("w"),
+        [("c-nord".to_owned(), CopyRole::Active, 1)],
+        "the workload must keep running"
+    );
 
     // The new owner can close the changes that were open.
-    scenario.federation.act(&ada, Command::CloseChange { name: name("immer"), review: "gesehen".to_owned() });
+    scenario
+        .federation
+        .act(&ada, Command::CloseChange { name: name("immer"), review: "gesehen".to_owned() });
 
     // The former owner knows the secrets until their values are replaced.
     let to_rotate = |scenario: &Scenario| scenario.federation.state.secrets_to_rotate().count();
     assert_eq!(to_rotate(&scenario), 1);
     let same = set(&scenario, 2, true);
     scenario.federation.act(&ada, same);
-    assert_eq!(to_rotate(&scenario), 1, "sealing the same values again must not end the need for rotation");
+    assert_eq!(
+        to_rotate(&scenario),
+        1,
+        "sealing the same values again must not end the need for rotation"
+    );
 
     let others = set(&scenario, 3, false);
     scenario.federation.act(&ada, others);
@@ -104,7 +137,8 @@ fn workload_keeps_running_under_its_new_owner() {
 #[test]
 fn handover_needs_coordinators_and_the_new_operator() {
     let (mut scenario, chef) = scenario();
-    let (first, second, ada) = (scenario.federation.coordinator(0), scenario.federation.coordinator(1), scenario.ada());
+    let (first, second, ada) =
+        (scenario.federation.coordinator(0), scenario.federation.coordinator(1), scenario.ada());
     refused(&mut scenario, &first, hand_over("kost"), "belongs to organisation b");
     refused(&mut scenario, &ada, hand_over("kost"), "a coordinator");
 
@@ -134,13 +168,18 @@ fn handover_needs_coordinators_and_the_new_operator() {
         assert_eq!(waiting, Accepted::Waiting { subject: hash, have: 2, need: 3 });
     }
 
-    // Only that operator can accept it: no coordinator, no other organisation, and no user without the role.
+    // Only that operator can accept it: no coordinator, no other organisation, and no user without
+    // the role.
     refused(&mut scenario, &second, take.clone(), "softwarebetreiber");
     let other = scenario.chefs[2].clone();
     scenario.federation.bind(&other, "c", "chef", UserRole::Softwarebetreiber, &[]);
     refused(&mut scenario, &other, take.clone(), "in organisation kost");
     let reader = scenario.federation.ring.p256();
-    let create = Command::CreateUser { organisation: name("kost"), user: name("leser"), key: reader.key.clone() };
+    let create = Command::CreateUser {
+        organisation: name("kost"),
+        user: name("leser"),
+        key: reader.key.clone(),
+    };
     scenario.federation.act(&ada, create);
     refused(&mut scenario, &reader, take.clone(), "softwarebetreiber");
     assert!(matches!(scenario.refused_everywhere(&chef, take.clone()), Refusal::KeyRevoked { .. }));
@@ -158,8 +197,11 @@ fn consent_ends_with_the_new_operators_role() {
     exclude(&mut scenario, order);
     let (hash, ada) = (propose(&mut scenario, 0, "kost"), scenario.ada());
     scenario.federation.act(&ada, Command::TakeWorkload { proposal: hash });
-    let unbind =
-        Command::UnbindRole { organisation: name("kost"), user: name("ada"), role: UserRole::Softwarebetreiber };
+    let unbind = Command::UnbindRole {
+        organisation: name("kost"),
+        user: name("ada"),
+        role: UserRole::Softwarebetreiber,
+    };
     scenario.federation.act(&ada, unbind);
     let second = scenario.federation.coordinator(1);
     let waiting = scenario.federation.act(&second, Command::Approve { subject: hash });

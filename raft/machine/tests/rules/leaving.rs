@@ -1,9 +1,10 @@
-//! Organisations and sites leave in order. Their workloads move away and their votes pass to other nodes, before their keys and
-//! nodes are removed.
+//! Organisations and sites leave in order. Their workloads move away and their votes pass to other
+//! nodes, before their keys and nodes are removed.
 
 use verbund_machine::voter_plan;
 use verbund_model::resource::{
-    CopyRole, DistanceClass, FailoverAuthority, FenceLevel, LeaveStep, Mode, NodeStanding, Standby, Standing,
+    CopyRole, DistanceClass, FailoverAuthority, FenceLevel, LeaveStep, Mode, NodeStanding, Standby,
+    Standing,
 };
 use verbund_model::{Accepted, Command, NodeId, Refusal};
 
@@ -15,7 +16,11 @@ const SITES: [&str; 3] = ["nord", "site-b", "site-c"];
 const ORGANISATIONS: [&str; 3] = ["kost", "b", "c"];
 
 fn leave(number: usize, step: LeaveStep) -> Command {
-    Command::Leave { organisation: name(ORGANISATIONS[number]), site: Some(name(SITES[number])), step }
+    Command::Leave {
+        organisation: name(ORGANISATIONS[number]),
+        site: Some(name(SITES[number])),
+        step,
+    }
 }
 
 fn leave_whole(number: usize, step: LeaveStep) -> Command {
@@ -41,7 +46,9 @@ fn site_can_leave_once_nothing_runs_there() {
     let ada = scenario.ada();
     let far = Standby { distance: DistanceClass::Betriebsredundant };
     let guarded = Mode::Exclusive { fence: FenceLevel::Guard };
-    scenario.federation.act(&ada, apply("w", spec(guarded, FailoverAuthority::Automatic, Some(far))));
+    scenario
+        .federation
+        .act(&ada, apply("w", spec(guarded, FailoverAuthority::Automatic, Some(far))));
     let old = scenario.active("w")[0].clone();
     let site = old.cluster.as_str().trim_start_matches("c-").to_owned();
     let number = SITES.iter().position(|other| *other == site).unwrap();
@@ -49,16 +56,34 @@ fn site_can_leave_once_nothing_runs_there() {
 
     let refused = scenario.refused_everywhere(&other, leave(number, LeaveStep::Begin));
     assert!(matches!(refused, Refusal::NotAuthorised { .. }), "{refused:?}");
-    conflict(&scenario.refused_everywhere(&chef, leave(number, LeaveStep::Finish)), "has not begun to leave");
-    assert!(matches!(scenario.federation.act(&chef, leave(number, LeaveStep::Begin)), Accepted::Changed { .. }));
-    assert!(matches!(scenario.federation.act(&chef, leave(number, LeaveStep::Begin)), Accepted::Unchanged { .. }));
-    assert_eq!(scenario.federation.state.site(&name(&site)).unwrap().value.standing, Standing::Leaving);
+    conflict(
+        &scenario.refused_everywhere(&chef, leave(number, LeaveStep::Finish)),
+        "has not begun to leave",
+    );
+    assert!(matches!(
+        scenario.federation.act(&chef, leave(number, LeaveStep::Begin)),
+        Accepted::Changed { .. }
+    ));
+    assert!(matches!(
+        scenario.federation.act(&chef, leave(number, LeaveStep::Begin)),
+        Accepted::Unchanged { .. }
+    ));
+    assert_eq!(
+        scenario.federation.state.site(&name(&site)).unwrap().value.standing,
+        Standing::Leaving
+    );
     // Leaving can be cancelled. Then nothing has changed.
     scenario.federation.act(&chef, leave(number, LeaveStep::Stay));
-    assert_eq!(scenario.federation.state.site(&name(&site)).unwrap().value.standing, Standing::Active);
+    assert_eq!(
+        scenario.federation.state.site(&name(&site)).unwrap().value.standing,
+        Standing::Active
+    );
     scenario.federation.act(&chef, leave(number, LeaveStep::Begin));
 
-    conflict(&scenario.refused_everywhere(&chef, leave(number, LeaveStep::Finish)), "have a copy on");
+    conflict(
+        &scenario.refused_everywhere(&chef, leave(number, LeaveStep::Finish)),
+        "have a copy on",
+    );
     assert!(scenario.federation.state.is_due(&workload("w"), scenario.federation.clock));
     let by = scenario.node((number + 1) % 3);
     scenario.federation.act(&by, Command::Replan { workload: workload("w") });
@@ -71,7 +96,10 @@ fn site_can_leave_once_nothing_runs_there() {
     scenario.federation.act(&chef, leave(number, LeaveStep::Finish));
     let state = &scenario.federation.state;
     assert_eq!(state.site(&name(&site)).unwrap().value.standing, Standing::Left);
-    assert_eq!(state.node(&scenario.nodes[number].0).unwrap().value.standing, NodeStanding::Removed);
+    assert_eq!(
+        state.node(&scenario.nodes[number].0).unwrap().value.standing,
+        NodeStanding::Removed
+    );
     assert!(state.cluster(&old.cluster).is_none());
     for key in [scenario.nodes[number].1.id, scenario.agents[&old.cluster].id] {
         assert!(state.key(&key).unwrap().value.revoked, "{key}");
@@ -83,9 +111,14 @@ fn site_can_leave_once_nothing_runs_there() {
     // The organisation stays a member, and its users can still act.
     let organisation = state.organisation(&name(ORGANISATIONS[number])).unwrap();
     assert_eq!(organisation.value.standing, Standing::Active);
-    conflict(&scenario.refused_everywhere(&chef, leave(number, LeaveStep::Stay)), "has left the federation");
+    conflict(
+        &scenario.refused_everywhere(&chef, leave(number, LeaveStep::Stay)),
+        "has left the federation",
+    );
     let coordinator = scenario.federation.coordinator(0);
-    for command in [Command::ResumeSite { name: name(&site) }, Command::SuspendSite { name: name(&site) }] {
+    for command in
+        [Command::ResumeSite { name: name(&site) }, Command::SuspendSite { name: name(&site) }]
+    {
         conflict(&scenario.refused_everywhere(&coordinator, command), "has left the federation");
     }
 }
@@ -103,9 +136,13 @@ fn organisation_leaves_with_its_sites_and_keys() {
     scenario.federation.act(&chef, leave_whole(number, LeaveStep::Begin));
     without_vote(&mut scenario, number);
     scenario.federation.act(&chef, leave_whole(number, LeaveStep::Finish));
-    let organisation = scenario.federation.state.organisation(&name(ORGANISATIONS[number])).unwrap();
+    let organisation =
+        scenario.federation.state.organisation(&name(ORGANISATIONS[number])).unwrap();
     assert_eq!(organisation.value.standing, Standing::Left);
-    assert_eq!(scenario.federation.state.site(&name(SITES[number])).unwrap().value.standing, Standing::Left);
+    assert_eq!(
+        scenario.federation.state.site(&name(SITES[number])).unwrap().value.standing,
+        Standing::Left
+    );
     let refused = scenario.federation.refused(&chef, leave_whole(number, LeaveStep::Stay));
     assert!(matches!(refused, Refusal::KeyRevoked { .. }), "{refused:?}");
 
@@ -122,8 +159,14 @@ fn an_excluded_site_stays_excluded_when_its_organisation_leaves() {
     exclude(&mut scenario, order);
     let chef = scenario.chefs[1].clone();
     scenario.federation.act(&chef, leave_whole(1, LeaveStep::Finish));
-    assert_eq!(scenario.federation.state.organisation(&name("b")).unwrap().value.standing, Standing::Left);
-    assert_eq!(scenario.federation.state.site(&name(SITES[1])).unwrap().value.standing, Standing::Excluded);
+    assert_eq!(
+        scenario.federation.state.organisation(&name("b")).unwrap().value.standing,
+        Standing::Left
+    );
+    assert_eq!(
+        scenario.federation.state.site(&name(SITES[1])).unwrap().value.standing,
+        Standing::Excluded
+    );
 }
 
 #[test]
@@ -135,7 +178,11 @@ fn suspended_site_cannot_leave() {
     assert!(matches!(refused, Refusal::Suspended { .. }), "{refused:?}");
     let refused = scenario.refused_everywhere(
         &scenario.chefs[2].clone(),
-        Command::Leave { organisation: name("c"), site: Some(name(SITES[1])), step: LeaveStep::Begin },
+        Command::Leave {
+            organisation: name("c"),
+            site: Some(name(SITES[1])),
+            step: LeaveStep::Begin,
+        },
     );
     conflict(&refused, "belongs to organisation b");
 }

@@ -55,7 +55,10 @@ fn two_lost_coordinators_are_replaced_after_37_days() {
     f.act(&last, declare.clone());
     let at = f.state.time() + LOSS_NOTICE;
     assert_eq!(told(f).len(), 2);
-    assert!(told(f).iter().all(|(_, lapses)| *lapses == Some(at)), "both keys must lapse after the notice");
+    assert!(
+        told(f).iter().all(|(_, lapses)| *lapses == Some(at)),
+        "both keys must lapse after the notice"
+    );
 
     assert!(
         matches!(f.act(&last, declare), Accepted::Unchanged { .. }),
@@ -79,7 +82,8 @@ fn two_lost_coordinators_are_replaced_after_37_days() {
 fn used_key_is_no_longer_declared_lost() {
     for sign in [Command::ProveCoordinator {}, Command::OpenSession {}, rule("da")] {
         let mut land = land();
-        let (last, there, f) = (land.federation.coordinator(0), land.federation.coordinator(1), &mut land.federation);
+        let (last, there, f) =
+            (land.federation.coordinator(0), land.federation.coordinator(1), &mut land.federation);
         let declare = lost(f, &[1, 2], None);
         f.act(&last, declare);
         f.wait_until(f.clock + LOSS_NOTICE / 2);
@@ -108,16 +112,18 @@ fn coordinator_cannot_replace_the_others_alone() {
     for days in [0, LOSS_NOTICE + 1000] {
         f.wait_until(f.clock + days);
         let own = vec![greedy.key.clone()];
-        let alone = Command::Propose { action: Action::SetCoordinators { keys: own, threshold: 1 } };
+        let alone =
+            Command::Propose { action: Action::SetCoordinators { keys: own, threshold: 1 } };
         assert!(matches!(f.act(&greedy, alone), Accepted::Waiting { have: 1, need: 2, .. }));
     }
     assert_eq!(f.state.federation().value.coordinators.keys.len(), 3);
 
-    // The coordinator cannot keep others out of an appointment by suspending their organisation either.
+    // The coordinator cannot keep others out of an appointment by suspending their organisation
+    // either.
     refused(f, &greedy, Command::SuspendOrganisation { name: name("b") }, "nobody suspends");
 
-    // One friendly site is not enough. Even if two thirds of the sites agree, the two absent coordinators can stop the
-    // appointment with their lapsed keys.
+    // One friendly site is not enough. Even if two thirds of the sites agree, the two absent
+    // coordinators can stop the appointment with their lapsed keys.
     let friends: Vec<Signer> = (0..2).map(|_| f.ring.p384()).collect();
     let keys = vec![greedy.key.clone(), friends[0].key.clone(), friends[1].key.clone()];
     let version = f.state.federation().value.coordinators.version + 1;
@@ -141,7 +147,8 @@ fn coordinator_cannot_replace_the_others_alone() {
 #[test]
 fn replaceable_coordinators_cannot_be_declared_lost() {
     let mut land = land();
-    let (first, ada, f) = (land.federation.coordinator(0), land.federation.ada(), &mut land.federation);
+    let (first, ada, f) =
+        (land.federation.coordinator(0), land.federation.ada(), &mut land.federation);
     let one = lost(f, &[1], None);
     refused(f, &first, one, "2 other coordinators live");
     let own = lost(f, &[0, 1], None);

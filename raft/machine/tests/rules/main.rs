@@ -1,4 +1,5 @@
-//! The rules of `apply` one by one, golden bytes of all formats, snapshots, the voter plan and the vetting of members.
+//! The rules of `apply` one by one, golden bytes of all formats, snapshots, the voter plan and the
+//! vetting of members.
 
 #![allow(clippy::unwrap_used)] // a test that cannot go on fails
 

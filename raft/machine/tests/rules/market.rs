@@ -4,8 +4,8 @@ use serde_json::Value;
 use verbund_machine::{Entry, LogEntry};
 use verbund_model::catalogue::{MonthlyStatement, Order, OrderState, OrderStep, SealedPart};
 use verbund_model::resource::{
-    ClusterSpec, CopyPhase, CopyReport, Der, FailoverAuthority, Millis, Mode, Network, OrganisationKey, Recipient,
-    UserRole, WorkloadSpec,
+    ClusterSpec, CopyPhase, CopyReport, Der, FailoverAuthority, Millis, Mode, Network,
+    OrganisationKey, Recipient, UserRole, WorkloadSpec,
 };
 use verbund_model::{Accepted, Command, Document, WrittenResource};
 
@@ -23,7 +23,12 @@ pub struct Market {
 
 pub fn publish(entry: &str, document: &Value) -> Command {
     let document = Document::from_value(document).unwrap();
-    Command::ApplyCatalogueEntry { name: name(entry), organisation: name("b"), schema_version: 2, document }
+    Command::ApplyCatalogueEntry {
+        name: name(entry),
+        organisation: name("b"),
+        schema_version: 2,
+        document,
+    }
 }
 
 pub fn order(step: OrderStep) -> Command {
@@ -40,7 +45,14 @@ pub fn ordered_spec() -> WorkloadSpec {
 
 pub fn workload(organisation: &str, customer: Option<&str>, spec: WorkloadSpec) -> Command {
     let (organisation, customer) = (name(organisation), customer.map(name));
-    Command::ApplyWorkload { name: name("db"), organisation, customer, spec, expect: None, emergency: None }
+    Command::ApplyWorkload {
+        name: name("db"),
+        organisation,
+        customer,
+        spec,
+        expect: None,
+        emergency: None,
+    }
 }
 
 pub fn shared_workload(spec: WorkloadSpec) -> Command {
@@ -63,12 +75,15 @@ impl Market {
         let mut scenario = Scenario::new();
         scenario.federation.switch_on(format);
         for (site, chef) in ["nord", "site-b", "site-c"].into_iter().zip(scenario.chefs.clone()) {
-            let (cluster, spec) =
-                (format!("c-{site}"), ClusterSpec { networks: [Network::Landesnetz].into(), ..cluster_spec() });
+            let (cluster, spec) = (
+                format!("c-{site}"),
+                ClusterSpec { networks: [Network::Landesnetz].into(), ..cluster_spec() },
+            );
             let agent_key = scenario.agent(&cluster).key;
-            scenario
-                .federation
-                .act(&chef, Command::ApplyCluster { name: name(&cluster), site: name(site), spec, agent_key });
+            scenario.federation.act(
+                &chef,
+                Command::ApplyCluster { name: name(&cluster), site: name(site), spec, agent_key },
+            );
         }
         Self::on(scenario)
     }
@@ -83,7 +98,8 @@ impl Market {
         market
     }
 
-    /// Returns a market with an active order of a service whose customers share the workload `portal`.
+    /// Returns a market with an active order of a service whose customers share the workload
+    /// `portal`.
     pub fn sharing() -> Self {
         let (mut market, mut offer) = (Self::new(), verbund_samples::offer());
         offer["workload"] = "portal".into();
@@ -96,27 +112,33 @@ impl Market {
     }
 
     pub fn new_key(&mut self, number: usize) {
-        let (organisation, key) = (name(["kost", "b", "c"][number]), self.scenario.federation.ring.p384().key);
+        let (organisation, key) =
+            (name(["kost", "b", "c"][number]), self.scenario.federation.ring.p384().key);
         let resource = WrittenResource::OrganisationKey(OrganisationKey {
             organisation,
             key,
             holders: [].into(),
             former: Der(vec![]),
         });
-        self.scenario.federation.act(&self.scenario.chefs[number].clone(), Command::Apply { resource });
+        self.scenario
+            .federation
+            .act(&self.scenario.chefs[number].clone(), Command::Apply { resource });
     }
 
     /// The log cannot open a part, so any bytes will do.
     pub fn sealed(&self, parties: &[&str]) -> SealedPart {
-        let key =
-            |party: &str| self.scenario.federation.state.organisation_key(&name(party)).unwrap().value.key.clone();
-        let recipients =
-            parties.iter().map(|party| (name(party), Recipient { key: key(party), sealed: Der(vec![7; 161]) }));
+        let key = |party: &str| {
+            self.scenario.federation.state.organisation_key(&name(party)).unwrap().value.key.clone()
+        };
+        let recipients = parties
+            .iter()
+            .map(|party| (name(party), Recipient { key: key(party), sealed: Der(vec![7; 161]) }));
         SealedPart { ciphertext: Der(vec![7; 369]), recipients: recipients.collect() }
     }
 
     pub fn placing(&self, plan: &str, sites: &[&str]) -> OrderStep {
-        let (entry, version, request) = (name("postgresql"), name("17.1"), self.sealed(&["kost", "b"]));
+        let (entry, version, request) =
+            (name("postgresql"), name("17.1"), self.sealed(&["kost", "b"]));
         OrderStep::Place {
             customer: name("kost"),
             entry,
@@ -196,12 +218,19 @@ impl Market {
             self.scenario.agent(copy.cluster.as_str()),
             vec![CopyReport { workload: name("db"), epoch: copy.epoch, phase }],
         );
-        self.scenario.federation.act(&agent, Command::ReportCopies { cluster: copy.cluster, copies });
+        self.scenario
+            .federation
+            .act(&agent, Command::ReportCopies { cluster: copy.cluster, copies });
     }
 
     pub fn delete_workload(&mut self) {
         self.provide(Command::DeleteWorkload { name: name("db") });
-        let copies = self.scenario.federation.state.placement(&name("db")).map(|held| held.value.copies.clone());
+        let copies = self
+            .scenario
+            .federation
+            .state
+            .placement(&name("db"))
+            .map(|held| held.value.copies.clone());
         for copy in copies.unwrap_or_default() {
             self.scenario.receipt("db", copy.cluster.as_str(), copy.epoch);
         }
@@ -213,7 +242,8 @@ impl Market {
         self.do_due_work();
     }
 
-    /// Moves the clock, with an entry every two minutes while an order is measured. Unsigned entries are the quickest.
+    /// Moves the clock, with an entry every two minutes while an order is measured. Unsigned
+    /// entries are the quickest.
     pub fn keep_quorum_until(&mut self, time: Millis) {
         let f = &mut self.scenario.federation;
         if f.state.statements().any(|held| held.value.is_measuring()) {

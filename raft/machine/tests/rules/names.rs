@@ -1,7 +1,9 @@
 //! Zones, the addresses of clusters, and the DNS names of workloads.
 
 use serde_json::{Value, json};
-use verbund_model::resource::{CopyPhase, CopyReport, DnsZone, FailoverAuthority, Mode, ServedName, WorkloadSpec};
+use verbund_model::resource::{
+    CopyPhase, CopyReport, DnsZone, FailoverAuthority, Mode, ServedName, WorkloadSpec,
+};
 use verbund_model::view::Kind;
 use verbund_model::{Command, Refusal};
 
@@ -25,7 +27,9 @@ fn named(hosts: &[&str], ttl: u32) -> WorkloadSpec {
 }
 
 fn addresses(ip: &str) -> Command {
-    written(json!({ "clusterAddresses": { "cluster": "c-site-b", "addresses": { "internet": [ip] } } }))
+    written(
+        json!({ "clusterAddresses": { "cluster": "c-site-b", "addresses": { "internet": [ip] } } }),
+    )
 }
 
 /// Creates the zone `dvc.example`, and the addresses of a cluster.
@@ -72,7 +76,10 @@ fn name_must_be_free_and_in_a_zone_of_the_organisation() {
 fn name_is_free_again_when_its_workload_drops_it() {
     let mut scenario = scenario();
     let state = restored(&scenario.federation.state);
-    assert!(state.named(&name("a.fach.dvc.example")).is_some() && state.has_names_below(&name("fach.dvc.example")));
+    assert!(
+        state.named(&name("a.fach.dvc.example")).is_some()
+            && state.has_names_below(&name("fach.dvc.example"))
+    );
     scenario.federation.act(&scenario.ada(), apply("w", named(&[], 2)));
     assert!(!scenario.federation.state.has_names_below(&name("fach.dvc.example")));
     scenario.federation.act(&scenario.ada(), apply("v", named(&["a.fach.dvc.example"], 2)));
@@ -88,15 +95,17 @@ fn name_ends_when_its_zone_drops_the_organisation() {
 #[test]
 fn name_of_a_parallel_workload_leads_to_ready_copies() {
     let mut scenario = scenario();
-    let leads_to =
-        |scenario: &Scenario| scenario.federation.state.leads_to(&name("w")).into_iter().cloned().collect::<Vec<_>>();
+    let leads_to = |scenario: &Scenario| {
+        scenario.federation.state.leads_to(&name("w")).into_iter().cloned().collect::<Vec<_>>()
+    };
     let active = scenario.active("w");
     assert_eq!(leads_to(&scenario).len(), 2);
     let (cluster, epoch) = (active[0].cluster.clone(), active[0].epoch);
     let copies = vec![CopyReport { workload: name("w"), epoch, phase: CopyPhase::Ready }];
-    scenario
-        .federation
-        .act(&scenario.agent(cluster.as_str()), Command::ReportCopies { cluster: cluster.clone(), copies });
+    scenario.federation.act(
+        &scenario.agent(cluster.as_str()),
+        Command::ReportCopies { cluster: cluster.clone(), copies },
+    );
     assert_eq!(leads_to(&scenario), std::slice::from_ref(&cluster));
     scenario.find(&unreachable(cluster.as_str().trim_start_matches("c-"), 0));
     assert!(!leads_to(&scenario).is_empty() && !leads_to(&scenario).contains(&cluster));
@@ -116,9 +125,13 @@ fn aliases_and_keys_with_underscores_need_format_7() {
 
     for zone in [aliases, key] {
         let mut scenario = Scenario::new();
-        let (coordinator, command) = (scenario.federation.coordinator(0), written(json!({ "zone": zone })));
+        let (coordinator, command) =
+            (scenario.federation.coordinator(0), written(json!({ "zone": zone })));
         scenario.federation.switch_on(6);
-        assert!(matches!(scenario.refused_everywhere(&coordinator, command.clone()), Refusal::Malformed { .. }));
+        assert!(matches!(
+            scenario.refused_everywhere(&coordinator, command.clone()),
+            Refusal::Malformed { .. }
+        ));
 
         scenario.federation.switch_on(7);
         scenario.federation.act(&coordinator, command);
@@ -139,7 +152,8 @@ fn empty_aliases_are_refused() {
 fn zone_without_aliases_keeps_its_bytes() {
     for updates in [Value::Null, json!({ "server": "ns.example:53", "keyName": "verbund" })] {
         let zone: DnsZone = serde_json::from_value(zone_with("updates", updates)).unwrap();
-        let updates = zone.updates.as_ref().map(|updates| (&updates.server, updates.key_name.as_str()));
+        let updates =
+            zone.updates.as_ref().map(|updates| (&updates.server, updates.key_name.as_str()));
         let released = (&zone.name, &zone.organisations, &zone.network, &zone.servers, updates);
 
         assert_eq!(postcard::to_stdvec(&zone).unwrap(), postcard::to_stdvec(&released).unwrap());
@@ -152,15 +166,22 @@ fn alias_must_be_for_a_name_in_the_zone() {
     let mut scenario = scenario();
     let zone = zone_with("acmeAliases", json!({ "fach.amt.example": "acme.amt.example" }));
 
-    let refusal = scenario.refused_everywhere(&scenario.federation.coordinator(0), written(json!({ "zone": zone })));
+    let refusal = scenario
+        .refused_everywhere(&scenario.federation.coordinator(0), written(json!({ "zone": zone })));
     assert!(refusal.to_string().contains("must be in the zone"), "{refusal}");
 }
 
 #[test]
 fn only_coordinators_write_zones() {
     let mut scenario = scenario();
-    for command in [zone("mine.example", "kost"), Command::Delete { kind: Kind::Zone, name: "dvc.example".into() }] {
-        assert!(matches!(scenario.federation.refused(&scenario.ada(), command), Refusal::NotAuthorised { .. }));
+    for command in [
+        zone("mine.example", "kost"),
+        Command::Delete { kind: Kind::Zone, name: "dvc.example".into() },
+    ] {
+        assert!(matches!(
+            scenario.federation.refused(&scenario.ada(), command),
+            Refusal::NotAuthorised { .. }
+        ));
     }
 }
 
@@ -172,7 +193,10 @@ fn only_the_operator_of_a_cluster_sets_its_addresses() {
         Refusal::NotAuthorised { .. }
     ));
     let operator = scenario.chefs[1].clone();
-    assert!(matches!(scenario.federation.refused(&operator, addresses("0.0.0.0")), Refusal::Invalid { .. }));
+    assert!(matches!(
+        scenario.federation.refused(&operator, addresses("0.0.0.0")),
+        Refusal::Invalid { .. }
+    ));
     scenario.federation.act(&operator, addresses("2001:db8::1"));
     assert_eq!(restored(&scenario.federation.state).head(), scenario.federation.state.head());
 }

@@ -17,7 +17,13 @@ fn with(changes: &[(&str, Value)]) -> Value {
 }
 
 fn versions(market: &Market) -> Vec<String> {
-    market.scenario.federation.state.catalogue_versions().map(|held| held.value.version.to_string()).collect()
+    market
+        .scenario
+        .federation
+        .state
+        .catalogue_versions()
+        .map(|held| held.value.version.to_string())
+        .collect()
 }
 
 #[test]
@@ -84,10 +90,15 @@ fn entry_of_an_earlier_release_stays_a_draft() {
     scenario.federation.act(&chef, publish("alt", &free));
     scenario.federation.switch_all_on();
     let mut market = Market::on(scenario);
-    assert!(matches!(market.provide(publish("alt", &free)), verbund_model::Accepted::Unchanged { .. }));
+    assert!(matches!(
+        market.provide(publish("alt", &free)),
+        verbund_model::Accepted::Unchanged { .. }
+    ));
     market.provide(publish("frei", &json!({"titel": "Ablage"})));
     for draft in ["alt", "frei"] {
-        let OrderStep::Place { customer, version, plan, consent, request, .. } = market.placing("s", &[]) else {
+        let OrderStep::Place { customer, version, plan, consent, request, .. } =
+            market.placing("s", &[])
+        else {
             unreachable!()
         };
         market.refused_step(
@@ -100,17 +111,22 @@ fn entry_of_an_earlier_release_stays_a_draft() {
 #[test]
 fn ordered_version_cannot_change_or_vanish() {
     let mut market = Market::new();
-    let (provider, dearer) = (market.provider.clone(), with(&[("/plans/0/prices/1/euros", json!("800"))]));
+    let (provider, dearer) =
+        (market.provider.clone(), with(&[("/plans/0/prices/1/euros", json!("800"))]));
     market.activate(&[]);
     market.refused(&provider, publish("postgresql", &dearer), "give the entry a new version");
     market.provide(Command::DeleteCatalogueEntry { name: name("postgresql") });
     assert_eq!(versions(&market), ["17.1"]);
     market.refused(&provider, publish("postgresql", &dearer), "give the entry a new version");
     for number in 0..KEPT_VERSIONS + 5 {
-        market.provide(publish("postgresql", &with(&[("/version", json!(format!("18.{number}")))])));
+        market
+            .provide(publish("postgresql", &with(&[("/version", json!(format!("18.{number}")))])));
     }
     assert_eq!(versions(&market).len(), KEPT_VERSIONS + 1);
-    assert!(versions(&market).contains(&"17.1".to_owned()) && !versions(&market).contains(&"18.0".to_owned()));
+    assert!(
+        versions(&market).contains(&"17.1".to_owned())
+            && !versions(&market).contains(&"18.0".to_owned())
+    );
 }
 
 #[test]

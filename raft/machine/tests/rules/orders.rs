@@ -28,7 +28,9 @@ fn reaching(state: State) -> Market {
         State::Failed => vec![Step::Fail { reason }],
         State::Withdrawn | State::Ending => vec![Step::End {}],
         State::Retained => vec![Step::End {}, Step::Stopped {}],
-        State::Closed => vec![Step::End {}, Step::Stopped {}, Step::ReleaseData {}, Step::Cleared {}],
+        State::Closed => {
+            vec![Step::End {}, Step::Stopped {}, Step::ReleaseData {}, Step::Cleared {}]
+        }
         _ => vec![],
     };
     for step in steps {
@@ -77,11 +79,16 @@ fn only_its_party_takes_a_step() {
         (market.customer.clone(), market.provider.clone(), market.scenario.chefs[2].clone());
     market.scenario.federation.bind(&third, "c", "chef", UserRole::CloudServiceKunde, &[]);
     let coordinator = market.scenario.federation.coordinator(0);
-    for (author, step) in [(&customer, Step::Approve {}), (&third, Step::Approve {}), (&coordinator, Step::Approve {})]
-    {
+    for (author, step) in [
+        (&customer, Step::Approve {}),
+        (&third, Step::Approve {}),
+        (&coordinator, Step::Approve {}),
+    ] {
         market.refused(author, order(step), "cloud-service-anbieter");
     }
-    for (author, step) in [(&provider, Step::End {}), (&third, Step::End {}), (&third, market.placing("s", &[]))] {
+    for (author, step) in
+        [(&provider, Step::End {}), (&third, Step::End {}), (&third, market.placing("s", &[]))]
+    {
         market.refused(author, order(step), "cloud-service-kunde");
     }
 }
@@ -104,7 +111,11 @@ fn workload_of_an_order_has_its_parties_promises_and_consent() {
     let mut market = Market::new();
     let (customer, provider) = (market.customer.clone(), market.provider.clone());
     market.step(market.placing("s", &["site-c"]));
-    market.refused(&customer, workload("kost", Some("kost"), ordered_spec()), "only b can run its workload");
+    market.refused(
+        &customer,
+        workload("kost", Some("kost"), ordered_spec()),
+        "only b can run its workload",
+    );
     market.refused(&provider, workload("b", None, ordered_spec()), "with the customer kost");
     let mut weaker = ordered_spec();
     weaker.requirements.schutzbedarf = Schutzbedarf::Normal;
@@ -168,7 +179,10 @@ fn change_takes_effect_only_when_it_is_provided() {
     market.step(market.changing("17.1", "m"));
     market.step(Step::Approve {});
     market.step(Step::Provided {});
-    assert_eq!((market.state(), market.order().plan, market.order().reason), (State::Active, name("m"), None));
+    assert_eq!(
+        (market.state(), market.order().plan, market.order().reason),
+        (State::Active, name("m"), None)
+    );
 }
 
 #[test]
@@ -219,7 +233,9 @@ fn site_that_is_lost_while_an_order_is_provided_costs_the_customer_nothing() {
     market.report(CopyPhase::Ready);
     market.step(Step::Provided {});
     market.wait(40 * DAY);
-    assert!(market.scenario.federation.state.statements().all(|held| held.value.downtime_millis == 0));
+    assert!(
+        market.scenario.federation.state.statements().all(|held| held.value.downtime_millis == 0)
+    );
 }
 
 fn exclude_provider(market: &mut Market) {
@@ -251,8 +267,13 @@ fn excluded_provider_charges_nothing_and_has_no_minimum_term() {
     market.activate(&["nord"]);
     exclude_provider(&mut market);
     market.wait(70 * DAY);
-    let totals: Vec<String> =
-        market.scenario.federation.state.statements().map(|held| held.value.total.to_string()).collect();
+    let totals: Vec<String> = market
+        .scenario
+        .federation
+        .state
+        .statements()
+        .map(|held| held.value.total.to_string())
+        .collect();
     assert_eq!(totals, ["10"], "only the set-up is charged");
     market.step(Step::End {});
     assert!(market.order().is_over(market.scenario.federation.clock));
@@ -290,7 +311,10 @@ fn hand_over(market: &mut Market, workload: &str) {
     let (taker, f) = (market.scenario.chefs[2].clone(), &mut market.scenario.federation);
     f.bind(&taker, "c", "chef", UserRole::Softwarebetreiber, &[]);
     let action = Action::HandOverWorkload { workload: name(workload), organisation: name("c") };
-    let Accepted::Waiting { subject, .. } = f.act(&f.coordinator(0), Command::Propose { action }) else { panic!() };
+    let Accepted::Waiting { subject, .. } = f.act(&f.coordinator(0), Command::Propose { action })
+    else {
+        panic!()
+    };
     f.act(&f.coordinator(1), Command::Approve { subject });
     f.act(&taker, Command::TakeWorkload { proposal: subject });
     market.provider = taker;
@@ -339,6 +363,9 @@ fn customer_reports_an_incident_although_nothing_runs() {
         customer: Some(name("kost")),
     };
     market.scenario.federation.act(&market.customer, open);
-    assert_eq!(market.scenario.federation.state.incident(&name("haengt")).unwrap().value.cluster, name("nowhere"));
+    assert_eq!(
+        market.scenario.federation.state.incident(&name("haengt")).unwrap().value.cluster,
+        name("nowhere")
+    );
     market.provide(Command::CloseIncident { name: name("haengt") });
 }

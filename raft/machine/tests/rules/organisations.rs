@@ -18,7 +18,10 @@ fn scenario() -> Scenario {
 }
 
 fn roles(organisation: &str, roles: &[OrgRole]) -> Command {
-    Command::SetOrganisationRoles { organisation: name(organisation), roles: roles.iter().copied().collect() }
+    Command::SetOrganisationRoles {
+        organisation: name(organisation),
+        roles: roles.iter().copied().collect(),
+    }
 }
 
 fn update(organisation: &str, display_name: Option<&str>, contact: Option<&str>) -> Command {
@@ -60,7 +63,8 @@ fn organisation_sets_its_name_and_contact() {
     assert_eq!(state.organisation(&name("amt")).unwrap().value.display_name, "Amt für Digitales");
     assert_eq!(state.contact(&name("amt")).unwrap().value.contact, line);
 
-    let again = scenario.federation.act(&chef, update("amt", Some("Amt für Digitales"), Some(line)));
+    let again =
+        scenario.federation.act(&chef, update("amt", Some("Amt für Digitales"), Some(line)));
     assert!(matches!(again, Accepted::Unchanged { .. }), "{again:?}");
 
     scenario.federation.act(&chef, update("amt", None, Some("")));
@@ -82,7 +86,12 @@ fn organisation_sets_its_name_and_contact() {
 fn only_coordinators_change_organisation_roles() {
     let mut scenario = scenario();
     let (chef, coordinator) = (small(&mut scenario), scenario.federation.coordinator(1));
-    let bind = |role| Command::BindRole { organisation: name("amt"), user: name("chef"), role, sites: [].into() };
+    let bind = |role| Command::BindRole {
+        organisation: name("amt"),
+        user: name("chef"),
+        role,
+        sites: [].into(),
+    };
     refused(&mut scenario, &chef, bind(UserRole::Softwarebetreiber), "no role that lets it give");
 
     let more = roles("amt", &[CloudServiceKunde, Koordinierungsstelle, Softwarebetreiber]);
@@ -93,9 +102,17 @@ fn only_coordinators_change_organisation_roles() {
 
     // An organisation keeps a role as long as a user's role depends on it.
     let fewer = roles("amt", &[CloudServiceKunde]);
-    refused(&mut scenario, &coordinator, fewer.clone(), "user amt.chef has the role softwarebetreiber");
-    let unbind =
-        Command::UnbindRole { organisation: name("amt"), user: name("chef"), role: UserRole::Softwarebetreiber };
+    refused(
+        &mut scenario,
+        &coordinator,
+        fewer.clone(),
+        "user amt.chef has the role softwarebetreiber",
+    );
+    let unbind = Command::UnbindRole {
+        organisation: name("amt"),
+        user: name("chef"),
+        role: UserRole::Softwarebetreiber,
+    };
     scenario.federation.act(&chef, unbind);
     scenario.federation.act(&coordinator, fewer);
     assert_eq!(found(&scenario, "amt"), [CloudServiceKunde].into());
@@ -109,12 +126,20 @@ fn role_in_use_cannot_be_removed() {
     let mut scenario = scenario();
     let (ada, coordinator) = (scenario.ada(), scenario.federation.coordinator(0));
     let mode = verbund_model::resource::Mode::Parallel { copies: 1 };
-    scenario.federation.act(&ada, apply("w", spec(mode, verbund_model::resource::FailoverAuthority::Automatic, None)));
-    for role in [UserRole::Softwarebetreiber, UserRole::Plattformbetreiber, UserRole::CloudServiceKunde] {
-        scenario.federation.act(&ada, Command::UnbindRole { organisation: name("kost"), user: name("ada"), role });
+    scenario.federation.act(
+        &ada,
+        apply("w", spec(mode, verbund_model::resource::FailoverAuthority::Automatic, None)),
+    );
+    for role in
+        [UserRole::Softwarebetreiber, UserRole::Plattformbetreiber, UserRole::CloudServiceKunde]
+    {
+        scenario
+            .federation
+            .act(&ada, Command::UnbindRole { organisation: name("kost"), user: name("ada"), role });
     }
     let without = |gone: &[OrgRole]| {
-        let left: Vec<OrgRole> = ALL_ROLES.into_iter().filter(|role| !gone.contains(role)).collect();
+        let left: Vec<OrgRole> =
+            ALL_ROLES.into_iter().filter(|role| !gone.contains(role)).collect();
         roles("kost", &left)
     };
     refused(&mut scenario, &coordinator, without(&[Softwarebetreiber]), "has workloads");
@@ -137,12 +162,22 @@ fn sub_organisation_gets_only_roles_of_its_parent() {
     };
     scenario.federation.act(&chef, create);
 
-    refused(&mut scenario, &chef, roles("eigenbetrieb", &[Softwarebetreiber]), "only roles that it has itself");
+    refused(
+        &mut scenario,
+        &chef,
+        roles("eigenbetrieb", &[Softwarebetreiber]),
+        "only roles that it has itself",
+    );
     let both = roles("eigenbetrieb", &[CloudServiceKunde, Koordinierungsstelle]);
     for other in [below, coordinator.clone()] {
         refused(&mut scenario, &other, both.clone(), "in organisation amt");
     }
 
     scenario.federation.act(&chef, both);
-    refused(&mut scenario, &coordinator, roles("amt", &[CloudServiceKunde]), "organisation eigenbetrieb below it");
+    refused(
+        &mut scenario,
+        &coordinator,
+        roles("amt", &[CloudServiceKunde]),
+        "organisation eigenbetrieb below it",
+    );
 }

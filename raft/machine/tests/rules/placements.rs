@@ -1,4 +1,5 @@
-//! Placements, verdicts and leases. A workload moves only for a valid cause, which a leader cannot fake.
+//! Placements, verdicts and leases. A workload moves only for a valid cause, which a leader cannot
+//! fake.
 
 mod replanning;
 mod verdicts;
@@ -6,14 +7,15 @@ mod verdicts;
 use verbund_machine::{Alarm, voter_plan};
 use verbund_model::resource::UserRole;
 use verbund_model::resource::{
-    Cause, ChangeKind, ChangeTicket, Consent, CopyPhase, CopyReport, CopyRole, DistanceClass, Evidence, EvidenceKind,
-    EvidenceSubject, FailoverAuthority, FenceLevel, LicenceVeto, MembershipId, Mode, Standby, Timings, VoterFinding,
-    Waiting,
+    Cause, ChangeKind, ChangeTicket, Consent, CopyPhase, CopyReport, CopyRole, DistanceClass,
+    Evidence, EvidenceKind, EvidenceSubject, FailoverAuthority, FenceLevel, LicenceVeto,
+    MembershipId, Mode, Standby, Timings, VoterFinding, Waiting,
 };
 use verbund_model::{Accepted, Command, NodeId, Outcome, Refusal};
 
 use crate::scenario::{
-    Scenario, apply, cluster_spec, ended, observation, requirements, restored, spec, unreachable, workload,
+    Scenario, apply, cluster_spec, ended, observation, requirements, restored, spec, unreachable,
+    workload,
 };
 use crate::support::build::{document, entry, name, signed};
 
@@ -29,7 +31,8 @@ fn far() -> Option<Standby> {
     Some(Standby { distance: DistanceClass::Georedundant })
 }
 
-/// Places an exclusive workload `w` with a standby. Returns the clusters of the active copy and of the standby.
+/// Places an exclusive workload `w` with a standby. Returns the clusters of the active copy and of
+/// the standby.
 fn with_exclusive(fence: FenceLevel, failover: FailoverAuthority) -> (Scenario, String, String) {
     let mut scenario = Scenario::new();
     let ada = scenario.ada();
@@ -62,7 +65,10 @@ fn an_exclusive_workload_moves_when_its_lease_has_ended() {
 
     let placement = scenario.placement("w");
     let active = &scenario.active("w")[0];
-    assert_eq!((active.cluster.to_string(), active.epoch, active.generation), (standby.clone(), 2, 1));
+    assert_eq!(
+        (active.cluster.to_string(), active.epoch, active.generation),
+        (standby.clone(), 2, 1)
+    );
     assert_eq!(placement.home, Some(name(&old)));
     let index = scenario.federation.index;
     assert_eq!(placement.cause, Cause::Verdict { index });
@@ -73,27 +79,48 @@ fn an_exclusive_workload_moves_when_its_lease_has_ended() {
     assert_eq!((change.kind, change.closed), (ChangeKind::Emergency, false));
 
     // The workload's operator gets an incident.
-    let incidents: Vec<_> = scenario.federation.state.incidents().map(|held| held.value.clone()).collect();
-    assert_eq!((incidents.len(), incidents[0].cluster.to_string(), incidents[0].resolved), (1, old.clone(), false));
+    let incidents: Vec<_> =
+        scenario.federation.state.incidents().map(|held| held.value.clone()).collect();
+    assert_eq!(
+        (incidents.len(), incidents[0].cluster.to_string(), incidents[0].resolved),
+        (1, old.clone(), false)
+    );
 
     // The old copy stays in the placement until its agent is back and has stopped it.
     assert!(scenario.copies("w").contains(&(old.clone(), Stopping, 1)));
     assert!(matches!(scenario.receipt("w", &old, 1), Outcome::Accepted(_)));
-    assert!(!scenario.copies("w").iter().any(|(cluster, role, _)| *cluster == old && *role == Stopping));
+    assert!(
+        !scenario.copies("w").iter().any(|(cluster, role, _)| *cluster == old && *role == Stopping)
+    );
 
     // A repeated receipt changes nothing.
-    assert!(matches!(scenario.receipt("w", &old, 1), Outcome::Accepted(Accepted::Unchanged { .. })));
+    assert!(matches!(
+        scenario.receipt("w", &old, 1),
+        Outcome::Accepted(Accepted::Unchanged { .. })
+    ));
 }
 
 #[test]
 fn open_standard_change_covers_a_failover() {
     let (mut scenario, old, _) = with_exclusive(FenceLevel::Data, AUTOMATIC);
     let ada = scenario.ada();
-    let open = Command::OpenChange { name: name("jederzeit"), workload: workload("w"), description: "Schwenk".into() };
+    let open = Command::OpenChange {
+        name: name("jederzeit"),
+        workload: workload("w"),
+        description: "Schwenk".into(),
+    };
     scenario.federation.act(&ada, open);
     scenario.find(&ended(&old, 1));
     assert_eq!(scenario.placement("w").change, name("jederzeit"));
-    assert_eq!(scenario.federation.state.changes().filter(|held| held.value.kind == ChangeKind::Emergency).count(), 0);
+    assert_eq!(
+        scenario
+            .federation
+            .state
+            .changes()
+            .filter(|held| held.value.kind == ChangeKind::Emergency)
+            .count(),
+        0
+    );
     let close = Command::CloseChange { name: name("jederzeit"), review: String::new() };
     assert!(matches!(scenario.federation.act(&ada, close.clone()), Accepted::Changed { .. }));
     assert!(matches!(scenario.federation.act(&ada, close), Accepted::Unchanged { .. }));
@@ -109,7 +136,10 @@ fn failover_at_fence_level_agent_waits_for_a_confirmation() {
 
     // Neither replanning nor a receipt for another epoch resolves this.
     let node = scenario.node(1);
-    conflict(&scenario.refused_everywhere(&node, Command::Replan { workload: workload("w") }), "nothing is due");
+    conflict(
+        &scenario.refused_everywhere(&node, Command::Replan { workload: workload("w") }),
+        "nothing is due",
+    );
     assert!(matches!(scenario.receipt("w", &old, 2), Outcome::Refused(Refusal::Conflict { .. })));
 
     // A person can confirm the fencing, but only if they operate the old cluster.
@@ -118,7 +148,10 @@ fn failover_at_fence_level_agent_waits_for_a_confirmation() {
     let places = ["nord", "site-b", "site-c"];
     let at = places.iter().position(|site| *site == site_of(&old)).unwrap();
     let other = scenario.chefs[(at + 1 + owner) % 3].clone();
-    assert!(matches!(scenario.refused_everywhere(&other, fence.clone()), Refusal::NotAuthorised { .. }));
+    assert!(matches!(
+        scenario.refused_everywhere(&other, fence.clone()),
+        Refusal::NotAuthorised { .. }
+    ));
 
     let chef = scenario.chefs[at].clone();
     scenario.federation.act(&chef, fence);
@@ -133,9 +166,16 @@ fn failover_with_ask_waits_for_a_person() {
     let before = scenario.placement("w").change;
     scenario.find(&ended(&old, 1));
     assert_eq!(scenario.placement("w").waiting, Some(Waiting::Person));
-    assert_eq!(scenario.placement("w").change, before, "a waiting failover must not open a new change");
+    assert_eq!(
+        scenario.placement("w").change,
+        before,
+        "a waiting failover must not open a new change"
+    );
     let node = scenario.node(1);
-    conflict(&scenario.refused_everywhere(&node, Command::Replan { workload: workload("w") }), "nothing is due");
+    conflict(
+        &scenario.refused_everywhere(&node, Command::Replan { workload: workload("w") }),
+        "nothing is due",
+    );
     let ada = scenario.ada();
     let failover = Command::Failover { workload: workload("w"), to: None, accept_loss: false };
     scenario.federation.act(&ada, failover);
@@ -146,7 +186,8 @@ fn failover_with_ask_waits_for_a_person() {
 fn failover_of_a_running_copy_needs_accepted_loss() {
     let (mut scenario, old, standby) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
     let ada = scenario.ada();
-    let failover = |accept_loss| Command::Failover { workload: workload("w"), to: None, accept_loss };
+    let failover =
+        |accept_loss| Command::Failover { workload: workload("w"), to: None, accept_loss };
     conflict(&scenario.federation.refused(&ada, failover(false)), "accept the loss, or relocate");
     scenario.federation.act(&ada, failover(true));
     // Even then, the new copy starts only when the old one has provably stopped.
@@ -160,20 +201,29 @@ fn relocation_drill_and_failback_wait_for_receipts() {
     let (mut scenario, old, standby) = with_exclusive(FenceLevel::Agent, FailoverAuthority::Manual);
     let ada = scenario.ada();
     assert!(matches!(
-        scenario.federation.refused(&ada, Command::Failback { workload: workload("w"), emergency: None }),
+        scenario
+            .federation
+            .refused(&ada, Command::Failback { workload: workload("w"), emergency: None }),
         Refusal::Conflict { .. }
     ));
 
     scenario.federation.act(&ada, Command::StartDrill { workload: workload("w"), emergency: None });
     assert!(scenario.active("w").is_empty());
     assert!(matches!(scenario.receipt("w", &old, 1), Outcome::Accepted(_)));
-    assert_eq!((scenario.active("w")[0].cluster.to_string(), scenario.active("w")[0].epoch), (standby.clone(), 2));
+    assert_eq!(
+        (scenario.active("w")[0].cluster.to_string(), scenario.active("w")[0].epoch),
+        (standby.clone(), 2)
+    );
 
     scenario.federation.act(&ada, Command::Failback { workload: workload("w"), emergency: None });
     assert!(matches!(scenario.receipt("w", &standby, 2), Outcome::Accepted(_)));
-    assert_eq!((scenario.active("w")[0].cluster.to_string(), scenario.active("w")[0].epoch), (old.clone(), 3));
+    assert_eq!(
+        (scenario.active("w")[0].cluster.to_string(), scenario.active("w")[0].epoch),
+        (old.clone(), 3)
+    );
 
-    let relocate = Command::Relocate { workload: workload("w"), to: name(&standby), emergency: None };
+    let relocate =
+        Command::Relocate { workload: workload("w"), to: name(&standby), emergency: None };
     scenario.federation.act(&ada, relocate);
     assert!(matches!(scenario.receipt("w", &old, 3), Outcome::Accepted(_)));
     assert_eq!(scenario.active("w")[0].epoch, 4);
@@ -194,17 +244,29 @@ fn parallel_workload_leaves_a_lost_site() {
     assert!(scenario.federation.state.is_lost(&name(&lost)));
     let now: Vec<_> = scenario.active("p").into_iter().map(|copy| copy.cluster).collect();
     assert!(now.len() == 2 && !now.contains(&active[0].cluster));
-    assert_eq!(scenario.federation.state.incidents().filter(|held| !held.value.resolved).count(), 1);
+    assert_eq!(
+        scenario.federation.state.incidents().filter(|held| !held.value.resolved).count(),
+        1
+    );
 
     // A site cannot be lost twice. Its return must name the number of the loss.
     let node = scenario.node(1);
-    conflict(&scenario.refused_everywhere(&node, scenario.verdict(&unreachable(&lost, 0), &[0, 1])), "is lost");
+    conflict(
+        &scenario.refused_everywhere(&node, scenario.verdict(&unreachable(&lost, 0), &[0, 1])),
+        "is lost",
+    );
     let returned = |presence| VoterFinding::Returned { site: name(&lost), presence };
-    conflict(&scenario.refused_everywhere(&node, scenario.verdict(&returned(0), &[0, 1])), "number");
+    conflict(
+        &scenario.refused_everywhere(&node, scenario.verdict(&returned(0), &[0, 1])),
+        "number",
+    );
 
     scenario.find(&returned(1));
     assert_eq!(scenario.federation.state.presence(&name(&lost)).unwrap().value.number, 2);
-    assert_eq!(scenario.federation.state.incidents().filter(|held| !held.value.resolved).count(), 0);
+    assert_eq!(
+        scenario.federation.state.incidents().filter(|held| !held.value.resolved).count(),
+        0
+    );
 }
 
 #[test]
@@ -240,7 +302,8 @@ fn apply_carries_out_only_the_expected_plan() {
     let why = scenario.federation.state.why(&workload("w"), scenario.federation.clock).unwrap();
     assert_eq!(why.clusters.len(), 3);
     assert_eq!(scenario.federation.state.capacity(scenario.federation.clock).len(), 3);
-    let at_active: Vec<_> = scenario.federation.state.desired(&scenario.active("w")[0].cluster).collect();
+    let at_active: Vec<_> =
+        scenario.federation.state.desired(&scenario.active("w")[0].cluster).collect();
     assert_eq!((at_active.len(), at_active[0].1.role), (1, Active));
 }
 
@@ -256,12 +319,21 @@ fn dry_run_without_a_place_gives_the_reasons() {
             spec: spec.clone(),
             deleting: false,
         };
-        scenario.federation.state.plan_dry_run(&wanted, scenario.federation.clock).unwrap().plan.report
+        scenario
+            .federation
+            .state
+            .plan_dry_run(&wanted, scenario.federation.clock)
+            .unwrap()
+            .plan
+            .report
     };
     assert!(report(&spec).clusters.is_empty());
     spec.requirements.labels = [("disk".to_owned(), "nvme".to_owned())].into();
     let report = report(&spec);
-    assert!(report.clusters.len() == 3 && report.clusters.iter().all(|cluster| !cluster.fits()), "{report:?}");
+    assert!(
+        report.clusters.len() == 3 && report.clusters.iter().all(|cluster| !cluster.fits()),
+        "{report:?}"
+    );
 }
 
 /// An agent registers its start through the log, which assigns an increasing number (lease.md 2).
@@ -271,10 +343,13 @@ fn agent_starts_get_increasing_numbers() {
     let (ada, node, agent, other) =
         (scenario.ada(), scenario.node(0), scenario.agent("c-nord"), scenario.agent("c-site-b"));
     let start = Command::RegisterStart { cluster: name("c-nord") };
-    let of = |scenario: &Scenario| scenario.federation.state.cluster(&name("c-nord")).unwrap().value.incarnation;
+    let of = |scenario: &Scenario| {
+        scenario.federation.state.cluster(&name("c-nord")).unwrap().value.incarnation
+    };
     assert_eq!(of(&scenario), 0, "no start may be registered yet");
 
-    // Only the agent can register its start. The node that it talks to, the cluster's operator and other agents cannot.
+    // Only the agent can register its start. The node that it talks to, the cluster's operator and
+    // other agents cannot.
     for stranger in [&node, &ada, &other] {
         let refusal = scenario.refused_everywhere(stranger, start.clone());
         assert!(matches!(refusal, Refusal::NotAuthorised { .. }), "{refusal:?}");
@@ -295,15 +370,25 @@ fn agent_starts_get_increasing_numbers() {
         last = version;
     }
 
-    // Only a start changes the number. A measurement, other facts about the cluster and a snapshot do not.
-    scenario
-        .federation
-        .act(&agent, Command::Observe { cluster: name("c-nord"), observation: observation(false, "voll") });
+    // Only a start changes the number. A measurement, other facts about the cluster and a snapshot
+    // do not.
+    scenario.federation.act(
+        &agent,
+        Command::Observe { cluster: name("c-nord"), observation: observation(false, "voll") },
+    );
     let spec = verbund_model::resource::ClusterSpec { price: 7, ..cluster_spec() };
-    let again = |spec, agent_key| Command::ApplyCluster { name: name("c-nord"), site: name("nord"), spec, agent_key };
+    let again = |spec, agent_key| Command::ApplyCluster {
+        name: name("c-nord"),
+        site: name("nord"),
+        spec,
+        agent_key,
+    };
     scenario.federation.act(&ada, again(spec.clone(), agent.key.clone()));
     assert_eq!(of(&scenario), last);
-    assert_eq!(restored(&scenario.federation.state).cluster(&name("c-nord")).unwrap().value.incarnation, last);
+    assert_eq!(
+        restored(&scenario.federation.state).cluster(&name("c-nord")).unwrap().value.incarnation,
+        last
+    );
 
     // The same envelope again does not count as another start.
     let statement = scenario.federation.statement(&agent, start.clone());
@@ -313,8 +398,8 @@ fn agent_starts_get_increasing_numbers() {
     assert_eq!(scenario.federation.apply_bytes(&bytes).outcome, first);
     assert_eq!(of(&scenario), registered);
 
-    // The cluster is removed, and registered again with another key. The old key is then refused, and the next start still
-    // gets a higher number.
+    // The cluster is removed, and registered again with another key. The old key is then refused,
+    // and the next start still gets a higher number.
     scenario.federation.act(&ada, Command::RemoveCluster { name: name("c-nord") });
     let key = scenario.federation.ring.p256();
     scenario.federation.act(&ada, again(spec, key.key.clone()));
@@ -328,7 +413,8 @@ fn agent_starts_get_increasing_numbers() {
 fn deleted_workload_is_gone_with_its_last_copy() {
     let (mut scenario, old, _) = with_exclusive(FenceLevel::Agent, AUTOMATIC);
     let ada = scenario.ada();
-    let veto = LicenceVeto { site: name("nord"), workload: workload("w"), reason: "Lizenz".to_owned() };
+    let veto =
+        LicenceVeto { site: name("nord"), workload: workload("w"), reason: "Lizenz".to_owned() };
     scenario.federation.act(&ada, Command::SetLicenceVeto { veto });
     scenario.federation.act(&ada, Command::DeleteWorkload { name: workload("w") });
     assert_eq!(scenario.copies("w"), [(old.clone(), Stopping, 1)]);
@@ -338,10 +424,17 @@ fn deleted_workload_is_gone_with_its_last_copy() {
     assert!(matches!(scenario.receipt("w", &old, 1), Outcome::Accepted(_)));
     let state = &scenario.federation.state;
     assert!(state.workload(&workload("w")).is_none() && state.placement(&workload("w")).is_none());
-    assert_eq!(state.changes().count() + state.incidents().count() + state.licence_vetoes().count(), 0);
+    assert_eq!(
+        state.changes().count() + state.incidents().count() + state.licence_vetoes().count(),
+        0
+    );
     restored(state);
     scenario.federation.act(&ada, again);
-    assert_eq!(scenario.active("w")[0].epoch, 2, "the epoch must rise, because agents refuse earlier ones");
+    assert_eq!(
+        scenario.active("w")[0].epoch,
+        2,
+        "the epoch must rise, because agents refuse earlier ones"
+    );
 }
 
 /// Format 5 is the control. It must give the answer of the releases that wrote it.
@@ -389,9 +482,14 @@ fn ready_report_completes_a_relocation() {
     let again = scenario.federation.act(&agent, report(&from, 1, CopyPhase::Ready));
     assert!(matches!(again, Accepted::Unchanged { .. }));
     let old = scenario.federation.act(&agent, report(&from, 7, CopyPhase::Pending));
-    assert!(matches!(old, Accepted::Unchanged { .. }), "a report on an unknown epoch must change nothing");
+    assert!(
+        matches!(old, Accepted::Unchanged { .. }),
+        "a report on an unknown epoch must change nothing"
+    );
 
-    scenario.federation.act(&ada, Command::Relocate { workload: workload("p"), to: name(to), emergency: None });
+    scenario
+        .federation
+        .act(&ada, Command::Relocate { workload: workload("p"), to: name(to), emergency: None });
     assert_eq!(scenario.active("p").len(), 2, "the new copy must start before the old one stops");
 
     let agent = scenario.agent(to);
@@ -404,11 +502,14 @@ fn ready_report_completes_a_relocation() {
 fn impaired_cluster_opens_an_incident() {
     let (mut scenario, old, _) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
     let agent = scenario.agent(&old);
-    let observe =
-        |ready, impairment: &str| Command::Observe { cluster: name(&old), observation: observation(ready, impairment) };
+    let observe = |ready, impairment: &str| Command::Observe {
+        cluster: name(&old),
+        observation: observation(ready, impairment),
+    };
     scenario.federation.act(&agent, observe(false, "no node is ready"));
     scenario.federation.act(&agent, observe(false, "no node is ready at all"));
-    let incidents: Vec<_> = scenario.federation.state.incidents().map(|held| held.value.clone()).collect();
+    let incidents: Vec<_> =
+        scenario.federation.state.incidents().map(|held| held.value.clone()).collect();
     assert_eq!((incidents.len(), incidents[0].reason.as_str()), (1, "no node is ready"));
     scenario.federation.act(&agent, observe(true, ""));
     assert!(scenario.federation.state.incidents().all(|held| held.value.resolved));
@@ -449,10 +550,18 @@ fn refusal_names_the_invalid_field_of_a_workload() {
 
     assert_eq!(field(&|wanted| wanted.stop_budget = 0), "spec.stopBudget");
     assert_eq!(field(&|wanted| wanted.stop_budget = 8_000), "spec.stopBudget");
-    let many = |wanted: &mut verbund_model::resource::WorkloadSpec| wanted.mode = Mode::Parallel { copies: 9 };
+    let many = |wanted: &mut verbund_model::resource::WorkloadSpec| {
+        wanted.mode = Mode::Parallel { copies: 9 }
+    };
     assert_eq!(field(&many), "spec.mode.parallel.copies");
-    assert_eq!(field(&|wanted| wanted.requirements.sites = [name("nirgends")].into()), "spec.requirements.sites[0]");
-    assert_eq!(field(&|wanted| wanted.manifests = vec![document("{}")]), "spec.manifests[0].apiVersion");
+    assert_eq!(
+        field(&|wanted| wanted.requirements.sites = [name("nirgends")].into()),
+        "spec.requirements.sites[0]"
+    );
+    assert_eq!(
+        field(&|wanted| wanted.manifests = vec![document("{}")]),
+        "spec.manifests[0].apiVersion"
+    );
 
     let pod = r#"{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p"},"spec":{"containers":[{"image":"x"}]}}"#;
     let command = field(&|wanted| wanted.manifests = vec![document(pod)]);
@@ -461,17 +570,28 @@ fn refusal_names_the_invalid_field_of_a_workload() {
     let flag = field(&|wanted| wanted.manifests = vec![document(shared)]);
     assert_eq!(flag, "spec.manifests[0].spec.hostPID");
 
-    let object =
-        |text: &str, more: &str| format!(r#"{{"apiVersion":"v1","kind":"{text}","metadata":{{"name":"o"{more}"#);
+    let object = |text: &str, more: &str| {
+        format!(r#"{{"apiVersion":"v1","kind":"{text}","metadata":{{"name":"o"{more}"#)
+    };
     let mut found = |text: String| field(&|wanted| wanted.manifests = vec![document(&text)]);
-    assert_eq!(found(object("ConfigMap", r#","namespace":"other"}}"#)), "spec.manifests[0].metadata.namespace");
-    assert_eq!(found(object("ConfigMap", r#","namespace":1}}"#)), "spec.manifests[0].metadata.namespace");
+    assert_eq!(
+        found(object("ConfigMap", r#","namespace":"other"}}"#)),
+        "spec.manifests[0].metadata.namespace"
+    );
+    assert_eq!(
+        found(object("ConfigMap", r#","namespace":1}}"#)),
+        "spec.manifests[0].metadata.namespace"
+    );
     assert_eq!(found(object("Namespace", "}}")), "spec.manifests[0].metadata.name");
-    let listed = found(object("List", r#"},"items":[{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p"}},{}]}"#));
+    let listed = found(object(
+        "List",
+        r#"},"items":[{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p"}},{}]}"#,
+    ));
     assert_eq!(listed, "spec.manifests[0].items[1].apiVersion");
     let volumes = r#"},"spec":{"volumes":[{"name":"a","emptyDir":{}},{"name":"b","hostPath":{"path":"/"}}]}}"#;
     assert_eq!(found(object("Pod", volumes)), "spec.manifests[0].spec.volumes[1].hostPath");
-    let privileged = r#"},"spec":{"initContainers":[{"command":["x"],"securityContext":{"privileged":true}}]}}"#;
+    let privileged =
+        r#"},"spec":{"initContainers":[{"command":["x"],"securityContext":{"privileged":true}}]}}"#;
     let place = "spec.manifests[0].spec.initContainers[0].securityContext.privileged";
     assert_eq!(found(object("Pod", privileged)), place);
 }
@@ -480,27 +600,44 @@ fn refusal_names_the_invalid_field_of_a_workload() {
 fn timings_must_be_safe() {
     let mut scenario = Scenario::new();
     let coordinator = scenario.federation.coordinator(0);
-    let propose = |timings| Command::Propose { action: verbund_model::resource::Action::SetTimings { timings } };
+    let propose = |timings| Command::Propose {
+        action: verbund_model::resource::Action::SetTimings { timings },
+    };
     let unsafe_margin = Timings { margin: 1_500, ..Timings::default() };
-    let Refusal::Invalid { field, reason } = scenario.federation.refused(&coordinator, propose(unsafe_margin)) else {
+    let Refusal::Invalid { field, reason } =
+        scenario.federation.refused(&coordinator, propose(unsafe_margin))
+    else {
         panic!()
     };
     assert_eq!(
         (field.as_str(), reason.to_string().as_str()),
-        ("action.setTimings.timings.margin", "found 1500, wanted for this lease and drift is 1551 or more",)
+        (
+            "action.setTimings.timings.margin",
+            "found 1500, wanted for this lease and drift is 1551 or more",
+        )
     );
     let shorter = Timings { lease: 4_000, ..Timings::default() };
-    let Accepted::Waiting { subject, .. } = scenario.federation.act(&coordinator, propose(shorter)) else { panic!() };
+    let Accepted::Waiting { subject, .. } = scenario.federation.act(&coordinator, propose(shorter))
+    else {
+        panic!()
+    };
     scenario.federation.act(&scenario.federation.coordinator(1), Command::Approve { subject });
     let in_force = scenario.federation.state.timings().value;
-    assert_eq!((in_force.timings, in_force.lease_before, in_force.margin_before), (shorter, 8_400, 1_600));
+    assert_eq!(
+        (in_force.timings, in_force.lease_before, in_force.margin_before),
+        (shorter, 8_400, 1_600)
+    );
 }
 
 #[test]
 fn reserved_ticket_names_are_refused() {
     let (mut scenario, _, _) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
     let ada = scenario.ada();
-    let open = |text: &str| Command::OpenChange { name: name(text), workload: workload("w"), description: "x".into() };
+    let open = |text: &str| Command::OpenChange {
+        name: name(text),
+        workload: workload("w"),
+        description: "x".into(),
+    };
     assert!(matches!(scenario.federation.refused(&ada, open("chg-1-w")), Refusal::Invalid { .. }));
 
     for number in 0..16 {
@@ -524,20 +661,32 @@ fn reserved_ticket_names_are_refused() {
 #[test]
 fn unknown_format_halts_the_replica() {
     let mut scenario = Scenario::new();
-    let (coordinator, second) = (scenario.federation.coordinator(0), scenario.federation.coordinator(1));
-    let propose = |format| Command::Propose { action: verbund_model::resource::Action::SwitchOn { format } };
+    let (coordinator, second) =
+        (scenario.federation.coordinator(0), scenario.federation.coordinator(1));
+    let propose =
+        |format| Command::Propose { action: verbund_model::resource::Action::SwitchOn { format } };
 
     for format in [0, 1, verbund_machine::FORMAT + 2] {
-        assert!(matches!(scenario.refused_everywhere(&coordinator, propose(format)), Refusal::Invalid { .. }));
+        assert!(matches!(
+            scenario.refused_everywhere(&coordinator, propose(format)),
+            Refusal::Invalid { .. }
+        ));
     }
 
     let next = verbund_machine::FORMAT + 1;
     for known in 2..next {
-        let Accepted::Waiting { subject, .. } = scenario.federation.act(&coordinator, propose(known)) else { panic!() };
+        let Accepted::Waiting { subject, .. } =
+            scenario.federation.act(&coordinator, propose(known))
+        else {
+            panic!()
+        };
         scenario.federation.act(&second, Command::Approve { subject });
     }
 
-    let Accepted::Waiting { subject, .. } = scenario.federation.act(&coordinator, propose(next)) else { panic!() };
+    let Accepted::Waiting { subject, .. } = scenario.federation.act(&coordinator, propose(next))
+    else {
+        panic!()
+    };
     let approve = scenario.federation.statement(&second, Command::Approve { subject });
     let bytes = entry(scenario.federation.clock, &signed(&second, approve.to_payload()));
     let applied = scenario.federation.apply_bytes(&bytes);
@@ -547,5 +696,8 @@ fn unknown_format_halts_the_replica() {
     let mut restore = verbund_machine::Restore::new();
     scenario.federation.state.records().for_each(|record| restore.push(&record).unwrap());
     let error = restore.finish().unwrap_err();
-    assert_eq!(error, verbund_machine::RestoreError::SwitchedOn { found: next, known: verbund_machine::FORMAT });
+    assert_eq!(
+        error,
+        verbund_machine::RestoreError::SwitchedOn { found: next, known: verbund_machine::FORMAT }
+    );
 }

@@ -1,10 +1,12 @@
-//! Random losses, returns, moves and delays lose no acknowledged row (I17). The log is real. Agents and databases are a model
-//! that follows data.md, and sees the log late. From any of these states, a calm network leads to a database that acknowledges
-//! rows and has a current standby.
+//! Random losses, returns, moves and delays lose no acknowledged row (I17). The log is real. Agents
+//! and databases are a model that follows data.md, and sees the log late. From any of these states,
+//! a calm network leads to a database that acknowledges rows and has a current standby.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use verbund_model::resource::{CopyRole, DatabaseReport, PlacedCopy, ReplicaState, Replication, VoterFinding};
+use verbund_model::resource::{
+    CopyRole, DatabaseReport, PlacedCopy, ReplicaState, Replication, VoterFinding,
+};
 use verbund_model::{ClusterName, Command};
 
 use crate::databases::{CLUSTERS, Scene, site_of};
@@ -51,7 +53,10 @@ impl World {
     fn replica_of(&self, primary: &ClusterName) -> Option<ClusterName> {
         let log = self.sites[primary].seen.as_ref()?;
         let standby = &self.sites[log.standby.as_ref()?];
-        let follows = standby.seen.as_ref().is_some_and(|its| its.primary == *primary && its.lineage == log.lineage);
+        let follows = standby
+            .seen
+            .as_ref()
+            .is_some_and(|its| its.primary == *primary && its.lineage == log.lineage);
         log.standby.clone().filter(|_| follows && standby.connected && !standby.writable)
     }
 
@@ -65,8 +70,9 @@ impl World {
     fn write(&mut self, cluster: &ClusterName, row: usize) {
         let lease = self.scene.scenario.federation.state.lease(cluster).unwrap().value.clone();
         let site = self.sites.get_mut(cluster).unwrap();
-        let runs =
-            |copy: &PlacedCopy| copy.role == CopyRole::Active && lease.open && lease.generation == copy.generation;
+        let runs = |copy: &PlacedCopy| {
+            copy.role == CopyRole::Active && lease.open && lease.generation == copy.generation
+        };
         if !site.writable || !site.copy.as_ref().is_some_and(runs) {
             return;
         }
@@ -80,7 +86,13 @@ impl World {
     /// The agent reads the log, and acts.
     fn reconcile(&mut self, cluster: &ClusterName) {
         let log = self.scene.log();
-        let copy = self.scene.scenario.placement("w").copies.into_iter().find(|copy| copy.cluster == *cluster);
+        let copy = self
+            .scene
+            .scenario
+            .placement("w")
+            .copies
+            .into_iter()
+            .find(|copy| copy.cluster == *cluster);
         let (role, is_primary) = (copy.as_ref().map(|copy| copy.role), log.primary == *cluster);
 
         let site = self.sites.get_mut(cluster).unwrap();
@@ -103,13 +115,17 @@ impl World {
                 };
                 DatabaseReport::Standby { round: log.round, state }
             }
-            Some(CopyRole::Stopping) if is_primary && log.follower().is_some() && log.heir().is_none() => {
+            Some(CopyRole::Stopping)
+                if is_primary && log.follower().is_some() && log.heir().is_none() =>
+            {
                 if !self.replicate(cluster) {
                     return;
                 }
                 DatabaseReport::Demoted { epoch, token: "token".into() }
             }
-            Some(CopyRole::Stopping) => return drop(self.scene.scenario.receipt("w", cluster.as_str(), epoch)),
+            Some(CopyRole::Stopping) => {
+                return drop(self.scene.scenario.receipt("w", cluster.as_str(), epoch));
+            }
             _ => return,
         };
         self.sites.get_mut(cluster).unwrap().outbox.push(report);
@@ -124,34 +140,47 @@ impl World {
 
         match random.below(20) {
             0..=7 if !is_lost => self.reconcile(&cluster),
-            0..=2 if lease.open => self.scene.scenario.find(&ended(cluster.as_str(), lease.generation)),
+            0..=2 if lease.open => {
+                self.scene.scenario.find(&ended(cluster.as_str(), lease.generation))
+            }
             3..=7 => {
                 let site = name(site_of(cluster.as_str()));
-                let presence = self.scene.scenario.federation.state.presence(&site).unwrap().value.number;
+                let presence =
+                    self.scene.scenario.federation.state.presence(&site).unwrap().value.number;
                 self.scene.scenario.find(&VoterFinding::Returned { site, presence });
             }
             8..=13 if !is_lost && !site.outbox.is_empty() => {
-                let report = site.outbox.remove(site.outbox.len() - 1 - random.below(site.outbox.len().min(2)));
+                let report = site
+                    .outbox
+                    .remove(site.outbox.len() - 1 - random.below(site.outbox.len().min(2)));
                 self.scene.report(cluster.as_str(), report);
             }
             14 | 15 => site.connected = random.chance(70),
             16 if is_whole => self.scene.lose(cluster.as_str()),
             17 if !lease.open => {
-                let open = Command::OpenLease { cluster, generation: lease.generation + 1, refusal: None };
+                let open =
+                    Command::OpenLease { cluster, generation: lease.generation + 1, refusal: None };
                 self.scene.scenario.federation.try_to(&node, open);
             }
             18 => {
                 let drill = Command::StartDrill { workload: name("w"), emergency: None };
-                let failover = Command::Failover { workload: name("w"), to: None, accept_loss: false };
-                self.scene
-                    .scenario
-                    .federation
-                    .try_to(&self.scene.scenario.ada(), if random.chance(50) { drill } else { failover });
+                let failover =
+                    Command::Failover { workload: name("w"), to: None, accept_loss: false };
+                self.scene.scenario.federation.try_to(
+                    &self.scene.scenario.ada(),
+                    if random.chance(50) { drill } else { failover },
+                );
             }
             _ => {}
         }
 
-        if self.scene.scenario.federation.state.is_due(&name("w"), self.scene.scenario.federation.clock) {
+        if self
+            .scene
+            .scenario
+            .federation
+            .state
+            .is_due(&name("w"), self.scene.scenario.federation.clock)
+        {
             self.scene.scenario.federation.act(&node, Command::Replan { workload: name("w") });
         }
         for (offset, cluster) in CLUSTERS.iter().enumerate() {
@@ -182,7 +211,9 @@ impl World {
             calm::lead(&mut self.scene.scenario, replans)?;
             for cluster in CLUSTERS {
                 self.reconcile(&name(cluster));
-                for report in std::mem::take(&mut self.sites.get_mut(&name::<ClusterName>(cluster)).unwrap().outbox) {
+                for report in std::mem::take(
+                    &mut self.sites.get_mut(&name::<ClusterName>(cluster)).unwrap().outbox,
+                ) {
                     self.scene.report(cluster, report);
                 }
             }
@@ -194,7 +225,11 @@ impl World {
                 return Ok(());
             }
         }
-        Err(format!("the database does not heal: {:?}; {:?}", self.scene.log(), self.scene.scenario.placement("w")))
+        Err(format!(
+            "the database does not heal: {:?}; {:?}",
+            self.scene.log(),
+            self.scene.scenario.placement("w")
+        ))
     }
 }
 
@@ -207,20 +242,30 @@ enum Without {
     Replanning,
 }
 
-/// Returns the number of promotions. Fails at the first step after which the primary lacks an acknowledged row, or the database
-/// does not heal.
+/// Returns the number of promotions. Fails at the first step after which the primary lacks an
+/// acknowledged row, or the database does not heal.
 fn run(seed: u64, without: Without) -> Result<usize, String> {
-    let sites = CLUSTERS.iter().map(|cluster| (name(cluster), Site { connected: true, ..Site::default() })).collect();
+    let sites = CLUSTERS
+        .iter()
+        .map(|cluster| (name(cluster), Site { connected: true, ..Site::default() }))
+        .collect();
     let obeys_rule_2 = without != Without::Rule2;
-    let mut world =
-        World { scene: Scene::current(), sites, acknowledged: BTreeSet::new(), promotions: 0, obeys_rule_2 };
+    let mut world = World {
+        scene: Scene::current(),
+        sites,
+        acknowledged: BTreeSet::new(),
+        promotions: 0,
+        obeys_rule_2,
+    };
     CLUSTERS.iter().for_each(|cluster| world.reconcile(&name(cluster)));
     let mut random = Random::new(seed);
     for number in 0..STEPS {
         world.step(&mut random, number);
         world.check_rows().map_err(|why| format!("step {number}: {why}"))?;
         if (number + 1).is_multiple_of(CALM_INTERVAL) {
-            world.check_healing(without != Without::Replanning).map_err(|why| format!("after step {number}: {why}"))?;
+            world
+                .check_healing(without != Without::Replanning)
+                .map_err(|why| format!("after step {number}: {why}"))?;
         }
     }
     Ok(world.promotions - 1)
@@ -247,10 +292,14 @@ fn database_heals_and_loses_no_acknowledged_row() {
 
 #[test]
 fn row_is_lost_without_rule_2() {
-    assert!((1..=60).any(|seed| run(seed, Without::Rule2).is_err_and(|why| why.contains("lacks row"))));
+    assert!(
+        (1..=60).any(|seed| run(seed, Without::Rule2).is_err_and(|why| why.contains("lacks row")))
+    );
 }
 
 #[test]
 fn database_stays_down_if_the_leader_does_not_replan() {
-    assert!((1..=60).any(|seed| run(seed, Without::Replanning).is_err_and(|why| why.contains("does not heal"))));
+    assert!((1..=60).any(|seed| {
+        run(seed, Without::Replanning).is_err_and(|why| why.contains("does not heal"))
+    }));
 }

@@ -1,9 +1,11 @@
 //! Random commands from random authors in many small federations.
 //!
-//! Three replicas apply the same log. One of them is restored from a snapshot midway. All must return the same answers and end
-//! with the same hashes. At intervals and at the end, the sum of all events must equal the resources.
+//! Three replicas apply the same log. One of them is restored from a snapshot midway. All must
+//! return the same answers and end with the same hashes. At intervals and at the end, the sum of
+//! all events must equal the resources.
 //!
-//! `VERBUND_SEED=… VERBUND_CASES=… cargo test -p verbund-machine --test rules random_federations` runs other federations.
+//! `VERBUND_SEED=… VERBUND_CASES=… cargo test -p verbund-machine --test rules random_federations`
+//! runs other federations.
 
 mod generator;
 
@@ -16,14 +18,16 @@ use crate::support::build::{Ca, Founders, at};
 use crate::support::keys::{Keyring, Signer, TestVerifier};
 use verbund_identity::{Directive, Genesis, Precondition};
 use verbund_machine::{
-    Alarm, Applied, Entry, FORMAT, LogEntry, LogId, Membership, Object, State, VoterWarning, voter_plan,
+    Alarm, Applied, Entry, FORMAT, LogEntry, LogId, Membership, Object, State, VoterWarning,
+    voter_plan,
 };
 use verbund_model::resource::{Action, KeyOwner, Site, Standing};
 use verbund_model::view::{Change, Kind};
 use verbund_model::{Accepted, Command, NodeId, Outcome, Refusal};
 
 const CASES: u64 = 140_000;
-/// One command needs a long history, in which years pass, sites sign and nobody objects. So it is rare.
+/// One command needs a long history, in which years pass, sites sign and nobody objects. So it is
+/// rare.
 const LEAST: [Least; 5] = [
     ("accepted", 34, 100),
     ("accepted", 33, 1_000),
@@ -48,7 +52,9 @@ fn replicas_agree_in_the_latest_format() {
 }
 
 fn run(format: u32) {
-    runs::run("random_federations", format, CASES, &LEAST, |run, counts| World::new(run).run(run.cases, counts));
+    runs::run("random_federations", format, CASES, &LEAST, |run, counts| {
+        World::new(run).run(run.cases, counts)
+    });
 }
 
 fn action_name(action: &Action) -> String {
@@ -75,7 +81,8 @@ impl World {
     fn new(run: &Run) -> Self {
         let (seed, number) = (run.seed, run.number);
         let mut ring = Keyring::new(seed.wrapping_add(number) | 1 << 50);
-        // Real keys cost milliseconds, so only the first administrator and now and then a coordinator have one.
+        // Real keys cost milliseconds, so only the first administrator and now and then a
+        // coordinator have one.
         let administrator = Signer::real256(1);
         let first = if number.is_multiple_of(10) { Signer::real384(2) } else { ring.p384() };
         let (root, issuing) = (ring.p384(), ring.p384());
@@ -100,7 +107,13 @@ impl World {
             number,
             mirror: resources(&state),
             replicas: vec![state.clone()],
-            generator: Generator::new(seed.wrapping_mul(1_000_003) + number, signers, issuing, root, greedy),
+            generator: Generator::new(
+                seed.wrapping_mul(1_000_003) + number,
+                signers,
+                issuing,
+                root,
+                greedy,
+            ),
             verifier: TestVerifier::new([&Signer::real256(1), &Signer::real384(2)]),
             state,
             index: 0,
@@ -110,7 +123,10 @@ impl World {
 
     /// Returns the final state.
     fn run(mut self, cases: u64, counts: &mut Counts) -> State {
-        self.membership(Membership { configs: vec![[NodeId(1)].into()], learners: BTreeSet::new() }, 0);
+        self.membership(
+            Membership { configs: vec![[NodeId(1)].into()], learners: BTreeSet::new() },
+            0,
+        );
         self.apply(at(1), LogEntry::Blank);
         self.index = 1;
 
@@ -138,13 +154,18 @@ impl World {
     fn step(&mut self, counts: &mut Counts) {
         let step = self.generator.next(&self.state);
         self.index += 1;
-        let repeated = Entry::from_bytes(&step.bytes).is_ok_and(|entry| !self.envelopes.insert(entry.envelope));
+        let repeated = Entry::from_bytes(&step.bytes)
+            .is_ok_and(|entry| !self.envelopes.insert(entry.envelope));
         let applied = self.apply(at(self.index), LogEntry::Command(&step.bytes));
 
-        let place = format!("federation {}, index {}, {:?}", self.number, self.index, step.statement);
+        let place =
+            format!("federation {}, index {}, {:?}", self.number, self.index, step.statement);
         let outcome = applied.outcome.as_ref().unwrap();
         if let Some(fault) = step.fault {
-            assert!(matches!(outcome, Outcome::Refused(refusal) if refusal.name() == fault), "{place}: {outcome:?}");
+            assert!(
+                matches!(outcome, Outcome::Refused(refusal) if refusal.name() == fault),
+                "{place}: {outcome:?}"
+            );
         }
         self.check_events(&applied, &place);
         assert_eq!(applied.alarm, self.expected_alarm(&step, outcome, repeated), "{place}");
@@ -153,14 +174,20 @@ impl World {
         if repeated {
             counts.add("statements", "repeated");
         }
-        if step.fault.is_none() && self.generator.signers.get(&step.statement.key).is_some_and(Signer::is_real) {
+        if step.fault.is_none()
+            && self.generator.signers.get(&step.statement.key).is_some_and(Signer::is_real)
+        {
             counts.add("statements", "with a real signature");
         }
-        if matches!((outcome, step.statement.precondition), (Outcome::Accepted(_), Some(Precondition::Version(_)))) {
+        if matches!(
+            (outcome, step.statement.precondition),
+            (Outcome::Accepted(_), Some(Precondition::Version(_)))
+        ) {
             counts.add("statements", "with a version");
         }
         for event in &applied.events {
-            if let (Change::Updated | Change::Created, Object::Proposal(held)) = (event.change, &event.object)
+            if let (Change::Updated | Change::Created, Object::Proposal(held)) =
+                (event.change, &event.object)
                 && held.value.done
             {
                 counts.add("carried out", &action_name(&held.value.action));
@@ -168,11 +195,14 @@ impl World {
         }
     }
 
-    /// Returns the alarm that an entry must raise. Only a dishonest leader, node or coordinator causes an alarm.
+    /// Returns the alarm that an entry must raise. Only a dishonest leader, node or coordinator
+    /// causes an alarm.
     fn expected_alarm(&self, step: &Step, outcome: &Outcome, repeated: bool) -> Option<Alarm> {
         let at = at(self.index);
         let directive = match &step.statement.command {
-            Command::RecordDirective { directive } => Some(Directive::from_payload(&directive.payload.0).unwrap()),
+            Command::RecordDirective { directive } => {
+                Some(Directive::from_payload(&directive.payload.0).unwrap())
+            }
             _ => None,
         };
 
@@ -203,7 +233,8 @@ impl World {
             }
             (Refusal::BadDirective { .. }, Some(KeyOwner::Node { node })) => {
                 // An honest node can submit a directive after other coordinators took office.
-                let overtaken = directive?.coordinator_set_version < self.state.federation().value.coordinators.version;
+                let overtaken = directive?.coordinator_set_version
+                    < self.state.federation().value.coordinators.version;
                 (!overtaken).then_some(Alarm::FalseCause { at, author: *node, reason })
             }
             _ => None,
@@ -221,7 +252,9 @@ impl World {
 
     fn check_events(&mut self, applied: &Applied, place: &str) {
         match applied.outcome.as_ref().unwrap() {
-            Outcome::Refused(_) => assert!(applied.events.is_empty(), "{place}: a refusal changed something"),
+            Outcome::Refused(_) => {
+                assert!(applied.events.is_empty(), "{place}: a refusal changed something")
+            }
             Outcome::Accepted(Accepted::Changed { version }) if *version == self.index => {
                 assert!(!applied.events.is_empty(), "{place}: a change without events");
             }
@@ -231,14 +264,21 @@ impl World {
             assert_eq!((event.index, event.part), (self.index, part as u32), "{place}");
             let key = (event.object.kind(), event.object.name());
             match event.change {
-                Change::Created => assert!(self.mirror.insert(key, event.object.clone()).is_none(), "{place}"),
-                Change::Updated => assert!(self.mirror.insert(key, event.object.clone()).is_some(), "{place}"),
-                Change::Deleted => assert_eq!(self.mirror.remove(&key), Some(event.object.clone()), "{place}"),
+                Change::Created => {
+                    assert!(self.mirror.insert(key, event.object.clone()).is_none(), "{place}")
+                }
+                Change::Updated => {
+                    assert!(self.mirror.insert(key, event.object.clone()).is_some(), "{place}")
+                }
+                Change::Deleted => {
+                    assert_eq!(self.mirror.remove(&key), Some(event.object.clone()), "{place}")
+                }
             }
         }
     }
 
-    /// Takes the next step from the current voters to the planned ones as a leader would, and vets it as a follower would.
+    /// Takes the next step from the current voters to the planned ones as a leader would, and vets
+    /// it as a follower would.
     fn follow_plan(&mut self) {
         let basis = self.state.applied().index;
         let target = self.state.voter_target(basis).unwrap().clone();
@@ -270,7 +310,10 @@ impl World {
     fn check_state(&self) {
         let place = format!("federation {}, index {}", self.number, self.index);
         assert_eq!(self.state.recompute_hash(), self.state.head().state, "{place}");
-        assert!(resources(&self.state) == self.mirror, "{place}: the events do not add up to the state");
+        assert!(
+            resources(&self.state) == self.mirror,
+            "{place}: the events do not add up to the state"
+        );
         self.check_plan(&place);
     }
 
@@ -281,21 +324,28 @@ impl World {
         assert_eq!(state.voter_target(self.index), Some(&plan.voters), "{place}");
 
         let all: Vec<&Site> = state.active_nodes().map(|(_, site)| &site.value).collect();
-        let voting: Vec<&Site> = plan.voters.iter().map(|node| &state.active_node(node).unwrap().1.value).collect();
-        let organisations =
-            |sites: &[&Site]| sites.iter().map(|site| &site.organisation).collect::<BTreeSet<_>>().len();
+        let voting: Vec<&Site> =
+            plan.voters.iter().map(|node| &state.active_node(node).unwrap().1.value).collect();
+        let organisations = |sites: &[&Site]| {
+            sites.iter().map(|site| &site.organisation).collect::<BTreeSet<_>>().len()
+        };
         assert_eq!(organisations(&voting), voting.len(), "{place}: two voters of one organisation");
         assert_eq!(voting.len(), [0, 1, 1, 3, 3, 5][organisations(&all).min(5)], "{place}");
 
-        let lands = |sites: &[&Site]| sites.iter().map(|site| site.land).collect::<BTreeSet<_>>().len();
+        let lands =
+            |sites: &[&Site]| sites.iter().map(|site| site.land).collect::<BTreeSet<_>>().len();
         let acts = |site: &&&Site| {
             let organisation = &state.organisation(&site.organisation).unwrap().value;
             [site.standing, organisation.standing] == [Standing::Active; 2]
         };
         let preferred: Vec<&Site> = all.iter().filter(acts).copied().collect();
         let possible = lands(&preferred).min(2);
-        assert!(voting.len() < 2 || lands(&voting) >= possible, "{place}: one Land where two were possible");
-        let single = plan.warnings.iter().any(|warning| matches!(warning, VoterWarning::SingleLand { .. }));
+        assert!(
+            voting.len() < 2 || lands(&voting) >= possible,
+            "{place}: one Land where two were possible"
+        );
+        let single =
+            plan.warnings.iter().any(|warning| matches!(warning, VoterWarning::SingleLand { .. }));
         assert_eq!(single, lands(&voting) == 1, "{place}");
     }
 }

@@ -1,9 +1,12 @@
-//! Random commands about placement from random authors: clusters, evidence, workloads, leases, verdicts, and agents' reports.
+//! Random commands about placement from random authors: clusters, evidence, workloads, leases,
+//! verdicts, and agents' reports.
 //!
-//! Two replicas apply the same log. One of them is restored from a snapshot. Both must return the same answers and end with the
-//! same hashes. At intervals, a calm network must lead to running copies.
+//! Two replicas apply the same log. One of them is restored from a snapshot. Both must return the
+//! same answers and end with the same hashes. At intervals, a calm network must lead to running
+//! copies.
 //!
-//! `VERBUND_SEED=… VERBUND_CASES=… cargo test -p verbund-machine --test rules random_placements` runs other federations.
+//! `VERBUND_SEED=… VERBUND_CASES=… cargo test -p verbund-machine --test rules random_placements`
+//! runs other federations.
 
 pub mod calm;
 mod generator;
@@ -57,7 +60,8 @@ fn run(format: u32) {
 fn run_scenario(run: &Run, counts: &mut Counts) -> State {
     let mut scenario = Scenario::new();
     scenario.federation.switch_on(run.format);
-    let mut generator = Generator::new(run.seed.wrapping_mul(1_000_003) + run.number, &mut scenario);
+    let mut generator =
+        Generator::new(run.seed.wrapping_mul(1_000_003) + run.number, &mut scenario);
     let mut other = restored(&scenario.federation.state);
     for case in 0..run.cases {
         let (author, command) = generator.next(&scenario);
@@ -70,13 +74,17 @@ fn run_scenario(run: &Run, counts: &mut Counts) -> State {
         let bytes = entry(scenario.federation.clock, &signed(&author, statement.to_payload()));
         let applied = scenario.federation.apply_bytes(&bytes);
         let place = format!("federation {}, case {case}, {command:?}", run.number);
-        let theirs =
-            other.apply(at(scenario.federation.index), LogEntry::Command(&bytes), &scenario.federation.verifier);
+        let theirs = other.apply(
+            at(scenario.federation.index),
+            LogEntry::Command(&bytes),
+            &scenario.federation.verifier,
+        );
         assert_eq!(theirs, applied, "{place}");
         counts.add_outcome(&command, applied.outcome.as_ref().unwrap());
 
         if (case + run.number).is_multiple_of(CALM_INTERVAL) {
-            let healed = healing::check(&mut scenario, &generator, true).unwrap_or_else(|why| panic!("{place}: {why}"));
+            let healed = healing::check(&mut scenario, &generator, true)
+                .unwrap_or_else(|why| panic!("{place}: {why}"));
             (0..healed).for_each(|_| counts.add("healing", "workloads that run again"));
         }
     }

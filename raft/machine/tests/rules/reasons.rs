@@ -1,14 +1,17 @@
-//! The reasons for changes and incidents that the federation opens. The state stores them as values, and readers get
-//! text.
+//! The reasons for changes and incidents that the federation opens. The state stores them as
+//! values, and readers get text.
 
-use verbund_model::resource::{ChangeKind, CoordinatorName, DistanceClass, FailoverAuthority, Mode, Standby};
+use verbund_model::resource::{
+    ChangeKind, CoordinatorName, DistanceClass, FailoverAuthority, Mode, Standby,
+};
 use verbund_model::view::Kind;
 use verbund_model::{Command, WrittenResource};
 
 use crate::scenario::{Scenario, apply, observation, restored, spec, unreachable, workload};
 use crate::support::build::name;
 
-/// Runs a workload through several changes. Returns the stored state as text, and the reasons that people read.
+/// Runs a workload through several changes. Returns the stored state as text, and the reasons that
+/// people read.
 fn told(format: bool) -> (String, Vec<String>) {
     let mut scenario = Scenario::new();
     if format {
@@ -33,8 +36,12 @@ fn told(format: bool) -> (String, Vec<String>) {
     }
 
     assert_eq!(restored(&scenario.federation.state).head(), scenario.federation.state.head());
-    let held: Vec<String> =
-        scenario.federation.state.records().map(|row| String::from_utf8_lossy(&row).into_owned()).collect();
+    let held: Vec<String> = scenario
+        .federation
+        .state
+        .records()
+        .map(|row| String::from_utf8_lossy(&row).into_owned())
+        .collect();
     let words = |kind, field: &str| -> Vec<String> {
         let all = scenario.federation.state.list(kind, None, 100);
         all.iter().filter_map(|one| one.spec[field].as_str().map(str::to_owned)).collect()
@@ -46,8 +53,9 @@ fn told(format: bool) -> (String, Vec<String>) {
 fn state_contains_no_text_of_reasons() {
     let (held, words) = told(true);
     let (held_before, words_before) = told(false);
-    let same =
-        |words: &[String]| words.iter().map(|text| text.replace(|c: char| c.is_ascii_digit(), "")).collect::<Vec<_>>();
+    let same = |words: &[String]| {
+        words.iter().map(|text| text.replace(|c: char| c.is_ascii_digit(), "")).collect::<Vec<_>>()
+    };
     assert_eq!(same(&words), same(&words_before), "the displayed reasons must not change");
     assert!(words.contains(&"applied by its operator".to_owned()), "{words:?}");
     assert!(words.contains(&"relocated by its operator: Strom fällt aus".to_owned()), "{words:?}");
@@ -55,7 +63,10 @@ fn state_contains_no_text_of_reasons() {
         assert!(!held.contains(sentence), "the state contains the text {sentence:?}");
     }
     // Control: before the format is switched on, the state contains these words.
-    assert!(held_before.contains("applied by its operator") && held_before.contains("moved because of verdict"));
+    assert!(
+        held_before.contains("applied by its operator")
+            && held_before.contains("moved because of verdict")
+    );
 }
 
 /// A change that only adds a standby needs no review.
@@ -70,16 +81,21 @@ fn adding_a_standby_is_not_an_emergency() {
         let (ada, node) = (scenario.ada(), scenario.node(1));
         for cluster in ["c-site-b", "c-site-c"] {
             let chef = scenario.chefs[if cluster == "c-site-b" { 1 } else { 2 }].clone();
-            scenario.federation.act(&chef, Command::CordonCluster { name: name(cluster), cordoned: true });
+            scenario
+                .federation
+                .act(&chef, Command::CordonCluster { name: name(cluster), cordoned: true });
         }
         let standby = Some(Standby { distance: DistanceClass::Betriebsredundant });
-        scenario
-            .federation
-            .act(&ada, apply("p", spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, standby)));
+        scenario.federation.act(
+            &ada,
+            apply("p", spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, standby)),
+        );
         let (before, chef) = (scenario.copies("p"), scenario.chefs[1].clone());
 
         assert_eq!(before.len(), 1, "{before:?}");
-        scenario.federation.act(&chef, Command::CordonCluster { name: name("c-site-b"), cordoned: false });
+        scenario
+            .federation
+            .act(&chef, Command::CordonCluster { name: name("c-site-b"), cordoned: false });
         scenario.federation.act(&node, Command::Replan { workload: workload("p") });
         assert_eq!(scenario.copies("p").len(), 2);
 
@@ -118,13 +134,17 @@ fn reported_incidents_are_closed_only_by_people() {
     let read = scenario.federation.state.get(Kind::Incident, "langsam").unwrap();
     assert_eq!(read.spec["reason"], "{\"siteLost\":{\"site\":\"nord\"}}");
 
-    // Once the cluster is well again, the agent's incident is resolved, but the person's stays open.
+    // Once the cluster is well again, the agent's incident is resolved, but the person's stays
+    // open.
     for ready in [false, true] {
-        scenario
-            .federation
-            .act(&agent, Command::Observe { cluster: name("c-nord"), observation: observation(ready, "") });
+        scenario.federation.act(
+            &agent,
+            Command::Observe { cluster: name("c-nord"), observation: observation(ready, "") },
+        );
     }
-    let open = |scenario: &Scenario| scenario.federation.state.incidents().filter(|held| !held.value.resolved).count();
+    let open = |scenario: &Scenario| {
+        scenario.federation.state.incidents().filter(|held| !held.value.resolved).count()
+    };
     assert_eq!((open(&scenario), scenario.federation.state.incidents().count()), (1, 2));
 
     scenario.federation.act(&ada, Command::CloseIncident { name: name("langsam") });
@@ -163,13 +183,26 @@ fn coordinators_delete_catalogue_entries() {
             scenario.federation.switch_all_on();
         }
         let (ada, first) = (scenario.ada(), scenario.federation.coordinator(0));
-        scenario.federation.bind(&ada, "kost", "ada", verbund_model::resource::UserRole::CloudServiceAnbieter, &[]);
+        scenario.federation.bind(
+            &ada,
+            "kost",
+            "ada",
+            verbund_model::resource::UserRole::CloudServiceAnbieter,
+            &[],
+        );
         let (schema_version, document) = (1, crate::support::build::document("{}"));
         let organisation = name("kost");
-        scenario
-            .federation
-            .act(&ada, Command::ApplyCatalogueEntry { name: name("db"), organisation, schema_version, document });
-        let outcome = scenario.federation.try_to(&first, Command::DeleteCatalogueEntry { name: name("db") });
+        scenario.federation.act(
+            &ada,
+            Command::ApplyCatalogueEntry {
+                name: name("db"),
+                organisation,
+                schema_version,
+                document,
+            },
+        );
+        let outcome =
+            scenario.federation.try_to(&first, Command::DeleteCatalogueEntry { name: name("db") });
         assert_eq!(matches!(outcome, verbund_model::Outcome::Accepted(_)), allowed, "{outcome:?}");
     }
 }

@@ -1,11 +1,13 @@
-//! Recovery from a permanently lost quorum. One entry starts a new federation generation, and is refused in all other
-//! situations.
+//! Recovery from a permanently lost quorum. One entry starts a new federation generation, and is
+//! refused in all other situations.
 
 use verbund_identity::{Directive, PureVerifier, log_end_message};
-use verbund_machine::{Alarm, Applied, LogEntry, LogId, Membership, RecordedEntry, RecoveryError, State, voter_plan};
+use verbund_machine::{
+    Alarm, Applied, LogEntry, LogId, Membership, RecordedEntry, RecoveryError, State, voter_plan,
+};
 use verbund_model::resource::{
-    Absence, AbsentNode, Address, Der, DirectiveAction, FailoverAuthority, KeyOwner, LogEnd, Mode, NodeStanding,
-    Recovery, SignedDirective, SignedLogEnd, Standing,
+    Absence, AbsentNode, Address, Der, DirectiveAction, FailoverAuthority, KeyOwner, LogEnd, Mode,
+    NodeStanding, Recovery, SignedDirective, SignedLogEnd, Standing,
 };
 use verbund_model::{Accepted, Algorithm, Command, NodeId, Outcome, Refusal};
 
@@ -85,7 +87,11 @@ pub fn recover_alone(scenario: &mut Scenario) {
 }
 
 fn refusal(scenario: &Scenario, recovery: Recovery) -> RecoveryError {
-    scenario.federation.state.check_founding(&ordered(scenario, recovery), &scenario.federation.verifier).unwrap_err()
+    scenario
+        .federation
+        .state
+        .check_founding(&ordered(scenario, recovery), &scenario.federation.verifier)
+        .unwrap_err()
 }
 
 #[test]
@@ -111,7 +117,10 @@ fn survivor_continues_alone_with_the_whole_state() {
     assert_eq!(active, [FOUNDER]);
     let founder = &state.node(&FOUNDER).unwrap().value;
     let survivor = &before.node(&NodeId(3)).unwrap().value;
-    assert_eq!((founder.key, &founder.site, &founder.addresses), (survivor.key, &survivor.site, &survivor.addresses));
+    assert_eq!(
+        (founder.key, &founder.site, &founder.addresses),
+        (survivor.key, &survivor.site, &survivor.addresses)
+    );
     assert_eq!(state.key(&founder.key).unwrap().value.owner, KeyOwner::Node { node: FOUNDER });
     assert!(!state.key(&founder.key).unwrap().value.revoked);
     for node in [1, 2, 3].map(NodeId) {
@@ -128,18 +137,27 @@ fn survivor_continues_alone_with_the_whole_state() {
     // The founder has to report its crypto abilities again.
     assert_eq!((before.crypto_abilities().count(), state.crypto_abilities().count()), (2, 0));
     let hash = Directive::hash_of(&signed_order);
-    let recorded = state.recoveries().map(|(index, directive, _)| (index, directive.hash)).collect::<Vec<_>>();
+    let recorded =
+        state.recoveries().map(|(index, directive, _)| (index, directive.hash)).collect::<Vec<_>>();
     assert_eq!(recorded, [(scenario.federation.index, hash)]);
 
     // Statements for the old generation are refused, and those for the new one are accepted.
     let ada = scenario.ada();
-    let opening =
-        scenario.federation.statements().statement(&ada.id, 9, 0, scenario.federation.clock, Command::OpenSession {});
+    let opening = scenario.federation.statements().statement(
+        &ada.id,
+        9,
+        0,
+        scenario.federation.clock,
+        Command::OpenSession {},
+    );
     let old = scenario.federation.apply(&signed(&ada, opening.to_payload()));
     assert_eq!(old, Outcome::Refused(Refusal::WrongGeneration { found: 0, current: 1 }));
     let mut anew = opening;
     anew.generation = 1;
-    assert!(matches!(scenario.federation.apply(&signed(&ada, anew.to_payload())), Outcome::Accepted(_)));
+    assert!(matches!(
+        scenario.federation.apply(&signed(&ada, anew.to_payload())),
+        Outcome::Accepted(_)
+    ));
 }
 
 #[test]
@@ -158,10 +176,14 @@ fn statement_of_an_ended_generation_raises_no_alarm() {
             Command::OpenSession {},
         );
         opening.generation = generation;
-        let applied =
-            scenario.federation.apply_bytes(&entry(scenario.federation.clock, &signed(&ada, opening.to_payload())));
+        let applied = scenario
+            .federation
+            .apply_bytes(&entry(scenario.federation.clock, &signed(&ada, opening.to_payload())));
 
-        assert_eq!(applied.outcome, Some(Outcome::Refused(Refusal::WrongGeneration { found: generation, current: 1 })));
+        assert_eq!(
+            applied.outcome,
+            Some(Outcome::Refused(Refusal::WrongGeneration { found: generation, current: 1 }))
+        );
         assert_eq!(applied.alarm.is_some(), alarms, "{generation}");
     }
 }
@@ -170,7 +192,8 @@ fn parallel(workload: &str) -> Command {
     apply(workload, spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None))
 }
 
-/// Returns a recovered scenario whose log has the workload `kept`, and has deleted the workload `deleted`.
+/// Returns a recovered scenario whose log has the workload `kept`, and has deleted the workload
+/// `deleted`.
 fn recovered_with_workloads(format: u32) -> Scenario {
     let mut scenario = Scenario::new();
     scenario.federation.switch_on(format);
@@ -189,16 +212,23 @@ fn recovery_raises_all_epochs_from_format_7_on() {
     for (format, wanted) in [(6, [1, 2, 1]), (7, [1_000_001; 3])] {
         let mut scenario = recovered_with_workloads(format);
         let ada = scenario.ada();
-        for (sequence, command) in (0..).zip([Command::OpenSession {}, parallel("deleted"), parallel("lost")]) {
-            let mut statement =
-                scenario.federation.statements().statement(&ada.id, 9, sequence, scenario.federation.clock, command);
+        for (sequence, command) in
+            (0..).zip([Command::OpenSession {}, parallel("deleted"), parallel("lost")])
+        {
+            let mut statement = scenario.federation.statements().statement(
+                &ada.id,
+                9,
+                sequence,
+                scenario.federation.clock,
+                command,
+            );
             statement.generation = 1;
             let outcome = scenario.federation.apply(&signed(&ada, statement.to_payload()));
             assert!(matches!(outcome, Outcome::Accepted(_)), "{outcome:?}");
         }
 
-        let epochs =
-            ["kept", "deleted", "lost"].map(|name| (scenario.placement(name).epoch, scenario.active(name)[0].epoch));
+        let epochs = ["kept", "deleted", "lost"]
+            .map(|name| (scenario.placement(name).epoch, scenario.active(name)[0].epoch));
         assert_eq!(epochs, wanted.map(|epoch| (epoch, epoch)), "format {format}");
         assert_eq!(scenario.federation.state.deleted_epoch(&workload("deleted")), Some(1));
     }
@@ -213,9 +243,13 @@ fn database_keeps_the_epoch_of_its_primary() {
 
 #[test]
 fn only_unknown_workloads_may_be_lost() {
-    assert!(!Scenario::new().federation.state.may_have_lost(&workload("lost")), "nothing is lost without a recovery");
+    assert!(
+        !Scenario::new().federation.state.may_have_lost(&workload("lost")),
+        "nothing is lost without a recovery"
+    );
     let scenario = recovered_with_workloads(1);
-    let lost = ["kept", "deleted", "lost"].map(|name| scenario.federation.state.may_have_lost(&workload(name)));
+    let lost = ["kept", "deleted", "lost"]
+        .map(|name| scenario.federation.state.may_have_lost(&workload(name)));
     assert_eq!(lost, [false, false, true]);
 }
 
@@ -226,10 +260,16 @@ fn other_nodes_return_with_new_ids() {
     found(&mut scenario, &signed_order, &alone(FOUNDER));
 
     // The site's issuing CA signs for a new key, as for every replaced node.
-    let (ada, key, issuing) =
-        (scenario.ada(), scenario.federation.ring.p256(), scenario.federation.founders.issuing.signer.clone());
-    let binding =
-        verbund_identity::node_binding(&scenario.federation.state.federation().value.id, &name("nord"), &key.key);
+    let (ada, key, issuing) = (
+        scenario.ada(),
+        scenario.federation.ring.p256(),
+        scenario.federation.founders.issuing.signer.clone(),
+    );
+    let binding = verbund_identity::node_binding(
+        &scenario.federation.state.federation().value.id,
+        &name("nord"),
+        &key.key,
+    );
     let address = Address { network: "x".to_owned(), host: "h".to_owned(), port: 1 };
     let add = Command::AddNode {
         site: name("nord"),
@@ -241,8 +281,13 @@ fn other_nodes_return_with_new_ids() {
     assert_eq!(key.key.algorithm(), Algorithm::P256);
 
     let say = |scenario: &Scenario, sequence, command| {
-        let mut statement =
-            scenario.federation.statements().statement(&ada.id, 9, sequence, scenario.federation.clock, command);
+        let mut statement = scenario.federation.statements().statement(
+            &ada.id,
+            9,
+            sequence,
+            scenario.federation.clock,
+            command,
+        );
         statement.generation = 1;
         signed(&ada, statement.to_payload())
     };
@@ -250,7 +295,10 @@ fn other_nodes_return_with_new_ids() {
     let opening = say(&scenario, 0, Command::OpenSession {});
     scenario.federation.apply(&opening);
     let adding = say(&scenario, 1, add);
-    assert_eq!(scenario.federation.apply(&adding), Outcome::Accepted(Accepted::Admitted { node: NodeId::mint(1, 2) }));
+    assert_eq!(
+        scenario.federation.apply(&adding),
+        Outcome::Accepted(Accepted::Admitted { node: NodeId::mint(1, 2) })
+    );
 }
 
 #[test]
@@ -258,7 +306,11 @@ fn recovery_fits_only_one_position_of_one_log() {
     let mut scenario = Scenario::new();
     let signed_order = ordered(&scenario, recovery(&scenario, 2, &[0, 1]));
     assert!(
-        scenario.federation.state.check_founding(&signed_order, &scenario.federation.verifier).is_ok(),
+        scenario
+            .federation
+            .state
+            .check_founding(&signed_order, &scenario.federation.verifier)
+            .is_ok(),
         "control: the recovery is valid"
     );
 
@@ -280,7 +332,11 @@ fn recovery_fits_only_one_position_of_one_log() {
 
     // Once the recovery is carried out, no other recovery of the old generation can follow.
     found(&mut scenario, &signed_order, &alone(FOUNDER));
-    let again = scenario.federation.state.check_founding(&signed_order, &scenario.federation.verifier).unwrap_err();
+    let again = scenario
+        .federation
+        .state
+        .check_founding(&signed_order, &scenario.federation.verifier)
+        .unwrap_err();
     assert_eq!(again, RecoveryError::Generation { found: 0, current: 1 });
 }
 
@@ -291,7 +347,10 @@ fn refused_recovery_changes_nothing_and_raises_an_alarm() {
     let few = SignedDirective { signatures: good.signatures[..1].to_vec(), ..good.clone() };
     let exclusion = scenario.federation.state.exclude_site_order(&name("site-b"), "r").unwrap();
     let exclusion = directive(&scenario.federation, exclusion, None);
-    let exclusion = signed_by(&exclusion, &[scenario.federation.coordinator(0), scenario.federation.coordinator(1)]);
+    let exclusion = signed_by(
+        &exclusion,
+        &[scenario.federation.coordinator(0), scenario.federation.coordinator(1)],
+    );
     let with_learner = Membership { learners: [NodeId(2)].into(), ..alone(FOUNDER) };
     let tries = [
         (few, alone(FOUNDER)),
@@ -306,7 +365,10 @@ fn refused_recovery_changes_nothing_and_raises_an_alarm() {
         let before = scenario.federation.state.clone();
 
         let applied = found(&mut scenario, &signed_order, &members);
-        assert!(matches!(applied.outcome, Some(Outcome::Refused(Refusal::BadDirective { .. }))), "{applied:?}");
+        assert!(
+            matches!(applied.outcome, Some(Outcome::Refused(Refusal::BadDirective { .. }))),
+            "{applied:?}"
+        );
         assert!(matches!(applied.alarm, Some(Alarm::UnauthorisedEntry { .. })));
         assert!(applied.events.is_empty());
         assert_eq!(scenario.federation.state.head().state, before.head().state);
@@ -317,7 +379,10 @@ fn refused_recovery_changes_nothing_and_raises_an_alarm() {
 #[test]
 fn every_voter_must_answer_or_be_named_absent() {
     let scenario = Scenario::new();
-    assert_eq!(refusal(&scenario, recovery(&scenario, 2, &[0])), RecoveryError::VoterNotNamed { node: NodeId(2) });
+    assert_eq!(
+        refusal(&scenario, recovery(&scenario, 2, &[0])),
+        RecoveryError::VoterNotNamed { node: NodeId(2) }
+    );
     // Two of three answer, so there is nothing to recover.
     let mut two = recovery(&scenario, 2, &[0]);
     two.ends.push(end(&scenario, 1));
@@ -326,11 +391,18 @@ fn every_voter_must_answer_or_be_named_absent() {
 
 #[test]
 fn recovery_requires_half_of_the_sites_to_be_absent() {
-    // The survivor is the only voter, but after a restart it would never get an answer from the other two sites.
+    // The survivor is the only voter, but after a restart it would never get an answer from the
+    // other two sites.
     let mut scenario = Scenario::new();
     scenario.federation.members(&[&[NodeId(3)]], &[NodeId(1), NodeId(2)]);
     let signed_order = ordered(&scenario, recovery(&scenario, 2, &[0, 1]));
-    assert!(scenario.federation.state.check_founding(&signed_order, &scenario.federation.verifier).is_ok());
+    assert!(
+        scenario
+            .federation
+            .state
+            .check_founding(&signed_order, &scenario.federation.verifier)
+            .is_ok()
+    );
     // One of three sites is less than half of them.
     let stands = RecoveryError::QuorumStands { have: 1, voters: 1 };
     assert_eq!(refusal(&scenario, recovery(&scenario, 2, &[0])), stands);
@@ -341,33 +413,49 @@ fn recovery_requires_half_of_the_sites_to_be_absent() {
 fn only_active_members_can_sign_a_log_end() {
     let mut scenario = Scenario::new();
     let good = recovery(&scenario, 2, &[0, 1]);
-    let with = |signed: SignedLogEnd| Recovery { ends: vec![good.ends[0].clone(), signed], ..good.clone() };
+    let with = |signed: SignedLogEnd| Recovery {
+        ends: vec![good.ends[0].clone(), signed],
+        ..good.clone()
+    };
 
     // Node 2's log end, signed by node 1.
     let mut forged = end(&scenario, 1);
     forged.signature = Der(scenario.node(0).sign(&log_end_message(&forged.end)));
-    let absent_one = |recovery: Recovery| Recovery { absent: recovery.absent[..1].to_vec(), ..recovery };
+    let absent_one =
+        |recovery: Recovery| Recovery { absent: recovery.absent[..1].to_vec(), ..recovery };
     let refused = refusal(&scenario, absent_one(with(forged)));
     assert_eq!(refused, RecoveryError::NotSigned { node: NodeId(2) });
 
     // The log end of an unknown node, and one that names the wrong site.
     let mut stranger = end(&scenario, 1);
     stranger.end.node = NodeId(9);
-    assert!(matches!(refusal(&scenario, with(stranger)), RecoveryError::NoMember { node: NodeId(9), .. }));
+    assert!(matches!(
+        refusal(&scenario, with(stranger)),
+        RecoveryError::NoMember { node: NodeId(9), .. }
+    ));
     let mut elsewhere = end(&scenario, 1);
     elsewhere.end.site = name("nord");
-    assert!(matches!(refusal(&scenario, absent_one(with(elsewhere))), RecoveryError::NoMember { .. }));
+    assert!(matches!(
+        refusal(&scenario, absent_one(with(elsewhere))),
+        RecoveryError::NoMember { .. }
+    ));
 
     // An excluded node's answer never counts, however long its log is.
     let order = scenario.federation.state.exclude_site_order(&name("site-b"), "r").unwrap();
     let exclusion = directive(&scenario.federation, order, None);
-    let exclusion = signed_by(&exclusion, &[scenario.federation.coordinator(0), scenario.federation.coordinator(1)]);
+    let exclusion = signed_by(
+        &exclusion,
+        &[scenario.federation.coordinator(0), scenario.federation.coordinator(1)],
+    );
     let by = scenario.node(0);
     let theirs = end(&scenario, 1);
     scenario.federation.act(&by, Command::RecordDirective { directive: exclusion });
     let mut with_excluded = recovery(&scenario, 2, &[0]);
     with_excluded.ends.push(theirs);
-    assert!(matches!(refusal(&scenario, with_excluded), RecoveryError::Excluded { node: NodeId(2), .. }));
+    assert!(matches!(
+        refusal(&scenario, with_excluded),
+        RecoveryError::Excluded { node: NodeId(2), .. }
+    ));
 }
 
 #[test]
@@ -375,21 +463,35 @@ fn exclusion_can_be_recorded_after_the_recovery() {
     let mut scenario = Scenario::new();
     let order = scenario.federation.state.exclude_site_order(&name("site-b"), "r").unwrap();
     let exclusion = directive(&scenario.federation, order, None);
-    let exclusion = signed_by(&exclusion, &[scenario.federation.coordinator(0), scenario.federation.coordinator(1)]);
+    let exclusion = signed_by(
+        &exclusion,
+        &[scenario.federation.coordinator(0), scenario.federation.coordinator(1)],
+    );
 
     // The quorum was lost before the exclusion was recorded, so the recovery has the next number.
     let after = Some((1, Directive::hash_of(&exclusion)));
     let order = DirectiveAction::Recover(recovery(&scenario, 2, &[0, 1]));
     let second = directive(&scenario.federation, order, after);
-    let second = signed_by(&second, &[scenario.federation.coordinator(0), scenario.federation.coordinator(1)]);
+    let second = signed_by(
+        &second,
+        &[scenario.federation.coordinator(0), scenario.federation.coordinator(1)],
+    );
 
     let applied = found(&mut scenario, &second, &alone(FOUNDER));
-    assert!(matches!(applied.outcome, Some(Outcome::Accepted(_))) && applied.alarm.is_none(), "{applied:?}");
+    assert!(
+        matches!(applied.outcome, Some(Outcome::Accepted(_))) && applied.alarm.is_none(),
+        "{applied:?}"
+    );
 
     let founder = scenario.node(2);
     let say = |scenario: &Scenario, sequence, command| {
-        let mut statement =
-            scenario.federation.statements().statement(&founder.id, 9, sequence, scenario.federation.clock, command);
+        let mut statement = scenario.federation.statements().statement(
+            &founder.id,
+            9,
+            sequence,
+            scenario.federation.clock,
+            command,
+        );
         statement.generation = 1;
         signed(&founder, statement.to_payload())
     };
@@ -430,7 +532,12 @@ fn recovery_bytes_are_unchanged() {
         at: 7,
     };
     let signature = Der(founders.node.sign(&log_end_message(&end)));
-    let absent = AbsentNode { node: lost, site: name("west"), absence: Absence::ForkRiskAccepted, seen: Some(4) };
+    let absent = AbsentNode {
+        node: lost,
+        site: name("west"),
+        absence: Absence::ForkRiskAccepted,
+        seen: Some(4),
+    };
 
     let directive = Directive {
         v: 1,

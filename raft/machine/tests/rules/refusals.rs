@@ -6,7 +6,9 @@ use verbund_identity::envelope::{MAX_ENVELOPE, MAX_PAYLOAD, STATEMENT_TYPE, pae}
 use verbund_identity::{Authentication, Envelope, Statement, key_id, sha256};
 use verbund_machine::{Alarm, MAX_ENTRY};
 use verbund_model::resource::{Action, OrgRole, UserRole};
-use verbund_model::{Algorithm, Command, FederationId, KeyId, NodeId, Outcome, Phrase, PublicKey, Refusal};
+use verbund_model::{
+    Algorithm, Command, FederationId, KeyId, NodeId, Outcome, Phrase, PublicKey, Refusal,
+};
 
 use crate::federation::Federation;
 use crate::support::build::{ALL_ROLES, address, batch, document, entry, name, signed, sites};
@@ -64,7 +66,11 @@ fn unreadable_entries_are_refused() {
     assert_eq!(unauthorised(&mut federation, &bytes[..bytes.len() - 1]), malformed(form));
     assert_eq!(unauthorised(&mut federation, &[bytes.clone(), vec![0]].concat()), malformed(form));
 
-    let large = |what: &str, found, limit| Refusal::TooLarge { what: Phrase::Text(what.to_owned()), found, limit };
+    let large = |what: &str, found, limit| Refusal::TooLarge {
+        what: Phrase::Text(what.to_owned()),
+        found,
+        limit,
+    };
     let found = MAX_ENTRY as u64 + 1;
     let refusal = unauthorised(&mut federation, &vec![1; MAX_ENTRY + 1]);
     assert_eq!(refusal, large("the log entry", found, MAX_ENTRY as u64));
@@ -80,7 +86,10 @@ fn unreadable_entries_are_refused() {
     assert_eq!(refusal, large("the statement", MAX_PAYLOAD as u64 + 1, MAX_PAYLOAD as u64));
 
     // Control: the unchanged bytes can be read, and only the command is refused.
-    assert!(matches!(federation.apply_bytes(&bytes).outcome, Some(Outcome::Refused(Refusal::NotFound { .. }))));
+    assert!(matches!(
+        federation.apply_bytes(&bytes).outcome,
+        Some(Outcome::Refused(Refusal::NotFound { .. }))
+    ));
 }
 
 #[test]
@@ -118,7 +127,11 @@ fn statements_of_another_schema_are_refused() {
     let payload = text.replacen("{\"a\":1}", "{\"a\":1,\"a\":2}", 1);
     assert_ne!(payload, text);
     let bytes = entry(federation.clock, &signed(&author, payload.into_bytes()));
-    assert_eq!(unauthorised(&mut federation, &bytes), malformed(schema), "a document with a key twice");
+    assert_eq!(
+        unauthorised(&mut federation, &bytes),
+        malformed(schema),
+        "a document with a key twice"
+    );
 
     let payload = text.replacen("\"v\":1", "\"v\":2", 1);
     let bytes = entry(federation.clock, &signed(&author, payload.into_bytes()));
@@ -143,7 +156,11 @@ fn reserved_envelope_variants_are_refused() {
         assert_eq!(refusal, Refusal::NotEnabled { what: Phrase::Text(wanted.to_owned()) });
     };
     let passkey = Authentication::Passkey { assertion: Vec::new() };
-    refuse(&mut federation, &Envelope { authentication: passkey, ..envelope.clone() }, "passkey authors");
+    refuse(
+        &mut federation,
+        &Envelope { authentication: passkey, ..envelope.clone() },
+        "passkey authors",
+    );
     let gateway = Authentication::Gateway { signature: Vec::new(), on_behalf_of: String::new() };
     refuse(&mut federation, &Envelope { authentication: gateway, ..envelope }, "gateway authors");
     let sealed = Statement { sealed: vec!["AAAA".to_owned()], ..statement };
@@ -160,14 +177,18 @@ fn statement_for_another_federation_is_refused() {
     assert_eq!(unauthorised(&mut federation, &bytes), Refusal::WrongFederation { found });
     let other = Statement { generation: 1, ..statement };
     let bytes = entry(federation.clock, &signed(&author, other.to_payload()));
-    assert_eq!(unauthorised(&mut federation, &bytes), Refusal::WrongGeneration { found: 1, current: 0 });
+    assert_eq!(
+        unauthorised(&mut federation, &bytes),
+        Refusal::WrongGeneration { found: 1, current: 0 }
+    );
 }
 
 #[test]
 fn unknown_keys_and_bad_signatures_are_refused() {
     let (mut federation, author) = federation();
     let stranger = federation.ring.p256();
-    let statement = federation.statements().statement(&stranger.id, 1, 1, federation.clock, harmless());
+    let statement =
+        federation.statements().statement(&stranger.id, 1, 1, federation.clock, harmless());
     let bytes = entry(federation.clock, &signed(&stranger, statement.to_payload()));
     assert_eq!(unauthorised(&mut federation, &bytes), Refusal::UnknownKey { key: stranger.id });
 
@@ -182,8 +203,11 @@ fn unknown_keys_and_bad_signatures_are_refused() {
     let high = p256::ecdsa::Signature::from_scalars(r, -s).unwrap().to_bytes().to_vec();
     let other_message = author.sign(&pae("application/vnd.verbund.head.v1", &envelope.payload));
     let by_stranger = stranger.sign(&pae(STATEMENT_TYPE, &envelope.payload));
-    for signature in [high, other_message, by_stranger, Vec::new(), signature[..63].to_vec(), vec![0; 64]] {
-        let forged = Envelope { authentication: Authentication::Direct { signature }, ..envelope.clone() };
+    for signature in
+        [high, other_message, by_stranger, Vec::new(), signature[..63].to_vec(), vec![0; 64]]
+    {
+        let forged =
+            Envelope { authentication: Authentication::Direct { signature }, ..envelope.clone() };
         let bytes = entry(federation.clock, &forged);
         assert_eq!(unauthorised(&mut federation, &bytes), bad);
     }
@@ -196,7 +220,9 @@ fn unknown_keys_and_bad_signatures_are_refused() {
         |proof: &mut verbund_identity::BatchProof| proof.path[0].0[0] ^= 1,
     ] {
         let mut forged = batched[0].clone();
-        let Authentication::Batch { proof, .. } = &mut forged.authentication else { panic!("not a batch signature") };
+        let Authentication::Batch { proof, .. } = &mut forged.authentication else {
+            panic!("not a batch signature")
+        };
         change(proof);
         let bytes = entry(federation.clock, &forged);
         assert_eq!(unauthorised(&mut federation, &bytes), bad);
@@ -227,11 +253,16 @@ fn verifier_cannot_accept_a_malformed_signature() {
     let high = p256::ecdsa::Signature::from_scalars(r, -s).unwrap().to_bytes().to_vec();
 
     let mut outcome = |signature: Vec<u8>| {
-        let changed = Envelope { authentication: Authentication::Direct { signature }, ..envelope.clone() };
+        let changed =
+            Envelope { authentication: Authentication::Direct { signature }, ..envelope.clone() };
         let bytes = entry(federation.clock, &changed);
         federation.index += 1;
         let at = crate::support::build::at(federation.index);
-        federation.state.apply(at, verbund_machine::LogEntry::Command(&bytes), &Gullible).outcome.unwrap()
+        federation
+            .state
+            .apply(at, verbund_machine::LogEntry::Command(&bytes), &Gullible)
+            .outcome
+            .unwrap()
     };
 
     let longer = [signature.clone(), vec![0]].concat();
@@ -261,8 +292,12 @@ fn entries_overtaken_by_a_revocation_raise_no_alarm() {
     let suspended = Refusal::Suspended { what: Phrase::Text("organisation amt".to_owned()) };
     assert_eq!((applied.outcome, applied.alarm), (Some(Outcome::Refused(suspended.clone())), None));
     let expires = federation.clock + 1000;
-    let invite =
-        Command::Invite { key: federation.ring.p256().key, site: name("west"), organisation: name("amt"), expires };
+    let invite = Command::Invite {
+        key: federation.ring.p256().key,
+        site: name("west"),
+        organisation: name("amt"),
+        expires,
+    };
     assert_eq!(federation.refused(&federation.coordinator(0), invite), suspended);
     federation.act(&federation.coordinator(1), Command::ResumeOrganisation { name: name("amt") });
     assert!(matches!(federation.refused(&second, harmless()), Refusal::NotFound { .. }), "resumed");
@@ -280,12 +315,23 @@ fn refusal_names_the_invalid_field() {
         PublicKey::from_point(Algorithm::P256, point).unwrap()
     };
 
-    let add = |key: PublicKey| Command::AddUserKey { organisation: name("amt"), user: name("chef"), key };
-    let bind =
-        |role, at: &[&str]| Command::BindRole { organisation: name("amt"), user: name("chef"), role, sites: sites(at) };
-    let invite = |expires| Command::Invite { key: k256.clone(), site: name("neu"), organisation: name("amt"), expires };
-    let coordinators =
-        |keys: Vec<PublicKey>, threshold| Command::Propose { action: Action::SetCoordinators { keys, threshold } };
+    let add =
+        |key: PublicKey| Command::AddUserKey { organisation: name("amt"), user: name("chef"), key };
+    let bind = |role, at: &[&str]| Command::BindRole {
+        organisation: name("amt"),
+        user: name("chef"),
+        role,
+        sites: sites(at),
+    };
+    let invite = |expires| Command::Invite {
+        key: k256.clone(),
+        site: name("neu"),
+        organisation: name("amt"),
+        expires,
+    };
+    let coordinators = |keys: Vec<PublicKey>, threshold| Command::Propose {
+        action: Action::SetCoordinators { keys, threshold },
+    };
     let mut nameless = organisation("neu", &k256);
     if let Command::CreateOrganisation { display_name, .. } = &mut nameless {
         *display_name = "a\nb".to_owned();
@@ -295,7 +341,8 @@ fn refusal_names_the_invalid_field() {
         roles.clear();
     }
     let now = federation.clock;
-    let bad_address = verbund_model::resource::Address { network: "default".into(), host: "a b".into(), port: 1 };
+    let bad_address =
+        verbund_model::resource::Address { network: "default".into(), host: "a b".into(), port: 1 };
 
     let cases: Vec<(&Signer, Command, &str)> = vec![
         (&author, add(k384.clone()), "key"),
@@ -307,11 +354,19 @@ fn refusal_names_the_invalid_field() {
         (&coordinator, invite(now), "expires"),
         (&coordinator, invite(now + 100 * 24 * 3_600_000), "expires"),
         (&coordinator, coordinators(vec![], 0), "action.setCoordinators"),
-        (&coordinator, coordinators(vec![k384.clone(), federation.ring.p384().key], 1), "action.setCoordinators"),
+        (
+            &coordinator,
+            coordinators(vec![k384.clone(), federation.ring.p384().key], 1),
+            "action.setCoordinators",
+        ),
         (&coordinator, coordinators(vec![k384.clone(), k384.clone()], 2), "action.setCoordinators"),
         (&coordinator, coordinators(vec![k384.clone()], 2), "action.setCoordinators"),
         (&coordinator, coordinators(vec![k256.clone()], 1), "action.setCoordinators.keys"),
-        (&author, Command::UpdateNode { node: NodeId(2), addresses: vec![bad_address] }, "addresses"),
+        (
+            &author,
+            Command::UpdateNode { node: NodeId(2), addresses: vec![bad_address] },
+            "addresses",
+        ),
     ];
 
     for (who, command, wanted) in cases {
@@ -321,14 +376,19 @@ fn refusal_names_the_invalid_field() {
         }
     }
 
-    let mut opening = federation.statements().statement(&author.id, 9, 3, now, Command::OpenSession {});
+    let mut opening =
+        federation.statements().statement(&author.id, 9, 3, now, Command::OpenSession {});
     let refused = federation.send(&author, opening.clone());
-    assert!(matches!(refused, Outcome::Refused(Refusal::Invalid { field, .. }) if field == "sequence"));
+    assert!(
+        matches!(refused, Outcome::Refused(Refusal::Invalid { field, .. }) if field == "sequence")
+    );
 
     opening.sequence = 0;
     opening.precondition = Some(verbund_identity::Precondition::Absent);
     let refused = federation.send(&author, opening);
-    assert!(matches!(refused, Outcome::Refused(Refusal::Invalid { field, .. }) if field == "precondition"));
+    assert!(
+        matches!(refused, Outcome::Refused(Refusal::Invalid { field, .. }) if field == "precondition")
+    );
 }
 
 #[test]
@@ -348,7 +408,8 @@ fn commands_above_a_limit_are_refused() {
         schema_version: 1,
         document: document(&format!(r#"{{"x":"{text}"}}"#)),
     };
-    let policy = Action::SetPolicy { name: name("p"), document: document(&format!(r#"{{"x":"{text}"}}"#)) };
+    let policy =
+        Action::SetPolicy { name: name("p"), document: document(&format!(r#"{{"x":"{text}"}}"#)) };
     let keys: Vec<PublicKey> = (0..26).map(|_| federation.ring.p384().key).collect();
 
     let cases: Vec<(&Signer, Command, u64, u64)> = vec![
@@ -356,11 +417,18 @@ fn commands_above_a_limit_are_refused() {
         (&author, apply(&text), 65_537, 65_536),
         (&coordinator, long, 201, 200),
         (&coordinator, Command::Propose { action: policy }, 65_537, 65_536),
-        (&coordinator, Command::Propose { action: Action::SetCoordinators { keys, threshold: 14 } }, 26, 25),
+        (
+            &coordinator,
+            Command::Propose { action: Action::SetCoordinators { keys, threshold: 14 } },
+            26,
+            25,
+        ),
     ];
     for (who, command, found, limit) in cases {
         match federation.refused(who, command.clone()) {
-            Refusal::TooLarge { found: f, limit: l, .. } => assert_eq!((f, l), (found, limit), "{command:?}"),
+            Refusal::TooLarge { found: f, limit: l, .. } => {
+                assert_eq!((f, l), (found, limit), "{command:?}")
+            }
             other => panic!("{command:?}: {other:?}"),
         }
     }
@@ -369,26 +437,36 @@ fn commands_above_a_limit_are_refused() {
 
     for _ in 2..=16 {
         let key = federation.ring.p256().key;
-        federation.act(&author, Command::AddUserKey { organisation: name("amt"), user: name("chef"), key });
+        federation.act(
+            &author,
+            Command::AddUserKey { organisation: name("amt"), user: name("chef"), key },
+        );
     }
     let key = federation.ring.p256().key;
     let more = Command::AddUserKey { organisation: name("amt"), user: name("chef"), key };
-    assert!(matches!(federation.refused(&author, more), Refusal::TooLarge { found: 17, limit: 16, .. }));
+    assert!(matches!(
+        federation.refused(&author, more),
+        Refusal::TooLarge { found: 17, limit: 16, .. }
+    ));
 
-    let sub = |federation: &mut Federation, number: usize, parent: &str| Command::CreateSubOrganisation {
-        parent: name(parent),
-        name: name(&format!("sub-{number}")),
-        display_name: "Eigenbetrieb".to_owned(),
-        roles: [OrgRole::Plattformbetreiber].into(),
-        administrator: name("chef"),
-        administrator_key: federation.ring.p256().key,
-    };
+    let sub =
+        |federation: &mut Federation, number: usize, parent: &str| Command::CreateSubOrganisation {
+            parent: name(parent),
+            name: name(&format!("sub-{number}")),
+            display_name: "Eigenbetrieb".to_owned(),
+            roles: [OrgRole::Plattformbetreiber].into(),
+            administrator: name("chef"),
+            administrator_key: federation.ring.p256().key,
+        };
     for number in 1..=100 {
         let command = sub(&mut federation, number, "amt");
         federation.act(&author, command);
     }
     let command = sub(&mut federation, 101, "amt");
-    assert!(matches!(federation.refused(&author, command), Refusal::TooLarge { found: 101, limit: 100, .. }));
+    assert!(matches!(
+        federation.refused(&author, command),
+        Refusal::TooLarge { found: 101, limit: 100, .. }
+    ));
 }
 
 #[test]
@@ -427,7 +505,11 @@ fn last_administrator_cannot_be_removed() {
     let (mut federation, author) = federation();
     let (organisation, user) = (name("amt"), name("chef"));
     let delete = Command::DeleteUser { organisation, user };
-    let unbind = Command::UnbindRole { organisation: name("amt"), user: name("chef"), role: UserRole::Administrator };
+    let unbind = Command::UnbindRole {
+        organisation: name("amt"),
+        user: name("chef"),
+        role: UserRole::Administrator,
+    };
     let revoke = |key: KeyId| Command::RevokeUserKey { organisation: name("amt"), key };
 
     for command in [delete.clone(), unbind, revoke(author.id)] {
@@ -437,7 +519,10 @@ fn last_administrator_cannot_be_removed() {
 
     // A second administrator whose keys are all revoked does not count.
     let eva = federation.ring.p256();
-    federation.act(&author, Command::CreateUser { organisation: name("amt"), user: name("eva"), key: eva.key.clone() });
+    federation.act(
+        &author,
+        Command::CreateUser { organisation: name("amt"), user: name("eva"), key: eva.key.clone() },
+    );
     federation.bind(&author, "amt", "eva", UserRole::Administrator, &[]);
     federation.act(&author, revoke(eva.id));
     assert!(matches!(federation.refused(&author, delete.clone()), Refusal::Conflict { .. }));

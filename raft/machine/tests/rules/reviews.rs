@@ -1,6 +1,8 @@
 //! Evidence that coordinators accept or reject, and exceptions that they end.
 
-use verbund_model::resource::{Cause, Evidence, EvidenceKind, EvidenceSubject, FailoverAuthority, Mode, Placement};
+use verbund_model::resource::{
+    Cause, Evidence, EvidenceKind, EvidenceSubject, FailoverAuthority, Mode, Placement,
+};
 use verbund_model::{Accepted, Command, Hash, Refusal};
 
 use crate::scenario::{Scenario, apply, restored, spec, workload};
@@ -38,7 +40,8 @@ fn refused(scenario: &mut Scenario, author: &Signer, command: Command, part: &st
 #[test]
 fn rejected_evidence_needs_a_coordinators_acceptance() {
     let mut scenario = scenario();
-    let (ada, other, first) = (scenario.ada(), scenario.chefs[1].clone(), scenario.federation.coordinator(0));
+    let (ada, other, first) =
+        (scenario.ada(), scenario.chefs[1].clone(), scenario.federation.coordinator(0));
     scenario.federation.act(&ada, register("c5-nord", "nord", EvidenceKind::C5, 1));
     scenario.federation.act(&other, register("c5-b", "site-b", EvidenceKind::C5, 1));
     let mut wanted = spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None);
@@ -56,7 +59,9 @@ fn rejected_evidence_needs_a_coordinators_acceptance() {
     assert!(matches!(again, Accepted::Unchanged { .. }), "{again:?}");
     assert!(!scenario.federation.state.is_due(&workload("p"), scenario.federation.clock));
     let before = scenario.federation.state.clone();
-    scenario.federation.act(&first, review("c5-nord", false, "gilt nur für ein anderes Rechenzentrum"));
+    scenario
+        .federation
+        .act(&first, review("c5-nord", false, "gilt nur für ein anderes Rechenzentrum"));
     assert_eq!(scenario.federation.state.concerned_since(&before), [workload("p")].into());
     let node = scenario.node(1);
     scenario.federation.act(&node, Command::Replan { workload: workload("p") });
@@ -64,10 +69,26 @@ fn rejected_evidence_needs_a_coordinators_acceptance() {
     assert_eq!((place(&scenario).as_str(), cause), ("c-site-b", Cause::EvidenceExpired));
     assert_eq!(restored(&scenario.federation.state).head(), scenario.federation.state.head());
 
-    // A rejection cannot be bypassed with another name or kind, or by registering the evidence again.
-    refused(&mut scenario, &ada, register("neu", "nord", EvidenceKind::C5, 2), "has its name and its kind");
-    refused(&mut scenario, &ada, register("c5-nord", "nord", EvidenceKind::Iso27001, 2), "has its name and its kind");
-    refused(&mut scenario, &ada, Command::DeleteEvidence { name: name("c5-nord") }, "until a coordinator accepts it");
+    // A rejection cannot be bypassed with another name or kind, or by registering the evidence
+    // again.
+    refused(
+        &mut scenario,
+        &ada,
+        register("neu", "nord", EvidenceKind::C5, 2),
+        "has its name and its kind",
+    );
+    refused(
+        &mut scenario,
+        &ada,
+        register("c5-nord", "nord", EvidenceKind::Iso27001, 2),
+        "has its name and its kind",
+    );
+    refused(
+        &mut scenario,
+        &ada,
+        Command::DeleteEvidence { name: name("c5-nord") },
+        "until a coordinator accepts it",
+    );
     scenario.federation.act(&ada, register("iso", "nord", EvidenceKind::Iso27001, 2));
     let mut home = spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None);
     home.requirements.evidence = [EvidenceKind::C5].into();
@@ -77,7 +98,10 @@ fn rejected_evidence_needs_a_coordinators_acceptance() {
         !scenario.active(workload).is_empty()
     };
     scenario.federation.act(&ada, register("c5-nord", "nord", EvidenceKind::C5, 2));
-    assert!(!fits(&mut scenario, "q"), "evidence that replaces a rejected one must wait for a coordinator");
+    assert!(
+        !fits(&mut scenario, "q"),
+        "evidence that replaces a rejected one must wait for a coordinator"
+    );
     scenario.federation.act(&first, review("c5-nord", true, ""));
     assert!(fits(&mut scenario, "r"));
     scenario.federation.act(&ada, Command::DeleteEvidence { name: name("c5-nord") });
@@ -98,8 +122,12 @@ fn only_coordinators_review_evidence() {
 #[test]
 fn coordinator_can_end_an_exception() {
     let mut scenario = scenario();
-    let (ada, first, second) = (scenario.ada(), scenario.federation.coordinator(0), scenario.federation.coordinator(1));
-    scenario.federation.act(&ada, apply("p", spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None)));
+    let (ada, first, second) =
+        (scenario.ada(), scenario.federation.coordinator(0), scenario.federation.coordinator(1));
+    scenario.federation.act(
+        &ada,
+        apply("p", spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None)),
+    );
     let until = scenario.federation.clock + 3_600_000;
     let ask = |exception: &str| Command::RequestException {
         name: name(exception),
@@ -108,8 +136,10 @@ fn coordinator_can_end_an_exception() {
         reason: "im Bau".to_owned(),
         until,
     };
-    let end =
-        |exception: &str, reason: &str| Command::EndException { name: name(exception), reason: reason.to_owned() };
+    let end = |exception: &str, reason: &str| Command::EndException {
+        name: name(exception),
+        reason: reason.to_owned(),
+    };
 
     for exception in ["gilt", "wartet"] {
         scenario.federation.act(&ada, ask(exception));
@@ -146,9 +176,10 @@ fn exception_needs_a_rule_that_allows_one() {
     };
     let place = |scenario: &mut Scenario| {
         let ada = scenario.ada();
-        scenario
-            .federation
-            .act(&ada, apply("p", spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None)));
+        scenario.federation.act(
+            &ada,
+            apply("p", spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None)),
+        );
         ada
     };
 

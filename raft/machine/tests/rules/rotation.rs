@@ -18,7 +18,12 @@ impl Rotation {
         let mut f = Federation::new();
         let operator = f.ada();
         let role = UserRole::Plattformbetreiber;
-        let bind = Command::BindRole { organisation: name("kost"), user: name("ada"), role, sites: [].into() };
+        let bind = Command::BindRole {
+            organisation: name("kost"),
+            user: name("ada"),
+            role,
+            sites: [].into(),
+        };
         f.act(&operator, bind);
         Self { federation: f, operator }
     }
@@ -68,12 +73,21 @@ impl Rotation {
     /// A new CA below the site's root.
     fn new_ca(&mut self) -> (Signer, Der) {
         let signer = self.federation.ring.p384();
-        let der = self.federation.founders.root.below(&format!("issuing {}", signer.id), signer.clone()).der;
+        let der = self
+            .federation
+            .founders
+            .root
+            .below(&format!("issuing {}", signer.id), signer.clone())
+            .der;
         (signer, der)
     }
 
     fn phases(&self) -> Vec<(KeyId, AuthorityPhase)> {
-        self.site().authorities.iter().map(|authority| (key_id(&authority.key), authority.phase)).collect()
+        self.site()
+            .authorities
+            .iter()
+            .map(|authority| (key_id(&authority.key), authority.phase))
+            .collect()
     }
 }
 
@@ -89,11 +103,17 @@ fn rotation_can_be_reversed_before_revocation() {
     assert_eq!(key_id(&r.site().issuing_key), old, "an announced CA must not issue yet");
     let another = r.new_ca();
     let step = r.prepare(&another.1, &another.0);
-    assert!(matches!(r.refused(step), Refusal::Conflict { .. }), "only one CA may be announced at a time");
+    assert!(
+        matches!(r.refused(step), Refusal::Conflict { .. }),
+        "only one CA may be announced at a time"
+    );
 
     r.accepted(AuthorityStep::Activate { key: new.id });
     r.changes_nothing(AuthorityStep::Activate { key: new.id });
-    assert_eq!((r.site().issuing_key, r.phases()), (new.key.clone(), vec![(old, AuthorityPhase::Previous)]));
+    assert_eq!(
+        (r.site().issuing_key, r.phases()),
+        (new.key.clone(), vec![(old, AuthorityPhase::Previous)])
+    );
     for step in [
         AuthorityStep::Taint { key: new.id },
         AuthorityStep::Revoke { key: new.id },
@@ -103,7 +123,10 @@ fn rotation_can_be_reversed_before_revocation() {
     ] {
         assert!(matches!(r.refused(step.clone()), Refusal::Conflict { .. }), "{step:?}");
     }
-    assert!(matches!(r.refused(AuthorityStep::Taint { key: KeyId::default() }), Refusal::NotFound { .. }));
+    assert!(matches!(
+        r.refused(AuthorityStep::Taint { key: KeyId::default() }),
+        Refusal::NotFound { .. }
+    ));
 
     // The rotation can go back from each step.
     r.accepted(AuthorityStep::Activate { key: old });
@@ -134,7 +157,10 @@ fn new_ca_needs_proof_and_the_sites_root() {
     let other = r.federation.ring.p384();
 
     let step = r.prepare(&der, &other);
-    assert!(matches!(r.refused(step), Refusal::BadProof { .. }), "a proof by another key must be refused");
+    assert!(
+        matches!(r.refused(step), Refusal::BadProof { .. }),
+        "a proof by another key must be refused"
+    );
 
     // The proof was made for another certificate of the same key.
     let twin = r.federation.founders.root.below("issuing twin", new.clone()).der;
@@ -142,13 +168,17 @@ fn new_ca_needs_proof_and_the_sites_root() {
     let step = AuthorityStep::Prepare { certificate: der.clone(), proof };
     assert!(matches!(r.refused(step), Refusal::BadProof { .. }));
 
-    // These certificates are signed by a forged root, self-signed, allowed to issue further CAs, expired, and not a
-    // certificate at all.
+    // These certificates are signed by a forged root, self-signed, allowed to issue further CAs,
+    // expired, and not a certificate at all.
     let forged = Ca::root("root nord", r.federation.ring.p384()).below("issuing", new.clone()).der;
     let own = Ca::own(ca_params("issuing own", Some(0), 2039), new.clone()).der;
-    let long = r.federation.founders.root.issue(ca_params("issuing long", Some(1), 2039), new.clone()).der;
-    let over = r.federation.founders.root.issue(ca_params("issuing over", Some(0), 2025), new.clone()).der;
-    for (what, der) in [("forged", forged), ("own", own), ("long", long), ("over", over), ("none", Der(vec![1]))] {
+    let long =
+        r.federation.founders.root.issue(ca_params("issuing long", Some(1), 2039), new.clone()).der;
+    let over =
+        r.federation.founders.root.issue(ca_params("issuing over", Some(0), 2025), new.clone()).der;
+    for (what, der) in
+        [("forged", forged), ("own", own), ("long", long), ("over", over), ("none", Der(vec![1]))]
+    {
         let step = r.prepare(&der, &new);
         assert!(matches!(r.refused(step), Refusal::Invalid { .. }), "{what}");
     }
@@ -171,8 +201,9 @@ fn only_the_issuing_ca_signs_for_new_nodes() {
     let step = r.prepare(&der, &new);
 
     let coordinator = r.federation.coordinator(0);
-    let outcome =
-        r.federation.try_to(&coordinator, Command::RotateAuthority { site: name("nord"), step: step.clone() });
+    let outcome = r
+        .federation
+        .try_to(&coordinator, Command::RotateAuthority { site: name("nord"), step: step.clone() });
     assert!(matches!(outcome, Outcome::Refused(Refusal::NotAuthorised { .. })), "{outcome:?}");
 
     r.accepted(step);

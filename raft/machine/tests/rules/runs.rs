@@ -1,10 +1,12 @@
-//! Runs many random federations, counts the events in them, and compares their final heads with stored ones.
+//! Runs many random federations, counts the events in them, and compares their final heads with
+//! stored ones.
 //!
-//! The audit log covers every entry and its outcome, so a changed answer of `apply` leads to another head. An independent
-//! implementation of the rules confirmed every outcome behind the heads of format 1.
+//! The audit log covers every entry and its outcome, so a changed answer of `apply` leads to
+//! another head. An independent implementation of the rules confirmed every outcome behind the
+//! heads of format 1.
 //!
-//! Another generator or another encoding of certificates also leads to other heads. Change it alone, and store its heads with
-//! `VERBUND_BLESS=1` while `src` is unchanged.
+//! Another generator or another encoding of certificates also leads to other heads. Change it
+//! alone, and store its heads with `VERBUND_BLESS=1` while `src` is unchanged.
 
 use std::collections::BTreeMap;
 
@@ -31,26 +33,40 @@ pub struct Run {
 #[derive(Debug, Default)]
 pub struct Counts(BTreeMap<(&'static str, String), u64>);
 
-/// A group of events, how many different events of it must happen, and how often each of them must happen at least.
+/// A group of events, how many different events of it must happen, and how often each of them must
+/// happen at least.
 pub type Least = (&'static str, usize, u64);
 
 fn setting(name: &str, default: u64) -> u64 {
-    std::env::var(name).map_or(default, |text| text.parse().unwrap_or_else(|_| panic!("{name}={text} is not a number")))
+    std::env::var(name).map_or(default, |text| {
+        text.parse().unwrap_or_else(|_| panic!("{name}={text} is not a number"))
+    })
 }
 
-/// Runs federations with `cases` random commands in total. Formats after 1 get a fifth of that, because most rules are the same.
-/// `federation` runs one federation and returns its final state.
-pub fn run(test: &str, format: u32, cases: u64, least: &[Least], federation: impl Fn(&Run, &mut Counts) -> State) {
+/// Runs federations with `cases` random commands in total. Formats after 1 get a fifth of that,
+/// because most rules are the same. `federation` runs one federation and returns its final state.
+pub fn run(
+    test: &str,
+    format: u32,
+    cases: u64,
+    least: &[Least],
+    federation: impl Fn(&Run, &mut Counts) -> State,
+) {
     // Some commands need a long history, so few federations contain them.
     let (cases, share) = if format == 1 { (cases, 1) } else { (cases / 5, 50) };
     let (seed, total) = (setting("VERBUND_SEED", SEED), setting("VERBUND_CASES", cases));
-    println!("again with: VERBUND_SEED={seed} VERBUND_CASES={total} cargo test -p verbund-machine --test rules {test}");
+    println!(
+        "again with: VERBUND_SEED={seed} VERBUND_CASES={total} cargo test -p verbund-machine --test rules {test}"
+    );
     let (mut counts, mut heads) = (Counts::default(), Vec::new());
     for number in 0..total.div_ceil(CASES_PER_FEDERATION) {
         let cases = CASES_PER_FEDERATION.min(total - number * CASES_PER_FEDERATION);
         heads.push(head(&federation(&Run { seed, number, format, cases }, &mut counts)));
     }
-    counts.0.iter().for_each(|((group, name), count)| println!("format {format}: {group} {count:>7}  {name}"));
+    counts
+        .0
+        .iter()
+        .for_each(|((group, name), count)| println!("format {format}: {group} {count:>7}  {name}"));
     if total >= cases {
         counts.check(least, share);
     }
@@ -78,8 +94,8 @@ impl Counts {
         self.0.iter().filter(move |((of, _), _)| *of == group).map(|(_, count)| *count)
     }
 
-    /// Panics if fewer than 60 % of the commands were accepted, or if too few kinds reached 1/`share` of their count in
-    /// `least`.
+    /// Panics if fewer than 60 % of the commands were accepted, or if too few kinds reached
+    /// 1/`share` of their count in `least`.
     fn check(&self, least: &[Least], share: u64) {
         let (accepted, refused): (u64, u64) = (self.of("accepted").sum(), self.of("refused").sum());
         assert!(accepted * 100 >= (accepted + refused) * 60, "fewer than 60 % were accepted");

@@ -6,7 +6,8 @@ use verbund_identity::Statement;
 use verbund_lease::Statement as Stated;
 use verbund_machine::{Alarm, LogEntry, Restore, State};
 use verbund_model::resource::{
-    CopyRole, Der, MembershipId, PlacedCopy, Placement, SignedFinding, UserRole, VoterFinding, WorkloadSpec,
+    CopyRole, Der, MembershipId, PlacedCopy, Placement, SignedFinding, UserRole, VoterFinding,
+    WorkloadSpec,
 };
 use verbund_model::{ClusterName, Command, NodeId, Outcome, Refusal, SiteName, WorkloadName};
 use verbund_samples::site_facts;
@@ -17,12 +18,16 @@ use crate::support::build::{at, entry, name, signed};
 use crate::support::keys::Signer;
 
 /// Latitude and longitude in millionths of a degree: Hannover, Hamburg, München.
-const PLACES: [(&str, i32, i32); 3] =
-    [("nord", 52_375_892, 9_732_010), ("site-b", 53_551_085, 9_993_682), ("site-c", 48_135_125, 11_581_981)];
+const PLACES: [(&str, i32, i32); 3] = [
+    ("nord", 52_375_892, 9_732_010),
+    ("site-b", 53_551_085, 9_993_682),
+    ("site-c", 48_135_125, 11_581_981),
+];
 
 pub struct Scenario {
     pub federation: Federation,
-    /// The operators of the sites, in the order of `PLACES`. The first also runs workloads and is a customer.
+    /// The operators of the sites, in the order of `PLACES`. The first also runs workloads and is a
+    /// customer.
     pub chefs: Vec<Signer>,
     pub nodes: Vec<(NodeId, Signer)>,
     pub agents: BTreeMap<ClusterName, Signer>,
@@ -44,7 +49,9 @@ impl Scenario {
     pub fn new() -> Self {
         let mut f = Federation::new();
         let ada = f.ada();
-        for role in [UserRole::Plattformbetreiber, UserRole::Softwarebetreiber, UserRole::CloudServiceKunde] {
+        for role in
+            [UserRole::Plattformbetreiber, UserRole::Softwarebetreiber, UserRole::CloudServiceKunde]
+        {
             f.bind(&ada, "kost", "ada", role, &[]);
         }
 
@@ -56,7 +63,8 @@ impl Scenario {
         };
         for (organisation, land) in [("b", "DE-HH"), ("c", "DE-BY")] {
             let chef = scenario.federation.organisation(organisation);
-            let asking = scenario.federation.ask(&format!("site-{organisation}"), organisation, land);
+            let asking =
+                scenario.federation.ask(&format!("site-{organisation}"), organisation, land);
             let node = scenario.federation.admit(&asking);
             scenario.chefs.push(chef);
             scenario.nodes.push((node, asking.node));
@@ -77,9 +85,11 @@ impl Scenario {
         let (site, chef): (SiteName, Signer) = (name(site), self.chefs[number].clone());
         let facts = site_facts(latitude, longitude);
         self.federation.act(&chef, Command::SetSiteFacts { site: site.clone(), facts });
-        let (cluster, agent): (ClusterName, Signer) = (name(&format!("c-{site}")), self.federation.ring.p256());
+        let (cluster, agent): (ClusterName, Signer) =
+            (name(&format!("c-{site}")), self.federation.ring.p256());
         let (spec, agent_key) = (cluster_spec(), agent.key.clone());
-        self.federation.act(&chef, Command::ApplyCluster { name: cluster.clone(), site, spec, agent_key });
+        self.federation
+            .act(&chef, Command::ApplyCluster { name: cluster.clone(), site, spec, agent_key });
         self.agents.insert(cluster.clone(), agent.clone());
         let observation = observation(true, "");
         self.federation.act(&agent, Command::Observe { cluster: cluster.clone(), observation });
@@ -101,7 +111,12 @@ impl Scenario {
     }
 
     /// Returns a finding that voter `number` signed under this membership.
-    pub fn signed(&self, finding: &VoterFinding, number: usize, membership: MembershipId) -> SignedFinding {
+    pub fn signed(
+        &self,
+        finding: &VoterFinding,
+        number: usize,
+        membership: MembershipId,
+    ) -> SignedFinding {
         let federation = &self.federation.state.federation().value;
         let (node, signer) = &self.nodes[number];
         let stated = Stated {
@@ -116,7 +131,8 @@ impl Scenario {
 
     /// Returns the verdict of these voters under the membership in force.
     pub fn verdict(&self, finding: &VoterFinding, voters: &[usize]) -> Command {
-        let statements = voters.iter().map(|voter| self.signed(finding, *voter, self.membership())).collect();
+        let statements =
+            voters.iter().map(|voter| self.signed(finding, *voter, self.membership())).collect();
         Command::SubmitVerdict { finding: finding.clone(), statements }
     }
 
@@ -131,11 +147,19 @@ impl Scenario {
 
     /// Returns the cluster, role and epoch of each copy.
     pub fn copies(&self, workload: &str) -> Vec<(String, CopyRole, u64)> {
-        self.placement(workload).copies.iter().map(|c| (c.cluster.to_string(), c.role, c.epoch)).collect()
+        self.placement(workload)
+            .copies
+            .iter()
+            .map(|c| (c.cluster.to_string(), c.role, c.epoch))
+            .collect()
     }
 
     pub fn active(&self, workload: &str) -> Vec<PlacedCopy> {
-        self.placement(workload).copies.into_iter().filter(|copy| copy.role == CopyRole::Active).collect()
+        self.placement(workload)
+            .copies
+            .into_iter()
+            .filter(|copy| copy.role == CopyRole::Active)
+            .collect()
     }
 
     pub fn agent(&self, cluster: &str) -> Signer {
@@ -148,8 +172,8 @@ impl Scenario {
         self.federation.try_to(&agent, command)
     }
 
-    /// Applies a command that must be refused, as if a compromised leader had appended it. A replica restored from a
-    /// snapshot must give the same answer and hashes. No workload may move.
+    /// Applies a command that must be refused, as if a compromised leader had appended it. A
+    /// replica restored from a snapshot must give the same answer and hashes. No workload may move.
     pub fn refused_everywhere(&mut self, author: &Signer, command: Command) -> Refusal {
         self.refused_with(author, command).0
     }
@@ -161,11 +185,18 @@ impl Scenario {
         let mut other = restored(&self.federation.state);
         let placements: Vec<_> = self.federation.state.placements().cloned().collect();
         let applied = self.federation.apply_bytes(&bytes);
-        let theirs = other.apply(at(self.federation.index), LogEntry::Command(&bytes), &self.federation.verifier);
+        let theirs = other.apply(
+            at(self.federation.index),
+            LogEntry::Command(&bytes),
+            &self.federation.verifier,
+        );
         assert_eq!(applied, theirs);
         assert_eq!(self.federation.state.head(), other.head());
         assert_eq!(self.federation.state.recompute_hash(), self.federation.state.head().state);
-        assert!(placements.iter().eq(self.federation.state.placements()), "a refused command changed a placement");
+        assert!(
+            placements.iter().eq(self.federation.state.placements()),
+            "a refused command changed a placement"
+        );
         match applied.outcome {
             Some(Outcome::Refused(refusal)) => (refusal, applied.alarm),
             other => panic!("{command:?} was not refused: {other:?}"),
@@ -177,7 +208,11 @@ pub fn restored(state: &State) -> State {
     let mut restore = Restore::new();
     state.records().for_each(|record| restore.push(&record).unwrap());
     let restored = restore.finish().unwrap();
-    assert_eq!(restored.inventory(), state.inventory(), "the inventory must follow from the tables");
+    assert_eq!(
+        restored.inventory(),
+        state.inventory(),
+        "the inventory must follow from the tables"
+    );
     restored
 }
 

@@ -16,7 +16,9 @@ fn scenario() -> (Scenario, Signer, Signer) {
 }
 
 pub fn register(holder: &Signer, key: PublicKey) -> Command {
-    Command::Apply { resource: WrittenResource::SealingKey(PublicSealingKey { holder: holder.id, key }) }
+    Command::Apply {
+        resource: WrittenResource::SealingKey(PublicSealingKey { holder: holder.id, key }),
+    }
 }
 
 /// Returns a signature under the next directive.
@@ -28,7 +30,8 @@ pub fn signature(scenario: &Scenario, signer: &Signer, name: u8) -> SealedSignat
         number: scenario.federation.state.directives().count() as u64 + 1,
         coordinator_set_version: scenario.federation.state.federation().value.coordinators.version,
         ciphertext: Der(vec![7; 200]),
-        recipients: [(signer.id, Recipient { key: signer.key.clone(), sealed: Der(vec![7; 161]) })].into(),
+        recipients: [(signer.id, Recipient { key: signer.key.clone(), sealed: Der(vec![7; 161]) })]
+            .into(),
     }
 }
 

@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use verbund_identity::{Precondition, Statement};
 use verbund_model::resource::{
-    Cause, CopyRole, Der, FailoverAuthority, Mode, Recipient, Sealed, SealedSecret, UserRole, Waiting, WorkloadSpec,
+    Cause, CopyRole, Der, FailoverAuthority, Mode, Recipient, Sealed, SealedSecret, UserRole,
+    Waiting, WorkloadSpec,
 };
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, Command, Outcome, Refusal, SiteName};
@@ -42,7 +43,13 @@ pub fn sealed(scenario: &Scenario, revision: u64, sites: &[&str]) -> Sealed {
 
 fn set(scenario: &Scenario, secret: &str, revision: u64, sites: &[&str]) -> Command {
     let sealed = sealed(scenario, revision, sites);
-    Command::ApplySecret { workload: name("w"), name: name(secret), sealed, same_values: false, delegated: true }
+    Command::ApplySecret {
+        workload: name("w"),
+        name: name(secret),
+        sealed,
+        same_values: false,
+        delegated: true,
+    }
 }
 
 /// Seals a secret of the workload `w`.
@@ -56,12 +63,24 @@ pub fn seal_one(scenario: &mut Scenario) {
 fn odd(scenario: &Scenario, revision: u64, change: impl Fn(&mut Sealed, &mut bool)) -> Command {
     let (mut sealed, mut same_values) = (sealed(scenario, revision, &["nord"]), false);
     change(&mut sealed, &mut same_values);
-    Command::ApplySecret { workload: name("w"), name: name("db"), sealed, same_values, delegated: false }
+    Command::ApplySecret {
+        workload: name("w"),
+        name: name("db"),
+        sealed,
+        same_values,
+        delegated: false,
+    }
 }
 
 fn reseal(scenario: &Scenario, site: &str, revision: u64, sites: &[&str]) -> Command {
     let recipients = recipients(scenario, sites);
-    Command::ResealSecret { site: name(site), workload: name("w"), name: name("db"), revision, recipients }
+    Command::ResealSecret {
+        site: name(site),
+        workload: name("w"),
+        name: name("db"),
+        revision,
+        recipients,
+    }
 }
 
 fn found(scenario: &Scenario) -> SealedSecret {
@@ -82,8 +101,8 @@ fn conflict(refusal: &Refusal, part: &str) {
     assert!(what.to_string().contains(part), "{what}");
 }
 
-/// Returns a scenario in which the workload `w` runs and needs the secret `db`, which is sealed to `nord` and `site-b`.
-/// Also returns the key of the workload's operator.
+/// Returns a scenario in which the workload `w` runs and needs the secret `db`, which is sealed to
+/// `nord` and `site-b`. Also returns the key of the workload's operator.
 fn scenario() -> (Scenario, Signer) {
     let mut scenario = Scenario::new();
     let ada = scenario.ada();
@@ -114,7 +133,8 @@ fn workload_runs_only_where_its_secret_opens() {
     let report = scenario.federation.state.why(&name("w"), scenario.federation.clock).unwrap();
     let failing = |site: &str| {
         let cluster = report.clusters.iter().find(|cluster| cluster.site == name(site)).unwrap();
-        let rules = cluster.tried.iter().filter(|tried| !tried.reasons.is_empty()).map(|tried| tried.rule);
+        let rules =
+            cluster.tried.iter().filter(|tried| !tried.reasons.is_empty()).map(|tried| tried.rule);
         rules.collect::<BTreeSet<Rule>>()
     };
     assert_eq!(failing("nord"), [Rule::Secrets].into());
@@ -128,7 +148,10 @@ fn failover_needs_a_site_that_opens_the_secret() {
     assert_eq!(scenario.active("w")[0].cluster, name("c-nord"));
     scenario.find(&unreachable("nord", 0));
     let copies = scenario.copies("w");
-    assert!(copies.iter().any(|(cluster, role, _)| cluster == "c-site-b" && *role == CopyRole::Active), "{copies:?}");
+    assert!(
+        copies.iter().any(|(cluster, role, _)| cluster == "c-site-b" && *role == CopyRole::Active),
+        "{copies:?}"
+    );
 }
 
 #[test]
@@ -155,15 +178,23 @@ fn only_the_operator_of_the_workload_seals_and_deletes() {
     let chef = scenario.chefs[1].clone();
     scenario.federation.bind(&chef, "b", "chef", UserRole::Softwarebetreiber, &[]);
 
-    for command in [set(&scenario, "db", 2, &["nord"]), Command::DeleteSecret { workload: name("w"), name: name("db") }]
-    {
-        for author in [chef.clone(), scenario.federation.coordinator(0), scenario.node(0), scenario.agent("c-nord")] {
+    for command in [
+        set(&scenario, "db", 2, &["nord"]),
+        Command::DeleteSecret { workload: name("w"), name: name("db") },
+    ] {
+        for author in [
+            chef.clone(),
+            scenario.federation.coordinator(0),
+            scenario.node(0),
+            scenario.agent("c-nord"),
+        ] {
             let refusal = refused(&mut scenario, &author, command.clone());
             assert!(matches!(refusal, Refusal::NotAuthorised { .. }), "{refusal:?}");
         }
     }
 
-    // A secret can be deleted once its workload no longer needs it. It is also deleted with the workload.
+    // A secret can be deleted once its workload no longer needs it. It is also deleted with the
+    // workload.
     let delete = Command::DeleteSecret { workload: name("w"), name: name("db") };
     conflict(&refused(&mut scenario, &ada, delete.clone()), "needed by its workload");
     let command = set(&scenario, "spare", 1, &["nord"]);
@@ -193,7 +224,12 @@ fn refusal_names_the_invalid_part_of_a_secret() {
         (odd(&scenario, 2, |sealed, _| sealed.keys.extend(["..".to_owned()])), "sealed.keys"),
         (odd(&scenario, 2, |sealed, _| sealed.ciphertext.0.truncate(27)), "sealed.ciphertext"),
         (odd(&scenario, 2, |sealed, _| sealed.recipients.clear()), "sealed.recipients"),
-        (odd(&scenario, 2, |s, _| s.recipients.values_mut().for_each(|r| r.sealed.0.truncate(144))), "nord.sealed"),
+        (
+            odd(&scenario, 2, |s, _| {
+                s.recipients.values_mut().for_each(|r| r.sealed.0.truncate(144))
+            }),
+            "nord.sealed",
+        ),
     ];
     for (command, field) in cases {
         invalid(&refused(&mut scenario, &ada, command), field);
@@ -219,10 +255,17 @@ fn refusal_names_the_invalid_part_of_a_secret() {
     // A new secret has no earlier values that could stay the same.
     let (mut sealed, workload) = (sealed(&scenario, 1, &["nord"]), name("w"));
     sealed.revision = 1;
-    let first = Command::ApplySecret { workload, name: name("new"), sealed, same_values: true, delegated: false };
+    let first = Command::ApplySecret {
+        workload,
+        name: name("new"),
+        sealed,
+        same_values: true,
+        delegated: false,
+    };
     invalid(&refused(&mut scenario, &ada, first), "sameValues");
     // A manifest cannot have the name of a sealed secret.
-    let manifest = serde_json::json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "db" } });
+    let manifest =
+        serde_json::json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "db" } });
     let manifests = vec![verbund_model::Document::from_value(&manifest).unwrap()];
     let twice = apply("w", WorkloadSpec { manifests, ..needing(&["db"]) });
     invalid(&refused(&mut scenario, &ada, twice), "spec.manifests[0].metadata.name");
@@ -232,7 +275,8 @@ fn refusal_names_the_invalid_part_of_a_secret() {
 fn sealed_manifests_restrict_placement_as_secrets_do() {
     let mut scenario = Scenario::new();
     let ada = scenario.ada();
-    let sealed = |spec: WorkloadSpec| WorkloadSpec { sealed_manifests: [name("net")].into(), ..spec };
+    let sealed =
+        |spec: WorkloadSpec| WorkloadSpec { sealed_manifests: [name("net")].into(), ..spec };
 
     scenario.federation.act(&ada, apply("w", sealed(needing(&[]))));
     assert_eq!(
@@ -259,7 +303,13 @@ fn workload_secrets_have_a_total_size_limit() {
     let large = |scenario: &Scenario, secret: &str| {
         let mut sealed = sealed(scenario, 1, &["nord"]);
         sealed.ciphertext.0.resize(55 * 1024, 0);
-        Command::ApplySecret { workload: name("w"), name: name(secret), sealed, same_values: false, delegated: false }
+        Command::ApplySecret {
+            workload: name("w"),
+            name: name(secret),
+            sealed,
+            same_values: false,
+            delegated: false,
+        }
     };
 
     for secret in ["a", "b"] {
@@ -319,7 +369,12 @@ fn recipient_can_add_others_but_not_replace_any() {
 fn exposed_secret_needs_rotation_until_its_values_change() {
     let (mut scenario, ada) = scenario();
     let to_rotate = |scenario: &Scenario| -> Vec<String> {
-        scenario.federation.state.secrets_to_rotate().map(|secret| secret.value.name.to_string()).collect()
+        scenario
+            .federation
+            .state
+            .secrets_to_rotate()
+            .map(|secret| secret.value.name.to_string())
+            .collect()
     };
     let command = set(&scenario, "tls", 1, &["nord"]);
     scenario.federation.act(&ada, command);
@@ -333,7 +388,8 @@ fn exposed_secret_needs_rotation_until_its_values_change() {
     let command = set(&scenario, "db", 2, &["nord", "site-b"]);
     assert!(matches!(refused(&mut scenario, &ada, command), Refusal::Excluded { .. }));
 
-    // Sealing the same values again without the excluded site is not enough, because the site knows them.
+    // Sealing the same values again without the excluded site is not enough, because the site knows
+    // them.
     let same = odd(&scenario, 2, |_, same_values| *same_values = true);
     scenario.federation.act(&ada, same);
     assert_eq!(to_rotate(&scenario), ["db"]);
@@ -350,14 +406,26 @@ fn secrets_of_an_excluded_owner_need_no_rotation() {
     let mut scenario = Scenario::new();
     let chef = scenario.chefs[1].clone();
     scenario.federation.bind(&chef, "b", "chef", UserRole::Softwarebetreiber, &[]);
-    let Command::ApplyWorkload { name: workload, spec, .. } = apply("w", needing(&["db"])) else { unreachable!() };
+    let Command::ApplyWorkload { name: workload, spec, .. } = apply("w", needing(&["db"])) else {
+        unreachable!()
+    };
     let (customer, expect, emergency) = (None, None, None);
-    let of_b = Command::ApplyWorkload { name: workload, organisation: name("b"), customer, spec, expect, emergency };
+    let of_b = Command::ApplyWorkload {
+        name: workload,
+        organisation: name("b"),
+        customer,
+        spec,
+        expect,
+        emergency,
+    };
     scenario.federation.act(&chef, of_b);
     let command = set(&scenario, "db", 1, &["nord", "site-b"]);
     scenario.federation.act(&chef, command);
     let order = organisation_order(&scenario.federation, "b");
-    assert_eq!(scenario.federation.state.impact(&order, scenario.federation.clock).secrets, BTreeSet::new());
+    assert_eq!(
+        scenario.federation.state.impact(&order, scenario.federation.clock).secrets,
+        BTreeSet::new()
+    );
     exclude(&mut scenario, order);
     assert_eq!(scenario.federation.state.secrets_to_rotate().count(), 0);
 }

@@ -26,24 +26,35 @@ fn federation() -> (Federation, Signer) {
 
 fn open(federation: &mut Federation, author: &Signer, number: u64) -> Outcome {
     let clock = federation.clock;
-    let statement = federation.statements().statement(&author.id, number, 0, clock, Command::OpenSession {});
+    let statement =
+        federation.statements().statement(&author.id, number, 0, clock, Command::OpenSession {});
     federation.send(author, statement)
 }
 
-fn in_session(federation: &Federation, author: &Signer, session: u64, sequence: u64, command: Command) -> Statement {
+fn in_session(
+    federation: &Federation,
+    author: &Signer,
+    session: u64,
+    sequence: u64,
+    command: Command,
+) -> Statement {
     federation.statements().statement(&author.id, session, sequence, federation.clock, command)
 }
 
-/// Two releases may word a refusal differently. From format 2 on, that changes neither the audit log nor the state.
+/// Two releases may word a refusal differently. From format 2 on, that changes neither the audit
+/// log nor the state.
 #[test]
 fn format_2_stores_refusals_without_text() {
     let (mut federation, author) = federation();
     let refused = |federation: &mut Federation| {
-        let delete = federation.statement(&author, Command::DeleteCatalogueEntry { name: name("nichts") });
+        let delete =
+            federation.statement(&author, Command::DeleteCatalogueEntry { name: name("nichts") });
         let bytes = build::entry(federation.clock, &signed(&author, delete.to_payload()));
         let applied = federation.apply_bytes(&bytes);
         let Some(Outcome::Refused(told)) = applied.outcome else { panic!("{:?}", applied.outcome) };
-        let Some(Outcome::Refused(kept)) = applied.record.outcome else { panic!("{:?}", applied.record) };
+        let Some(Outcome::Refused(kept)) = applied.record.outcome else {
+            panic!("{:?}", applied.record)
+        };
         assert!(!told.lacks_words(), "the author must get the reason: {told:?}");
         let Some(Outcome::Refused(again)) = federation.apply_bytes(&bytes).outcome else {
             panic!("the repeated entry was not refused")
@@ -76,7 +87,8 @@ fn repeated_envelope_gets_its_first_answer() {
     assert_eq!(federation.state.head().state, hash, "the state changed");
     assert_ne!(federation.state.head().chain, chain, "the entry left no record");
 
-    let refused = federation.statement(&author, Command::DeleteCatalogueEntry { name: name("nichts") });
+    let refused =
+        federation.statement(&author, Command::DeleteCatalogueEntry { name: name("nichts") });
     let refused = signed(&author, refused.to_payload());
     let first = federation.apply(&refused);
     assert!(matches!(first, Outcome::Refused(Refusal::NotFound { .. })));
@@ -114,14 +126,18 @@ fn sequence_numbers_may_come_in_any_order() {
 fn sequence_number_zero_is_reserved_for_the_opening() {
     let (mut federation, author) = federation();
     let statement = Statement { sequence: 0, ..federation.statement(&author, entry(1)) };
-    assert_eq!(federation.send(&author, statement), Outcome::Refused(Refusal::SequenceReused { sequence: 0 }));
+    assert_eq!(
+        federation.send(&author, statement),
+        Outcome::Refused(Refusal::SequenceReused { sequence: 0 })
+    );
 }
 
 #[test]
 fn session_numbers_must_increase() {
     let (mut federation, author) = federation();
     let clock = federation.clock;
-    let opening = federation.statements().statement(&author.id, 5, 0, clock, Command::OpenSession {});
+    let opening =
+        federation.statements().statement(&author.id, 5, 0, clock, Command::OpenSession {});
     let opening = signed(&author, opening.to_payload());
     let first = federation.apply(&opening);
     assert!(matches!(first, Outcome::Accepted(Accepted::SessionOpened { .. })));
@@ -144,7 +160,10 @@ fn seventeenth_session_must_wait_until_the_first_ends() {
     let refusal = Refusal::TooManySessions { limit: 16, first_end };
     assert_eq!(open(&mut federation, &author, 17), Outcome::Refused(refusal));
     federation.clock = first_end;
-    assert!(matches!(open(&mut federation, &author, 18), Outcome::Accepted(_)), "the first session has just ended");
+    assert!(
+        matches!(open(&mut federation, &author, 18), Outcome::Accepted(_)),
+        "the first session has just ended"
+    );
 }
 
 #[test]
@@ -179,12 +198,19 @@ fn ended_sessions_are_deleted() {
     let node = federation.founders.node.clone();
     for sequence in 0..20 {
         let statement = in_session(&federation, &node, 77, sequence, entry(1));
-        assert!(matches!(federation.send(&node, statement), Outcome::Refused(Refusal::NoSession { .. })));
+        assert!(matches!(
+            federation.send(&node, statement),
+            Outcome::Refused(Refusal::NoSession { .. })
+        ));
     }
     let cleared = size - federation.state.records().count();
     assert!(cleared >= 300, "only {cleared} records were deleted");
     assert_eq!(federation.state.last_session(&author.id).unwrap().highest, None);
-    assert_eq!(federation.state.last_session(&author.id).unwrap().number, 1, "session numbers must stay known");
+    assert_eq!(
+        federation.state.last_session(&author.id).unwrap().number,
+        1,
+        "session numbers must stay known"
+    );
 }
 
 #[test]
@@ -196,7 +222,11 @@ fn validity_is_bounded_on_both_sides() {
         let mut statement = federation.statement(&author, entry(number));
         statement.not_after = federation.clock + ahead;
         let outcome = federation.send(&author, statement);
-        assert_eq!(matches!(outcome, Outcome::Accepted(_)), accepted, "{ahead} ms ahead: {outcome:?}");
+        assert_eq!(
+            matches!(outcome, Outcome::Accepted(_)),
+            accepted,
+            "{ahead} ms ahead: {outcome:?}"
+        );
     }
     let mut statement = federation.statement(&author, entry(9));
     statement.not_after = federation.clock - 1;
@@ -229,10 +259,19 @@ fn unknown_author_changes_nothing_in_the_state() {
     let size = federation.state.records().count();
     for sequence in 0..20 {
         let statement = in_session(&federation, &stranger, 1, sequence, entry(1));
-        assert!(matches!(federation.send(&stranger, statement), Outcome::Refused(Refusal::UnknownKey { .. })));
-        let mut forged = signed(&stranger, in_session(&federation, &author, 1, 50 + sequence, entry(1)).to_payload());
+        assert!(matches!(
+            federation.send(&stranger, statement),
+            Outcome::Refused(Refusal::UnknownKey { .. })
+        ));
+        let mut forged = signed(
+            &stranger,
+            in_session(&federation, &author, 1, 50 + sequence, entry(1)).to_payload(),
+        );
         forged.key = author.id;
-        assert!(matches!(federation.apply(&forged), Outcome::Refused(Refusal::BadSignature { .. })));
+        assert!(matches!(
+            federation.apply(&forged),
+            Outcome::Refused(Refusal::BadSignature { .. })
+        ));
     }
     assert_eq!(federation.state.head().state, before);
     assert_eq!(federation.state.records().count(), size);
@@ -268,15 +307,27 @@ fn precondition_checks_the_version_of_the_resource() {
     };
 
     let what = || "catalogue entry dienst-1".to_owned();
-    assert_eq!(refuse(Precondition::Absent, entry(1)), Refusal::AlreadyExists { what: Phrase::Text(what()), version });
+    assert_eq!(
+        refuse(Precondition::Absent, entry(1)),
+        Refusal::AlreadyExists { what: Phrase::Text(what()), version }
+    );
     let expected = version + 1;
-    let mismatch = Refusal::VersionMismatch { what: Phrase::Text(what()), expected, found: version };
+    let mismatch =
+        Refusal::VersionMismatch { what: Phrase::Text(what()), expected, found: version };
     assert_eq!(refuse(Precondition::Version(expected), delete()), mismatch);
 
     let what = "catalogue entry dienst-2".to_owned();
-    let mismatch = Refusal::VersionMismatch { what: Phrase::Text(what.clone()), expected: 0, found: 0 };
-    assert_eq!(refuse(Precondition::Version(0), entry(2)), mismatch, "version 0 is genesis, not absence");
-    assert_eq!(refuse(Precondition::Exists, entry(2)), Refusal::NotFound { what: Phrase::Text(what) });
+    let mismatch =
+        Refusal::VersionMismatch { what: Phrase::Text(what.clone()), expected: 0, found: 0 };
+    assert_eq!(
+        refuse(Precondition::Version(0), entry(2)),
+        mismatch,
+        "version 0 is genesis, not absence"
+    );
+    assert_eq!(
+        refuse(Precondition::Exists, entry(2)),
+        Refusal::NotFound { what: Phrase::Text(what) }
+    );
 
     let statement = federation.statement(&author, delete());
     let outcome = federation.send(&author, with(statement, Precondition::Version(version)));

@@ -79,7 +79,8 @@ fn changed_records_update_a_stored_snapshot() {
                 None => assert!(rows.remove(name).is_some(), "only stored rows may be removed"),
             }
         }
-        let records: Vec<Vec<u8>> = rows.iter().map(|(name, rest)| [&name[..], rest].concat()).collect();
+        let records: Vec<Vec<u8>> =
+            rows.iter().map(|(name, rest)| [&name[..], rest].concat()).collect();
         assert_eq!(restore(&records).unwrap().head(), state.head());
         changes
     };
@@ -108,9 +109,18 @@ fn incomplete_or_damaged_snapshot_is_rejected() {
     assert!(restore(&records).is_ok());
     assert!(matches!(edit(&|r| drop(r.pop())), RestoreError::Cut { .. }));
     assert!(matches!(edit(&|r| r.clear()), RestoreError::Cut { records: 0 }));
-    assert!(matches!(edit(&|r| drop(r.remove(5))), RestoreError::Damaged { what: "number of entries", .. }));
-    assert!(matches!(edit(&|r| drop(r.remove(0))), RestoreError::Order { wanted: "the header", .. }));
-    assert!(matches!(edit(&|r| r.push(r[1].clone())), RestoreError::Order { wanted: "nothing", .. }));
+    assert!(matches!(
+        edit(&|r| drop(r.remove(5))),
+        RestoreError::Damaged { what: "number of entries", .. }
+    ));
+    assert!(matches!(
+        edit(&|r| drop(r.remove(0))),
+        RestoreError::Order { wanted: "the header", .. }
+    ));
+    assert!(matches!(
+        edit(&|r| r.push(r[1].clone())),
+        RestoreError::Order { wanted: "nothing", .. }
+    ));
     assert!(matches!(edit(&|r| r.insert(3, r[1].clone())), RestoreError::Record { record: 3, .. }));
     assert!(matches!(edit(&|r| r.insert(3, r[0].clone())), RestoreError::Order { record: 3, .. }));
     assert!(matches!(edit(&|r| r[0][1] = 99), RestoreError::Format { found: 99 }));

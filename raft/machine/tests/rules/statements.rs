@@ -28,7 +28,8 @@ fn active_in(text: &str) -> Market {
 
 fn lines(statement: &MonthlyStatement) -> Vec<String> {
     let used = statement.lines.iter().filter(|line| line.measure.0 != 0);
-    used.map(|line| format!("{} {} {} = {}", line.plan, line.quantity, line.unit, line.cost)).collect()
+    used.map(|line| format!("{} {} {} = {}", line.plan, line.quantity, line.unit, line.cost))
+        .collect()
 }
 
 fn usage(quantity: &str, month: Option<&str>) -> OrderStep {
@@ -40,9 +41,18 @@ fn months_in_which_clocks_change_have_743_and_745_hours() {
     let mut market = active_in("2027-03");
     market.wait_until(month("2027-11").start());
     let (march, october) = (market.statement("2027-03"), market.statement("2027-10"));
-    assert_eq!(lines(&march), ["s 1 month = 80", "s 743 cpu-hour = 14.86", "s 7430 storage-gib-hour = 1.49"]);
-    assert_eq!(lines(&october), ["s 1 month = 80", "s 745 cpu-hour = 14.9", "s 7450 storage-gib-hour = 1.49"]);
-    assert_eq!((march.closed, march.total, march.availability), (true, name("96.35"), Some(name("100"))));
+    assert_eq!(
+        lines(&march),
+        ["s 1 month = 80", "s 743 cpu-hour = 14.86", "s 7430 storage-gib-hour = 1.49"]
+    );
+    assert_eq!(
+        lines(&october),
+        ["s 1 month = 80", "s 745 cpu-hour = 14.9", "s 7450 storage-gib-hour = 1.49"]
+    );
+    assert_eq!(
+        (march.closed, march.total, march.availability),
+        (true, name("96.35"), Some(name("100")))
+    );
     assert_eq!(verbund_model::instant::rfc3339(march.until), "2027-03-31T22:00:00.000Z");
     assert_eq!(lines(&market.statement("2027-02"))[0], "s 1 once = 10");
 }
@@ -59,7 +69,11 @@ fn figures_do_not_depend_on_when_the_month_is_closed() {
         }
         market.step(OrderStep::End {});
         ["2027-03", "2027-04", "2027-05"].map(|text| {
-            restored(&market.scenario.federation.state).statement(&(name("db"), month(text))).unwrap().value.clone()
+            restored(&market.scenario.federation.state)
+                .statement(&(name("db"), month(text)))
+                .unwrap()
+                .value
+                .clone()
         })
     };
     assert_eq!(run(true), run(false));
@@ -82,8 +96,10 @@ fn change_of_plan_splits_the_month() {
     market.step(OrderStep::Approve {});
     market.step(OrderStep::Provided {});
     market.wait_until(month("2027-06").start());
-    let months: Vec<String> =
-        lines(&market.statement("2027-04")).into_iter().filter(|line| line.contains("month")).collect();
+    let months: Vec<String> = lines(&market.statement("2027-04"))
+        .into_iter()
+        .filter(|line| line.contains("month"))
+        .collect();
     assert_eq!(months, ["s 0.5 month = 40", "m 0.5 month = 100"]);
     assert_eq!(lines(&market.statement("2027-05")), ["m 1 month = 200"]);
 }
@@ -104,8 +120,13 @@ fn loss_of_a_site_counts_as_downtime_until_another_copy_is_ready() {
 #[test]
 fn downtime_after_a_change_is_planned_for_one_hour_only() {
     let mut market = active_in("2027-04");
-    let changed =
-        |priority| workload("b", Some("kost"), verbund_model::resource::WorkloadSpec { priority, ..ordered_spec() });
+    let changed = |priority| {
+        workload(
+            "b",
+            Some("kost"),
+            verbund_model::resource::WorkloadSpec { priority, ..ordered_spec() },
+        )
+    };
     market.provide(changed(2));
     market.report(CopyPhase::Failed { reason: "crash".to_owned() });
     market.wait(2 * HOUR);
@@ -181,5 +202,8 @@ fn version_without_a_workload_is_not_measured() {
     market.step(market.changing("18", "s"));
     market.step(OrderStep::Provided {});
     market.wait(70 * DAY);
-    assert_eq!(market.scenario.federation.state.statements().last().unwrap().value.availability, None);
+    assert_eq!(
+        market.scenario.federation.state.statements().last().unwrap().value.availability,
+        None
+    );
 }

@@ -1,10 +1,13 @@
-//! A new trust anchor replaces a site's old one. The old anchor must sign it, and enough coordinators must agree. It is
-//! used only when every node trusts it. Until the old anchor is dropped, there is a way back.
+//! A new trust anchor replaces a site's old one. The old anchor must sign it, and enough
+//! coordinators must agree. It is used only when every node trusts it. Until the old anchor is
+//! dropped, there is a way back.
 
 use std::collections::BTreeSet;
 
 use verbund_identity::{authority_binding, key_id};
-use verbund_model::resource::{Action, AdmissionRequest, AuthorityStep, Der, Site, Succession, UserRole, Voucher};
+use verbund_model::resource::{
+    Action, AdmissionRequest, AuthorityStep, Der, Site, Succession, UserRole, Voucher,
+};
 use verbund_model::{Accepted, Command, KeyId, NodeId, Outcome, Refusal, SiteName};
 
 use crate::federation::Federation;
@@ -46,7 +49,12 @@ impl Replacing {
     fn next_root(&mut self) -> (Ca, Voucher) {
         let signer = self.federation.ring.p384();
         let common_name = format!("root {}", signer.id);
-        let link = self.federation.founders.root.issue(ca_params(&common_name, Some(1), 2039), signer.clone()).der;
+        let link = self
+            .federation
+            .founders
+            .root
+            .issue(ca_params(&common_name, Some(1), 2039), signer.clone())
+            .der;
         (Ca::root(&common_name, signer), Voucher::Root { link })
     }
 
@@ -67,7 +75,10 @@ impl Replacing {
         };
         assert_eq!(self.site_named(site), before, "one approval must not change the site");
         let second = self.federation.coordinator(1);
-        assert!(matches!(self.federation.act(&second, Command::Approve { subject }), Accepted::Changed { .. }));
+        assert!(matches!(
+            self.federation.act(&second, Command::Approve { subject }),
+            Accepted::Changed { .. }
+        ));
     }
 
     #[track_caller]
@@ -105,7 +116,11 @@ impl Replacing {
     fn below(&mut self, root: &Ca) -> (KeyId, AuthorityStep) {
         let signer = self.federation.ring.p384();
         let certificate = root.below(&format!("issuing {}", signer.id), signer.clone()).der;
-        let binding = authority_binding(&self.federation.state.federation().value.id, &name("nord"), &certificate);
+        let binding = authority_binding(
+            &self.federation.state.federation().value.id,
+            &name("nord"),
+            &certificate,
+        );
         (signer.id, AuthorityStep::Prepare { proof: Der(signer.sign(&binding)), certificate })
     }
 
@@ -135,7 +150,8 @@ fn new_root_issues_after_every_node_trusts_it() {
     let (_, below_old) = r.below(&old);
     assert!(matches!(r.refused(below_old), Refusal::Conflict { .. }));
 
-    // A CA below the new root can be announced at once, but issues certificates only when every node trusts that root.
+    // A CA below the new root can be announced at once, but issues certificates only when every
+    // node trusts that root.
     let (new_ca, prepare) = r.below(&next);
     r.accepted(prepare);
     let activate = AuthorityStep::Activate { key: new_ca };
@@ -162,16 +178,25 @@ fn new_root_issues_after_every_node_trusts_it() {
     r.accepted(AuthorityStep::Activate { key: old_ca });
     r.accepted(activate);
     r.accepted(AuthorityStep::Taint { key: old_ca });
-    assert!(matches!(r.refused(AuthorityStep::DropRoot { key: old_root }), Refusal::Conflict { .. }));
+    assert!(matches!(
+        r.refused(AuthorityStep::DropRoot { key: old_root }),
+        Refusal::Conflict { .. }
+    ));
     r.accepted(AuthorityStep::Revoke { key: old_ca });
-    assert!(matches!(r.refused(AuthorityStep::DropRoot { key: next.signer.id }), Refusal::Conflict { .. }));
+    assert!(matches!(
+        r.refused(AuthorityStep::DropRoot { key: next.signer.id }),
+        Refusal::Conflict { .. }
+    ));
     r.accepted(AuthorityStep::DropRoot { key: old_root });
     assert_eq!((r.site().anchors, r.site().succession), (vec![next.der.clone()], None));
     assert_eq!(r.site().retired, BTreeSet::from([old_ca, old_root]));
     let again = r.step(AuthorityStep::DropRoot { key: old_root });
     assert!(matches!(again, Outcome::Accepted(Accepted::Unchanged { .. })));
     // The last root cannot be dropped.
-    assert!(matches!(r.refused(AuthorityStep::DropRoot { key: next.signer.id }), Refusal::Conflict { .. }));
+    assert!(matches!(
+        r.refused(AuthorityStep::DropRoot { key: next.signer.id }),
+        Refusal::Conflict { .. }
+    ));
 
     // An exclusion covers every key that the site ever had.
     let order = r.federation.state.exclude_site_order(&name("nord"), "compromised").unwrap();
@@ -191,7 +216,10 @@ fn new_root_can_be_withdrawn() {
     assert!(matches!(r.refused(back.clone()), Refusal::Conflict { .. }));
     r.accepted(AuthorityStep::Withdraw { key: new_ca });
     r.accepted(back);
-    assert_eq!((r.site().anchors, r.site().succession), (vec![r.federation.founders.root.der.clone()], None));
+    assert_eq!(
+        (r.site().anchors, r.site().succession),
+        (vec![r.federation.founders.root.der.clone()], None)
+    );
     // A withdrawn root cannot return, but the site can propose another one.
     assert!(matches!(r.not_agreed("nord", &next.der, &voucher), Refusal::Conflict { .. }));
     let (another, voucher) = r.next_root();
@@ -205,11 +233,18 @@ fn new_root_needs_the_old_root_and_coordinators() {
     let Voucher::Root { link } = voucher.clone() else { unreachable!() };
     // Neither the holder of the old root nor the site's operator can propose it.
     let operator = r.operator.clone();
-    let action = Action::ReplaceAnchor { site: name("nord"), certificate: next.der.clone(), voucher: voucher.clone() };
-    assert!(matches!(r.federation.refused(&operator, Command::Propose { action }), Refusal::NotAuthorised { .. }));
+    let action = Action::ReplaceAnchor {
+        site: name("nord"),
+        certificate: next.der.clone(),
+        voucher: voucher.clone(),
+    };
+    assert!(matches!(
+        r.federation.refused(&operator, Command::Propose { action }),
+        Refusal::NotAuthorised { .. }
+    ));
 
-    // Coordinators cannot replace it without the old root. A forged root, the new root itself and another site's root
-    // do not count.
+    // Coordinators cannot replace it without the old root. A forged root, the new root itself and
+    // another site's root do not count.
     let bad_proof = |refusal| matches!(refusal, Refusal::BadProof { which } if which.to_string() == "present root");
     let common_name = format!("root {}", next.signer.id);
     let forger = Ca::root("root nord", r.federation.ring.p384());
@@ -218,7 +253,10 @@ fn new_root_needs_the_old_root_and_coordinators() {
         let refusal = r.not_agreed("nord", &next.der, &Voucher::Root { link });
         assert!(bad_proof(refusal));
     }
-    assert!(bad_proof(r.not_agreed("sued", &next.der, &voucher)), "nord's root must not confirm a root of sued");
+    assert!(
+        bad_proof(r.not_agreed("sued", &next.der, &voucher)),
+        "nord's root must not confirm a root of sued"
+    );
 
     // The link certificate is only valid for this name and key, and only for a root.
     let (other, _) = r.next_root();
@@ -226,8 +264,12 @@ fn new_root_needs_the_old_root_and_coordinators() {
     assert!(matches!(refusal, Refusal::Invalid { field, .. } if field.ends_with("link")));
     let ca = r.federation.founders.root.below(&common_name, next.signer.clone()).der;
     let refusal = r.not_agreed("nord", &next.der, &Voucher::Root { link: ca.clone() });
-    assert!(matches!(refusal, Refusal::Invalid { .. }), "a CA's certificate must not be accepted as a root");
-    // The new key did not sign this certificate, so nothing proves that its submitter holds the key.
+    assert!(
+        matches!(refusal, Refusal::Invalid { .. }),
+        "a CA's certificate must not be accepted as a root"
+    );
+    // The new key did not sign this certificate, so nothing proves that its submitter holds the
+    // key.
     let refusal = r.not_agreed("nord", &link, &voucher);
     assert!(matches!(refusal, Refusal::BadProof { which } if which.to_string() == "new root"));
     // The CA below a root cannot replace that root either.
@@ -251,15 +293,16 @@ fn removed_node_does_not_delay_the_new_root() {
     assert!(matches!(r.refused(activate.clone()), Refusal::Conflict { .. }));
     let lost = r.nodes[1].0;
     let coordinator = r.federation.coordinator(0);
-    let proposed = r.federation.act(&coordinator, Command::Propose { action: Action::ReplaceVoter { lost } });
+    let proposed =
+        r.federation.act(&coordinator, Command::Propose { action: Action::ReplaceVoter { lost } });
     let Accepted::Waiting { subject, .. } = proposed else { panic!("{proposed:?}") };
     let coordinator = r.federation.coordinator(1);
     r.federation.act(&coordinator, Command::Approve { subject });
     r.accepted(activate);
 }
 
-/// Admits a site whose issuing CA is part of an authority's PKI, so that the CA itself is the anchor. Also returns its
-/// operator's key.
+/// Admits a site whose issuing CA is part of an authority's PKI, so that the CA itself is the
+/// anchor. Also returns its operator's key.
 fn below_an_authority(r: &mut Replacing) -> (Ca, Signer) {
     let operator = r.federation.organisation("land");
     let invitation = r.federation.invitation("west", "land");
@@ -278,7 +321,8 @@ fn below_an_authority(r: &mut Replacing) -> (Ca, Signer) {
 
     let federation = r.federation.state.federation().value.id;
     let proofs = proofs(&federation, &invitation.id, &request, &node, &ca.signer);
-    let statement = r.federation.statement(&invitation, Command::RequestAdmission { request, proofs });
+    let statement =
+        r.federation.statement(&invitation, Command::RequestAdmission { request, proofs });
     let envelope = signed(&invitation, statement.to_payload());
     r.federation.apply(&envelope);
 
@@ -287,7 +331,14 @@ fn below_an_authority(r: &mut Replacing) -> (Ca, Signer) {
         r.federation.act(&coordinator, Command::Approve { subject: envelope.payload_hash() });
     }
 
-    let id = r.federation.state.nodes().find(|node| node.value.site.as_str() == "west").unwrap().value.id;
+    let id = r
+        .federation
+        .state
+        .nodes()
+        .find(|node| node.value.site.as_str() == "west")
+        .unwrap()
+        .value
+        .id;
     r.nodes[1] = (id, node);
     (ca, operator)
 }
@@ -306,18 +357,27 @@ fn anchor_of_an_authoritys_pki_can_be_replaced() {
     };
 
     // The site alone cannot replace it, because there is no root above the new CA.
-    let prepare = AuthorityStep::Prepare { certificate: next.der.clone(), proof: Der(next.signer.sign(&binding)) };
-    let refusal = r.federation.refused(&operator, Command::RotateAuthority { site: west.clone(), step: prepare });
+    let prepare = AuthorityStep::Prepare {
+        certificate: next.der.clone(),
+        proof: Der(next.signer.sign(&binding)),
+    };
+    let refusal = r
+        .federation
+        .refused(&operator, Command::RotateAuthority { site: west.clone(), step: prepare });
     assert!(matches!(refusal, Refusal::Invalid { .. }), "{refusal:?}");
 
     let thief = r.federation.ring.p384();
     for (old, new) in [(&thief, &next.signer), (&old.signer, &thief)] {
-        assert!(matches!(r.not_agreed("west", &next.der, &voucher(old, new)), Refusal::BadProof { .. }));
+        assert!(matches!(
+            r.not_agreed("west", &next.der, &voucher(old, new)),
+            Refusal::BadProof { .. }
+        ));
     }
 
     r.agree("west", &next.der, &voucher(&old.signer, &next.signer));
-    let step =
-        |r: &mut Replacing, step| r.federation.try_to(&operator, Command::RotateAuthority { site: west.clone(), step });
+    let step = |r: &mut Replacing, step| {
+        r.federation.try_to(&operator, Command::RotateAuthority { site: west.clone(), step })
+    };
     let activate = AuthorityStep::Activate { key: next.signer.id };
     assert!(matches!(step(&mut r, activate.clone()), Outcome::Refused(Refusal::Conflict { .. })));
 
@@ -326,8 +386,11 @@ fn anchor_of_an_authoritys_pki_can_be_replaced() {
     r.nodes[1] = sued;
     r.confirm(1, "west", next.signer.id);
 
-    for step_of in [activate, AuthorityStep::Taint { key: old.signer.id }, AuthorityStep::Revoke { key: old.signer.id }]
-    {
+    for step_of in [
+        activate,
+        AuthorityStep::Taint { key: old.signer.id },
+        AuthorityStep::Revoke { key: old.signer.id },
+    ] {
         let outcome = step(&mut r, step_of);
         assert!(matches!(outcome, Outcome::Accepted(Accepted::Changed { .. })), "{outcome:?}");
     }

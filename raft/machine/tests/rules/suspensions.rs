@@ -1,4 +1,5 @@
-//! Suspensions of several members together, with a reason, until a coordinator or the clock ends them.
+//! Suspensions of several members together, with a reason, until a coordinator or the clock ends
+//! them.
 
 use verbund_machine::voter_plan;
 use verbund_model::resource::{Standing, Suspension};
@@ -16,7 +17,12 @@ fn scenario() -> Scenario {
     scenario
 }
 
-pub fn suspension(named: &str, organisations: &[&str], sites: &[&str], until: Option<u64>) -> Suspension {
+pub fn suspension(
+    named: &str,
+    organisations: &[&str],
+    sites: &[&str],
+    until: Option<u64>,
+) -> Suspension {
     Suspension {
         name: name(named),
         organisations: organisations.iter().map(|one| name(one)).collect(),
@@ -56,7 +62,10 @@ fn suspension_of_several_members_ends_by_itself() {
     refused(&mut scenario, &ada, apply(&lock), "a coordinator");
     scenario.federation.act(&first, apply(&lock));
     assert_eq!(sites(&scenario), [Active, Suspended, Suspended]);
-    assert_eq!(scenario.federation.state.organisation(&name("b")).unwrap().value.standing, Suspended);
+    assert_eq!(
+        scenario.federation.state.organisation(&name("b")).unwrap().value.standing,
+        Suspended
+    );
     assert!(matches!(scenario.federation.act(&first, apply(&lock)), Accepted::Unchanged { .. }));
 
     // A node cannot end a suspension before its time is over.
@@ -75,7 +84,8 @@ fn expired_suspension_does_not_lift_another_one() {
     let (first, second) = (scenario.federation.coordinator(0), scenario.federation.coordinator(1));
     let until = Some(scenario.federation.clock + 3_600_000);
     scenario.federation.act(&first, Command::SuspendSite { name: name("site-b") });
-    let refusal = scenario.refused_everywhere(&first, apply(&suspension("alarm", &[], &["site-b"], until)));
+    let refusal =
+        scenario.refused_everywhere(&first, apply(&suspension("alarm", &[], &["site-b"], until)));
     assert!(matches!(refusal, Refusal::Suspended { .. }), "{refusal:?}");
 
     // Two suspensions may overlap: the member is suspended while either is in force.
@@ -84,15 +94,21 @@ fn expired_suspension_does_not_lift_another_one() {
     scenario.federation.act(&second, end("eins"));
     assert_eq!(sites(&scenario), [Active, Suspended, Suspended]);
 
-    // A command that sets a member's standing overrides every suspension, and removes the member from them.
+    // A command that sets a member's standing overrides every suspension, and removes the member
+    // from them.
     scenario.federation.act(&first, apply(&suspension("drei", &[], &["nord", "site-c"], until)));
     scenario.federation.act(&first, Command::ResumeSite { name: name("site-c") });
     assert_eq!(sites(&scenario), [Suspended, Suspended, Active]);
-    let names: Vec<_> = scenario.federation.state.suspensions().map(|held| held.value.name.to_string()).collect();
+    let names: Vec<_> =
+        scenario.federation.state.suspensions().map(|held| held.value.name.to_string()).collect();
     assert_eq!(names, ["drei"], "a suspension without members must be deleted");
     scenario.federation.act(&first, Command::SuspendSite { name: name("nord") });
     assert!(scenario.federation.state.suspensions().next().is_none());
-    assert_eq!(sites(&scenario), [Suspended, Suspended, Active], "both members must stay suspended");
+    assert_eq!(
+        sites(&scenario),
+        [Suspended, Suspended, Active],
+        "both members must stay suspended"
+    );
     assert_eq!(restored(&scenario.federation.state).head(), scenario.federation.state.head());
 }
 
@@ -119,7 +135,9 @@ fn ended_suspension_does_not_lift_an_exclusion() {
     let mut scenario = scenario();
     let first = scenario.federation.coordinator(0);
     let until = scenario.federation.clock + 3_600_000;
-    scenario.federation.act(&first, apply(&suspension("alarm", &[], &["site-b", "site-c"], Some(until))));
+    scenario
+        .federation
+        .act(&first, apply(&suspension("alarm", &[], &["site-b", "site-c"], Some(until))));
     let order = site_order(&scenario.federation, "site-b");
     exclude(&mut scenario, order);
     scenario.federation.act(&first, end("alarm"));
@@ -133,11 +151,16 @@ fn suspended_member_loses_its_vote_to_another() {
     let first = scenario.federation.coordinator(0);
     scenario.federation.organisation("d");
     let (node, _) = scenario.federation.site("site-d", "d", "DE-HE");
-    let ids = |plan: &verbund_machine::VoterPlan| plan.voters.iter().copied().collect::<Vec<NodeId>>();
+    let ids =
+        |plan: &verbund_machine::VoterPlan| plan.voters.iter().copied().collect::<Vec<NodeId>>();
     assert!(!ids(&voter_plan(&scenario.federation.state)).contains(&node));
     scenario.federation.act(&first, apply(&suspension("alarm", &[], &["site-b"], None)));
     let plan = voter_plan(&scenario.federation.state);
     assert!(ids(&plan).contains(&node) && !ids(&plan).contains(&scenario.nodes[1].0), "{plan:?}");
     scenario.federation.act(&first, apply(&suspension("auch", &["d"], &[], None)));
-    assert_eq!(voter_plan(&scenario.federation.state).voters.len(), 3, "three vote, even if one of them is suspended");
+    assert_eq!(
+        voter_plan(&scenario.federation.state).voters.len(),
+        3,
+        "three vote, even if one of them is suspended"
+    );
 }

@@ -38,10 +38,16 @@ fn refused(scenario: &mut Scenario, author: &Signer, task: &Task, part: &str) {
 #[test]
 fn organisation_completes_its_task() {
     let mut scenario = scenario();
-    let (ada, other, first) = (scenario.ada(), scenario.chefs[1].clone(), scenario.federation.coordinator(0));
+    let (ada, other, first) =
+        (scenario.ada(), scenario.chefs[1].clone(), scenario.federation.coordinator(0));
     let open = task(&scenario, Some("kost"));
     refused(&mut scenario, &ada, &open, "coordinators set tasks");
-    refused(&mut scenario, &other, &open, "a coordinator or a user with the role administrator in organisation kost");
+    refused(
+        &mut scenario,
+        &other,
+        &open,
+        "a coordinator or a user with the role administrator in organisation kost",
+    );
     scenario.federation.act(&first, apply(&open));
     assert!(matches!(scenario.federation.act(&first, apply(&open)), Accepted::Unchanged { .. }));
 
@@ -80,7 +86,10 @@ fn invalid_tasks_are_refused() {
         (wrong(|task| task.summary = "zwei\nZeilen".to_owned()), "one line"),
         (wrong(|task| task.done = Some(" ".to_owned())), "1 to 1000 characters"),
         (wrong(|task| task.due = 1), "allowed is a time after"),
-        (wrong(|task| task.organisation = Some(name("keine"))), "organisation keine does not exist"),
+        (
+            wrong(|task| task.organisation = Some(name("keine"))),
+            "organisation keine does not exist",
+        ),
         (wrong(|task| task.directive = Some(7)), "directive 7 does not exist"),
     ] {
         refused(&mut scenario, &first, &task, part);
@@ -90,7 +99,9 @@ fn invalid_tasks_are_refused() {
 
     // An overdue task can still be completed.
     scenario.federation.clock = good.due + 1;
-    scenario.federation.act(&first, apply(&Task { done: Some("spät, aber doch".to_owned()), ..good }));
+    scenario
+        .federation
+        .act(&first, apply(&Task { done: Some("spät, aber doch".to_owned()), ..good }));
 }
 
 #[test]
@@ -103,7 +114,8 @@ fn resource_can_only_be_deleted_by_its_writers() {
     scenario.refused_everywhere(&first, delete(Kind::Task, "Un\u{7}sinn!"));
     let other = scenario.refused_everywhere(&first, delete(Kind::Site, "nord")).to_string();
     assert!(
-        other.contains("a command of its own") && scenario.federation.state.site(&name("nord")).is_some(),
+        other.contains("a command of its own")
+            && scenario.federation.state.site(&name("nord")).is_some(),
         "{other}"
     );
 

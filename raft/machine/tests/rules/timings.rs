@@ -41,7 +41,10 @@ fn standard_profile_leaves_room_for_a_cut_of_six_seconds() {
     let holds = |profile: TimingsProfile| {
         let timings = Timings::from(profile);
         let used = LeaseSettings { stop_budget: 4_000, ..LeaseSettings::default() }.used();
-        [heartbeat + gap < u64::from(timings.unreachable_after), used + gap < u64::from(timings.lease)]
+        [
+            heartbeat + gap < u64::from(timings.unreachable_after),
+            used + gap < u64::from(timings.lease),
+        ]
     };
     assert_eq!(holds(TimingsProfile::Standard), [true; 2]);
     assert_eq!(holds(TimingsProfile::Quick), [false; 2], "the positive control");

@@ -3,8 +3,8 @@
 use serde_json::json;
 use verbund_model::catalogue::OrderStep;
 use verbund_model::resource::{
-    Consent, DatabaseReport, Evidence, EvidenceKind, EvidenceSubject, FailoverAuthority, FenceLevel, LicenceVeto,
-    Measurement, Mode, UserRole,
+    Consent, DatabaseReport, Evidence, EvidenceKind, EvidenceSubject, FailoverAuthority,
+    FenceLevel, LicenceVeto, Measurement, Mode, UserRole,
 };
 use verbund_model::view::{Change, Kind};
 use verbund_model::{Command, Outcome};
@@ -17,7 +17,10 @@ use crate::support::build::{document, entry, name, signed};
 /// Returns a scenario with at least one resource of every kind.
 fn of_everything() -> Scenario {
     let mut scenario = Scenario::new();
-    let set = verbund_model::resource::Action::SetPolicy { name: name("regel"), document: document("{}") };
+    let set = verbund_model::resource::Action::SetPolicy {
+        name: name("regel"),
+        document: document("{}"),
+    };
     let coordinator = scenario.federation.coordinator(2);
     scenario.federation.act(&coordinator, Command::Propose { action: set });
     let command = Command::ApplyCatalogueEntry {
@@ -30,7 +33,8 @@ fn of_everything() -> Scenario {
     scenario.federation.act(&chef, command);
 
     let ada = scenario.ada();
-    let mut wanted = spec(Mode::Exclusive { fence: FenceLevel::Guard }, FailoverAuthority::Automatic, None);
+    let mut wanted =
+        spec(Mode::Exclusive { fence: FenceLevel::Guard }, FailoverAuthority::Automatic, None);
     wanted.requirements.sites = [name("nord")].into();
     scenario.federation.act(&ada, apply("w", wanted));
 
@@ -47,9 +51,10 @@ fn of_everything() -> Scenario {
     scenario.federation.act(&ada, Command::SetLicenceVeto { veto });
     let (rule, reason, until) =
         ("georedundancy".to_owned(), "Übergang".to_owned(), scenario.federation.clock + 1_000_000);
-    scenario
-        .federation
-        .act(&ada, Command::RequestException { name: name("nah"), rule, workload: name("w"), reason, until });
+    scenario.federation.act(
+        &ada,
+        Command::RequestException { name: name("nah"), rule, workload: name("w"), reason, until },
+    );
 
     let Command::ApplyWorkload { spec: with_customer, .. } =
         apply("v", spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None))
@@ -81,31 +86,45 @@ fn of_everything() -> Scenario {
     }
     let set = crate::crypto::set(&crate::crypto::hybrid_only(2), &[]);
     let (first, second) = (scenario.federation.coordinator(0), scenario.federation.coordinator(1));
-    let verbund_model::Accepted::Waiting { subject, .. } = scenario.federation.act(&first, set) else { unreachable!() };
+    let verbund_model::Accepted::Waiting { subject, .. } = scenario.federation.act(&first, set)
+    else {
+        unreachable!()
+    };
     scenario.federation.act(&second, Command::Approve { subject });
 
     scenario.federation.switch_all_on();
     crate::names::name_one(&mut scenario);
     let primary = crate::databases::start(&mut scenario, "d", crate::databases::with_data());
-    let report = DatabaseReport::Measured(Measurement::Settings { skips_standby: true, has_own_wal_size: false });
+    let report = DatabaseReport::Measured(Measurement::Settings {
+        skips_standby: true,
+        has_own_wal_size: false,
+    });
     scenario.federation.act(
         &scenario.agent(&primary),
         Command::ReportDatabase { cluster: name(&primary), workload: name("d"), report },
     );
 
     let (organisation, contact) = (name("kost"), Some("Leitstelle".to_owned()));
-    scenario.federation.act(&ada, Command::UpdateOrganisation { organisation, display_name: None, contact });
     scenario
         .federation
-        .act(&first, Command::ReviewEvidence { name: name("c5-nord"), accepted: true, reason: String::new() });
-    scenario.federation.act(&first, crate::tasks::apply(&crate::tasks::task(&scenario, Some("kost"))));
+        .act(&ada, Command::UpdateOrganisation { organisation, display_name: None, contact });
+    scenario.federation.act(
+        &first,
+        Command::ReviewEvidence { name: name("c5-nord"), accepted: true, reason: String::new() },
+    );
     scenario
         .federation
-        .act(&first, crate::suspensions::apply(&crate::suspensions::suspension("alarm", &[], &["site-b"], None)));
+        .act(&first, crate::tasks::apply(&crate::tasks::task(&scenario, Some("kost"))));
+    scenario.federation.act(
+        &first,
+        crate::suspensions::apply(&crate::suspensions::suspension("alarm", &[], &["site-b"], None)),
+    );
     scenario.federation.act(&ada, crate::absences::accepting(&scenario, 0, 10));
     scenario.federation.act(&first, crate::reasons::named(first.id, "Leitstelle"));
     scenario.federation.act(&first, crate::sealing::register(&first, second.key.clone()));
-    scenario.federation.act(&first, crate::sealing::apply(crate::sealing::signature(&scenario, &first, 1)));
+    scenario
+        .federation
+        .act(&first, crate::sealing::apply(crate::sealing::signature(&scenario, &first, 1)));
 
     let mut market = Market::on(scenario);
     market.step(market.placing("s", &[]));
@@ -123,9 +142,14 @@ fn every_kind_is_listed_and_found_by_its_name() {
         let all = federation.state.list(*kind, None, usize::MAX);
         assert!(!all.is_empty(), "{kind}");
         let mut paged = Vec::new();
-        while let [resource] = federation.state.list(*kind, paged.last().map(String::as_str), 1).as_slice() {
+        while let [resource] =
+            federation.state.list(*kind, paged.last().map(String::as_str), 1).as_slice()
+        {
             assert_eq!(resource.kind, *kind);
-            assert_eq!(federation.state.get(*kind, &resource.metadata.name).as_ref(), Some(resource));
+            assert_eq!(
+                federation.state.get(*kind, &resource.metadata.name).as_ref(),
+                Some(resource)
+            );
             paged.push(resource.metadata.name.clone());
         }
         let names: Vec<_> = all.iter().map(|resource| resource.metadata.name.clone()).collect();
@@ -147,8 +171,10 @@ fn resources_have_the_form_of_kubernetes_objects() {
     };
     federation.act(&author, command);
 
-    let (version, time) = (federation.index, verbund_model::instant::rfc3339(federation.state.time()));
-    let entry = serde_json::to_value(federation.state.get(Kind::CatalogueEntry, "dienst").unwrap()).unwrap();
+    let (version, time) =
+        (federation.index, verbund_model::instant::rfc3339(federation.state.time()));
+    let entry = serde_json::to_value(federation.state.get(Kind::CatalogueEntry, "dienst").unwrap())
+        .unwrap();
     assert_eq!(
         entry,
         json!({
@@ -165,10 +191,12 @@ fn resources_have_the_form_of_kubernetes_objects() {
     assert_eq!(node["status"], json!({"standing": "active"}));
     assert_eq!(node["metadata"]["created"], "2026-01-01T00:00:00.000Z");
 
-    let federation_view = serde_json::to_value(federation.state.get(Kind::Federation, "dvc").unwrap()).unwrap();
+    let federation_view =
+        serde_json::to_value(federation.state.get(Kind::Federation, "dvc").unwrap()).unwrap();
     assert_eq!(federation_view["spec"]["coordinators"]["threshold"], 2);
     assert_eq!(federation_view["status"]["id"], json!(federation.state.federation().value.id));
-    let binding = federation.state.get(Kind::RoleBinding, "amt.chef.cloud-service-anbieter").unwrap();
+    let binding =
+        federation.state.get(Kind::RoleBinding, "amt.chef.cloud-service-anbieter").unwrap();
     assert_eq!(binding.spec["role"], "cloud-service-anbieter");
 }
 
@@ -177,7 +205,8 @@ fn events_list_the_changes_in_order() {
     let mut federation = Federation::new();
     let author = federation.organisation("amt");
     let key = federation.ring.p256().key;
-    federation.act(&author, Command::CreateUser { organisation: name("amt"), user: name("eva"), key });
+    federation
+        .act(&author, Command::CreateUser { organisation: name("amt"), user: name("eva"), key });
     federation.bind(&author, "amt", "eva", UserRole::Auditor, &[]);
 
     let delete = Command::DeleteUser { organisation: name("amt"), user: name("eva") };
@@ -207,9 +236,15 @@ fn spec_contains_the_submitted_fields() {
     let state = of_everything().federation.state;
     let workload = state.get(Kind::Workload, "w").unwrap();
     assert_eq!(workload.spec["mode"], json!({"exclusive": {"fence": "guard"}}));
-    assert_eq!((&workload.spec["organisation"], &workload.status["deleting"]), (&json!("kost"), &json!(false)));
+    assert_eq!(
+        (&workload.spec["organisation"], &workload.status["deleting"]),
+        (&json!("kost"), &json!(false))
+    );
     let cluster = state.get(Kind::Cluster, "c-nord").unwrap();
-    assert_eq!((&cluster.spec["site"], &cluster.spec["zone"]), (&json!("nord"), &json!("internal")));
+    assert_eq!(
+        (&cluster.spec["site"], &cluster.spec["zone"]),
+        (&json!("nord"), &json!("internal"))
+    );
     assert_eq!(
         (&cluster.status["standing"], &cluster.status["observation"]["ready"]),
         (&json!("active"), &json!(true))

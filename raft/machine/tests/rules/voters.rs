@@ -38,7 +38,10 @@ fn number_of_voters_grows_with_the_organisations() {
     let ni = name("DE-NI");
     assert_eq!(
         plan.warnings,
-        [VoterWarning::TooFewOrganisations { organisations: 1 }, VoterWarning::SingleLand { land: ni }]
+        [
+            VoterWarning::TooFewOrganisations { organisations: 1 },
+            VoterWarning::SingleLand { land: ni }
+        ]
     );
 
     let wanted: [(&str, &str, &[u64]); 6] = [
@@ -53,7 +56,11 @@ fn number_of_voters_grows_with_the_organisations() {
         join(&mut federation, organisation, land);
         assert_eq!(voter_plan(&federation.state).voters, set(voters), "with {organisation}");
         follow(&mut federation);
-        assert_eq!(voter_plan(&federation.state).voters, set(voters), "following the plan must not change it");
+        assert_eq!(
+            voter_plan(&federation.state).voters,
+            set(voters),
+            "following the plan must not change it"
+        );
     }
 
     assert_eq!(voter_plan(&federation.state).warnings, []);
@@ -84,9 +91,14 @@ fn each_organisation_has_one_voter() {
 #[test]
 fn voters_in_different_laender_are_preferred() {
     let mut federation = Federation::new();
-    for (organisation, land) in
-        [("b", "DE-NI"), ("c", "DE-NI"), ("d", "DE-NI"), ("e", "DE-NI"), ("f", "DE-HH"), ("g", "DE-BY")]
-    {
+    for (organisation, land) in [
+        ("b", "DE-NI"),
+        ("c", "DE-NI"),
+        ("d", "DE-NI"),
+        ("e", "DE-NI"),
+        ("f", "DE-HH"),
+        ("g", "DE-BY"),
+    ] {
         join(&mut federation, organisation, land);
     }
     // The plan is not carried out yet, so node 1 votes alone. Nodes 6 and 7 are in other Länder.
@@ -141,9 +153,13 @@ fn history_of_voter_plans_is_limited() {
 #[test]
 fn the_first_membership_is_the_genesis_node() {
     let federation = Federation::new();
-    let vet = |proposed: &Membership| federation.state.vet_membership(&Membership::default(), proposed, 0);
+    let vet = |proposed: &Membership| {
+        federation.state.vet_membership(&Membership::default(), proposed, 0)
+    };
     assert_eq!(vet(&members(&[&[1]], &[])), Ok(()));
-    for wrong in [members(&[&[2]], &[]), members(&[&[1, 2]], &[]), members(&[&[1]], &[2]), members(&[], &[])] {
+    for wrong in
+        [members(&[&[2]], &[]), members(&[&[1, 2]], &[]), members(&[&[1]], &[2]), members(&[], &[])]
+    {
         assert!(matches!(vet(&wrong), Err(VetError::First { .. })), "{wrong:?}");
     }
 }
@@ -190,7 +206,10 @@ fn voters_change_only_as_planned() {
     let elsewhere = members(&[&[1], &[2]], &[]);
     assert!(state.vet_membership(&elsewhere, &members(&[&[1]], &[]), basis).is_err());
     assert_eq!(state.vet_membership(&elsewhere, &members(&[&[2], &[1, 2, 3]], &[]), basis), Ok(()));
-    assert_eq!(state.vet_membership(&members(&[&[1], &[2]], &[]), &members(&[&[1]], &[]), old), Ok(()));
+    assert_eq!(
+        state.vet_membership(&members(&[&[1], &[2]], &[]), &members(&[&[1]], &[]), old),
+        Ok(())
+    );
 }
 
 #[test]
@@ -236,5 +255,9 @@ fn only_admitted_nodes_become_learners() {
 
     // The state at the basis decides, even on nodes that have already applied the removal.
     assert_eq!(vet(&federation, &now, &with, basis), Ok(()));
-    assert_eq!(vet(&federation, &with, &now, removed), Ok(()), "a removed learner must be able to leave");
+    assert_eq!(
+        vet(&federation, &with, &now, removed),
+        Ok(()),
+        "a removed learner must be able to leave"
+    );
 }

@@ -1,7 +1,7 @@
 //! Prices and quantities, without floating point.
 //!
-//! Replicas of two releases must compute the same bytes, so rounding and formatting cannot depend on the version of a
-//! library such as rust_decimal.
+//! Replicas of two releases must compute the same bytes, so rounding and formatting cannot depend
+//! on the version of a library such as rust_decimal.
 
 use std::fmt;
 use std::str::FromStr;
@@ -54,7 +54,9 @@ impl Decimal {
     #[must_use]
     pub fn times_in_cents(self, other: Self) -> Self {
         const CENT: i128 = Decimal::SCALE / 100;
-        Self::from_millionths(rounded(self.millionths() * other.millionths(), Self::SCALE * CENT) * CENT)
+        Self::from_millionths(
+            rounded(self.millionths() * other.millionths(), Self::SCALE * CENT) * CENT,
+        )
     }
 
     /// Formats the number with at least this many decimals.
@@ -69,7 +71,10 @@ impl Decimal {
 }
 
 fn rounded(numerator: i128, denominator: i128) -> i128 {
-    numerator.saturating_add(numerator.signum() * (denominator / 2)).checked_div(denominator).unwrap_or(0)
+    numerator
+        .saturating_add(numerator.signum() * (denominator / 2))
+        .checked_div(denominator)
+        .unwrap_or(0)
 }
 
 impl std::iter::Sum for Decimal {
@@ -87,12 +92,16 @@ impl fmt::Display for Decimal {
 fn parse(text: &str) -> Option<Decimal> {
     let (sign, text) = text.strip_prefix('-').map_or((1, text), |rest| (-1, rest));
     let (whole, fraction) = text.split_once('.').unwrap_or((text, "0"));
-    let is_number =
-        |digits: &str, most| (1..=most).contains(&digits.len()) && digits.bytes().all(|b| b.is_ascii_digit());
+    let is_number = |digits: &str, most| {
+        (1..=most).contains(&digits.len()) && digits.bytes().all(|b| b.is_ascii_digit())
+    };
     if !is_number(whole, 13) || !is_number(fraction, 6) {
         return None;
     }
-    format!("{whole}{fraction:0<6}").parse::<i64>().ok().map(|millionths| Decimal(sign * millionths))
+    format!("{whole}{fraction:0<6}")
+        .parse::<i64>()
+        .ok()
+        .map(|millionths| Decimal(sign * millionths))
 }
 
 impl FromStr for Decimal {
@@ -101,16 +110,27 @@ impl FromStr for Decimal {
     fn from_str(text: &str) -> Result<Self, DecimalError> {
         parse(text).ok_or_else(|| {
             // In German, points group the thousands and a comma comes before the decimals.
-            let meant = if text.contains(',') { text.replace('.', "").replace(',', ".") } else { String::new() };
+            let meant = if text.contains(',') {
+                text.replace('.', "").replace(',', ".")
+            } else {
+                String::new()
+            };
             let example = if parse(&meant).is_some() { meant } else { "12.50".to_owned() };
-            DecimalError { got: text.chars().filter(|c| !c.is_control()).take(30).collect(), example }
+            DecimalError {
+                got: text.chars().filter(|c| !c.is_control()).take(30).collect(),
+                example,
+            }
         })
     }
 }
 
 impl Serialize for Decimal {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        if serializer.is_human_readable() { serializer.collect_str(self) } else { self.0.serialize(serializer) }
+        if serializer.is_human_readable() {
+            serializer.collect_str(self)
+        } else {
+            self.0.serialize(serializer)
+        }
     }
 }
 
@@ -137,12 +157,27 @@ mod tests {
         for text in ["0", "80", "0.0002", "-12.5", "9223372036854.775807"] {
             assert_eq!(number(text).to_string(), text);
         }
-        assert_eq!([number("12.5").with_decimals(2), number("0.0002").with_decimals(2)], ["12.50", "0.0002"]);
+        assert_eq!(
+            [number("12.5").with_decimals(2), number("0.0002").with_decimals(2)],
+            ["12.50", "0.0002"]
+        );
     }
 
     #[test]
     fn other_forms_are_refused() {
-        for text in ["", "-", ".5", "1.", "+1", "1e3", "0.0000001", " 1", "1.2.3", "9223372036854.775808", "１"] {
+        for text in [
+            "",
+            "-",
+            ".5",
+            "1.",
+            "+1",
+            "1e3",
+            "0.0000001",
+            " 1",
+            "1.2.3",
+            "9223372036854.775808",
+            "１",
+        ] {
             assert!(text.parse::<Decimal>().is_err(), "{text}");
         }
     }
@@ -156,7 +191,10 @@ mod tests {
 
     #[test]
     fn halves_are_rounded_away_from_zero() {
-        assert_eq!([Decimal::ratio(2, 3), Decimal::ratio(1, 2_000_000)], [number("0.666667"), number("0.000001")]);
+        assert_eq!(
+            [Decimal::ratio(2, 3), Decimal::ratio(1, 2_000_000)],
+            [number("0.666667"), number("0.000001")]
+        );
         for (quantity, cents) in [("0.005", "0.01"), ("0.004999", "0"), ("-0.005", "-0.01")] {
             assert_eq!(number(quantity).times_in_cents(Decimal::whole(1)), number(cents));
         }

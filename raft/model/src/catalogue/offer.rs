@@ -1,4 +1,5 @@
-//! The document of a catalogue entry that can be ordered, with the attributes of the Rahmenwerk (5.4).
+//! The document of a catalogue entry that can be ordered, with the attributes of the Rahmenwerk
+//! (5.4).
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -11,7 +12,9 @@ use super::{Decimal, Parameters};
 use crate::Document;
 use crate::id::{CatalogueName, OrgName, PlanName, ResourceKey, UnitName, WorkloadName};
 use crate::local::{Date, day_at};
-use crate::resource::{Confidentiality, EvidenceKind, Millis, Network, Schutzbedarf, Stage, Zone, words};
+use crate::resource::{
+    Confidentiality, EvidenceKind, Millis, Network, Schutzbedarf, Stage, Zone, words,
+};
 
 /// A service as its provider describes it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -55,7 +58,8 @@ pub struct Offer {
     pub terms: OrderTerms,
     /// The variants that customers can order, from 1 to 32.
     pub plans: Vec<ServicePlan>,
-    /// Name of the provider's workload, if all customers share it. Its availability then counts for every order.
+    /// Name of the provider's workload, if all customers share it. Its availability then counts for
+    /// every order.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub workload: Option<WorkloadName>,
 }
@@ -70,8 +74,8 @@ impl Offer {
         serde_json::from_str(document.as_str()).ok()
     }
 
-    /// Returns true if a document is meant as an offer. Earlier releases accepted any document with any `schemaVersion`,
-    /// so that number alone does not decide.
+    /// Returns true if a document is meant as an offer. Earlier releases accepted any document with
+    /// any `schemaVersion`, so that number alone does not decide.
     #[must_use]
     pub fn is_meant(schema_version: u32, document: &Document) -> bool {
         schema_version == Self::SCHEMA
@@ -245,15 +249,18 @@ pub struct CatalogueVersion {
 pub struct OfferVersion(String);
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("\"{0}\" is not a version; use up to 32 of the characters a-z, 0-9 and '.', such as \"17.1\"")]
+#[error(
+    "\"{0}\" is not a version; use up to 32 of the characters a-z, 0-9 and '.', such as \"17.1\""
+)]
 pub struct VersionError(pub String);
 
 impl FromStr for OfferVersion {
     type Err = VersionError;
 
     fn from_str(text: &str) -> Result<Self, VersionError> {
-        let is_part =
-            |part: &str| !part.is_empty() && part.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit());
+        let is_part = |part: &str| {
+            !part.is_empty() && part.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit())
+        };
         if text.len() <= 32 && text.split('.').all(is_part) {
             return Ok(Self(text.to_owned()));
         }

@@ -30,7 +30,8 @@ pub struct Order {
     pub request: SealedPart,
     /// Name of the organisation that provides the service.
     pub provider: OrgName,
-    /// Whether the provider is no longer a member. The service then costs nothing until another operator takes it over.
+    /// Whether the provider is no longer a member. The service then costs nothing until another
+    /// operator takes it over.
     pub provider_excluded: bool,
     /// Whether the service had a workload with the order's name when it was provided.
     pub has_workload: bool,
@@ -40,7 +41,8 @@ pub struct Order {
     pub state: OrderState,
     /// Time at which the order got its state.
     pub since: Millis,
-    /// End of the service while the order is `ending`, and of the retention while it is `retained`. Otherwise `null`.
+    /// End of the service while the order is `ending`, and of the retention while it is `retained`.
+    /// Otherwise `null`.
     pub until: Option<Millis>,
     /// Time at which the order became active. `null` if it never did.
     pub activated: Option<Millis>,
@@ -81,7 +83,8 @@ words! {
 }
 
 impl OrderState {
-    /// Returns true if the order ended before it was provided. Its customer may then place it again.
+    /// Returns true if the order ended before it was provided. Its customer may then place it
+    /// again.
     #[must_use]
     pub const fn is_abandoned(self) -> bool {
         matches!(self, Self::Refused | Self::Withdrawn | Self::Failed)
@@ -101,7 +104,8 @@ impl Order {
         self.state == OrderState::Active || (self.state == OrderState::Ending && !self.is_over(now))
     }
 
-    /// Returns true if the service was provided without a workload of its own. Only a person can change or stop it.
+    /// Returns true if the service was provided without a workload of its own. Only a person can
+    /// change or stop it.
     #[must_use]
     pub const fn is_by_hand(&self) -> bool {
         self.activated.is_some() && !self.has_workload
@@ -213,7 +217,8 @@ pub enum OrderStep {
     },
     /// The provider has set the service up, or has made the change.
     Provided {},
-    /// The provider cannot set the service up. If it has had a workload, it must stop and clear that before the order fails.
+    /// The provider cannot set the service up. If it has had a workload, it must stop and clear
+    /// that before the order fails.
     Fail {
         /// Reason, 1 to 1,000 characters.
         reason: String,
@@ -233,7 +238,8 @@ pub enum OrderStep {
         unit: UnitName,
         /// Quantity of the whole month so far. It replaces the one that was reported before.
         quantity: Decimal,
-        /// The month. `null` for the running one. For a closed month, the running one gets a correction.
+        /// The month. `null` for the running one. For a closed month, the running one gets a
+        /// correction.
         month: Option<Month>,
     },
     /// The provider has exported the customer's data.
@@ -252,6 +258,9 @@ impl OrderStep {
     /// Returns true for the customer's steps, and false for the provider's.
     #[must_use]
     pub const fn is_customers(&self) -> bool {
-        matches!(self, Self::Place { .. } | Self::Change { .. } | Self::End {} | Self::ReleaseData {})
+        matches!(
+            self,
+            Self::Place { .. } | Self::Change { .. } | Self::End {} | Self::ReleaseData {}
+        )
     }
 }

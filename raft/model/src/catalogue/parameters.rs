@@ -1,7 +1,8 @@
-//! The parameters of a plan. They are the part of JSON Schema from which a form can always be built.
+//! The parameters of a plan. They are the part of JSON Schema from which a form can always be
+//! built.
 //!
-//! Apply validates them, and replicas of two releases must reach the same outcome in the same words. So the validation
-//! cannot depend on the version of a library such as jsonschema.
+//! Apply validates them, and replicas of two releases must reach the same outcome in the same
+//! words. So the validation cannot depend on the version of a library such as jsonschema.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +10,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-/// The values that a customer chooses, as a JSON Schema of an object without nesting. Other properties are not allowed.
+/// The values that a customer chooses, as a JSON Schema of an object without nesting. Other
+/// properties are not allowed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Parameters {
@@ -92,7 +94,9 @@ impl Parameter {
         };
         let fits = match self.kind {
             ParameterType::Boolean => value.is_boolean(),
-            ParameterType::Integer => value.as_i64().is_some_and(|number| within(number, self.minimum, self.maximum)),
+            ParameterType::Integer => {
+                value.as_i64().is_some_and(|number| within(number, self.minimum, self.maximum))
+            }
             ParameterType::String => value.as_str().is_some_and(|text| {
                 let length = i64::try_from(text.chars().count()).unwrap_or(i64::MAX);
                 within(length, self.min_length.map(i64::from), self.max_length.map(i64::from))
@@ -107,7 +111,9 @@ impl Parameters {
     pub fn faults<'a>(&'a self, values: &'a Map<String, Value>) -> Vec<ParameterFault<'a>> {
         let given = values.iter().filter_map(|(name, value)| match self.properties.get(name) {
             None => Some(ParameterFault::Unknown(name)),
-            Some(parameter) => (!parameter.allows(value)).then_some(ParameterFault::NotAllowed(name, parameter)),
+            Some(parameter) => {
+                (!parameter.allows(value)).then_some(ParameterFault::NotAllowed(name, parameter))
+            }
         });
         let missing = self.required.iter().filter(|name| !values.contains_key(*name));
         given.chain(missing.map(|name| ParameterFault::Missing(name))).collect()
@@ -123,22 +129,40 @@ mod tests {
     #[test]
     fn values_must_keep_type_bounds_and_choices() {
         for (schema, good, bad) in [
-            (json!({"type": "integer", "minimum": 1, "maximum": 3}), json!([1, 3]), json!([0, 4, 1.5, "2", null])),
-            (json!({"type": "string", "minLength": 1, "maxLength": 2}), json!(["a", "äö"]), json!(["", "abc", 1])),
+            (
+                json!({"type": "integer", "minimum": 1, "maximum": 3}),
+                json!([1, 3]),
+                json!([0, 4, 1.5, "2", null]),
+            ),
+            (
+                json!({"type": "string", "minLength": 1, "maxLength": 2}),
+                json!(["a", "äö"]),
+                json!(["", "abc", 1]),
+            ),
             (json!({"type": "string", "enum": ["de", "en"]}), json!(["de"]), json!(["fr"])),
             (json!({"type": "boolean"}), json!([true]), json!(["true", 0])),
         ] {
             let parameter: Parameter = from_value(schema).unwrap();
-            assert!(good.as_array().unwrap().iter().all(|value| parameter.allows(value)), "{parameter:?}");
-            assert!(!bad.as_array().unwrap().iter().any(|value| parameter.allows(value)), "{parameter:?}");
+            assert!(
+                good.as_array().unwrap().iter().all(|value| parameter.allows(value)),
+                "{parameter:?}"
+            );
+            assert!(
+                !bad.as_array().unwrap().iter().any(|value| parameter.allows(value)),
+                "{parameter:?}"
+            );
         }
     }
 
     #[test]
     fn unknown_and_missing_parameters_are_faults() {
         let schema: Parameters =
-            from_value(json!({"properties": {"a": {"type": "boolean"}}, "required": ["a"]})).unwrap();
+            from_value(json!({"properties": {"a": {"type": "boolean"}}, "required": ["a"]}))
+                .unwrap();
         let values = Map::from_iter([("b".to_owned(), json!(1))]);
-        assert_eq!(schema.faults(&values), [ParameterFault::Unknown("b"), ParameterFault::Missing("a")]);
+        assert_eq!(
+            schema.faults(&values),
+            [ParameterFault::Unknown("b"), ParameterFault::Missing("a")]
+        );
     }
 }

@@ -1,5 +1,5 @@
-//! Monthly statements. The statement of the running month is also the order's meter: apply advances it at each change,
-//! and readers advance their copy to the present with the same function.
+//! Monthly statements. The statement of the running month is also the order's meter: apply advances
+//! it at each change, and readers advance their copy to the present with the same function.
 
 mod stored;
 
@@ -40,7 +40,8 @@ pub struct MonthlyStatement {
     pub total: Decimal,
     /// Milliseconds in which the availability was measured.
     pub measured_millis: u64,
-    /// Milliseconds that were not measured, because the federation had no quorum. Absent if there were none.
+    /// Milliseconds that were not measured, because the federation had no quorum. Absent if there
+    /// were none.
     #[serde(default, skip_serializing_if = "stored::is_zero")]
     pub unmeasured_millis: u64,
     /// Milliseconds without a ready copy after a planned change or move.
@@ -77,7 +78,8 @@ pub struct StatementLine {
     pub cost: Decimal,
 }
 
-/// An exact quantity, as a whole number in the smallest parts of its unit, such as byte-milliseconds.
+/// An exact quantity, as a whole number in the smallest parts of its unit, such as
+/// byte-milliseconds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, JsonSchema)]
 #[schemars(extend("pattern" = "^-?[0-9]+$"))]
 pub struct Measure(#[schemars(with = "String")] pub i128);
@@ -160,13 +162,15 @@ enum Period {
 }
 
 impl MonthlyStatement {
-    /// Counts the time up to `now`, but not beyond the end of the month. Then computes quantities, costs and availability.
+    /// Counts the time up to `now`, but not beyond the end of the month. Then computes quantities,
+    /// costs and availability.
     pub fn advance(&mut self, now: Millis) {
         self.count(now, Period::Observed);
     }
 
-    /// Like [`Self::advance`], up to the end of a `gap` in which the federation had no quorum. A service that was up is
-    /// not measured in the gap. An exclusive one is down, because its lease has ended.
+    /// Like [`Self::advance`], up to the end of a `gap` in which the federation had no quorum. A
+    /// service that was up is not measured in the gap. An exclusive one is down, because its lease
+    /// has ended.
     pub fn cross(&mut self, gap: Range<Millis>, is_exclusive: bool) {
         self.count(gap.start, Period::Observed);
         self.count(gap.end, Period::WithoutQuorum { is_exclusive });
@@ -182,10 +186,13 @@ impl MonthlyStatement {
                     Some(Unit::Month) => (1, served),
                     Some(Unit::CpuHour) => (meter.cpu_millis, served),
                     Some(Unit::MemoryGibHour) => (meter.memory_bytes, served),
-                    Some(Unit::StorageGibHour) => (meter.storage_bytes, before(meter.storage_until.unwrap_or(to))),
+                    Some(Unit::StorageGibHour) => {
+                        (meter.storage_bytes, before(meter.storage_until.unwrap_or(to)))
+                    }
                     Some(Unit::Once) | None => continue,
                 };
-                line.measure.0 = line.measure.0.saturating_add(i128::from(amount).saturating_mul(time.into()));
+                line.measure.0 =
+                    line.measure.0.saturating_add(i128::from(amount).saturating_mul(time.into()));
             }
 
             let (measured, unmeasured, down, planned) = match (meter.health, period) {
@@ -226,16 +233,19 @@ impl MonthlyStatement {
         self.availability = availability(self.measured_millis, self.downtime_millis);
     }
 
-    /// Closes the statement at the end of its month. Returns that of the next month, if the meter still runs.
+    /// Closes the statement at the end of its month. Returns that of the next month, if the meter
+    /// still runs.
     #[must_use]
     pub fn close(&mut self) -> Option<Self> {
         self.advance(self.month.end());
         self.closed = true;
         let meter = self.meter.take()?;
 
-        let continues =
-            |line: &&StatementLine| line.is_of(&self.provider, &meter) && line.unit.as_str() != Unit::Once.as_str();
-        let from_zero = |line: &StatementLine| StatementLine { measure: Measure(0), ..line.clone() };
+        let continues = |line: &&StatementLine| {
+            line.is_of(&self.provider, &meter) && line.unit.as_str() != Unit::Once.as_str()
+        };
+        let from_zero =
+            |line: &StatementLine| StatementLine { measure: Measure(0), ..line.clone() };
 
         let mut next = Self {
             month: self.month.plus(1),
@@ -253,16 +263,22 @@ impl MonthlyStatement {
     }
 }
 
-/// Returns the share of time without unplanned downtime in percent, rounded down to 3 decimals. `None` without any time.
+/// Returns the share of time without unplanned downtime in percent, rounded down to 3 decimals.
+/// `None` without any time.
 #[must_use]
 pub fn availability(measured: Millis, downtime: Millis) -> Option<Decimal> {
-    let thousandths = (i128::from(measured.saturating_sub(downtime)) * 100_000).checked_div(measured.into())?;
+    let thousandths =
+        (i128::from(measured.saturating_sub(downtime)) * 100_000).checked_div(measured.into())?;
     Some(Decimal::from_millionths(thousandths * 1_000))
 }
 
 impl Serialize for Measure {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        if serializer.is_human_readable() { serializer.collect_str(&self.0) } else { self.0.serialize(serializer) }
+        if serializer.is_human_readable() {
+            serializer.collect_str(&self.0)
+        } else {
+            self.0.serialize(serializer)
+        }
     }
 }
 

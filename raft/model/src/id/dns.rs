@@ -10,13 +10,16 @@ use super::HostName;
 
 /// Why a text is not a DNS name.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{got:?} is not a DNS name: use a-z, 0-9, '-', '_' and dots between the labels, without a final dot")]
+#[error(
+    "{got:?} is not a DNS name: use a-z, 0-9, '-', '_' and dots between the labels, without a final dot"
+)]
 pub struct DnsNameError {
     /// The given text, cut to 80 characters.
     pub got: String,
 }
 
-/// A DNS name in lower case and without a final dot. Unlike a host name, it may contain underscores.
+/// A DNS name in lower case and without a final dot. Unlike a host name, it may contain
+/// underscores.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(transparent)]
 #[schemars(extend("pattern" = "^[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?(\\.[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?)*$", "maxLength" = 244))]

@@ -59,7 +59,11 @@ impl FromStr for Hash {
 
 impl Serialize for Hash {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        if serializer.is_human_readable() { serializer.collect_str(self) } else { self.0.serialize(serializer) }
+        if serializer.is_human_readable() {
+            serializer.collect_str(self)
+        } else {
+            self.0.serialize(serializer)
+        }
     }
 }
 
@@ -111,7 +115,7 @@ hash_id! {
     FederationId
 }
 hash_id! {
-    /// The id of a registered key. This is the SHA-256 of `p256:` or `p384:` in ASCII, followed by the bytes of the
-    /// key's uncompressed point `04 ‖ x ‖ y` (65 or 97).
+    /// The id of a registered key. This is the SHA-256 of `p256:` or `p384:` in ASCII, followed by
+    /// the bytes of the key's uncompressed point `04 ‖ x ‖ y` (65 or 97).
     KeyId
 }

@@ -21,8 +21,8 @@ pub struct HostError {
     pub got: String,
 }
 
-/// A DNS name in lower case and without a final dot, such as `fach.example`. Names with umlauts are written in their ASCII
-/// form (`xn--…`).
+/// A DNS name in lower case and without a final dot, such as `fach.example`. Names with umlauts are
+/// written in their ASCII form (`xn--…`).
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, JsonSchema)]
 #[serde(transparent)]
 #[schemars(extend("pattern" = "^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$", "maxLength" = 244))]
@@ -36,7 +36,8 @@ impl HostName {
 
     /// Returns this name and all names above it, the longest first.
     pub fn with_parents(&self) -> impl Iterator<Item = Self> {
-        let parent = |name: &Self| name.0.split_once('.').map(|(_, parent)| Self(parent.to_owned()));
+        let parent =
+            |name: &Self| name.0.split_once('.').map(|(_, parent)| Self(parent.to_owned()));
         std::iter::successors(Some(self.clone()), parent)
     }
 
@@ -57,7 +58,8 @@ impl FromStr for HostName {
     type Err = HostError;
 
     fn from_str(text: &str) -> Result<Self, HostError> {
-        if text.len() <= MAX_LENGTH && text.split('.').all(|label| super::name::is_label(label, 63)) {
+        if text.len() <= MAX_LENGTH && text.split('.').all(|label| super::name::is_label(label, 63))
+        {
             Ok(Self(text.to_owned()))
         } else {
             Err(HostError { got: text.chars().take(80).collect() })
@@ -83,7 +85,16 @@ mod tests {
 
     #[test]
     fn rejects_other_spellings() {
-        for text in ["", "Fach.example", "fach.example.", ".example", "a..b", "*.example", "münchen.de", "-a.de"] {
+        for text in [
+            "",
+            "Fach.example",
+            "fach.example.",
+            ".example",
+            "a..b",
+            "*.example",
+            "münchen.de",
+            "-a.de",
+        ] {
             assert!(text.parse::<HostName>().is_err(), "{text}");
         }
         assert!(format!("{}.de", "a".repeat(64)).parse::<HostName>().is_err());
@@ -91,8 +102,13 @@ mod tests {
 
     #[test]
     fn zone_contains_whole_labels_only() {
-        assert!(host("fach.example").is_in(&host("example")) && host("example").is_in(&host("example")));
+        assert!(
+            host("fach.example").is_in(&host("example")) && host("example").is_in(&host("example"))
+        );
         assert!(!host("myexample").is_in(&host("example")));
-        assert_eq!(host("a.b.c").with_parents().collect::<Vec<_>>(), [host("a.b.c"), host("b.c"), host("c")]);
+        assert_eq!(
+            host("a.b.c").with_parents().collect::<Vec<_>>(),
+            [host("a.b.c"), host("b.c"), host("c")]
+        );
     }
 }

@@ -1,4 +1,5 @@
-//! The keys of resources. If a key consists of several names, its text separates them by dots, which no name contains.
+//! The keys of resources. If a key consists of several names, its text separates them by dots,
+//! which no name contains.
 
 /// The key of a resource, with exactly one text form.
 pub trait ResourceKey: Sized {

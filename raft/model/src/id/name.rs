@@ -1,5 +1,5 @@
-//! Names that people choose. All are DNS labels (RFC 1123), so that they fit unchanged into SPIFFE ids and host names. No
-//! two names differ only in case, or in letters that look alike.
+//! Names that people choose. All are DNS labels (RFC 1123), so that they fit unchanged into SPIFFE
+//! ids and host names. No two names differ only in case, or in letters that look alike.
 
 use std::fmt;
 use std::str::FromStr;
@@ -34,7 +34,11 @@ pub(super) fn is_label(text: &str, max: usize) -> bool {
 }
 
 fn check(what: &'static str, max: usize, text: &str) -> Result<(), NameError> {
-    if is_label(text, max) { Ok(()) } else { Err(NameError { what, got: text.chars().take(80).collect(), max }) }
+    if is_label(text, max) {
+        Ok(())
+    } else {
+        Err(NameError { what, got: text.chars().take(80).collect(), max })
+    }
 }
 
 macro_rules! name {
@@ -114,7 +118,8 @@ name! {
     ClusterName, "the cluster's name", 40
 }
 name! {
-    /// The name of a workload, unique in the federation. Its namespace in each cluster has the same name.
+    /// The name of a workload, unique in the federation. Its namespace in each cluster has the same
+    /// name.
     WorkloadName, "the workload's name", 40
 }
 name! {
@@ -138,8 +143,8 @@ name! {
     SuspensionName, "the suspension's name", 63
 }
 name! {
-    /// The name of a secret, unique within its workload. The Kubernetes Secret that is created from it has the same
-    /// name.
+    /// The name of a secret, unique within its workload. The Kubernetes Secret that is created from
+    /// it has the same name.
     SecretName, "the secret's name", 63
 }
 name! {
@@ -151,7 +156,7 @@ name! {
     PlanName, "the plan's name", 40
 }
 name! {
-    /// The unit of a price. The federation measures `once`, `month`, `cpu-hour`, `memory-gib-hour` and
-    /// `storage-gib-hour`. The provider reports any other unit.
+    /// The unit of a price. The federation measures `once`, `month`, `cpu-hour`, `memory-gib-hour`
+    /// and `storage-gib-hour`. The provider reports any other unit.
     UnitName, "the unit", 40
 }

@@ -16,9 +16,11 @@ pub struct NodeIdError {
     pub got: String,
 }
 
-/// The id of a node as a number: `federationGeneration << 32 | counter`. People and names of resources use the text
-/// form `generation.counter`, such as `0.3`.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize, JsonSchema)]
+/// The id of a node as a number: `federationGeneration << 32 | counter`. People and names of
+/// resources use the text form `generation.counter`, such as `0.3`.
+#[derive(
+    Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(transparent)]
 pub struct NodeId(pub u64);
 
@@ -64,7 +66,11 @@ impl FromStr for NodeId {
         };
         let id = parse().ok_or_else(|| NodeIdError { got: text.chars().take(80).collect() })?;
         // Rejects other spellings, such as "00.1" and "+0.1".
-        if id.to_string() == text { Ok(id) } else { Err(NodeIdError { got: text.chars().take(80).collect() }) }
+        if id.to_string() == text {
+            Ok(id)
+        } else {
+            Err(NodeIdError { got: text.chars().take(80).collect() })
+        }
     }
 }
 

@@ -41,7 +41,8 @@ fn local_times_match_the_time_zone_database() {
     for day in day_of((2024, 1, 1))..day_of((2041, 1, 1)) {
         let changes = offset(day * DAY) != offset((day + 1) * DAY);
         for minute in (0..24 * 60).step_by(if changes { 1 } else { 30 }) {
-            let (hour, rest) = (i8::try_from(minute / 60).unwrap(), i8::try_from(minute % 60).unwrap());
+            let (hour, rest) =
+                (i8::try_from(minute / 60).unwrap(), i8::try_from(minute % 60).unwrap());
             let wanted: DateTime = date.at(hour, rest, 0, 0);
             let ambiguous = zone.to_ambiguous_timestamp(wanted);
             let known = match ambiguous.offset() {
@@ -89,7 +90,16 @@ fn weekdays_match_known_dates() {
 
 #[test]
 fn rejects_invalid_dates_and_times() {
-    for bad in ["", "2026-02-29", "2026-13-01", "2026-00-10", "2026-01-00", "1995-12-31", "2026-1-1", "+026-01-01"] {
+    for bad in [
+        "",
+        "2026-02-29",
+        "2026-13-01",
+        "2026-00-10",
+        "2026-01-00",
+        "1995-12-31",
+        "2026-1-1",
+        "+026-01-01",
+    ] {
         assert_eq!(bad.parse::<Date>(), Err(LocalError::Date(bad.to_owned())));
     }
     for good in ["1996-02-29", "2026-12-18", "9999-12-31"] {
@@ -109,7 +119,12 @@ fn rejects_invalid_dates_and_times() {
 fn largest_time_does_not_overflow() {
     for time in [0, u64::MAX / 2, u64::MAX] {
         let day = day_at(time);
-        let _ = (instant(day, TimeOfDay::END), instant(u64::MAX, TimeOfDay::END), text(time), Weekday::of(day));
+        let _ = (
+            instant(day, TimeOfDay::END),
+            instant(u64::MAX, TimeOfDay::END),
+            text(time),
+            Weekday::of(day),
+        );
     }
 }
 
@@ -124,7 +139,11 @@ fn months_with_a_change_of_clocks_differ_by_an_hour() {
         (month.end() - month.start()) / HOUR
     };
     assert_eq!(["2027-01", "2027-03", "2027-10", "2027-12"].map(hours), [744, 743, 745, 744]);
-    assert!(["2027-13", "2027-1", "2027-01-01", "1995-12", ""].iter().all(|text| text.parse::<Month>().is_err()));
+    assert!(
+        ["2027-13", "2027-1", "2027-01-01", "1995-12", ""]
+            .iter()
+            .all(|text| text.parse::<Month>().is_err())
+    );
 }
 
 #[test]

@@ -43,8 +43,9 @@ pub enum InvitationUse {
 }
 
 /// Proofs that the joining site has the keys in its request. Both are signatures over
-/// `PAE("application/vnd.verbund.admission.v1", federation ‖ id of the one-time key ‖ request)`, with the request in
-/// JSON. The site proves its sealing key to its contact by opening a test message.
+/// `PAE("application/vnd.verbund.admission.v1", federation ‖ id of the one-time key ‖ request)`,
+/// with the request in JSON. The site proves its sealing key to its contact by opening a test
+/// message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Proofs {
@@ -96,7 +97,8 @@ pub struct Admission {
     pub request: AdmissionRequest,
     /// Ids of the keys of the coordinators who approved.
     pub approvals: BTreeSet<KeyId>,
-    /// Id that the site's first node got with the last approval. `null` if the site has not been admitted.
+    /// Id that the site's first node got with the last approval. `null` if the site has not been
+    /// admitted.
     pub admitted: Option<NodeId>,
     /// The refusal. `null` if the request was not refused.
     pub refused: Option<AdmissionRefusal>,

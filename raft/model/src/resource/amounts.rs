@@ -34,7 +34,8 @@ impl Amounts {
         self.with(other, u64::saturating_sub)
     }
 
-    /// Returns the first amount of which `self` has less than `wanted`: its name, what there is, and what is wanted.
+    /// Returns the first amount of which `self` has less than `wanted`: its name, what there is,
+    /// and what is wanted.
     #[must_use]
     pub fn lacks(&self, wanted: &Self) -> Option<(String, u64, u64)> {
         let plain = [
@@ -45,7 +46,8 @@ impl Amounts {
         ];
         let short = plain.into_iter().find(|(_, has, wants)| has < wants);
         short.map(|(name, has, wants)| (name.to_owned(), has, wants)).or_else(|| {
-            let extended = wanted.extended.iter().map(|(name, wants)| (name, self.extended_of(name), *wants));
+            let extended =
+                wanted.extended.iter().map(|(name, wants)| (name, self.extended_of(name), *wants));
             extended
                 .into_iter()
                 .find(|(_, has, wants)| has < wants)
@@ -61,7 +63,8 @@ impl Amounts {
 
     fn with(&self, other: &Self, both: fn(u64, u64) -> u64) -> Self {
         let names = self.extended.keys().chain(other.extended.keys());
-        let extended = names.map(|name| (name.clone(), both(self.extended_of(name), other.extended_of(name))));
+        let extended =
+            names.map(|name| (name.clone(), both(self.extended_of(name), other.extended_of(name))));
         Self {
             cpu_millis: both(self.cpu_millis, other.cpu_millis),
             memory_bytes: both(self.memory_bytes, other.memory_bytes),
@@ -77,7 +80,8 @@ mod tests {
     use super::*;
 
     fn some(cpu_millis: u64, gpu: u64) -> Amounts {
-        let extended = if gpu == 0 { BTreeMap::new() } else { BTreeMap::from([("gpu".to_owned(), gpu)]) };
+        let extended =
+            if gpu == 0 { BTreeMap::new() } else { BTreeMap::from([("gpu".to_owned(), gpu)]) };
         Amounts { cpu_millis, extended, ..Amounts::default() }
     }
 

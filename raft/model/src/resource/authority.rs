@@ -16,8 +16,11 @@ use super::Der;
 use crate::id::KeyId;
 use crate::key::PublicKey;
 
-/// The phase of a site's next or earlier CA. The CA that issues certificates now does not have a phase.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+/// The phase of a site's next or earlier CA. The CA that issues certificates now does not have a
+/// phase.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "kebab-case")]
 pub enum AuthorityPhase {
     /// The CA was announced and has not issued any certificates yet.
@@ -44,13 +47,13 @@ pub struct SiteAuthority {
 pub enum AuthorityStep {
     /// Announces a new CA.
     Prepare {
-        /// Certificate of the new CA, issued by a registered root of the site, with path length 0. Its key must never
-        /// have belonged to a CA. If the site's CA is below an authority's PKI, use the action `replaceAnchor` instead,
-        /// because each CA is then a trust anchor.
+        /// Certificate of the new CA, issued by a registered root of the site, with path length 0.
+        /// Its key must never have belonged to a CA. If the site's CA is below an authority's PKI,
+        /// use the action `replaceAnchor` instead, because each CA is then a trust anchor.
         certificate: Der,
         /// Signature of the new CA's key, which proves that the site has it. It covers
-        /// `PAE("application/vnd.verbund.authority.v1", body)`, where the body consists of the federation's id, the
-        /// site's name and the certificate, separated by line feeds.
+        /// `PAE("application/vnd.verbund.authority.v1", body)`, where the body consists of the
+        /// federation's id, the site's name and the certificate, separated by line feeds.
         proof: Der,
     },
     /// Lets an announced or previous CA issue certificates. The present one becomes a previous one.
@@ -73,8 +76,9 @@ pub enum AuthorityStep {
         /// Id of the CA's key.
         key: KeyId,
     },
-    /// Permanently removes a root of the site during its replacement. Removing the old root completes the replacement,
-    /// and removing the new one cancels it. No CA of the site may be below the removed root.
+    /// Permanently removes a root of the site during its replacement. Removing the old root
+    /// completes the replacement, and removing the new one cancels it. No CA of the site may be
+    /// below the removed root.
     DropRoot {
         /// Id of the root's key.
         key: KeyId,

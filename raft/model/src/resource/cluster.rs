@@ -6,7 +6,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Amounts, ApiKind, Confidentiality, EvidenceKind, KubernetesVersion, Millis, Network, Schutzbedarf, Stage, Zone,
+    Amounts, ApiKind, Confidentiality, EvidenceKind, KubernetesVersion, Millis, Network,
+    Schutzbedarf, Stage, Zone,
 };
 use crate::id::{ClusterName, EvidenceName, Hash, KeyId, SiteName, WorkloadName};
 
@@ -37,7 +38,9 @@ pub struct ClusterSpec {
 }
 
 /// The readiness of a cluster for new workloads.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "kebab-case")]
 pub enum ClusterStanding {
     /// The cluster accepts workloads.
@@ -62,8 +65,8 @@ pub struct Cluster {
     pub standing: ClusterStanding,
     /// Last measurements of the cluster's agent. `null` if there are none yet.
     pub observation: Option<Observation>,
-    /// Number of the agent's last start, to which the lease is bound. This is the log index at which the agent
-    /// registered the start. It only rises, and is 0 if there was no start.
+    /// Number of the agent's last start, to which the lease is bound. This is the log index at
+    /// which the agent registered the start. It only rises, and is 0 if there was no start.
     pub incarnation: u64,
 }
 

@@ -1,4 +1,5 @@
-//! How long a coordinator's key is valid, and the coordinators that sites appoint when too few are left.
+//! How long a coordinator's key is valid, and the coordinators that sites appoint when too few are
+//! left.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,13 +15,14 @@ use crate::id::{Hash, KeyId, OrgName, SiteName};
 pub struct CoordinatorLife {
     /// Id of the key.
     pub key: KeyId,
-    /// Time at which the key was last used for an accepted change, or registered, in milliseconds since 1970.
+    /// Time at which the key was last used for an accepted change, or registered, in milliseconds
+    /// since 1970.
     pub proven: Millis,
-    /// Time at which the key lapses unless it is used before, in milliseconds since 1970. A lapsed key no longer counts
-    /// for decisions.
+    /// Time at which the key lapses unless it is used before, in milliseconds since 1970. A lapsed
+    /// key no longer counts for decisions.
     pub expires: Millis,
-    /// Time from which a lapsed key no longer counts for exclusions and recoveries either, in milliseconds since 1970.
-    /// The key then leaves the set of coordinators.
+    /// Time from which a lapsed key no longer counts for exclusions and recoveries either, in
+    /// milliseconds since 1970. The key then leaves the set of coordinators.
     pub leaves: Millis,
 }
 
@@ -44,7 +46,8 @@ pub struct CoordinatorName {
     /// Name of the coordinator's organisation. `null` if it is not given.
     #[serde(default)]
     pub organisation: Option<OrgName>,
-    /// Contact details under which the coordinator can be reached at any time. Empty if they are not given.
+    /// Contact details under which the coordinator can be reached at any time. Empty if they are
+    /// not given.
     #[serde(default)]
     pub contact: String,
 }
@@ -55,9 +58,9 @@ pub struct CoordinatorName {
 pub struct SiteSignature {
     /// Name of the site.
     pub site: SiteName,
-    /// Raw signature `r ‖ s` with the smaller `s`. It covers `PAE("application/vnd.verbund.appointment.v1", body)`. The
-    /// body has one line each for the id and generation of the federation, the version and threshold of the new set,
-    /// and every key.
+    /// Raw signature `r ‖ s` with the smaller `s`. It covers
+    /// `PAE("application/vnd.verbund.appointment.v1", body)`. The body has one line each for the id
+    /// and generation of the federation, the version and threshold of the new set, and every key.
     pub signature: Der,
 }
 
@@ -77,7 +80,7 @@ pub struct Appointment {
     pub objections: BTreeSet<KeyId>,
     /// Whether m coordinators object. This stops the appointment permanently.
     pub stopped: bool,
-    /// Time at which the appointment takes effect, if two thirds of the sites still support it then. `null` if fewer
-    /// sites support it.
+    /// Time at which the appointment takes effect, if two thirds of the sites still support it
+    /// then. `null` if fewer sites support it.
     pub effective: Option<Millis>,
 }

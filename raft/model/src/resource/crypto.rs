@@ -1,7 +1,8 @@
 //! The crypto profile: the algorithms that the federation uses, as data. It can only get stronger.
 //!
-//! Everything else is fixed by the build, so it cannot get weaker either: only TLS 1.3, ECDSA on P-384 for certification
-//! authorities and coordinators, P-256 or P-384 for leaves, HPKE with P-384 and AES-256-GCM, no resumption.
+//! Everything else is fixed by the build, so it cannot get weaker either: only TLS 1.3, ECDSA on
+//! P-384 for certification authorities and coordinators, P-256 or P-384 for leaves, HPKE with P-384
+//! and AES-256-GCM, no resumption.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -15,7 +16,9 @@ use crate::id::NodeId;
 use crate::key::Algorithm;
 
 /// A key exchange group of TLS 1.3. The values are ordered from the weakest to the strongest.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[schemars(rename = "CryptoGroup")]
 pub enum Group {
     /// ECDHE on P-256 (RFC 8446, 4.2.7).
@@ -24,14 +27,17 @@ pub enum Group {
     /// ECDHE on P-384.
     #[serde(rename = "secp384r1")]
     Secp384r1,
-    /// ECDHE on P-256 together with ML-KEM-768 (draft-ietf-tls-ecdhe-mlkem, 0x11EB). It also protects traffic that is
-    /// recorded today from future quantum computers.
+    /// ECDHE on P-256 together with ML-KEM-768 (draft-ietf-tls-ecdhe-mlkem, 0x11EB). It also
+    /// protects traffic that is recorded today from future quantum computers.
     #[serde(rename = "SECP256R1MLKEM768")]
     Secp256r1MlKem768,
 }
 
-/// A cipher suite of TLS 1.3 (RFC 8446, B.4). The values are ordered from the weakest to the strongest.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+/// A cipher suite of TLS 1.3 (RFC 8446, B.4). The values are ordered from the weakest to the
+/// strongest.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[schemars(rename = "CryptoSuite")]
 pub enum Suite {
     /// AES-128 in GCM mode with SHA-256.
@@ -98,8 +104,9 @@ named!(
 named!(Suite, "cipher suite", Aes256 = "TLS_AES_256_GCM_SHA384", Aes128 = "TLS_AES_128_GCM_SHA256");
 
 impl Group {
-    /// Returns the last year in which BSI TR-02102 (2026-01) recommends this group for data with this protection need.
-    /// `None` if it names no end: only classical key agreement without a hybrid has one.
+    /// Returns the last year in which BSI TR-02102 (2026-01) recommends this group for data with
+    /// this protection need. `None` if it names no end: only classical key agreement without a
+    /// hybrid has one.
     #[must_use]
     pub const fn use_until(self, protection: Schutzbedarf) -> Option<u16> {
         match (self, protection) {
@@ -110,32 +117,40 @@ impl Group {
     }
 }
 
-/// The algorithms that the federation uses. A profile takes effect at the log index of its resource version. Each list
-/// starts with the strongest algorithm, and connections prefer this order.
+/// The algorithms that the federation uses. A profile takes effect at the log index of its resource
+/// version. Each list starts with the strongest algorithm, and connections prefer this order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(rename = "CryptoProfileDocument")]
 pub struct CryptoProfile {
-    /// Version of the profile. It is 1 when the federation is founded, and rises by 1 with each change.
+    /// Version of the profile. It is 1 when the federation is founded, and rises by 1 with each
+    /// change.
     pub version: u64,
     /// Key exchange groups for connections between members. New connections use no others.
     pub groups: Vec<Group>,
     /// Cipher suites for connections between members.
     pub suites: Vec<Suite>,
-    /// Allowed algorithms for the keys of authors. Changes signed with other keys are refused. Coordinators always use
-    /// P-384.
+    /// Allowed algorithms for the keys of authors. Changes signed with other keys are refused.
+    /// Coordinators always use P-384.
     pub authors: Vec<Algorithm>,
 }
 
 impl Default for CryptoProfile {
     /// Returns the profile of a new federation, based on TR-02102-2. It prefers the hybrid group.
     fn default() -> Self {
-        Self { version: 1, groups: Group::ALL.to_vec(), suites: Suite::ALL.to_vec(), authors: vec![Algorithm::P256] }
+        Self {
+            version: 1,
+            groups: Group::ALL.to_vec(),
+            suites: Suite::ALL.to_vec(),
+            authors: vec![Algorithm::P256],
+        }
     }
 }
 
 /// A list in a crypto profile.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "camelCase")]
 pub enum ProfileField {
     /// The list of key exchange groups.
@@ -187,7 +202,8 @@ pub enum NotUpwards {
         /// The correct order.
         wanted: Vec<String>,
     },
-    /// A list adds an algorithm that is not stronger than the present ones. The federation may have given it up before.
+    /// A list adds an algorithm that is not stronger than the present ones. The federation may have
+    /// given it up before.
     #[error("{} would take up {added}, which is not stronger than {strongest}", .field.as_str())]
     Weaker {
         /// The list.
@@ -220,9 +236,9 @@ impl NotUpwards {
 }
 
 impl CryptoProfile {
-    /// Checks that this profile may follow `old`. Every new algorithm must be stronger than all earlier ones, and the
-    /// strongest one must stay. So an algorithm that was dropped never returns, and the weakest allowed one never gets
-    /// weaker. Fails with the first violation.
+    /// Checks that this profile may follow `old`. Every new algorithm must be stronger than all
+    /// earlier ones, and the strongest one must stay. So an algorithm that was dropped never
+    /// returns, and the weakest allowed one never gets weaker. Fails with the first violation.
     pub fn rises_from(&self, old: &Self) -> Result<(), NotUpwards> {
         let wanted = old.version.saturating_add(1);
         if self.version != wanted {
@@ -231,7 +247,8 @@ impl CryptoProfile {
         rises(ProfileField::Groups, &old.groups, &self.groups, |one| one.to_string())?;
         rises(ProfileField::Suites, &old.suites, &self.suites, |one| one.to_string())?;
         rises(ProfileField::Authors, &old.authors, &self.authors, |one| one.as_str().to_owned())?;
-        let same = self.groups == old.groups && self.suites == old.suites && self.authors == old.authors;
+        let same =
+            self.groups == old.groups && self.suites == old.suites && self.authors == old.authors;
         if same { Err(NotUpwards::Same) } else { Ok(()) }
     }
 }

@@ -1,4 +1,5 @@
-//! What agents have measured about a workload's database, besides the state of its replication (architecture/data.md).
+//! What agents have measured about a workload's database, besides the state of its replication
+//! (architecture/data.md).
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -13,7 +14,8 @@ use crate::id::{ClusterName, WorkloadName};
 pub enum Lag {
     /// It keeps up, within a few seconds.
     Small,
-    /// It has every row that was acknowledged before this time, in milliseconds since 1970. It may lack later ones.
+    /// It has every row that was acknowledged before this time, in milliseconds since 1970. It may
+    /// lack later ones.
     Since(Millis),
     /// It does not keep up, and its agent does not know since when.
     Unknown,
@@ -32,11 +34,13 @@ pub struct WalEnd {
 }
 
 impl WalEnd {
-    /// Returns true if the WAL that ends here contains all of another one. After a promotion that is unknown, because the promoted
-    /// instance may have lacked some of it.
+    /// Returns true if the WAL that ends here contains all of another one. After a promotion that
+    /// is unknown, because the promoted instance may have lacked some of it.
     #[must_use]
     pub const fn contains(&self, other: &Self) -> bool {
-        self.major == other.major && self.timeline == other.timeline && self.position >= other.position
+        self.major == other.major
+            && self.timeline == other.timeline
+            && self.position >= other.position
     }
 }
 
@@ -47,14 +51,16 @@ impl WalEnd {
 pub struct Stuck {
     /// End of its WAL.
     pub end: WalEnd,
-    /// Whether the primary is proven to have each of its rows. `null` until the primary's agent has compared them.
+    /// Whether the primary is proven to have each of its rows. `null` until the primary's agent has
+    /// compared them.
     pub contained: Option<bool>,
     /// Number of such proofs since the standby last received rows.
     pub proofs: u32,
 }
 
 impl Stuck {
-    /// The most copies in a row that an agent makes by itself. A busy primary can outrun each of them.
+    /// The most copies in a row that an agent makes by itself. A busy primary can outrun each of
+    /// them.
     pub const MAX_COPIES: u32 = 2;
 }
 
@@ -73,7 +79,8 @@ pub struct DatabaseCheck {
     pub lag: Option<Lag>,
     /// The standby's database, if it can never catch up. Otherwise `null`.
     pub stuck: Option<Stuck>,
-    /// Whether the standby received rows until the primary began a major upgrade, and has not received any since.
+    /// Whether the standby received rows until the primary began a major upgrade, and has not
+    /// received any since.
     pub upgrading: bool,
     /// Whether a setting lets commits return before the standby has them.
     pub skips_standby: bool,
@@ -100,7 +107,8 @@ pub enum Measurement {
         /// End of its WAL.
         end: WalEnd,
     },
-    /// The primary's answer, from a sample that began after its agent read that the standby is stuck.
+    /// The primary's answer, from a sample that began after its agent read that the standby is
+    /// stuck.
     Compared {
         /// The round that the agent has seen in the log.
         round: u64,
@@ -109,7 +117,8 @@ pub enum Measurement {
         /// End of the primary's WAL.
         primary: WalEnd,
     },
-    /// The primary needs a major upgrade, and its standby still receives rows. This detaches the standby.
+    /// The primary needs a major upgrade, and its standby still receives rows. This detaches the
+    /// standby.
     Upgrading {
         /// The round in which the agent saw the standby.
         round: u64,

@@ -1,4 +1,5 @@
-//! Directives: orders of m of n coordinators. Every daemon carries them out immediately, without waiting for the log.
+//! Directives: orders of m of n coordinators. Every daemon carries them out immediately, without
+//! waiting for the log.
 
 use std::collections::BTreeSet;
 
@@ -8,8 +9,8 @@ use serde::{Deserialize, Serialize};
 use super::{Der, Millis, Recovery};
 use crate::id::{Hash, KeyId, NodeId, OrgName, SiteName};
 
-/// An excluded site with all nodes and keys by which others could trust it. The directive contains them, so that a
-/// daemon can enforce it without the federation's state.
+/// An excluded site with all nodes and keys by which others could trust it. The directive contains
+/// them, so that a daemon can enforce it without the federation's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ExcludedSite {
@@ -17,11 +18,13 @@ pub struct ExcludedSite {
     pub site: SiteName,
     /// Ids of the site's nodes.
     pub nodes: BTreeSet<NodeId>,
-    /// Ids of the keys of its trust anchors, issuing CAs, nodes and agents, and of the users who are excluded with it.
+    /// Ids of the keys of its trust anchors, issuing CAs, nodes and agents, and of the users who
+    /// are excluded with it.
     pub keys: BTreeSet<KeyId>,
 }
 
-// Exported as `DirectiveAction`. It keeps this name here, because serde quotes it in errors, which replicas hash.
+// Exported as `DirectiveAction`. It keeps this name here, because serde quotes it in errors, which
+// replicas hash.
 /// The action that a directive orders.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase", deny_unknown_fields)]
@@ -32,8 +35,8 @@ pub enum Order {
         site: SiteName,
         /// Ids of the site's nodes.
         nodes: BTreeSet<NodeId>,
-        /// Ids of the keys of its trust anchors, issuing CAs, nodes and agents, and of the users who are excluded with
-        /// it.
+        /// Ids of the keys of its trust anchors, issuing CAs, nodes and agents, and of the users
+        /// who are excluded with it.
         keys: BTreeSet<KeyId>,
         /// Reason for the exclusion, 1 to 1,000 characters.
         reason: String,
@@ -46,13 +49,14 @@ pub enum Order {
         below: BTreeSet<OrgName>,
         /// Sites of all these organisations.
         sites: Vec<ExcludedSite>,
-        /// Ids of the keys of their users. Keys for which there is no room become invalid when the log records the
-        /// directive.
+        /// Ids of the keys of their users. Keys for which there is no room become invalid when the
+        /// log records the directive.
         keys: BTreeSet<KeyId>,
         /// Reason for the exclusion, 1 to 1,000 characters.
         reason: String,
     },
-    /// Founds the next generation of the federation from one surviving node, because the quorum is permanently lost.
+    /// Founds the next generation of the federation from one surviving node, because the quorum is
+    /// permanently lost.
     Recover(Recovery),
 }
 
@@ -89,7 +93,8 @@ impl Order {
     /// Returns all keys that the order names.
     #[must_use]
     pub fn keys(&self) -> BTreeSet<KeyId> {
-        let mut all: BTreeSet<KeyId> = self.sites().into_iter().flat_map(|site| site.keys).collect();
+        let mut all: BTreeSet<KeyId> =
+            self.sites().into_iter().flat_map(|site| site.keys).collect();
         if let Self::ExcludeOrganisation { keys, .. } = self {
             all.extend(keys);
         }
@@ -120,8 +125,8 @@ impl Order {
 pub struct DirectiveSignature {
     /// Id of the coordinator's key.
     pub key: KeyId,
-    /// Raw signature `r ‖ s` with the smaller `s`. It covers `PAE("application/vnd.verbund.directive.v1+json",
-    /// payload)`.
+    /// Raw signature `r ‖ s` with the smaller `s`. It covers
+    /// `PAE("application/vnd.verbund.directive.v1+json", payload)`.
     pub signature: Der,
 }
 
@@ -143,7 +148,8 @@ pub struct RecordedDirective {
     pub hash: Hash,
     /// Number of the directive.
     pub number: u64,
-    /// Hash of the directive with the previous number. The first directive contains the id of the federation.
+    /// Hash of the directive with the previous number. The first directive contains the id of the
+    /// federation.
     pub predecessor: Hash,
     /// Version of the set of coordinators who signed the directive.
     pub coordinator_set_version: u64,
@@ -155,7 +161,7 @@ pub struct RecordedDirective {
     pub accept_quorum_loss: bool,
     /// The signed bytes of the directive, with their signatures.
     pub signed: SignedDirective,
-    /// Hash of another directive with the same number that was recorded before. The coordinators then issued two, and
-    /// both are valid. `null` if there is no other.
+    /// Hash of another directive with the same number that was recorded before. The coordinators
+    /// then issued two, and both are valid. `null` if there is no other.
     pub beside: Option<Hash>,
 }

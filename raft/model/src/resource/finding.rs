@@ -1,5 +1,5 @@
-//! Findings: weaknesses at a site. Everyone may know that there is one. Details that help an attacker are sealed to those
-//! who fix it.
+//! Findings: weaknesses at a site. Everyone may know that there is one. Details that help an
+//! attacker are sealed to those who fix it.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -18,6 +18,7 @@ pub struct ReportedFinding {
     pub site: SiteName,
     /// Summary that every member can read.
     pub summary: String,
-    /// Details that only the recipients can open, as files by name. `null` if there are no further details.
+    /// Details that only the recipients can open, as files by name. `null` if there are no further
+    /// details.
     pub sealed: Option<Sealed>,
 }

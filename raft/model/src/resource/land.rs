@@ -8,8 +8,8 @@ use serde::{Deserialize, Deserializer, Serialize, de};
 
 /// The sixteen Länder by ISO 3166-2.
 pub const LAENDER: [&str; 16] = [
-    "DE-BB", "DE-BE", "DE-BW", "DE-BY", "DE-HB", "DE-HE", "DE-HH", "DE-MV", "DE-NI", "DE-NW", "DE-RP", "DE-SH",
-    "DE-SL", "DE-SN", "DE-ST", "DE-TH",
+    "DE-BB", "DE-BE", "DE-BW", "DE-BY", "DE-HB", "DE-HE", "DE-HH", "DE-MV", "DE-NI", "DE-NW",
+    "DE-RP", "DE-SH", "DE-SL", "DE-SN", "DE-ST", "DE-TH",
 ];
 
 /// Why a text is not a Land.
@@ -44,7 +44,9 @@ impl FromStr for Land {
 
     fn from_str(text: &str) -> Result<Self, LandError> {
         let known = LAENDER.iter().find(|code| **code == text);
-        known.map(|code| Self(code)).ok_or_else(|| LandError { got: text.chars().take(80).collect() })
+        known
+            .map(|code| Self(code))
+            .ok_or_else(|| LandError { got: text.chars().take(80).collect() })
     }
 }
 

@@ -13,11 +13,12 @@ use crate::phrase::ToPhrase as _;
 
 /// The days after which a window repeats.
 const WEEK: u64 = 7;
-/// How many later times [`next_open`] tries. They are enough to pass every freeze and several weeks of windows.
+/// How many later times [`next_open`] tries. They are enough to pass every freeze and several weeks
+/// of windows.
 const STEPS: usize = 1_024;
 
-/// A weekly time window for planned moves, in local time (Europe/Berlin). A window that contains the hour of a clock
-/// change is one hour shorter in March and one hour longer in October.
+/// A weekly time window for planned moves, in local time (Europe/Berlin). A window that contains
+/// the hour of a clock change is one hour shorter in March and one hour longer in October.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Window {
@@ -33,7 +34,9 @@ impl Window {
     /// Returns when the window begins and ends, if it begins on `day`.
     fn on(&self, day: u64) -> Option<(Millis, Millis)> {
         let last = day + u64::from(self.to <= self.from);
-        self.days.contains(&Weekday::of(day)).then(|| (instant(day, self.from), instant(last, self.to)))
+        self.days
+            .contains(&Weekday::of(day))
+            .then(|| (instant(day, self.from), instant(last, self.to)))
     }
 
     #[must_use]
@@ -77,7 +80,8 @@ impl Freeze {
     }
 }
 
-/// The times at which planned moves may happen. Without windows and freezes, they may happen at any time.
+/// The times at which planned moves may happen. Without windows and freezes, they may happen at any
+/// time.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Maintenance {
@@ -121,7 +125,8 @@ impl Maintenance {
     #[must_use]
     pub fn closed(&self, now: Millis) -> Option<Closed<'_>> {
         let frozen = self.freezes.iter().find(|freeze| freeze.is_on(now)).map(Closed::Frozen);
-        let outside = || !self.windows.is_empty() && !self.windows.iter().any(|window| window.is_open(now));
+        let outside =
+            || !self.windows.is_empty() && !self.windows.iter().any(|window| window.is_open(now));
         frozen.or_else(|| outside().then_some(Closed::Outside))
     }
 
@@ -129,12 +134,15 @@ impl Maintenance {
     fn later(&self, closed: Closed<'_>, now: Millis) -> Option<Millis> {
         match closed {
             Closed::Frozen(freeze) => Some(freeze.end()),
-            Closed::Outside => self.windows.iter().filter_map(|window| window.opens_after(now)).min(),
+            Closed::Outside => {
+                self.windows.iter().filter_map(|window| window.opens_after(now)).min()
+            }
         }
     }
 }
 
-/// Returns the first time from `now` on at which none of `all` is closed. `None` if their windows have no time in common.
+/// Returns the first time from `now` on at which none of `all` is closed. `None` if their windows
+/// have no time in common.
 #[must_use]
 pub fn next_open(all: &[&Maintenance], now: Millis) -> Option<Millis> {
     let mut time = now;

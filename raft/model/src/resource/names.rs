@@ -37,26 +37,33 @@ pub struct DnsZone {
     pub organisations: BTreeSet<OrgName>,
     /// Network of the zone's users. Names lead to the addresses that clusters have in this network.
     pub network: Network,
-    /// Name servers of sites to which the zone is delegated, each with its IP addresses. Empty if only other name servers
-    /// answer for the zone.
+    /// Name servers of sites to which the zone is delegated, each with its IP addresses. Empty if
+    /// only other name servers answer for the zone.
     #[serde(default)]
     #[schemars(with = "BTreeMap<String, BTreeSet<String>>")]
     pub servers: BTreeMap<HostName, BTreeSet<IpAddr>>,
     /// Another name server that gets signed updates (RFC 2136). `null` if there is none.
     #[serde(default)]
     pub updates: Option<ZoneUpdates>,
-    /// For names in a delegated zone, the name in another zone that holds their ACME challenges. The name servers answer
-    /// `_acme-challenge.NAME` with a CNAME record that leads there. Needs log format 7.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "stored::some_aliases")]
+    /// For names in a delegated zone, the name in another zone that holds their ACME challenges.
+    /// The name servers answer `_acme-challenge.NAME` with a CNAME record that leads there. Needs
+    /// log format 7.
+    #[serde(
+        default,
+        skip_serializing_if = "BTreeMap::is_empty",
+        deserialize_with = "stored::some_aliases"
+    )]
     #[schemars(with = "BTreeMap<String, String>")]
     pub acme_aliases: BTreeMap<HostName, DnsName>,
 }
 
 impl DnsZone {
-    /// Returns true if it has ACME aliases, or a key with an underscore in its name. Both exist from log format 7 on.
+    /// Returns true if it has ACME aliases, or a key with an underscore in its name. Both exist
+    /// from log format 7 on.
     #[must_use]
     pub fn needs_format_7(&self) -> bool {
-        !self.acme_aliases.is_empty() || self.updates.as_ref().is_some_and(|updates| !updates.key_name.is_host_name())
+        !self.acme_aliases.is_empty()
+            || self.updates.as_ref().is_some_and(|updates| !updates.key_name.is_host_name())
     }
 }
 
@@ -66,8 +73,8 @@ impl DnsZone {
 pub struct ZoneUpdates {
     /// Address of the zone's primary name server, as `host:port`.
     pub server: String,
-    /// Name of the TSIG key. The key itself is a file at each site that sends updates. A name with an underscore needs log
-    /// format 7.
+    /// Name of the TSIG key. The key itself is a file at each site that sends updates. A name with
+    /// an underscore needs log format 7.
     pub key_name: DnsName,
 }
 

@@ -9,7 +9,9 @@ use super::Maintenance;
 use crate::id::OrgName;
 
 /// A role of an organisation (Rahmenwerk 4.3). Many organisations have several.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "kebab-case")]
 pub enum OrgRole {
     /// Orders and uses services.
@@ -33,20 +35,23 @@ pub enum OrgRole {
 }
 
 /// The standing of an organisation or site as a member.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "kebab-case")]
 pub enum Standing {
     /// The member is in good standing.
     Active,
-    /// A coordinator has suspended the member until it is resumed. Users of a suspended organisation cannot change
-    /// anything, and nothing new is placed at a suspended site.
+    /// A coordinator has suspended the member until it is resumed. Users of a suspended
+    /// organisation cannot change anything, and nothing new is placed at a suspended site.
     Suspended,
     /// A directive has permanently excluded the member.
     Excluded,
-    /// The site is about to leave, as its organisation wants. Nothing new is placed there, running workloads leave by
-    /// planned moves, and another node gets its vote.
+    /// The site is about to leave, as its organisation wants. Nothing new is placed there, running
+    /// workloads leave by planned moves, and another node gets its vote.
     Leaving,
-    /// The member has left in good order. To return, it needs a new invitation, a new name and new keys.
+    /// The member has left in good order. To return, it needs a new invitation, a new name and new
+    /// keys.
     Left,
 }
 
@@ -66,7 +71,8 @@ pub enum LeaveStep {
     Begin,
     /// The sites stay members after all.
     Stay,
-    /// The membership ends, with all keys, nodes and votes. Nothing may run at the sites any longer.
+    /// The membership ends, with all keys, nodes and votes. Nothing may run at the sites any
+    /// longer.
     Finish,
 }
 
@@ -77,7 +83,8 @@ pub enum LeaveStep {
 pub struct Contact {
     /// Name of the organisation.
     pub organisation: OrgName,
-    /// Contact details such as an address and a telephone number, in one line of 1 to 1,000 characters.
+    /// Contact details such as an address and a telephone number, in one line of 1 to 1,000
+    /// characters.
     pub contact: String,
 }
 
@@ -91,7 +98,8 @@ pub struct Organisation {
     pub display_name: String,
     /// Roles of the organisation.
     pub roles: BTreeSet<OrgRole>,
-    /// Name of the organisation whose administrator created this one. `null` if a coordinator created it.
+    /// Name of the organisation whose administrator created this one. `null` if a coordinator
+    /// created it.
     pub parent: Option<OrgName>,
     /// Times at which planned moves of the organisation's workloads may happen.
     #[serde(default)]

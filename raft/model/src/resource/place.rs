@@ -1,4 +1,5 @@
-//! The properties of sites and clusters, and the requirements of workloads, in the terms of the Rahmenwerk.
+//! The properties of sites and clusters, and the requirements of workloads, in the terms of the
+//! Rahmenwerk.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -21,8 +22,8 @@ words! {
 }
 
 words! {
-    /// The protection need by BSI standard 200-2. Each cluster has exactly one (Rahmenwerk 5.3.4), and runs only
-    /// workloads with the same one.
+    /// The protection need by BSI standard 200-2. Each cluster has exactly one (Rahmenwerk 5.3.4),
+    /// and runs only workloads with the same one.
     Schutzbedarf {
         /// Damage would be limited.
         Normal = "normal",
@@ -34,7 +35,8 @@ words! {
 }
 
 words! {
-    /// The confidentiality of data, from the lowest level to the highest. A cluster may process data up to its own level.
+    /// The confidentiality of data, from the lowest level to the highest. A cluster may process
+    /// data up to its own level.
     Confidentiality {
         /// Data for everybody.
         Public = "public",
@@ -48,7 +50,8 @@ words! {
 }
 
 words! {
-    /// The purpose of a cluster or workload. Development and production never share a cluster (Rahmenwerk 5.3.4).
+    /// The purpose of a cluster or workload. Development and production never share a cluster
+    /// (Rahmenwerk 5.3.4).
     Stage {
         /// Development.
         Development = "development",
@@ -66,7 +69,8 @@ words! {
         Internet = "internet",
         /// The networks of the Bund (Netze des Bundes).
         Ndb = "ndb",
-        /// The network that connects Bund and Länder (Netze des Bundes – Verbindungsnetz, IT-NetzG).
+        /// The network that connects Bund and Länder (Netze des Bundes – Verbindungsnetz,
+        /// IT-NetzG).
         NdbVn = "ndb-vn",
         /// The network of a Land.
         Landesnetz = "landesnetz",
@@ -113,7 +117,9 @@ words! {
 
 /// A position on the earth (WGS 84), in millionths of a degree.
 // The state contains no floating-point numbers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Coordinates {
     /// Degrees north times 1,000,000, from −90,000,000 to 90,000,000.
@@ -136,7 +142,8 @@ impl Coordinates {
 pub struct SiteFacts {
     /// Position of the site.
     pub coordinates: Coordinates,
-    /// Country in which the site is located, as an ISO 3166-1 code. Workloads run only in `DE` (DVS-002-R01).
+    /// Country in which the site is located, as an ISO 3166-1 code. Workloads run only in `DE`
+    /// (DVS-002-R01).
     pub country: String,
     /// Kind of organisation that runs the site.
     pub operator: Operator,
@@ -145,7 +152,9 @@ pub struct SiteFacts {
 }
 
 /// A kind of Kubernetes objects.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ApiKind {
     /// API group. Empty for the core group.
@@ -169,7 +178,9 @@ impl fmt::Display for ApiKind {
 }
 
 /// A version of Kubernetes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct KubernetesVersion {
     /// Major version.
@@ -199,7 +210,8 @@ pub struct Requirements {
     /// Networks from which the cluster must be reachable (DVS-011).
     #[serde(default)]
     pub networks: BTreeSet<Network>,
-    /// Whether the workload is important, so that only sites run by the public sector may run it (DVS-003).
+    /// Whether the workload is important, so that only sites run by the public sector may run it
+    /// (DVS-003).
     #[serde(default)]
     pub important: bool,
     /// Oldest Kubernetes version that the workload supports. `null` for no limit.

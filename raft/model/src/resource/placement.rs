@@ -7,7 +7,9 @@ use super::{Der, Millis};
 use crate::id::{ClusterName, NodeId, OrgName, SiteName, TicketName, WorkloadName};
 
 /// The role of a workload's copy.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "kebab-case")]
 pub enum CopyRole {
     /// The copy serves users.
@@ -74,8 +76,8 @@ pub struct PlacedCopy {
 pub enum Waiting {
     /// No cluster fits. `verbund why` shows the reasons.
     NotPlaceable,
-    /// An old copy may still be running. The workload waits for a receipt of the agent, a verdict that the lease has
-    /// ended, or the confirmation of a person.
+    /// An old copy may still be running. The workload waits for a receipt of the agent, a verdict
+    /// that the lease has ended, or the confirmation of a person.
     Fence {
         /// Name of the old copy's cluster.
         cluster: ClusterName,
@@ -84,9 +86,11 @@ pub enum Waiting {
     Person,
     /// More urgent workloads are planned first.
     Turn,
-    /// The workload is running, but should move to another cluster. It moves when its maintenance windows open.
+    /// The workload is running, but should move to another cluster. It moves when its maintenance
+    /// windows open.
     Window,
-    /// The active copy is lost, and the workload waits for its return before it fails over (`data.wait`).
+    /// The active copy is lost, and the workload waits for its return before it fails over
+    /// (`data.wait`).
     Return {
         /// Time of the failover, in milliseconds since 1970.
         until: Millis,
@@ -120,8 +124,8 @@ pub enum Cause {
     EvidenceExpired,
     /// The workload's cluster was removed.
     ClusterRemoved,
-    /// The workload's place no longer meets every rule. For example, a consent was withdrawn, an exception ended, or a
-    /// site was suspended.
+    /// The workload's place no longer meets every rule. For example, a consent was withdrawn, an
+    /// exception ended, or a site was suspended.
     Misplaced,
     /// The workload's site was excluded. Its reports no longer count.
     Excluded,
@@ -138,14 +142,16 @@ pub struct Placement {
     pub epoch: u64,
     /// Copies of the workload, ordered by cluster name.
     pub copies: Vec<PlacedCopy>,
-    /// Reason why the workload has too few active copies, or a copy in the wrong place. `null` if there is none.
+    /// Reason why the workload has too few active copies, or a copy in the wrong place. `null` if
+    /// there is none.
     pub waiting: Option<Waiting>,
-    /// Name of the cluster to which a person wants to move the workload. `null` if there is no such request.
+    /// Name of the cluster to which a person wants to move the workload. `null` if there is no such
+    /// request.
     pub target: Option<ClusterName>,
     /// Cause of this placement.
     pub cause: Cause,
-    /// Name of the cluster where the workload was active before its last move, as the target of a failback. `null` if
-    /// it never moved.
+    /// Name of the cluster where the workload was active before its last move, as the target of a
+    /// failback. `null` if it never moved.
     pub home: Option<ClusterName>,
     /// Name of the change under which the workload last moved (Rahmenwerk 5.3.4).
     pub change: TicketName,
@@ -180,7 +186,9 @@ pub enum VoterFinding {
 }
 
 /// The id of a set of voters. It is the log id of the entry that last changed the voters.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct MembershipId {
     /// Raft term of the leader that proposed the entry.
@@ -199,8 +207,8 @@ pub struct SignedFinding {
     pub node: NodeId,
     /// Set of voters in force when the voter signed.
     pub membership: MembershipId,
-    /// Raw signature `r ‖ s` with the smaller `s`, by the node's registered key. It covers the finding, the membership,
-    /// and the federation with its generation.
+    /// Raw signature `r ‖ s` with the smaller `s`, by the node's registered key. It covers the
+    /// finding, the membership, and the federation with its generation.
     pub signature: Der,
 }
 
@@ -219,7 +227,9 @@ pub struct Verdict {
 }
 
 /// The kind of a change (Rahmenwerk, Appendix).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "kebab-case")]
 pub enum ChangeKind {
     /// The change was approved beforehand, and can be repeated.
@@ -246,13 +256,14 @@ pub struct ChangeTicket {
     pub description: String,
     /// Whether the change is closed.
     pub closed: bool,
-    /// Result of the review when the change was closed. Empty if there is none. Emergency changes can only be closed
-    /// with a review.
+    /// Result of the review when the change was closed. Empty if there is none. Emergency changes
+    /// can only be closed with a review.
     #[serde(default)]
     pub review: String,
 }
 
-/// A problem of a workload that its Softwarebetreiber must know of, such as an impaired or lost cluster.
+/// A problem of a workload that its Softwarebetreiber must know of, such as an impaired or lost
+/// cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Incident {
@@ -272,14 +283,14 @@ pub struct Incident {
     pub resolved: bool,
 }
 
-/// A decision about a failover that a person must make, because the workload has `failover: ask`, or because its standby
-/// may lack rows.
+/// A decision about a failover that a person must make, because the workload has `failover: ask`,
+/// or because its standby may lack rows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct AwaitedDecision {
     /// Time since which the decision is awaited, in milliseconds since 1970.
     pub since: Millis,
-    /// Seconds of recent writes that the failover may lose, as set in the workload's RPO. 0 if the operator allows no
-    /// loss.
+    /// Seconds of recent writes that the failover may lose, as set in the workload's RPO. 0 if the
+    /// operator allows no loss.
     pub rpo: u32,
 }

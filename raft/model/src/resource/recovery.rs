@@ -1,5 +1,5 @@
-//! Recovery after the permanent loss of a quorum: where the log of each node ends, and from which log the next federation
-//! generation is founded.
+//! Recovery after the permanent loss of a quorum: where the log of each node ends, and from which
+//! log the next federation generation is founded.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 use super::{Der, Millis};
 use crate::id::{FederationId, Hash, NodeId, SiteName};
 
-/// The end of a node's log, as stated by the node. All entries in the log count, whether committed or not.
+/// The end of a node's log, as stated by the node. All entries in the log count, whether committed
+/// or not.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct LogEnd {
@@ -34,8 +35,9 @@ pub struct LogEnd {
 }
 
 impl LogEnd {
-    /// Returns the value by which logs compare, as in Raft. The one with the greater value has every entry that either node
-    /// may have committed. A later term counts more than a greater length.
+    /// Returns the value by which logs compare, as in Raft. The one with the greater value has
+    /// every entry that either node may have committed. A later term counts more than a greater
+    /// length.
     #[must_use]
     pub const fn reach(&self) -> (u64, NodeId, u64) {
         (self.term, self.leader, self.index)
@@ -54,13 +56,15 @@ pub struct SignedLogEnd {
 }
 
 /// The reason why a recovery need not wait for an absent node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "camelCase")]
 pub enum Absence {
     /// The node's disk is known to be destroyed.
     Destroyed,
-    /// The node may still exist, and continue the old generation together with others. The coordinators accept this
-    /// risk.
+    /// The node may still exist, and continue the old generation together with others. The
+    /// coordinators accept this risk.
     ForkRiskAccepted,
 }
 
@@ -74,8 +78,8 @@ pub struct AbsentNode {
     pub site: SiteName,
     /// Reason why the recovery need not wait for the node.
     pub absence: Absence,
-    /// Highest log index for which the others have seen a head signed by this node. Entries after the end of the
-    /// survivor's log are lost. `null` if the others have seen no head.
+    /// Highest log index for which the others have seen a head signed by this node. Entries after
+    /// the end of the survivor's log are lost. `null` if the others have seen no head.
     pub seen: Option<u64>,
 }
 
@@ -83,7 +87,8 @@ pub struct AbsentNode {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Recovery {
-    /// Id of the surviving node. It must be one of the nodes in `ends`, and no other log may reach further.
+    /// Id of the surviving node. It must be one of the nodes in `ends`, and no other log may reach
+    /// further.
     pub survivor: NodeId,
     /// The ends of the logs of all nodes that answered.
     pub ends: Vec<SignedLogEnd>,
@@ -100,7 +105,8 @@ impl Recovery {
         self.ends.iter().map(|signed| &signed.end).find(|end| end.node == self.survivor)
     }
 
-    /// Returns the survivor's id in the generation after `generation`: the first one that is assigned there.
+    /// Returns the survivor's id in the generation after `generation`: the first one that is
+    /// assigned there.
     #[must_use]
     pub const fn founder(generation: u32) -> NodeId {
         NodeId::mint(generation.saturating_add(1), 1)

@@ -1,4 +1,5 @@
-//! A workload's database: which cluster has it, and whether the standby has every row (architecture/data.md).
+//! A workload's database: which cluster has it, and whether the standby has every row
+//! (architecture/data.md).
 
 use std::collections::BTreeMap;
 
@@ -16,7 +17,8 @@ use crate::id::{ClusterName, SecretName, WorkloadName};
 pub struct Data {
     /// Name of a CloudNativePG `Cluster` in the manifests.
     pub postgres: String,
-    /// Seconds for which the active copy must stay lost before an automatic failover, from 0 to 3,600.
+    /// Seconds for which the active copy must stay lost before an automatic failover, from 0 to
+    /// 3,600.
     #[serde(default)]
     pub wait: u32,
 }
@@ -25,10 +27,15 @@ impl Data {
     /// API group of CloudNativePG.
     pub const GROUP: &str = "postgresql.cnpg.io";
 
-    /// Returns the kind that a cluster reports only if its CloudNativePG is new enough: 1.28 or later.
+    /// Returns the kind that a cluster reports only if its CloudNativePG is new enough: 1.28 or
+    /// later.
     #[must_use]
     pub fn required_kind() -> ApiKind {
-        ApiKind { group: Self::GROUP.to_owned(), version: "v1".to_owned(), kind: "FailoverQuorum".to_owned() }
+        ApiKind {
+            group: Self::GROUP.to_owned(),
+            version: "v1".to_owned(),
+            kind: "FailoverQuorum".to_owned(),
+        }
     }
 
     /// Returns true if a Kubernetes object is the `Cluster` of this database.
@@ -37,7 +44,8 @@ impl Data {
         Self::has_kind(object, "Cluster") && object["metadata"]["name"] == *self.postgres
     }
 
-    /// Returns true for a `ScheduledBackup` that writes to an archive. Deleting it deletes no backup, unlike one for snapshots.
+    /// Returns true for a `ScheduledBackup` that writes to an archive. Deleting it deletes no
+    /// backup, unlike one for snapshots.
     #[must_use]
     pub fn is_schedule(object: &Value) -> bool {
         Self::has_kind(object, "ScheduledBackup") && object["spec"]["method"] != "volumeSnapshot"
@@ -50,12 +58,15 @@ impl Data {
     }
 
     fn has_kind(object: &Value, kind: &str) -> bool {
-        let group = object["apiVersion"].as_str().and_then(|version| version.split_once('/')).map(|(group, _)| group);
+        let group = object["apiVersion"]
+            .as_str()
+            .and_then(|version| version.split_once('/'))
+            .map(|(group, _)| group);
         group == Some(Self::GROUP) && object["kind"] == kind
     }
 
-    /// Returns the name of the sealed secret with the CA of the database, which has the keys `ca.crt` and `ca.key`. Returns
-    /// `None` if [`Self::postgres`] is not a valid name.
+    /// Returns the name of the sealed secret with the CA of the database, which has the keys
+    /// `ca.crt` and `ca.key`. Returns `None` if [`Self::postgres`] is not a valid name.
     #[must_use]
     pub fn authority(&self) -> Option<SecretName> {
         SecretName::new(format!("{}-sites-ca", self.postgres)).ok()
@@ -63,7 +74,9 @@ impl Data {
 }
 
 /// How closely the standby follows the primary.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "kebab-case")]
 pub enum ReplicaState {
     /// The standby does not receive rows. It may still be copying the database.
@@ -104,10 +117,11 @@ pub enum Rows {
 pub struct DatabaseCopy {
     /// Address at which other sites reach it. `null` if its agent has not reported one.
     pub address: Option<Address>,
-    /// Time until which it has received rows, in milliseconds since 1970. It has later rows, too, while it is the
-    /// primary or follows it. `null` if the cluster has no usable copy.
+    /// Time until which it has received rows, in milliseconds since 1970. It has later rows, too,
+    /// while it is the primary or follows it. `null` if the cluster has no usable copy.
     pub complete_until: Option<Millis>,
-    /// Whether it may contain acknowledged rows that the primary lacks. Then only its owner can delete it.
+    /// Whether it may contain acknowledged rows that the primary lacks. Then only its owner can
+    /// delete it.
     pub kept: bool,
 }
 
@@ -128,16 +142,19 @@ pub struct Replication {
     pub standby: Option<ClusterName>,
     /// How closely the standby follows.
     pub state: ReplicaState,
-    /// Log index of the last change of `standby`, or of `state` to another value than `current`. Reports about the standby
-    /// must name it.
+    /// Log index of the last change of `standby`, or of `state` to another value than `current`.
+    /// Reports about the standby must name it.
     pub round: u64,
     /// Log index at which the replication began.
     pub began: u64,
-    /// Log index of the last failover, or `began`. A database from before this index cannot follow the primary.
+    /// Log index of the last failover, or `began`. A database from before this index cannot follow
+    /// the primary.
     pub lineage: u64,
-    /// CloudNativePG's proof that the last primary stopped cleanly, during a planned move. `null` at other times.
+    /// CloudNativePG's proof that the last primary stopped cleanly, during a planned move. `null`
+    /// at other times.
     pub token: Option<String>,
-    /// Name of the cluster to which a person has ordered a failover that may lose rows. `null` if there is no such order.
+    /// Name of the cluster to which a person has ordered a failover that may lose rows. `null` if
+    /// there is no such order.
     pub loss_accepted: Option<ClusterName>,
     /// The databases, by name of the cluster.
     pub copies: BTreeMap<ClusterName, DatabaseCopy>,
@@ -162,13 +179,15 @@ impl Replication {
         self.follower().filter(|_| self.serving && self.token.is_some())
     }
 
-    /// Returns the standby if it does not receive the rows that the primary accepts. Only then may a person delete its database.
+    /// Returns the standby if it does not receive the rows that the primary accepts. Only then may
+    /// a person delete its database.
     #[must_use]
     pub fn detached(&self) -> Option<&ClusterName> {
         self.standby.as_ref().filter(|_| self.serving && self.state == ReplicaState::Detached)
     }
 
-    /// Returns the token of the old primary while the new one of a planned move waits for the last rows.
+    /// Returns the token of the old primary while the new one of a planned move waits for the last
+    /// rows.
     #[must_use]
     pub fn promotion_token(&self) -> Option<&str> {
         self.token.as_deref().filter(|_| !self.serving)
@@ -227,7 +246,8 @@ pub enum DatabaseReport {
         /// The demotion token of CloudNativePG.
         token: String,
     },
-    /// The database cannot follow the primary. The agent deletes it once the log has accepted this report.
+    /// The database cannot follow the primary. The agent deletes it once the log has accepted this
+    /// report.
     Discarded {
         /// The lineage that the agent has seen in the log.
         lineage: u64,

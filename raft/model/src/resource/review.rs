@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::id::{EvidenceName, KeyId};
 
-/// A coordinator's review of evidence. Rejected evidence is invalid until a coordinator accepts it or its replacement.
+/// A coordinator's review of evidence. Rejected evidence is invalid until a coordinator accepts it
+/// or its replacement.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct EvidenceReview {

@@ -1,4 +1,5 @@
-//! The sealing keys of people and organisations, and the exclusions that coordinators seal for each other.
+//! The sealing keys of people and organisations, and the exclusions that coordinators seal for each
+//! other.
 
 use std::collections::BTreeMap;
 
@@ -28,20 +29,25 @@ pub struct OrganisationKey {
     pub organisation: OrgName,
     /// The public key (P-384).
     pub key: PublicKey,
-    /// The private half, sealed for each user who may read the orders, by the id of the user's signing key.
+    /// The private half, sealed for each user who may read the orders, by the id of the user's
+    /// signing key.
     pub holders: BTreeMap<KeyId, Recipient>,
-    /// The private halves of the keys that this one replaced, sealed for this one. So older orders stay readable.
+    /// The private halves of the keys that this one replaced, sealed for this one. So older orders
+    /// stay readable.
     pub former: Der,
 }
 
-/// A coordinator's signature of an exclusion that is not in force yet. Only coordinators can read whom it excludes.
+/// A coordinator's signature of an exclusion that is not in force yet. Only coordinators can read
+/// whom it excludes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(rename = "SealedSignatureDocument")]
 pub struct SealedSignature {
-    /// SHA-256 of the signature. A recorded directive that contains this signature has completed the draft.
+    /// SHA-256 of the signature. A recorded directive that contains this signature has completed
+    /// the draft.
     pub name: Hash,
-    /// Name of the draft, which all its signatures share: SHA-256 of a sealed random salt and the directive's payload.
+    /// Name of the draft, which all its signatures share: SHA-256 of a sealed random salt and the
+    /// directive's payload.
     pub draft: Hash,
     /// Id of the signer's key.
     pub signer: KeyId,
@@ -51,6 +57,7 @@ pub struct SealedSignature {
     pub coordinator_set_version: u64,
     /// The salt and the signed directive, padded and sealed for a content key (HPKE, RFC 9180).
     pub ciphertext: Der,
-    /// The private half of the content key, sealed for each coordinator, by the id of the coordinator's signing key.
+    /// The private half of the content key, sealed for each coordinator, by the id of the
+    /// coordinator's signing key.
     pub recipients: BTreeMap<KeyId, Recipient>,
 }

@@ -13,7 +13,8 @@ use crate::key::PublicKey;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Recipient {
-    /// The recipient's sealing key (P-384). If a site has replaced it since, its secrets must be sealed again.
+    /// The recipient's sealing key (P-384). If a site has replaced it since, its secrets must be
+    /// sealed again.
     pub key: PublicKey,
     /// The sealed content key (HPKE, RFC 9180). It consists of encapsulated key ‖ ciphertext ‖ tag.
     pub sealed: Der,
@@ -23,12 +24,13 @@ pub struct Recipient {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Sealed {
-    /// Revision of the secret. The first one is 1, and each new one is the last plus 1. The revision is part of the
-    /// sealed data, so that nobody can replace it with an older one.
+    /// Revision of the secret. The first one is 1, and each new one is the last plus 1. The
+    /// revision is part of the sealed data, so that nobody can replace it with an older one.
     pub revision: u64,
     /// Names of the values. The values themselves are sealed.
     pub keys: BTreeSet<String>,
-    /// All values, encrypted with AES-256-GCM. It consists of nonce (12 bytes) ‖ ciphertext ‖ tag (16 bytes).
+    /// All values, encrypted with AES-256-GCM. It consists of nonce (12 bytes) ‖ ciphertext ‖ tag
+    /// (16 bytes).
     pub ciphertext: Der,
     /// Sites that can open the values, with the content key for each.
     pub recipients: BTreeMap<SiteName, Recipient>,
@@ -42,8 +44,8 @@ pub struct SealedSecret {
     pub workload: WorkloadName,
     /// Name of the secret, unique within the workload.
     pub name: SecretName,
-    /// Name of the organisation that chose the values and knows them. This is the organisation that runs the workload,
-    /// or an excluded one from which the workload was taken over.
+    /// Name of the organisation that chose the values and knows them. This is the organisation that
+    /// runs the workload, or an excluded one from which the workload was taken over.
     pub organisation: OrgName,
     /// The sealed values.
     pub sealed: Sealed,
@@ -51,6 +53,7 @@ pub struct SealedSecret {
     pub delegated: bool,
     /// Revision that introduced the present values. Later revisions contain the same values.
     pub values_since: u64,
-    /// All sites that could ever open the present values. If one of them is excluded, the values must be replaced.
+    /// All sites that could ever open the present values. If one of them is excluded, the values
+    /// must be replaced.
     pub exposed: BTreeSet<SiteName>,
 }

@@ -36,7 +36,10 @@ impl<'de> Deserialize<'de> for Der {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         if deserializer.is_human_readable() {
             let text = String::deserialize(deserializer)?;
-            BASE64.decode(text.as_bytes()).map(Self).map_err(|e| de::Error::custom(format!("not base64: {e}")))
+            BASE64
+                .decode(text.as_bytes())
+                .map(Self)
+                .map_err(|e| de::Error::custom(format!("not base64: {e}")))
         } else {
             Vec::deserialize(deserializer).map(Self)
         }
@@ -53,8 +56,8 @@ pub struct Site {
     pub organisation: OrgName,
     /// Land in which the site is located.
     pub land: Land,
-    /// Trust anchors of the site's trust domain (X.509, DER). This is the site's root, or its CA if the CA is below an
-    /// authority's PKI.
+    /// Trust anchors of the site's trust domain (X.509, DER). This is the site's root, or its CA if
+    /// the CA is below an authority's PKI.
     pub anchors: Vec<Der>,
     /// Key of the issuing CA, which also signs for new nodes.
     pub issuing_key: PublicKey,
@@ -66,8 +69,8 @@ pub struct Site {
     pub retired: BTreeSet<KeyId>,
     /// Key for which others seal secrets of this site (HPKE, P-384).
     pub sealing_key: PublicKey,
-    /// Properties that determine which workloads may run at the site. `null` if they are not set yet; no workloads run
-    /// there until then.
+    /// Properties that determine which workloads may run at the site. `null` if they are not set
+    /// yet; no workloads run there until then.
     pub facts: Option<SiteFacts>,
     /// Times at which planned moves to and from the site may happen.
     #[serde(default)]
@@ -80,7 +83,9 @@ pub struct Site {
 }
 
 /// The standing of a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "kebab-case")]
 pub enum NodeStanding {
     /// The node votes, or follows the log without a vote.
@@ -97,10 +102,11 @@ pub struct Node {
     pub id: NodeId,
     /// Name of the node's site.
     pub site: SiteName,
-    /// Id of the key with which the node signs statements and heads. The node has a separate TLS key.
+    /// Id of the key with which the node signs statements and heads. The node has a separate TLS
+    /// key.
     pub key: KeyId,
-    /// Addresses of the node. Those in the network `api` are for its HTTP API, all others for other nodes. Empty if the
-    /// node accepts no inbound connections and connects to all others itself.
+    /// Addresses of the node. Those in the network `api` are for its HTTP API, all others for other
+    /// nodes. Empty if the node accepts no inbound connections and connects to all others itself.
     pub addresses: Vec<Address>,
     /// Standing of the node.
     pub standing: NodeStanding,

@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 use super::Millis;
 use crate::id::{OrgName, TaskName};
 
-/// A task of an organisation with a due date, such as a step after an exclusion, or a finding to fix.
+/// A task of an organisation with a due date, such as a step after an exclusion, or a finding to
+/// fix.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(rename = "TaskDocument")]

@@ -19,7 +19,9 @@ pub struct User {
 }
 
 /// A role of a user. The roles of an organisation determine which ones it can give to its users.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "kebab-case")]
 pub enum UserRole {
     /// Manages the organisation's users, keys, role bindings and sub-organisations.

@@ -11,16 +11,19 @@ use super::{Data, DistanceClass, Maintenance, Millis, Requirements, ServedName};
 use crate::document::Document;
 use crate::id::{ExceptionName, KeyId, OrgName, SecretName, SiteName, WorkloadName};
 
-/// The fence level of an exclusive workload. It determines what stops the old copy when its cluster cannot be reached.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+/// The fence level of an exclusive workload. It determines what stops the old copy when its cluster
+/// cannot be reached.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "kebab-case")]
 pub enum FenceLevel {
     /// The data store rejects writes with an older epoch.
     Data,
     /// `verbund guard`, process 1 in each container, ends the program before the lease expires.
     Guard,
-    /// The agent stops the copy and signs a receipt. A new copy starts only after this receipt or a person's
-    /// confirmation.
+    /// The agent stops the copy and signs a receipt. A new copy starts only after this receipt or a
+    /// person's confirmation.
     Agent,
 }
 
@@ -30,7 +33,8 @@ pub enum FenceLevel {
 pub enum Mode {
     /// One active copy, never two.
     Exclusive {
-        /// The fence level, which determines what stops the old copy when its cluster cannot be reached.
+        /// The fence level, which determines what stops the old copy when its cluster cannot be
+        /// reached.
         fence: FenceLevel,
     },
     /// Several active copies, each at another site.
@@ -41,7 +45,9 @@ pub enum Mode {
 }
 
 /// The decision about a failover when the workload's site is lost.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "kebab-case")]
 pub enum FailoverAuthority {
     /// The workload moves by itself, under an open standard change or an emergency change.
@@ -50,7 +56,8 @@ pub enum FailoverAuthority {
     Ask,
     /// The workload waits until a person requests a failover. No incident asks for it.
     Manual,
-    /// Like `automatic`. A database also fails over by itself if it is proven to lose the rows of at most `rpo` seconds.
+    /// Like `automatic`. A database also fails over by itself if it is proven to lose the rows of
+    /// at most `rpo` seconds.
     WithinRpo,
 }
 
@@ -96,19 +103,29 @@ pub struct WorkloadSpec {
     /// The decision about a failover when the workload's site is lost.
     pub failover: FailoverAuthority,
     /// A database that follows the workload to its standby. It needs the fence level `data`.
-    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "stored::some_data")]
+    #[serde(
+        default,
+        skip_serializing_if = "Option::is_none",
+        deserialize_with = "stored::some_data"
+    )]
     #[schemars(with = "Data")]
     pub data: Option<Data>,
     /// DNS names that lead to the active copies, from 1 to 8.
-    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "stored::some_names")]
+    #[serde(
+        default,
+        skip_serializing_if = "Vec::is_empty",
+        deserialize_with = "stored::some_names"
+    )]
     pub names: Vec<ServedName>,
     /// Times at which planned moves may happen.
     #[serde(default)]
     pub maintenance: Maintenance,
-    /// Names of the secrets that the workload needs. It runs only at sites that can open all of them.
+    /// Names of the secrets that the workload needs. It runs only at sites that can open all of
+    /// them.
     #[serde(default)]
     pub secrets: BTreeSet<SecretName>,
-    /// Names of secrets that contain further manifests. Only sites that can open them can read these manifests.
+    /// Names of secrets that contain further manifests. Only sites that can open them can read
+    /// these manifests.
     #[serde(default)]
     pub sealed_manifests: BTreeSet<SecretName>,
     /// Kubernetes objects to apply, such as a Deployment.
@@ -137,8 +154,8 @@ pub struct Workload {
     pub name: WorkloadName,
     /// Name of the organisation that runs the workload.
     pub organisation: OrgName,
-    /// Name of the organisation whose data the workload processes, if it is another one. It must give its consent
-    /// (Rahmenwerk 4.2).
+    /// Name of the organisation whose data the workload processes, if it is another one. It must
+    /// give its consent (Rahmenwerk 4.2).
     pub customer: Option<OrgName>,
     /// The desired state of the workload.
     pub spec: WorkloadSpec,
@@ -159,8 +176,8 @@ pub struct Consent {
     pub sites: BTreeSet<SiteName>,
 }
 
-/// An exception from a rule for one workload. It has a reason and an end, and two coordinators must approve it
-/// (Rahmenwerk 2.2).
+/// An exception from a rule for one workload. It has a reason and an end, and two coordinators must
+/// approve it (Rahmenwerk 2.2).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Exception {
@@ -174,6 +191,7 @@ pub struct Exception {
     pub reason: String,
     /// End of the exception.
     pub until: Millis,
-    /// Ids of the keys of the coordinators who approved it. The exception takes effect with the second approval.
+    /// Ids of the keys of the coordinators who approved it. The exception takes effect with the
+    /// second approval.
     pub approvals: BTreeSet<KeyId>,
 }

@@ -28,8 +28,12 @@ impl NodeHandle {
         release
     }
 
-    /// Asks only this voter to confirm a finding, without a time limit. The disk never finishes writing a refusal.
-    pub async fn find_on_stuck_disk(&self, finding: &VoterFinding) -> Result<SignedFinding, String> {
+    /// Asks only this voter to confirm a finding, without a time limit. The disk never finishes
+    /// writing a refusal.
+    pub async fn find_on_stuck_disk(
+        &self,
+        finding: &VoterFinding,
+    ) -> Result<SignedFinding, String> {
         self.0.lease_voter.find_on_stuck_disk(finding).await.map_err(|error| error.to_string())
     }
 
@@ -42,27 +46,41 @@ impl NodeHandle {
         self.0.submitter.append(envelope.into()).await
     }
 
-    /// Proposes members with any basis, as leader. Returns whether they were committed within `wait`.
-    pub async fn force_members(&self, voters: BTreeSet<NodeId>, basis: u64, wait: Duration) -> bool {
+    /// Proposes members with any basis, as leader. Returns whether they were committed within
+    /// `wait`.
+    pub async fn force_members(
+        &self,
+        voters: BTreeSet<NodeId>,
+        basis: u64,
+        wait: Duration,
+    ) -> bool {
         use crate::consensus::raft::{Payload, Types};
         let voters: BTreeSet<u64> = voters.into_iter().map(|node| node.0).collect();
         let request = openraft::raft::ChangeMembershipRequest::<Types>::new(voters, true);
         let request = request.with_payload(Payload::with_basis(basis), Payload::with_basis(basis));
-        matches!(tokio::time::timeout(wait, self.0.raft.change_membership_with_payload(request)).await, Ok(Ok(_)))
+        matches!(
+            tokio::time::timeout(wait, self.0.raft.change_membership_with_payload(request)).await,
+            Ok(Ok(_))
+        )
     }
 
     /// Sends bytes to another node as a directive. Fails if that node refuses the call.
     pub async fn tell_directive(&self, node: NodeId, bytes: Vec<u8>) -> Result<(), String> {
-        let message = crate::local::proto::DirectivesMessage { directives: vec![bytes.into()], ..Default::default() };
+        let message = crate::local::proto::DirectivesMessage {
+            directives: vec![bytes.into()],
+            ..Default::default()
+        };
         let request = self.0.peers.request(node, message, Some(Duration::from_secs(5)));
         let told = self.0.peers.directives(node).exchange(request).await;
         told.map(drop).map_err(|status| status.to_string())
     }
 
-    /// Calls another node's Raft service with a vote in the name of `claimed`. Returns the status code and message.
+    /// Calls another node's Raft service with a vote in the name of `claimed`. Returns the status
+    /// code and message.
     pub async fn call_as(&self, node: NodeId, claimed: NodeId) -> (tonic::Code, String) {
         let vote = crate::local::proto::Vote { term: 1_000_000, node: claimed.0, committed: false };
-        let message = crate::local::proto::VoteRequest { vote: Some(vote), last: None, transfer: false };
+        let message =
+            crate::local::proto::VoteRequest { vote: Some(vote), last: None, transfer: false };
         let request = self.0.peers.request(node, message, Some(Duration::from_secs(5)));
         match self.0.peers.raft(node).pre_vote(request).await {
             Ok(_) => (tonic::Code::Ok, String::new()),

@@ -38,7 +38,8 @@ pub struct PeerStatus {
     pub lag: Option<u64>,
     /// How far this node's clock is ahead of that node's clock, in milliseconds.
     pub clock_ahead: Option<i64>,
-    /// When this node noticed that the other one has missed entries or has not heard the leader for seconds.
+    /// When this node noticed that the other one has missed entries or has not heard the leader for
+    /// seconds.
     pub lags_since: Option<Millis>,
     /// The time since its last message, or `None` if there was none since this node started.
     pub heard: Option<Duration>,
@@ -48,7 +49,8 @@ pub struct PeerStatus {
     pub signed: Option<u64>,
     /// Set if it reported that its disk is nearly full.
     pub low_disk: Option<LowDisk>,
-    /// True if it is running but does not take part in elections yet. Until then it cannot acknowledge entries.
+    /// True if it is running but does not take part in elections yet. Until then it cannot
+    /// acknowledge entries.
     pub waits: bool,
 }
 
@@ -80,7 +82,8 @@ pub struct Status {
     pub snapshot: Option<u64>,
     /// The last index that was purged from its log.
     pub purged: Option<u64>,
-    /// The time since it last had contact with its leader. For a leader, the time since a quorum last answered it.
+    /// The time since it last had contact with its leader. For a leader, the time since a quorum
+    /// last answered it.
     pub age: Option<Duration>,
     /// The voters. Two sets while a change is in progress.
     pub voters: Vec<BTreeSet<NodeId>>,
@@ -88,8 +91,8 @@ pub struct Status {
     pub warnings: Vec<VoterWarning>,
     pub peers: Vec<PeerStatus>,
     pub alarms: Vec<RaisedAlarm>,
-    /// Ended alarms about a second process that ran as the same node. Its data directory may still exist, with the
-    /// site's keys.
+    /// Ended alarms about a second process that ran as the same node. Its data directory may still
+    /// exist, with the site's keys.
     pub ended_copies: Vec<RaisedAlarm>,
     /// True if there is a fork. This node then accepts no writes.
     pub writes_stopped: bool,

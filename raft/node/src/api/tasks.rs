@@ -8,8 +8,8 @@ use tokio::task::JoinSet;
 
 use crate::consensus::raft::Raft;
 
-/// Runs background tasks. If one panics, the node stops. Otherwise it would look healthy, but for example no longer
-/// follow changes of members.
+/// Runs background tasks. If one panics, the node stops. Otherwise it would look healthy, but for
+/// example no longer follow changes of members.
 pub(crate) struct Tasks {
     raft: Raft,
     running: Mutex<JoinSet<()>>,
@@ -26,7 +26,11 @@ impl Tasks {
     }
 
     /// Starts a task. `name` appears in the log.
-    pub(crate) fn spawn(&self, name: &'static str, task: impl Future<Output = ()> + Send + 'static) {
+    pub(crate) fn spawn(
+        &self,
+        name: &'static str,
+        task: impl Future<Output = ()> + Send + 'static,
+    ) {
         let (raft, panicked) = (self.raft.clone(), self.panicked.clone());
         self.running().spawn(async move {
             if AssertUnwindSafe(task).catch_unwind().await.is_err() {

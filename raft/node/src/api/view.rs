@@ -26,8 +26,11 @@ impl NodeHandle {
         role(&self.0.raft.metrics().borrow_watched()) == Role::Leader
     }
 
-    /// Returns the voters' reports of leases that they refuse or have not granted for some time. Only the leader collects them.
-    pub async fn expiry_reports(&self) -> std::collections::BTreeMap<NodeId, verbund_lease::ExpiryReport> {
+    /// Returns the voters' reports of leases that they refuse or have not granted for some time.
+    /// Only the leader collects them.
+    pub async fn expiry_reports(
+        &self,
+    ) -> std::collections::BTreeMap<NodeId, verbund_lease::ExpiryReport> {
         self.0.lease_voter.reports().await
     }
 
@@ -49,8 +52,11 @@ impl NodeHandle {
         let peer = |(node, site): (&Held<Node>, &Held<_>)| {
             let site: &Site = &site.value;
             let id = node.value.id;
-            let matched =
-                metrics.replication.as_ref().and_then(|all| all.get(&id.0)).map(|at| at.map_or(0, |at| at.index));
+            let matched = metrics
+                .replication
+                .as_ref()
+                .and_then(|all| all.get(&id.0))
+                .map(|at| at.map_or(0, |at| at.index));
             PeerStatus {
                 node: id,
                 site: site.name.clone(),
@@ -66,7 +72,8 @@ impl NodeHandle {
                 waits: gate.processes.waits(id, Instant::now()),
             }
         };
-        let peers = state.active_nodes().filter(|(node, _)| node.value.id != local.id).map(peer).collect();
+        let peers =
+            state.active_nodes().filter(|(node, _)| node.value.id != local.id).map(peer).collect();
 
         let connection = |peer: Arc<verbund_tls::Peer>| Connection {
             peer: peer.id.clone(),
@@ -75,10 +82,13 @@ impl NodeHandle {
         };
 
         let now = local.clock.now();
-        let is_over = |raised: &RaisedAlarm| is_over(&self.0, &raised.alarm) && !is_fresh_clock_alarm(raised, now);
+        let is_over = |raised: &RaisedAlarm| {
+            is_over(&self.0, &raised.alarm) && !is_fresh_clock_alarm(raised, now)
+        };
         let (over, alarms): (Vec<_>, Vec<_>) = local.alarms.all().into_iter().partition(is_over);
         let is_copy = |raised: &RaisedAlarm| {
-            matches!(raised.alarm, Alarm::RunsTwice { .. }) && now.saturating_sub(raised.last) < COPY_KEPT
+            matches!(raised.alarm, Alarm::RunsTwice { .. })
+                && now.saturating_sub(raised.last) < COPY_KEPT
         };
 
         Status {
@@ -110,8 +120,8 @@ impl NodeHandle {
 
 /// How long the status still lists an ended second process of a node, in milliseconds.
 const COPY_KEPT: Millis = 7 * 24 * 60 * 60 * 1000;
-/// How long an alarm about a clock stays after it was last raised, in milliseconds. A node may send wrong timestamps
-/// although its clock looks right.
+/// How long an alarm about a clock stays after it was last raised, in milliseconds. A node may send
+/// wrong timestamps although its clock looks right.
 const CLOCK_KEPT: Millis = 10_000;
 
 /// Returns true if the cause of an alarm is gone. Alarms that an operator must clear stay.
@@ -135,7 +145,8 @@ fn is_clock_right(local: &Local, node: NodeId) -> bool {
 
 /// Returns true if the alarm is about a clock and was raised a moment ago.
 fn is_fresh_clock_alarm(raised: &RaisedAlarm, now: Millis) -> bool {
-    // The difference counts in both directions, because this node's own clock may have been set back.
+    // The difference counts in both directions, because this node's own clock may have been set
+    // back.
     matches!(raised.alarm, Alarm::ClockAhead { .. }) && now.abs_diff(raised.last) <= CLOCK_KEPT
 }
 

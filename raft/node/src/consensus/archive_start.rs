@@ -1,5 +1,5 @@
-//! The start of the audit archive. If it does not reach back to the genesis, it begins with the state at that index, so
-//! that exports can be verified from there.
+//! The start of the audit archive. If it does not reach back to the genesis, it begins with the
+//! state at that index, so that exports can be verified from there.
 
 use std::fs;
 use std::io::{self, Write as _};
@@ -29,7 +29,8 @@ impl ArchiveStart {
         Self { archive, disk, dir: store.archive_starts(), federation }
     }
 
-    /// Returns the state with which the archive begins, or `None` if it begins at the genesis. Blocks on the disk.
+    /// Returns the state with which the archive begins, or `None` if it begins at the genesis.
+    /// Blocks on the disk.
     pub fn state(&self) -> io::Result<Option<State>> {
         let Some(path) = self.files()?.pop() else { return Ok(None) };
         stream::read(&path, &self.federation).map(|(_, state)| Some(state))
@@ -41,7 +42,8 @@ impl ArchiveStart {
         self.files().ok()?.last()?.file_name()?.to_str()?.split('-').next()?.parse().ok()
     }
 
-    /// Makes the archive begin with this state. Afterwards the records before it can be removed. Blocks on the disk.
+    /// Makes the archive begin with this state. Afterwards the records before it can be removed.
+    /// Blocks on the disk.
     pub fn set(&self, state: &State) -> io::Result<()> {
         let at = state.applied();
         let last_log_id = Some(codec::log_id(at.term, at.node, at.index));
@@ -53,7 +55,10 @@ impl ArchiveStart {
                 if self.disk.has_room(piece.len() as u64) {
                     return file.write_all(&piece);
                 }
-                Err(io::Error::new(io::ErrorKind::StorageFull, "the rest of the disk is kept for the log"))
+                Err(io::Error::new(
+                    io::ErrorKind::StorageFull,
+                    "the rest of the disk is kept for the log",
+                ))
             })
         })?;
         before.iter().filter(|old| **old != path).try_for_each(fs::remove_file)
@@ -61,13 +66,16 @@ impl ArchiveStart {
 
     /// Returns the files, ordered by index.
     fn files(&self) -> io::Result<Vec<PathBuf>> {
-        let mut paths = fs::read_dir(&self.dir)?.map(|entry| Ok(entry?.path())).collect::<io::Result<Vec<_>>>()?;
+        let mut paths = fs::read_dir(&self.dir)?
+            .map(|entry| Ok(entry?.path()))
+            .collect::<io::Result<Vec<_>>>()?;
         paths.retain(|path| path.extension().is_some_and(|kind| kind == "snap"));
         paths.sort_unstable();
         Ok(paths)
     }
 
-    /// Returns the ranges of missing audit records. Those before the start of the archive are not missing.
+    /// Returns the ranges of missing audit records. Those before the start of the archive are not
+    /// missing.
     #[must_use]
     pub fn gaps(&self) -> Vec<Range<u64>> {
         let begins = self.index().map_or(0, |index| index + 1);

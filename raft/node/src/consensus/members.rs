@@ -16,7 +16,8 @@ use crate::local::Local;
 const LOOK: Duration = Duration::from_millis(300);
 /// A learner has received enough if it lacks at most this many entries.
 const NEAR: u64 = 512;
-/// A learner has applied enough if it lacks at most this many of the entries that the leader had applied [`HEAD_AGE`] ago.
+/// A learner has applied enough if it lacks at most this many of the entries that the leader had
+/// applied [`HEAD_AGE`] ago.
 const NEAR_APPLIED: u64 = 32;
 /// The age that the newest signed head of a healthy node can have.
 const HEAD_AGE: Duration = Duration::from_secs(3);
@@ -29,15 +30,17 @@ struct Progress {
     applied: BTreeMap<NodeId, u64>,
     /// The last index of the leader's log.
     last: u64,
-    /// The index that the leader had applied [`HEAD_AGE`] ago. Under steady writes, no head shows a later one.
+    /// The index that the leader had applied [`HEAD_AGE`] ago. Under steady writes, no head shows a
+    /// later one.
     recent: u64,
     /// The index of the last change of members.
     members: u64,
 }
 
 impl Progress {
-    /// Returns true if a learner may vote. A node accepts a change of members only after it has applied the entries before. So a
-    /// voter that has only received them would block all writes until then.
+    /// Returns true if a learner may vote. A node accepts a change of members only after it has
+    /// applied the entries before. So a voter that has only received them would block all writes
+    /// until then.
     fn has_caught_up(&self, node: u64) -> bool {
         let has_received = self.matched.get(&node).is_some_and(|at| at + NEAR >= self.last);
         let needed = self.members.max(self.recent.saturating_sub(NEAR_APPLIED));
@@ -55,7 +58,11 @@ struct Wanted {
 impl Wanted {
     fn of(state: &State) -> Self {
         let nodes = |standing: NodeStanding| {
-            state.nodes().filter(|node| node.value.standing == standing).map(|node| node.value.id.0).collect()
+            state
+                .nodes()
+                .filter(|node| node.value.standing == standing)
+                .map(|node| node.value.id.0)
+                .collect()
         };
         let voters = voter_plan(state).voters.iter().map(|NodeId(node)| *node).collect();
         Self { active: nodes(NodeStanding::Active), removed: nodes(NodeStanding::Removed), voters }
@@ -134,8 +141,8 @@ impl Members {
         }
     }
 
-    /// Hands leadership over if this node has lost its vote. openraft lets a learner keep leading, so a site that leaves
-    /// or is suspended would still order all entries.
+    /// Hands leadership over if this node has lost its vote. openraft lets a learner keep leading,
+    /// so a site that leaves or is suspended would still order all entries.
     async fn hand_over_without_vote(&self, membership: &Membership, progress: &Progress) {
         if membership.voter_ids().any(|voter| voter == self.local.id.0) {
             return;
@@ -154,15 +161,22 @@ impl Members {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
         let last = metrics.last_log_index.unwrap_or(0);
-        let of = |(node, id): (&u64, &Option<crate::consensus::raft::LogId>)| id.as_ref().map(|id| (*node, id.index));
-        let mut matched: BTreeMap<u64, u64> =
-            metrics.replication.as_ref().map(|all| all.iter().filter_map(of).collect()).unwrap_or_default();
+        let of = |(node, id): (&u64, &Option<crate::consensus::raft::LogId>)| {
+            id.as_ref().map(|id| (*node, id.index))
+        };
+        let mut matched: BTreeMap<u64, u64> = metrics
+            .replication
+            .as_ref()
+            .map(|all| all.iter().filter_map(of).collect())
+            .unwrap_or_default();
         matched.insert(self.local.id.0, last);
         (matched, last)
     }
 
     async fn take(&self, step: &Step, basis: u64) -> Result<(), String> {
-        let nodes = |nodes: &BTreeSet<u64>| nodes.iter().map(|node| (*node, ())).collect::<BTreeMap<_, _>>();
+        let nodes = |nodes: &BTreeSet<u64>| {
+            nodes.iter().map(|node| (*node, ())).collect::<BTreeMap<_, _>>()
+        };
         let change: ChangeMembers<u64, ()> = match step {
             Step::AddLearners(learners) => ChangeMembers::AddNodes(nodes(learners)),
             Step::Voters { voters, .. } => ChangeMembers::ReplaceAllVoters(voters.clone()),
@@ -176,7 +190,10 @@ impl Members {
         let request = request.with_payload(Payload::with_basis(basis), Payload::with_basis(basis));
 
         // A follower may delay the change. It must not block this loop.
-        let changed = tokio::time::timeout(Duration::from_secs(10), self.raft.change_membership_with_payload(request));
+        let changed = tokio::time::timeout(
+            Duration::from_secs(10),
+            self.raft.change_membership_with_payload(request),
+        );
         match changed.await {
             Ok(Ok(_)) => Ok(()),
             Ok(Err(error)) => Err(error.to_string()),
@@ -188,8 +205,8 @@ impl Members {
 /// Returns the next change, if one is necessary.
 fn next_step(wanted: &Wanted, membership: &Membership, progress: &Progress) -> Option<Step> {
     let configs = membership.get_joint_config();
-    // If a voter was removed, all previous voters leave the group, because followers do not accept a removed node as a
-    // learner. The next step adds the active ones among them again.
+    // If a voter was removed, all previous voters leave the group, because followers do not accept
+    // a removed node as a learner. The next step adds the active ones among them again.
     let keep = configs.iter().all(|voters| voters.is_disjoint(&wanted.removed));
     if configs.len() > 1 {
         return Some(Step::Finish { keep });
@@ -205,7 +222,11 @@ fn next_step(wanted: &Wanted, membership: &Membership, progress: &Progress) -> O
     if !wanted.voters.is_empty() && wanted.voters != voters {
         // Switch to all planned voters together, when they have caught up.
         let ready = |node: &u64| voters.contains(node) || progress.has_caught_up(*node);
-        return wanted.voters.iter().all(ready).then(|| Step::Voters { voters: wanted.voters.clone(), keep });
+        return wanted
+            .voters
+            .iter()
+            .all(ready)
+            .then(|| Step::Voters { voters: wanted.voters.clone(), keep });
     }
 
     let gone = &(&wanted.removed & &members) - &voters;
@@ -217,17 +238,28 @@ mod tests {
     use super::*;
 
     fn has_caught_up(applied: u64, members: u64, recent: u64, last: u64) -> bool {
-        Progress { matched: [(2, last)].into(), applied: [(NodeId(2), applied)].into(), last, recent, members }
-            .has_caught_up(2)
+        Progress {
+            matched: [(2, last)].into(),
+            applied: [(NodeId(2), applied)].into(),
+            last,
+            recent,
+            members,
+        }
+        .has_caught_up(2)
     }
 
     #[test]
     fn interrupted_change_does_not_keep_a_removed_voter_as_learner() {
         let joint = Membership::new_with_defaults(vec![[1, 2, 3].into(), [2, 3, 4].into()], []);
-        let progress = Progress { matched: [].into(), applied: [].into(), last: 0, recent: 0, members: 0 };
+        let progress =
+            Progress { matched: [].into(), applied: [].into(), last: 0, recent: 0, members: 0 };
         let step = |removed: &[u64]| {
             let removed: BTreeSet<u64> = removed.iter().copied().collect();
-            let wanted = Wanted { active: &BTreeSet::from([1, 2, 3, 4]) - &removed, removed, voters: [2, 3, 4].into() };
+            let wanted = Wanted {
+                active: &BTreeSet::from([1, 2, 3, 4]) - &removed,
+                removed,
+                voters: [2, 3, 4].into(),
+            };
             next_step(&wanted, &joint, &progress)
         };
 

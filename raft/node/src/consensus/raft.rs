@@ -1,4 +1,5 @@
-//! The only module that uses openraft's types directly, so that an update of openraft affects nothing else.
+//! The only module that uses openraft's types directly, so that an update of openraft affects
+//! nothing else.
 
 pub(crate) mod codec;
 pub(crate) mod config;
@@ -44,11 +45,14 @@ pub(crate) type Entry = alias::EntryOf<Types>;
 pub(crate) type Membership = openraft::Membership<u64, ()>;
 pub(crate) type StoredMembership = alias::StoredMembershipOf<Types>;
 pub(crate) type SnapshotMeta = alias::SnapshotMetaOf<Types>;
-/// The state at one position of the log. Copying it is cheap. openraft passes it around, so it is shared.
+/// The state at one position of the log. Copying it is cheap. openraft passes it around, so it is
+/// shared.
 pub(crate) type Snapshot = alias::SnapshotOf<Types, std::sync::Arc<verbund_machine::State>>;
 /// The results of `client_write_many`, in the order of the writes.
-pub(crate) type WriteResults =
-    openraft::base::BoxStream<'static, Result<openraft::raft::WriteResult<Types>, openraft::errors::Fatal<Types>>>;
+pub(crate) type WriteResults = openraft::base::BoxStream<
+    'static,
+    Result<openraft::raft::WriteResult<Types>, openraft::errors::Fatal<Types>>,
+>;
 pub(crate) type AppendEntries = openraft::raft::AppendEntriesRequest<Types>;
 
 /// Returns the leader or candidate of a vote.
@@ -60,7 +64,11 @@ pub(crate) fn node_of(vote: &Vote) -> u64 {
 pub(crate) fn to_machine(membership: &Membership) -> verbund_machine::Membership {
     use verbund_model::NodeId;
     verbund_machine::Membership {
-        configs: membership.get_joint_config().iter().map(|set| set.iter().copied().map(NodeId).collect()).collect(),
+        configs: membership
+            .get_joint_config()
+            .iter()
+            .map(|set| set.iter().copied().map(NodeId).collect())
+            .collect(),
         learners: membership.learner_ids().map(NodeId).collect(),
     }
 }

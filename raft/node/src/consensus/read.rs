@@ -1,5 +1,5 @@
-//! Linearizable reads at any node. One request to the leader, or to a quorum if this node leads, serves all readers
-//! that wait.
+//! Linearizable reads at any node. One request to the leader, or to a quorum if this node leads,
+//! serves all readers that wait.
 
 mod vouched;
 
@@ -20,8 +20,8 @@ use vouched::Standing;
 
 /// The maximum number of readers in the queue. Further ones wait until there is room.
 const QUEUE: usize = 16 * 1024;
-/// How long a read waits for a leader with a quorum. This is longer than an election, and shorter than the timeouts of
-/// clients.
+/// How long a read waits for a leader with a quorum. This is longer than an election, and shorter
+/// than the timeouts of clients.
 const LEADER_TIMEOUT: Duration = Duration::from_secs(4);
 /// How long one request to a leader may take.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
@@ -36,7 +36,9 @@ pub enum ReadError {
         why: String,
     },
     /// This node has not caught up in time.
-    #[error("this node has applied only index {applied}, but index {wanted} is needed; try again, or ask another node")]
+    #[error(
+        "this node has applied only index {applied}, but index {wanted} is needed; try again, or ask another node"
+    )]
     Behind { wanted: u64, applied: u64 },
     #[error("this node is stopping")]
     Stopped,
@@ -83,8 +85,8 @@ struct Asker {
 }
 
 impl Asker {
-    /// Sends one request at a time, for all readers that are waiting by then. Later readers need the next request,
-    /// because the answer may be older than their reads.
+    /// Sends one request at a time, for all readers that are waiting by then. Later readers need
+    /// the next request, because the answer may be older than their reads.
     async fn run(self, mut line: mpsc::Receiver<Answer>) {
         let mut waiting: Vec<Answer> = Vec::new();
         while line.recv_many(&mut waiting, QUEUE).await > 0 {
@@ -126,7 +128,8 @@ impl Asker {
     }
 
     async fn ask_quorum(&self, round: Duration) -> Result<u64, String> {
-        let asked = tokio::time::timeout(round, self.raft.get_read_log_id(ReadPolicy::ReadIndex)).await;
+        let asked =
+            tokio::time::timeout(round, self.raft.get_read_log_id(ReadPolicy::ReadIndex)).await;
         match asked {
             Ok(Ok((read, _))) => Ok(read.index()),
             Ok(Err(error)) => Err(error.to_string()),
@@ -135,8 +138,13 @@ impl Asker {
     }
 
     async fn ask_leader(&self, leader: NodeId, round: Duration) -> Result<u64, String> {
-        // Read the vote only now, after all these readers have come. The leader relies on that order.
-        let vote = self.raft.with_raft_state(|raft| *raft.vote_ref()).await.map_err(|error| error.to_string())?;
+        // Read the vote only now, after all these readers have come. The leader relies on that
+        // order.
+        let vote = self
+            .raft
+            .with_raft_state(|raft| *raft.vote_ref())
+            .await
+            .map_err(|error| error.to_string())?;
         let vote = Some(wire::vote(&vote));
         let request = self.peers.request(leader, proto::ReadIndexRequest { vote }, Some(round));
         let reply = self.peers.forward(leader).read_index(request).await;
@@ -144,9 +152,14 @@ impl Asker {
     }
 }
 
-/// Returns the index that a peer's readers must see, if this node leads. `vote` is the current vote of the peer. Fails
-/// if this node does not lead, or has no quorum.
-pub(crate) async fn as_leader(raft: &Raft, reads: &Reads, asker: NodeId, vote: &Vote) -> Result<u64, ReadError> {
+/// Returns the index that a peer's readers must see, if this node leads. `vote` is the current vote
+/// of the peer. Fails if this node does not lead, or has no quorum.
+pub(crate) async fn as_leader(
+    raft: &Raft,
+    reads: &Reads,
+    asker: NodeId,
+    vote: &Vote,
+) -> Result<u64, ReadError> {
     let id = reads.local.id;
     let standing = raft.with_raft_state(Standing::of).await.map_err(|_| ReadError::Stopped)?;
     if let Some(index) = standing.vouches(id, asker, vote) {
@@ -154,7 +167,8 @@ pub(crate) async fn as_leader(raft: &Raft, reads: &Reads, asker: NodeId, vote: &
         return Ok(index);
     }
     if raft.current_leader().await != Some(id.0) {
-        // Never forward the request: two nodes that take each other for the leader would do so endlessly.
+        // Never forward the request: two nodes that take each other for the leader would do so
+        // endlessly.
         return Err(ReadError::NoLeader { why: format!("node {id} is not the leader") });
     }
     reads.index().await

@@ -1,4 +1,5 @@
-//! Writes. An envelope submitted at any node becomes one entry of the log, and its author gets the outcome.
+//! Writes. An envelope submitted at any node becomes one entry of the log, and its author gets the
+//! outcome.
 
 mod batcher;
 mod edge;
@@ -40,7 +41,8 @@ pub struct Submitted {
 /// Why a write has no outcome.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum SubmitError {
-    /// This node refused the envelope because of its content or its author. It did not reach the log.
+    /// This node refused the envelope because of its content or its author. It did not reach the
+    /// log.
     #[error("refused: {0}")]
     Refused(Refusal),
     /// There is no leader, and nothing was written.
@@ -49,10 +51,14 @@ pub enum SubmitError {
     )]
     NoLeader,
     /// The envelope may or may not be in the log.
-    #[error("the outcome is unknown: {why}; send the same envelope again, it takes effect only once")]
+    #[error(
+        "the outcome is unknown: {why}; send the same envelope again, it takes effect only once"
+    )]
     OutcomeUnknown { why: String },
     /// A disk is nearly full, and nothing was written.
-    #[error("the disk of node {node} is nearly full, so nothing was written; free some space there")]
+    #[error(
+        "the disk of node {node} is nearly full, so nothing was written; free some space there"
+    )]
     LowDisk { node: NodeId },
     /// There is a fork, and nothing was written.
     #[error(
@@ -90,21 +96,29 @@ pub(crate) struct Submitter {
 }
 
 impl Submitter {
-    /// Starts the queue. At most `pending` envelopes wait in it, and further writes wait until there is room.
-    pub(crate) fn start(edge: Edge, raft: Raft, peers: Arc<Peers>, disk: Arc<DiskWatch>, pending: usize) -> Self {
+    /// Starts the queue. At most `pending` envelopes wait in it, and further writes wait until
+    /// there is room.
+    pub(crate) fn start(
+        edge: Edge,
+        raft: Raft,
+        peers: Arc<Peers>,
+        disk: Arc<DiskWatch>,
+        pending: usize,
+    ) -> Self {
         let local = edge.local.clone();
         let (line, waiting) = mpsc::channel(pending);
         tokio::spawn(Batcher::new(local.clone(), raft, peers).run(waiting));
         Self { local, edge, disk, line }
     }
 
-    /// Checks an envelope and writes it. Returns the outcome once it is applied **at this node**. Repeats the attempt
-    /// for a while if there is no leader.
+    /// Checks an envelope and writes it. Returns the outcome once it is applied **at this node**.
+    /// Repeats the attempt for a while if there is no leader.
     pub(crate) async fn submit(&self, envelope: Bytes) -> Result<Submitted, SubmitError> {
         let since = Instant::now();
         loop {
             match self.submit_once(envelope.clone()).await {
-                // Nothing was written, so the attempt can be repeated. A leader with a full disk hands over.
+                // Nothing was written, so the attempt can be repeated. A leader with a full disk
+                // hands over.
                 Err(error) if self.may_pass(&error) && since.elapsed() < NO_LEADER_WAIT => {
                     tokio::time::sleep(AGAIN).await;
                 }

@@ -18,7 +18,8 @@ const RECEIPTS: Table<Vec<SignedReceipt>> = Table::new("receipts", 1);
 pub(super) struct Stored {
     /// When this node received it.
     pub(super) heard: Millis,
-    /// The federation against which the signatures were verified. The state of a restarted node may be older.
+    /// The federation against which the signatures were verified. The state of a restarted node may
+    /// be older.
     pub(super) federation: Federation,
     pub(super) signed: SignedDirective,
 }
@@ -29,12 +30,15 @@ pub(super) fn keep(tables: &Tables, hash: &Hash, stored: &Stored) -> Result<(), 
 }
 
 /// Writes the receipts to disk. If some are lost, they are requested or signed again.
-pub(super) fn keep_receipts(tables: &Tables, all: &[(String, Vec<SignedReceipt>)]) -> Result<(), StoreFailure> {
+pub(super) fn keep_receipts(
+    tables: &Tables,
+    all: &[(String, Vec<SignedReceipt>)],
+) -> Result<(), StoreFailure> {
     tables.write(&RECEIPTS, all.iter().map(|(hash, receipts)| (&hash[..], Some(receipts))))
 }
 
-/// Reads all directives with their receipts, and verifies the directives. An invalid one is logged and skipped. Peers
-/// send it again before this node accepts calls.
+/// Reads all directives with their receipts, and verifies the directives. An invalid one is logged
+/// and skipped. Peers send it again before this node accepts calls.
 pub(super) fn read(
     tables: &Tables,
     federation: &FederationId,
@@ -45,7 +49,9 @@ pub(super) fn read(
 
     for row in tables.rows(&DIRECTIVES)?.unwrap_or_default() {
         let stored = row.value.map_err(|error| error.to_string());
-        match stored.and_then(|stored| Ok((verify(&row.key, &stored, federation, verifier)?, stored))) {
+        match stored
+            .and_then(|stored| Ok((verify(&row.key, &stored, federation, verifier)?, stored)))
+        {
             Ok((directive, stored)) => {
                 let at = receipts.iter().position(|receipts| receipts.key == row.key);
                 let receipts = at.and_then(|at| receipts.swap_remove(at).value.ok());
@@ -76,5 +82,6 @@ fn verify(
     if key != Directive::hash_of(&stored.signed).to_string() {
         return Err("its key does not match its hash".to_owned());
     }
-    Directive::verify(&stored.signed, &stored.federation, verifier).map_err(|error| error.to_string())
+    Directive::verify(&stored.signed, &stored.federation, verifier)
+        .map_err(|error| error.to_string())
 }

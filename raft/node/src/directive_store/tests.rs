@@ -11,7 +11,11 @@ fn federation(key: &SoftwareKey) -> Federation {
         id: FederationId(Hash([1; 32])),
         name: SiteName::new("dvc").unwrap(),
         generation: 0,
-        coordinators: CoordinatorSet { version: 1, keys: vec![key.public_key().clone()], threshold: 1 },
+        coordinators: CoordinatorSet {
+            version: 1,
+            keys: vec![key.public_key().clone()],
+            threshold: 1,
+        },
     }
 }
 
@@ -35,7 +39,8 @@ fn exclusion(key: &SoftwareKey, site: &str) -> SignedDirective {
         accept_quorum_loss: false,
     };
 
-    let mut signed = SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
+    let mut signed =
+        SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
     let signature = key.sign(&Directive::message(&signed.payload.0)).unwrap();
     add_signature(&mut signed, key.public_key(), &signature, &AwsVerifier).unwrap();
     signed
@@ -50,7 +55,8 @@ fn store() -> (tempfile::TempDir, Store) {
 }
 
 fn open(store: &Store) -> DirectiveStore {
-    DirectiveStore::open(store.tables().clone(), &FederationId(Hash([1; 32])), &AwsVerifier).unwrap()
+    DirectiveStore::open(store.tables().clone(), &FederationId(Hash([1; 32])), &AwsVerifier)
+        .unwrap()
 }
 
 fn hold(directive_store: &DirectiveStore, key: &SoftwareKey, signed: &SignedDirective) -> bool {
@@ -63,7 +69,8 @@ fn hold(directive_store: &DirectiveStore, key: &SoftwareKey, signed: &SignedDire
 
 fn receipt(directive: Hash, node: u64) -> SignedReceipt {
     let (federation, site) = (FederationId(Hash([1; 32])), SiteName::new("nord").unwrap());
-    let receipt = Receipt { federation, directive, site, node: NodeId(node), heard: 5, done: 6, lines: 0 };
+    let receipt =
+        Receipt { federation, directive, site, node: NodeId(node), heard: 5, done: 6, lines: 0 };
     SignedReceipt { receipt, signature: vec![1; 64] }
 }
 
@@ -75,19 +82,29 @@ fn directives_survive_a_restart() {
     let signed = exclusion(&key, "ost");
     let hash = Directive::hash_of(&signed);
     let directive_store = open(&store);
-    assert!(!directive_store.distrusts_node(NodeId(7), &own) && !directive_store.distrusts_key(&KeyId(Hash([7; 32]))));
+    assert!(
+        !directive_store.distrusts_node(NodeId(7), &own)
+            && !directive_store.distrusts_key(&KeyId(Hash([7; 32])))
+    );
     assert!(
         hold(&directive_store, &key, &signed) && !hold(&directive_store, &key, &signed),
         "a repeated directive must not count as new"
     );
     assert!(
-        !directive_store.is_in_effect(&hash) && directive_store.unanswered(NodeId(1), &own).is_empty(),
+        !directive_store.is_in_effect(&hash)
+            && directive_store.unanswered(NodeId(1), &own).is_empty(),
         "no connection is closed yet"
     );
     directive_store.note_effect(&directive_store.not_in_effect(), 3);
     assert_eq!(directive_store.unanswered(NodeId(1), &own)[0].lines, 3);
-    assert!(directive_store.unanswered(NodeId(1), &ost).is_empty(), "an excluded site signs no receipt");
-    assert!(directive_store.add_receipt(receipt(hash, 1)) && !directive_store.add_receipt(receipt(hash, 1)));
+    assert!(
+        directive_store.unanswered(NodeId(1), &ost).is_empty(),
+        "an excluded site signs no receipt"
+    );
+    assert!(
+        directive_store.add_receipt(receipt(hash, 1))
+            && !directive_store.add_receipt(receipt(hash, 1))
+    );
     assert!(
         !directive_store.add_receipt(receipt(Hash([3; 32]), 1)),
         "a receipt for an unknown directive must be refused"
@@ -104,16 +121,27 @@ fn directives_survive_a_restart() {
     assert!(again.distrusts_key(&KeyId(Hash([7; 32]))));
     let mut bundle = Bundle::default();
     again.add_to(&mut bundle, &ost);
-    assert_eq!(bundle, Bundle::default(), "an exclusion must not change the bundle of the excluded site");
+    assert_eq!(
+        bundle,
+        Bundle::default(),
+        "an exclusion must not change the bundle of the excluded site"
+    );
     again.add_to(&mut bundle, &own);
-    assert!(bundle.excluded_sites.contains(&ost) && bundle.refused_keys.contains(&KeyId(Hash([7; 32]))));
+    assert!(
+        bundle.excluded_sites.contains(&ost) && bundle.refused_keys.contains(&KeyId(Hash([7; 32])))
+    );
     drop(again);
 
     // A row with the bytes of another directive, and one whose bytes and signatures do not match.
     let other = exclusion(&key, "sued");
     let swapped = SignedDirective { payload: other.payload.clone(), ..signed.clone() };
     for (name, signed) in [(hash, other), (Directive::hash_of(&swapped), swapped)] {
-        rows::keep(store.tables(), &name, &Stored { heard: 5, federation: federation(&key), signed }).unwrap();
+        rows::keep(
+            store.tables(),
+            &name,
+            &Stored { heard: 5, federation: federation(&key), signed },
+        )
+        .unwrap();
         assert!(!open(&store).holds(&name));
     }
     assert!(
@@ -153,7 +181,9 @@ fn directive_takes_effect_before_it_is_durable() {
     hold(&directive_store, &key, &signed);
     directive_store.note_effect(&[hash], 0);
     assert!(
-        directive_store.has_kept(&hash) && directive_store.known() == [hash] && directive_store.digests() != nothing
+        directive_store.has_kept(&hash)
+            && directive_store.known() == [hash]
+            && directive_store.digests() != nothing
     );
     assert_eq!(directive_store.unanswered(NodeId(1), &own).len(), 1);
     assert!(open(&store).holds(&hash));
@@ -171,7 +201,10 @@ fn waiting_directives_are_limited_per_sender() {
     }
     directive_store.put_aside(Some(NodeId(1)), signed(99));
     let known = directive_store.known();
-    assert!(known.contains(&Directive::hash_of(&signed(0))), "a directive submitted by a person must stay");
+    assert!(
+        known.contains(&Directive::hash_of(&signed(0))),
+        "a directive submitted by a person must stay"
+    );
     assert_eq!(known.len(), 1 + MAX_WAITING);
 
     for node in 2..100 {
@@ -201,8 +234,10 @@ fn peers_get_only_what_they_lack() {
     assert_eq!(directive_store.directives_beyond(&none), [signed]);
     assert!(directive_store.directives_beyond(&known).is_empty());
 
-    let (mine, other) =
-        (directive_store.receipt_digests().into_iter().collect(), BTreeMap::from([(hash, Hash([0; 32]))]));
+    let (mine, other) = (
+        directive_store.receipt_digests().into_iter().collect(),
+        BTreeMap::from([(hash, Hash([0; 32]))]),
+    );
     assert_eq!(directive_store.receipts_beyond(&none, &BTreeMap::new()).len(), 1);
     assert_eq!(directive_store.receipts_beyond(&known, &other).len(), 1);
     assert!(directive_store.receipts_beyond(&known, &mine).is_empty());

@@ -1,6 +1,6 @@
-//! Fetches the directives that a node missed while it was offline, before it accepts calls. A member that was excluded
-//! meanwhile may be the first one to connect. The answers also show whether another process of this node is running.
-//! Two of them must not vote.
+//! Fetches the directives that a node missed while it was offline, before it accepts calls. A
+//! member that was excluded meanwhile may be the first one to connect. The answers also show
+//! whether another process of this node is running. Two of them must not vote.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -30,17 +30,17 @@ pub(crate) struct DirectiveCatchUp {
 }
 
 impl DirectiveCatchUp {
-    /// Asks the other sites until a majority of the active ones has answered, including this one. Until then the node
-    /// neither votes nor runs for election. A voter does not accept calls either. A directive may have ended its
-    /// generation, and together with other nodes that have not received it, the voter would continue the old
-    /// generation. A node without a vote accepts calls after `limit`, because it may learn the current members only
-    /// from its peers.
+    /// Asks the other sites until a majority of the active ones has answered, including this one.
+    /// Until then the node neither votes nor runs for election. A voter does not accept calls
+    /// either. A directive may have ended its generation, and together with other nodes that have
+    /// not received it, the voter would continue the old generation. A node without a vote accepts
+    /// calls after `limit`, because it may learn the current members only from its peers.
     ///
     /// Sites that start together answer each other with the directives on their disks.
     pub(crate) async fn run(self) {
         self.raft.runtime_config().elect(false);
-        // Raft knows the voters only after it has read the disk. Without them, a founder would not recognise itself. If
-        // Raft has stopped, this node stops, too.
+        // Raft knows the voters only after it has read the disk. Without them, a founder would not
+        // recognise itself. If Raft has stopped, this node stops, too.
         let _stopped = self.raft.with_raft_state(|_| ()).await;
         let mut majority = std::pin::pin!(self.majority());
 
@@ -74,7 +74,9 @@ impl DirectiveCatchUp {
             self.whole_majority(majority).await;
         }
 
-        tracing::info!("received the directives of a majority of sites; accepting calls from peers");
+        tracing::info!(
+            "received the directives of a majority of sites; accepting calls from peers"
+        );
         if self.local.participation.ended().is_some() {
             return;
         }
@@ -108,8 +110,9 @@ impl DirectiveCatchUp {
         self.voters().contains(&self.local.id.0)
     }
 
-    /// Returns true if this node founds a generation, and has not applied the founding entry yet. Then it must not wait
-    /// for other sites, because those in its state belong to the old generation.
+    /// Returns true if this node founds a generation, and has not applied the founding entry yet.
+    /// Then it must not wait for other sites, because those in its state belong to the old
+    /// generation.
     fn founds(&self) -> bool {
         let known = self.local.published.state().federation().value.generation;
         self.local.generation > known && self.voters() == BTreeSet::from([self.local.id.0])
@@ -132,10 +135,13 @@ impl DirectiveCatchUp {
         let mut calls = FuturesUnordered::new();
 
         loop {
-            // A new node only knows the sites of the genesis document, which may all be gone. The log adds the others
-            // meanwhile, and directives may exclude some.
+            // A new node only knows the sites of the genesis document, which may all be gone. The
+            // log adds the others meanwhile, and directives may exclude some.
             let sites = self.sites();
-            let heard = sites.iter().filter(|(node, _)| answered.contains(node)).map(|(_, site)| site.clone());
+            let heard = sites
+                .iter()
+                .filter(|(node, _)| answered.contains(node))
+                .map(|(_, site)| site.clone());
             if is_majority(&sites, &heard.chain([self.site.clone()]).collect()) {
                 return;
             }
@@ -158,8 +164,8 @@ impl DirectiveCatchUp {
         nodes.map(|(node, site)| (node.value.id, site.value.name.clone())).collect()
     }
 
-    /// Exchanges directives with a node, and repeats that until it succeeds. Never returns if the node is excluded
-    /// meanwhile.
+    /// Exchanges directives with a node, and repeats that until it succeeds. Never returns if the
+    /// node is excluded meanwhile.
     async fn ask(&self, node: NodeId) -> NodeId {
         while !self.gossip.exchange_with(node).await {
             tokio::time::sleep(AGAIN).await;

@@ -9,7 +9,9 @@ use futures::future::BoxFuture;
 use verbund_identity::directive::{self, Directive, DirectiveError};
 use verbund_identity::receipt::MAX_RECEIPT;
 use verbund_identity::{Receipt, SignatureVerifier as _, SignedReceipt};
-use verbund_model::resource::{Federation, Millis, NodeStanding, RecordedDirective, Recovery, SignedDirective};
+use verbund_model::resource::{
+    Federation, Millis, NodeStanding, RecordedDirective, Recovery, SignedDirective,
+};
 use verbund_model::{Hash, NodeId, SiteName};
 
 use super::gossip::{AnswerHandler, DirectiveGossip};
@@ -23,8 +25,8 @@ use crate::local::{HeadSigner, Local};
 use crate::peers::transport::Transport;
 use crate::recovery::{LogEndReader, write_pending};
 
-/// A missing receipt is signed after this many milliseconds. The key may have failed, or the node may have stopped in
-/// between.
+/// A missing receipt is signed after this many milliseconds. The key may have failed, or the node
+/// may have stopped in between.
 const OVERDUE: Millis = 3_000;
 
 /// A directive that is in effect at this node.
@@ -67,8 +69,9 @@ pub(crate) struct DirectiveHandler {
 }
 
 impl DirectiveHandler {
-    /// Accepts a directive: verifies it, sends it to the peers, closes the connections that it forbids, writes it to
-    /// disk, and signs a receipt. When this returns, the directive is in effect here, even after a restart.
+    /// Accepts a directive: verifies it, sends it to the peers, closes the connections that it
+    /// forbids, writes it to disk, and signs a receipt. When this returns, the directive is in
+    /// effect here, even after a restart.
     pub(crate) async fn take(
         self: &Arc<Self>,
         from: Option<NodeId>,
@@ -112,24 +115,33 @@ impl DirectiveHandler {
         work.await.unwrap_or_else(|error| Err(NotTaken::Disk { why: error.to_string() }))
     }
 
-    /// Enforces the exclusions that the log has recorded, but this node does not hold. Some were only signed in the
-    /// log. Others were signed by former coordinators, so a rebuilt site cannot verify them. Each replica did so when
-    /// it recorded them.
+    /// Enforces the exclusions that the log has recorded, but this node does not hold. Some were
+    /// only signed in the log. Others were signed by former coordinators, so a rebuilt site cannot
+    /// verify them. Each replica did so when it recorded them.
     async fn catch_up(self: &Arc<Self>) {
         let state = self.local.published.state();
-        let lacks = |one: &&RecordedDirective| !self.directive_store.holds(&one.hash) && one.order.recovery().is_none();
+        let lacks = |one: &&RecordedDirective| {
+            !self.directive_store.holds(&one.hash) && one.order.recovery().is_none()
+        };
         // A recovery is part of the entry that founded its generation.
         let lacking: Vec<RecordedDirective> =
             state.directives().map(|held| &held.value).filter(lacks).cloned().collect();
 
         for recorded in lacking {
-            let Some(federation) = state.ordered_by(&recorded).filter(|_| !self.directive_store.is_full()) else {
+            let Some(federation) =
+                state.ordered_by(&recorded).filter(|_| !self.directive_store.is_full())
+            else {
                 continue;
             };
-            let taken = match Directive::verify(&recorded.signed, &federation, &*self.local.verifier) {
-                Ok(directive) => self.clone().act(None, recorded.hash, directive, recorded.signed, federation).await,
-                Err(error) => Err(NotTaken::Invalid(error)),
-            };
+            let taken =
+                match Directive::verify(&recorded.signed, &federation, &*self.local.verifier) {
+                    Ok(directive) => {
+                        self.clone()
+                            .act(None, recorded.hash, directive, recorded.signed, federation)
+                            .await
+                    }
+                    Err(error) => Err(NotTaken::Invalid(error)),
+                };
             if let Err(error) = taken {
                 tracing::warn!(directive = %recorded.hash, %error,
                     "cannot put a directive from the log into effect at this node; retrying");
@@ -137,8 +149,9 @@ impl DirectiveHandler {
         }
     }
 
-    /// Enforces a verified directive. Informs peers and closes connections before the directive is on disk, because a
-    /// node that loses it gets it again. Only the receipt confirms that it is on disk.
+    /// Enforces a verified directive. Informs peers and closes connections before the directive is
+    /// on disk, because a node that loses it gets it again. Only the receipt confirms that it is on
+    /// disk.
     async fn act(
         self: Arc<Self>,
         from: Option<NodeId>,
@@ -149,13 +162,15 @@ impl DirectiveHandler {
     ) -> Result<AcceptedDirective, NotTaken> {
         let (number, told, heard) = (directive.number, signed.clone(), self.local.clock.now());
         let is_new = self.directive_store.hold(directive, signed, federation, heard);
-        // The peer that sent the directive also sends it to all others, unless the directive excludes that peer.
+        // The peer that sent the directive also sends it to all others, unless the directive
+        // excludes that peer.
         if is_new && from.is_none_or(|peer| !self.gossip.others().contains(&peer)) {
             self.gossip.tell(told);
         }
 
         let directive_handler = self.clone();
-        let kept = tokio::task::spawn_blocking(move || directive_handler.directive_store.keep(&hash));
+        let kept =
+            tokio::task::spawn_blocking(move || directive_handler.directive_store.keep(&hash));
         let closed = self.enforce();
         if is_new {
             tracing::warn!(directive = %hash, number, closed, "directive in effect at this node");
@@ -173,9 +188,9 @@ impl DirectiveHandler {
         directive.generation == self.local.generation && directive.order.recovery().is_some_and(me)
     }
 
-    /// Accepts the recovery that names this node as the survivor, if the node's log ends where the directive specifies.
-    /// From then on the node does not take part under its old id. The daemon carries the recovery out and starts the node
-    /// again.
+    /// Accepts the recovery that names this node as the survivor, if the node's log ends where the
+    /// directive specifies. From then on the node does not take part under its old id. The daemon
+    /// carries the recovery out and starts the node again.
     async fn survive(
         self: &Arc<Self>,
         hash: Hash,
@@ -184,7 +199,9 @@ impl DirectiveHandler {
         federation: Federation,
     ) -> Result<AcceptedDirective, NotTaken> {
         if self.local.participation.ended().is_some() {
-            return Err(NotTaken::NotRecovered { why: "this node has already stopped taking part".to_owned() });
+            return Err(NotTaken::NotRecovered {
+                why: "this node has already stopped taking part".to_owned(),
+            });
         }
 
         let (founder, heard) = (Recovery::founder(directive.generation), self.local.clock.now());
@@ -192,14 +209,20 @@ impl DirectiveHandler {
         let work = tokio::task::spawn_blocking(move || {
             directive_handler.may_survive(&directive, &signed)?;
             let disk = |error: &dyn std::fmt::Display| NotTaken::Disk { why: error.to_string() };
-            let is_new = directive_handler.directive_store.hold(directive, signed.clone(), federation, heard);
+            let is_new = directive_handler.directive_store.hold(
+                directive,
+                signed.clone(),
+                federation,
+                heard,
+            );
             directive_handler.directive_store.keep(&hash).map_err(|error| disk(&error))?;
             directive_handler.directive_store.note_effect(&[hash], 0);
             write_pending(&directive_handler.directory, &signed).map_err(|error| disk(&error))?;
             directive_handler.local.participation.end(Ended::Survives { founder });
             Ok(is_new)
         });
-        let is_new = work.await.unwrap_or_else(|error| Err(NotTaken::Disk { why: error.to_string() }))?;
+        let is_new =
+            work.await.unwrap_or_else(|error| Err(NotTaken::Disk { why: error.to_string() }))?;
 
         tracing::warn!(directive = %hash, %founder,
             "recovery accepted; this node founds the next federation generation from its log");
@@ -210,15 +233,24 @@ impl DirectiveHandler {
     fn may_survive(&self, directive: &Directive, signed: &SignedDirective) -> Result<(), NotTaken> {
         let refused = |why: String| NotTaken::NotRecovered { why };
         let state = self.log_end.state().map_err(refused)?;
-        state.check_founding(signed, &*self.local.verifier).map_err(|error| refused(error.to_string()))?;
+        state
+            .check_founding(signed, &*self.local.verifier)
+            .map_err(|error| refused(error.to_string()))?;
 
         let Some(recovery) = directive.order.recovery() else { return Ok(()) };
-        let out = recovery.ends.iter().find(|one| self.directive_store.distrusts_node(one.end.node, &one.end.site));
+        let out = recovery
+            .ends
+            .iter()
+            .find(|one| self.directive_store.distrusts_node(one.end.node, &one.end.site));
         if let Some(out) = out {
-            return Err(refused(format!("a directive excludes node {} of site {}", out.end.node, out.end.site)));
+            return Err(refused(format!(
+                "a directive excludes node {} of site {}",
+                out.end.node, out.end.site
+            )));
         }
 
-        // Heads only cover committed entries. A node that signed one above the survivor's end must be listed as absent.
+        // Heads only cover committed entries. A node that signed one above the survivor's end must
+        // be listed as absent.
         let last = state.applied().index;
         let told = recovery.absent.iter().filter_map(|absent| absent.seen).max().unwrap_or(0);
         let forgotten = self.local.participation.forgotten();
@@ -230,7 +262,11 @@ impl DirectiveHandler {
         }
 
         let named = |node: NodeId| recovery.absent.iter().any(|absent| absent.node == node);
-        let seen = self.head_tracker.newest_seen().into_iter().find(|(node, index)| *index > last && !named(*node));
+        let seen = self
+            .head_tracker
+            .newest_seen()
+            .into_iter()
+            .find(|(node, index)| *index > last && !named(*node));
         match seen {
             Some((node, index)) => Err(refused(format!(
                 "node {node} signed a head of index {index}, but this log ends at index {last}; prepare the recovery \
@@ -250,16 +286,19 @@ impl DirectiveHandler {
             let end = recovery.survivors_end()?;
             Some((end.generation, directive.hash))
         };
-        let recorded: Vec<(u32, Hash)> =
-            state.recoveries().filter_map(|(_, directive, recovery)| ended(directive, recovery)).collect();
-        if let Some(ended) = judge(self.local.generation, &self.directive_store.proven(), &recorded) {
+        let recorded: Vec<(u32, Hash)> = state
+            .recoveries()
+            .filter_map(|(_, directive, recovery)| ended(directive, recovery))
+            .collect();
+        if let Some(ended) = judge(self.local.generation, &self.directive_store.proven(), &recorded)
+        {
             tracing::error!(node = %self.local.id, %ended, "node halted; it no longer takes part in the federation");
             self.local.participation.end(ended);
         }
     }
 
-    /// Closes the connections that directives forbid. Returns how many there were. Must be called within a tokio
-    /// runtime.
+    /// Closes the connections that directives forbid. Returns how many there were. Must be called
+    /// within a tokio runtime.
     fn enforce(&self) -> usize {
         let fresh = self.directive_store.not_in_effect();
         let closed = self.transport.follow();
@@ -279,9 +318,13 @@ impl DirectiveHandler {
 
     fn sign_receipts(&self) {
         let _one_at_a_time = self.answering.lock().unwrap_or_else(PoisonError::into_inner);
-        for Unanswered { hash: directive, heard, lines } in self.directive_store.unanswered(self.local.id, &self.site) {
-            let recovers =
-                self.directive_store.directive(&directive).is_some_and(|held| held.order.recovery().is_some());
+        for Unanswered { hash: directive, heard, lines } in
+            self.directive_store.unanswered(self.local.id, &self.site)
+        {
+            let recovers = self
+                .directive_store
+                .directive(&directive)
+                .is_some_and(|held| held.order.recovery().is_some());
             if recovers && self.local.published.state().directive(&directive).is_none() {
                 continue; // This receipt stops the others, so this node must have founded the new generation first.
             }
@@ -299,8 +342,8 @@ impl DirectiveHandler {
             match self.signer.sign(&receipt.message()) {
                 Ok(signature) => {
                     let signed = SignedReceipt { receipt, signature };
-                    // The peer that sent the directive gets the receipt in the answer. The receipt of a recovery also
-                    // stops other nodes, so it is sent to all of them.
+                    // The peer that sent the directive gets the receipt in the answer. The receipt
+                    // of a recovery also stops other nodes, so it is sent to all of them.
                     if self.directive_store.add_receipt(signed.clone()) && recovers {
                         self.gossip.answer(signed);
                     }
@@ -313,12 +356,15 @@ impl DirectiveHandler {
         }
     }
 
-    /// Accepts a receipt. Returns false if it is not needed, or cannot be verified yet. Fails if its signature is
-    /// invalid.
+    /// Accepts a receipt. Returns false if it is not needed, or cannot be verified yet. Fails if
+    /// its signature is invalid.
     fn take_receipt(&self, signed: SignedReceipt) -> Result<bool, ProtocolViolation> {
         let receipt = &signed.receipt;
         if receipt.federation != self.local.federation {
-            return Err(ProtocolViolation(format!("the receipt is for federation {}", receipt.federation)));
+            return Err(ProtocolViolation(format!(
+                "the receipt is for federation {}",
+                receipt.federation
+            )));
         }
         if !self.directive_store.holds(&receipt.directive)
             || self.directive_store.has_receipt(&receipt.directive, receipt.node)
@@ -336,19 +382,25 @@ impl DirectiveHandler {
         let Some(node) = state.node(&receipt.node) else { return Ok(false) };
         let Some(key) = state.key(&node.value.key) else { return Ok(false) };
         let is_out = self.directive_store.distrusts_node(receipt.node, &receipt.site);
-        if is_out || key.value.revoked || node.value.standing != NodeStanding::Active || node.value.site != receipt.site
+        if is_out
+            || key.value.revoked
+            || node.value.standing != NodeStanding::Active
+            || node.value.site != receipt.site
         {
             return Ok(false);
         }
 
         if !self.local.verifier.verify(&key.value.key, &receipt.message(), &signed.signature) {
-            return Err(ProtocolViolation(format!("the receipt of node {} has an invalid signature", receipt.node)));
+            return Err(ProtocolViolation(format!(
+                "the receipt of node {} has an invalid signature",
+                receipt.node
+            )));
         }
         Ok(self.directive_store.add_receipt(signed))
     }
 
-    /// Accepts the receipt of a recovery's founder, which ends the previous generation. The founder signs with the key
-    /// that the survivor had.
+    /// Accepts the receipt of a recovery's founder, which ends the previous generation. The founder
+    /// signs with the key that the survivor had.
     fn take_founders(
         &self,
         signed: &SignedReceipt,
@@ -365,7 +417,9 @@ impl DirectiveHandler {
         }
 
         let state = self.local.published.state();
-        let Some(survivor) = state.node(&recovery.survivor).filter(|node| Some(&node.value.site) == site) else {
+        let Some(survivor) =
+            state.node(&recovery.survivor).filter(|node| Some(&node.value.site) == site)
+        else {
             return Ok(false);
         };
         let Some(key) = state.key(&survivor.value.key) else { return Ok(false) };
@@ -376,12 +430,16 @@ impl DirectiveHandler {
         }
 
         if !self.local.verifier.verify(&key.value.key, &receipt.message(), &signed.signature) {
-            return Err(ProtocolViolation(format!("the receipt of founder {} has an invalid signature", receipt.node)));
+            return Err(ProtocolViolation(format!(
+                "the receipt of founder {} has an invalid signature",
+                receipt.node
+            )));
         }
 
         let is_new = self.directive_store.add_receipt(signed.clone());
         if is_new {
-            // Write it to disk before this node halts because of it. Otherwise the node could start again.
+            // Write it to disk before this node halts because of it. Otherwise the node could start
+            // again.
             self.directive_store.write_receipts();
             self.gossip.answer(signed.clone());
             self.conclude();
@@ -389,9 +447,9 @@ impl DirectiveHandler {
         Ok(is_new)
     }
 
-    /// Processes a peer's message, and returns this node's receipts for the directives in it. Fails at the first
-    /// invalid part, or if a directive is not on disk. If a directive is not on disk, everything else is still
-    /// processed.
+    /// Processes a peer's message, and returns this node's receipts for the directives in it. Fails
+    /// at the first invalid part, or if a directive is not on disk. If a directive is not on disk,
+    /// everything else is still processed.
     pub(crate) async fn take_all(
         self: &Arc<Self>,
         from: NodeId,
@@ -402,7 +460,9 @@ impl DirectiveHandler {
         if counts.iter().any(|count| *count > MOST_IN_MESSAGE) {
             return Err(self.refuse(
                 from,
-                ProtocolViolation(format!("the message has too many parts; at most {MOST_IN_MESSAGE} are allowed")),
+                ProtocolViolation(format!(
+                    "the message has too many parts; at most {MOST_IN_MESSAGE} are allowed"
+                )),
             ));
         }
 
@@ -419,7 +479,10 @@ impl DirectiveHandler {
                     hashes.push(hash);
                 }
                 Err(error) if error.is_protocol_violation() => {
-                    return Err(self.refuse(from, ProtocolViolation(format!("the directive is not valid: {error}"))));
+                    return Err(self.refuse(
+                        from,
+                        ProtocolViolation(format!("the directive is not valid: {error}")),
+                    ));
                 }
                 Err(error) => {
                     tracing::info!(peer = %from, %error,
@@ -457,8 +520,8 @@ impl DirectiveHandler {
         rubbish.into()
     }
 
-    /// Retries directives whose coordinators were unknown, signs missing receipts, and writes receipts to disk. Runs
-    /// until it is cancelled.
+    /// Retries directives whose coordinators were unknown, signs missing receipts, and writes
+    /// receipts to disk. Runs until it is cancelled.
     pub(crate) async fn keep_up(self: Arc<Self>) {
         let mut changed = self.directive_store.subscribe();
         let mut version = 0;
@@ -489,10 +552,14 @@ impl DirectiveHandler {
             if changed.has_changed().unwrap_or(false) {
                 changed.mark_unchanged();
                 let directive_handler = self.clone();
-                let written =
-                    tokio::task::spawn_blocking(move || directive_handler.directive_store.write_receipts()).await;
+                let written = tokio::task::spawn_blocking(move || {
+                    directive_handler.directive_store.write_receipts()
+                })
+                .await;
                 if written.is_err() {
-                    tracing::error!("writing receipts to disk panicked; retrying after the next change");
+                    tracing::error!(
+                        "writing receipts to disk panicked; retrying after the next change"
+                    );
                 }
             }
         }
@@ -508,7 +575,11 @@ impl AnswerHandler for DirectiveHandler {
         self.take_receipts(peer, &reply.receipts).map_err(|error| error.to_string())
     }
 
-    fn accept<'a>(self: Arc<Self>, peer: NodeId, reply: &'a DirectivesMessage) -> BoxFuture<'a, Result<(), String>> {
+    fn accept<'a>(
+        self: Arc<Self>,
+        peer: NodeId,
+        reply: &'a DirectivesMessage,
+    ) -> BoxFuture<'a, Result<(), String>> {
         Box::pin(async move {
             self.recall(peer, &reply.witnessed);
             self.take_all(peer, reply).await.map(drop).map_err(|error| error.to_string())

@@ -1,5 +1,5 @@
-//! Informs the nodes of the old generation that it has ended. They do not know the addresses and names of the new
-//! members, but the new generation knows theirs.
+//! Informs the nodes of the old generation that it has ended. They do not know the addresses and
+//! names of the new members, but the new generation knows theirs.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -28,7 +28,8 @@ impl OldGenerationNotifier {
         loop {
             tokio::time::sleep(ROUND).await;
             let told = to_notify(&self.local.published.state(), &self.site, &self.networks);
-            join_all(told.into_iter().map(|told| self.gossip.exchange_over(told.key, told.node))).await;
+            join_all(told.into_iter().map(|told| self.gossip.exchange_over(told.key, told.node)))
+                .await;
         }
     }
 }

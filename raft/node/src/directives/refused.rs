@@ -6,8 +6,8 @@ use verbund_identity::directive::DirectiveError;
 pub enum NotTaken {
     #[error(transparent)]
     Invalid(#[from] DirectiveError),
-    /// This node does not know the coordinators who signed it yet. It keeps the directive and retries when the state
-    /// changes.
+    /// This node does not know the coordinators who signed it yet. It keeps the directive and
+    /// retries when the state changes.
     #[error(
         "the directive is signed by version {found} of the list of coordinators, but this node knows only version {known}; the \
          directive waits until the node has caught up"
@@ -18,7 +18,9 @@ pub enum NotTaken {
         /// The version that this node knows.
         known: u64,
     },
-    #[error("this node already holds {most} directives, the maximum; check them with \"verbund get directives\"")]
+    #[error(
+        "this node already holds {most} directives, the maximum; check them with \"verbund get directives\""
+    )]
     Full { most: usize },
     /// This node is the survivor of a recovery, and cannot accept it.
     #[error("the surviving node rejects the recovery: {why}")]
@@ -29,14 +31,18 @@ pub enum NotTaken {
 }
 
 impl NotTaken {
-    /// Returns true if no honest peer sends such a directive. A directive of former or future coordinators is not a
-    /// violation, because peers learn of changes at different times.
+    /// Returns true if no honest peer sends such a directive. A directive of former or future
+    /// coordinators is not a violation, because peers learn of changes at different times.
     pub(crate) const fn is_protocol_violation(&self) -> bool {
         match self {
-            Self::Invalid(error) => {
-                !matches!(error, DirectiveError::WrongSet { .. } | DirectiveError::WrongGeneration { .. })
-            }
-            Self::Ahead { .. } | Self::Full { .. } | Self::Disk { .. } | Self::NotRecovered { .. } => false,
+            Self::Invalid(error) => !matches!(
+                error,
+                DirectiveError::WrongSet { .. } | DirectiveError::WrongGeneration { .. }
+            ),
+            Self::Ahead { .. }
+            | Self::Full { .. }
+            | Self::Disk { .. }
+            | Self::NotRecovered { .. } => false,
         }
     }
 }

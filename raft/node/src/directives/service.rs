@@ -13,8 +13,8 @@ use crate::local::proto;
 use crate::local::proto::directives_server::Directives as Calls;
 use crate::peers::gate::{Gate, start_of};
 
-/// The maximum number of calls that a peer may make within [`SPAN`]. An honest peer sends each directive and each
-/// receipt once.
+/// The maximum number of calls that a peer may make within [`SPAN`]. An honest peer sends each
+/// directive and each receipt once.
 const MOST_CALLS: u32 = 2_000;
 const SPAN: Duration = Duration::from_secs(10);
 
@@ -47,7 +47,9 @@ impl Calls for DirectivesService {
     ) -> Result<Response<proto::DirectivesMessage>, Status> {
         let peer = self.gate.admit(&request, Service::Directives)?;
         if !self.count(peer) {
-            return Err(Status::resource_exhausted("too many calls about directives; retry in a few seconds"));
+            return Err(Status::resource_exhausted(
+                "too many calls about directives; retry in a few seconds",
+            ));
         }
         #[cfg(feature = "tamper")]
         self.directive_handler.local.tamper.wait_until_it_answers().await;
@@ -64,9 +66,15 @@ impl Calls for DirectivesService {
             return Ok(Response::new(answered(&receipts)));
         }
 
-        let witnessed =
-            self.directive_handler.head_tracker.witnessed(peer).as_ref().map(proto::json).unwrap_or_default();
-        let beside = start.is_some_and(|start| self.gate.processes.beside(peer, start, Instant::now()));
+        let witnessed = self
+            .directive_handler
+            .head_tracker
+            .witnessed(peer)
+            .as_ref()
+            .map(proto::json)
+            .unwrap_or_default();
+        let beside =
+            start.is_some_and(|start| self.gate.processes.beside(peer, start, Instant::now()));
         Ok(Response::new(proto::DirectivesMessage {
             witnessed,
             beside,

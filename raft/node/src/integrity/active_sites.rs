@@ -1,4 +1,5 @@
-//! The sites that were active at an index. Auditors require a majority of these, not of today's sites.
+//! The sites that were active at an index. Auditors require a majority of these, not of today's
+//! sites.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -36,14 +37,18 @@ impl ActiveSites {
             }
             _ => {}
         }
-        let nodes = state.active_nodes().map(|(node, site)| (node.value.id, site.value.name.clone())).collect();
+        let nodes = state
+            .active_nodes()
+            .map(|(node, site)| (node.value.id, site.value.name.clone()))
+            .collect();
         self.0.push_back(Period { from, to, nodes });
         if self.0.len() > KEPT {
             self.0.pop_front();
         }
     }
 
-    /// Returns the nodes that were active at `index`, or `None` if this node has not seen the state there.
+    /// Returns the nodes that were active at `index`, or `None` if this node has not seen the state
+    /// there.
     pub(super) fn at(&self, index: u64) -> Option<&BTreeMap<NodeId, SiteName>> {
         let period = self.0.iter().rev().find(|period| period.from <= index)?;
         (index <= period.to).then_some(&period.nodes)

@@ -9,7 +9,8 @@ use super::HeadTracker;
 use crate::local::proto;
 
 impl HeadTracker {
-    /// Stores each checkpoint that is due, if a majority of active sites signed the same head. Blocks on the disk.
+    /// Stores each checkpoint that is due, if a majority of active sites signed the same head.
+    /// Blocks on the disk.
     pub(super) fn make_checkpoint(&self) {
         self.note_active_sites();
         for index in self.due() {
@@ -20,25 +21,33 @@ impl HeadTracker {
                     let mut known_heads = self.known_heads();
                     known_heads.last_checkpoint = known_heads.last_checkpoint.max(Some(index));
                 }
-                Err(error) => tracing::error!(index, %error, "cannot write a checkpoint of the audit log; retrying"),
+                Err(error) => {
+                    tracing::error!(index, %error, "cannot write a checkpoint of the audit log; retrying")
+                }
             }
         }
     }
 
-    /// Returns the indexes that should get a checkpoint: the last multiples, and the last entry before a quiet period.
+    /// Returns the indexes that should get a checkpoint: the last multiples, and the last entry
+    /// before a quiet period.
     fn due(&self) -> BTreeSet<u64> {
         let known_heads = self.known_heads();
         let (newest, since) = known_heads.newest;
         let quiet = (since.elapsed() >= self.settings.quiet).then_some(newest);
         let last = known_heads.last_checkpoint;
-        self.multiples(newest).chain(quiet).filter(|index| *index > 0 && Some(*index) > last).collect()
+        self.multiples(newest)
+            .chain(quiet)
+            .filter(|index| *index > 0 && Some(*index) > last)
+            .collect()
     }
 
-    /// Returns the newest index up to `most` for which a majority of sites signed the same head. Also returns these
-    /// heads. An export of the audit log can end there, also between checkpoints.
+    /// Returns the newest index up to `most` for which a majority of sites signed the same head.
+    /// Also returns these heads. An export of the audit log can end there, also between
+    /// checkpoints.
     pub(crate) fn vouched(&self, most: u64) -> Option<(u64, Vec<SignedHead>)> {
         self.note_active_sites();
-        let indexes: Vec<u64> = self.known_heads().own.range(..=most).rev().map(|(index, _)| *index).collect();
+        let indexes: Vec<u64> =
+            self.known_heads().own.range(..=most).rev().map(|(index, _)| *index).collect();
         indexes.into_iter().find_map(|index| Some((index, self.gather(index)?)))
     }
 
@@ -47,8 +56,8 @@ impl HeadTracker {
         self.known_heads().active_sites.note(&state);
     }
 
-    /// Returns equal heads for `index` from a majority of the sites that were active there: one head for each site,
-    /// this node's own first.
+    /// Returns equal heads for `index` from a majority of the sites that were active there: one
+    /// head for each site, this node's own first.
     fn gather(&self, index: u64) -> Option<Vec<SignedHead>> {
         let known_heads = self.known_heads();
         let active = known_heads.active_sites.at(index)?;

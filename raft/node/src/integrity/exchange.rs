@@ -20,8 +20,8 @@ use crate::peers::Peers;
 use crate::peers::gate::Gate;
 use crate::peers::processes::Twice;
 
-/// The number of peers to which each exchange also sends the heads of other nodes. All peers get them in turn.
-/// Otherwise each node's traffic would grow with the square of the number of nodes.
+/// The number of peers to which each exchange also sends the heads of other nodes. All peers get
+/// them in turn. Otherwise each node's traffic would grow with the square of the number of nodes.
 pub(super) const RELAYS: usize = 8;
 
 /// Returns true if it is the turn of the peer at `place` among `count`.
@@ -64,7 +64,8 @@ impl Exchange {
 
             let head_tracker = self.head_tracker.clone();
             let kept = tokio::task::spawn_blocking(move || {
-                // If the disk is full, a failed write would stop the node. Both are done later, when there is space.
+                // If the disk is full, a failed write would stop the node. Both are done later,
+                // when there is space.
                 if !head_tracker.disk.is_full() {
                     head_tracker.make_checkpoint();
                     head_tracker.keep_witness(false);
@@ -86,8 +87,9 @@ impl Exchange {
         }
     }
 
-    /// Returns the leader if this node has just heard it, or leads and has just heard a quorum. If the leader is gone,
-    /// this returns `None` well before the other nodes report that they do not hear it.
+    /// Returns the leader if this node has just heard it, or leads and has just heard a quorum. If
+    /// the leader is gone, this returns `None` well before the other nodes report that they do not
+    /// hear it.
     fn leader_in_contact(&self) -> Option<NodeId> {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
@@ -101,11 +103,19 @@ impl Exchange {
         (age < LAG / 2).then_some(leader)
     }
 
-    /// Exchanges heads with all peers. `differing` are the peers whose receipts differed last time. Returns those whose
-    /// receipts differ now.
-    async fn with_all(&self, turn: usize, interval: Duration, differing: &BTreeSet<NodeId>) -> BTreeSet<NodeId> {
+    /// Exchanges heads with all peers. `differing` are the peers whose receipts differed last time.
+    /// Returns those whose receipts differ now.
+    async fn with_all(
+        &self,
+        turn: usize,
+        interval: Duration,
+        differing: &BTreeSet<NodeId>,
+    ) -> BTreeSet<NodeId> {
         let state = self.local.published.state();
-        let others = state.active_nodes().map(|(node, _)| node.value.id).filter(|node| *node != self.local.id);
+        let others = state
+            .active_nodes()
+            .map(|(node, _)| node.value.id)
+            .filter(|node| *node != self.local.id);
         let others: Vec<NodeId> = others.collect();
         let timeout = interval.clamp(Duration::from_millis(500), Duration::from_secs(2));
         let each = others.iter().enumerate().map(async |(place, node)| {
@@ -119,9 +129,9 @@ impl Exchange {
         differing_now
     }
 
-    /// Exchanges heads with a peer. Returns true if its receipts differ from this node's. That is normal right after a
-    /// directive, so only a difference that persists leads to an exchange of directives. Differing directives are
-    /// exchanged at once.
+    /// Exchanges heads with a peer. Returns true if its receipts differ from this node's. That is
+    /// normal right after a directive, so only a difference that persists leads to an exchange of
+    /// directives. Differing directives are exchanged at once.
     async fn with(&self, node: NodeId, relays: bool, timeout: Duration) -> bool {
         let request = self.peers.request(node, self.head_tracker.message(relays), Some(timeout));
         let mut client = self.peers.heads(node);
@@ -133,7 +143,9 @@ impl Exchange {
                 let reply = reply.get_ref();
                 self.head_tracker.take(node, reply);
                 // The peer could lie, so it only causes an alarm.
-                if let Some(twice) = reply.twice.as_ref().and_then(|twice| Twice::read(self.local.id, twice)) {
+                if let Some(twice) =
+                    reply.twice.as_ref().and_then(|twice| Twice::read(self.local.id, twice))
+                {
                     self.local.raise(twice.alarm());
                     self.gate.processes.note_report(twice, Instant::now());
                 }
@@ -148,7 +160,9 @@ impl Exchange {
             Ok(Err(status)) => {
                 tracing::debug!(peer = %node, %status, "cannot exchange log heads with a peer; retrying")
             }
-            Err(_) => tracing::debug!(peer = %node, "exchange of log heads with a peer timed out; retrying"),
+            Err(_) => {
+                tracing::debug!(peer = %node, "exchange of log heads with a peer timed out; retrying")
+            }
         }
         false
     }
@@ -158,31 +172,38 @@ impl Exchange {
         let _ = self.directives_due.try_send(peer);
     }
 
-    /// Hands leadership over if the disk is nearly full, because such a leader refuses all writes. If no other voter
-    /// has space, this node keeps leading, so that reads still work.
+    /// Hands leadership over if the disk is nearly full, because such a leader refuses all writes.
+    /// If no other voter has space, this node keeps leading, so that reads still work.
     async fn let_another_lead(&self, interval: Duration) {
         // Only a leader knows how far the others' logs match.
-        let Some(matched) = self.raft.metrics().borrow_watched().replication.clone() else { return };
+        let Some(matched) = self.raft.metrics().borrow_watched().replication.clone() else {
+            return;
+        };
         let voters = self.local.published.state().membership().0.voters();
         let with_room = self.head_tracker.with_room(2 * interval);
         let able = voters.into_iter().filter(|voter| with_room.contains(voter));
-        if let Some(next) = able.max_by_key(|voter| matched.get(&voter.0).map(|at| at.map_or(0, |at| at.index))) {
+        if let Some(next) =
+            able.max_by_key(|voter| matched.get(&voter.0).map(|at| at.map_or(0, |at| at.index)))
+        {
             tracing::warn!(%next, "disk nearly full; handing leadership over to a node with free space");
             // It fails only if Raft has stopped.
             let _ = self.raft.trigger().transfer_leader(next.0).await;
         }
     }
 
-    /// Makes a leader resign if its clock is ahead of most other voters' clocks, or most of them refuse its entries
-    /// because of their timestamps. The next leader drops those entries. This node does not run for election until both
-    /// problems are solved. Returns true if it has resigned.
+    /// Makes a leader resign if its clock is ahead of most other voters' clocks, or most of them
+    /// refuse its entries because of their timestamps. The next leader drops those entries. This
+    /// node does not run for election until both problems are solved. Returns true if it has
+    /// resigned.
     async fn watch_clock(&self, resigned: bool) -> bool {
         let state = self.local.published.state();
         let voters = state.membership().0.voters();
-        let others: Vec<NodeId> = voters.into_iter().filter(|voter| *voter != self.local.id).collect();
+        let others: Vec<NodeId> =
+            voters.into_iter().filter(|voter| *voter != self.local.id).collect();
 
         // A node that the state does not contain may be a new member.
-        let active: BTreeSet<NodeId> = state.active_nodes().map(|(node, _)| node.value.id).collect();
+        let active: BTreeSet<NodeId> =
+            state.active_nodes().map(|(node, _)| node.value.id).collect();
         let is_gone = |node: &NodeId| !active.contains(node) && state.node(node).is_some();
         self.local.peer_clocks.follow(others.iter().copied().collect(), is_gone);
         self.head_tracker.forget(is_gone);
@@ -208,7 +229,11 @@ impl Exchange {
         if too_far {
             for (seen_by, ahead) in &behind {
                 let ahead = u64::try_from(*ahead).unwrap_or(0);
-                self.local.raise(Alarm::ClockAhead { node: self.local.id, ahead, seen_by: *seen_by });
+                self.local.raise(Alarm::ClockAhead {
+                    node: self.local.id,
+                    ahead,
+                    seen_by: *seen_by,
+                });
             }
         }
 
@@ -237,7 +262,8 @@ mod tests {
         for count in [1, 2, 7, 8, 9, 30, 100, 1000] {
             let mut waited = vec![0; count];
             for turn in 5..5 + count.div_ceil(RELAYS) {
-                let now: Vec<usize> = (0..count).filter(|place| has_turn(turn, *place, count)).collect();
+                let now: Vec<usize> =
+                    (0..count).filter(|place| has_turn(turn, *place, count)).collect();
                 assert_eq!(now.len(), count.min(RELAYS));
                 now.iter().for_each(|place| waited[*place] += 1);
             }

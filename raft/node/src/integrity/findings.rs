@@ -45,8 +45,8 @@ impl Findings {
         &self.proofs
     }
 
-    /// Returns true if comparing that node's head at that index would not show anything new. Each head covers the whole
-    /// history before it.
+    /// Returns true if comparing that node's head at that index would not show anything new. Each
+    /// head covers the whole history before it.
     pub(super) fn knows(&self, node: NodeId, index: u64) -> bool {
         self.agreed.get(&node).is_some_and(|known| known.head.index >= index)
             || self.differing.get(&node).is_some_and(|known| known.head.index <= index)
@@ -57,11 +57,16 @@ impl Findings {
         self.differing.values().cloned().collect()
     }
 
-    /// Returns a voter's head that agrees with this node at `index` or later. It is evidence against the nodes that
-    /// differ there.
-    pub(super) fn agreeing_voter(&self, voters: &BTreeSet<NodeId>, index: u64) -> Option<SignedHead> {
+    /// Returns a voter's head that agrees with this node at `index` or later. It is evidence
+    /// against the nodes that differ there.
+    pub(super) fn agreeing_voter(
+        &self,
+        voters: &BTreeSet<NodeId>,
+        index: u64,
+    ) -> Option<SignedHead> {
         let agrees = |head: &&SignedHead| {
-            let differs_too = self.differing.get(&head.node).is_some_and(|other| other.head.index <= index);
+            let differs_too =
+                self.differing.get(&head.node).is_some_and(|other| other.head.index <= index);
             voters.contains(&head.node) && head.head.index >= index && !differs_too
         };
         self.agreed.values().find(agrees).cloned()

@@ -1,8 +1,8 @@
 //! Observes which clusters really hold their lease. The state only says that a lease is open.
 //!
-//! A node forwards the voters' answers to the agents of its site, and counts them as an agent does. With its heads, it
-//! reports the clusters for which it has seen no grant of a majority. This is only shown to people: no decision about
-//! a lease depends on it.
+//! A node forwards the voters' answers to the agents of its site, and counts them as an agent does.
+//! With its heads, it reports the clusters for which it has seen no grant of a majority. This is
+//! only shown to people: no decision about a lease depends on it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -15,7 +15,8 @@ use crate::local::Local;
 use crate::local::boottime::boottime;
 use crate::local::proto;
 
-/// How long a report of another node counts, and the longest gap between renewals of an agent that keeps asking.
+/// How long a report of another node counts, and the longest gap between renewals of an agent that
+/// keeps asking.
 const RECENT: Tick = 5_000;
 /// The maximum number of clusters that are read from one report.
 const MOST: usize = 4096;
@@ -25,7 +26,8 @@ const MOST: usize = 4096;
 pub struct Unheld {
     /// Milliseconds since the lease ran out.
     pub ago: u64,
-    /// True if the agent keeps asking, but no majority grants the lease. False if the agent does not ask.
+    /// True if the agent keeps asking, but no majority grants the lease. False if the agent does
+    /// not ask.
     pub asks: bool,
 }
 
@@ -46,12 +48,14 @@ struct Table {
 }
 
 impl Table {
-    /// Sets the clusters of this site. A new one counts as holding a lease of `length`, because an earlier process of
-    /// this node may have renewed it.
+    /// Sets the clusters of this site. A new one counts as holding a lease of `length`, because an
+    /// earlier process of this node may have renewed it.
     fn follow(&mut self, clusters: BTreeSet<ClusterName>, length: u64, now: Tick) {
         self.own.retain(|cluster, _| clusters.contains(cluster));
         for cluster in clusters {
-            self.own.entry(cluster).or_insert(Renewals { held_until: now.saturating_add(length), asked: None });
+            self.own
+                .entry(cluster)
+                .or_insert(Renewals { held_until: now.saturating_add(length), asked: None });
         }
 
         self.reports.retain(|_, (at, _)| now.saturating_sub(*at) <= RECENT);
@@ -72,15 +76,26 @@ impl Table {
 
     fn own_view(&self, cluster: &ClusterName, now: Tick) -> Option<Unheld> {
         let renewals = self.own.get(cluster)?;
-        // An agent that has just come from another node of the site is still waiting for its first answers here.
-        let keeps_asking =
-            |(first, last): (Tick, Tick)| last.saturating_sub(first) >= RECENT && now.saturating_sub(last) <= RECENT;
-        Some(Unheld { ago: now.checked_sub(renewals.held_until)?, asks: renewals.asked.is_some_and(keeps_asking) })
+        // An agent that has just come from another node of the site is still waiting for its first
+        // answers here.
+        let keeps_asking = |(first, last): (Tick, Tick)| {
+            last.saturating_sub(first) >= RECENT && now.saturating_sub(last) <= RECENT
+        };
+        Some(Unheld {
+            ago: now.checked_sub(renewals.held_until)?,
+            asks: renewals.asked.is_some_and(keeps_asking),
+        })
     }
 
-    /// Combines the views of `nodes`, which are all nodes of the cluster's site. Returns `None` if the cluster holds
-    /// its lease, or may hold it through a node that does not report.
-    fn judge(&self, cluster: &ClusterName, nodes: &[NodeId], own: NodeId, now: Tick) -> Option<Unheld> {
+    /// Combines the views of `nodes`, which are all nodes of the cluster's site. Returns `None` if
+    /// the cluster holds its lease, or may hold it through a node that does not report.
+    fn judge(
+        &self,
+        cluster: &ClusterName,
+        nodes: &[NodeId],
+        own: NodeId,
+        now: Tick,
+    ) -> Option<Unheld> {
         let mut views = Vec::new();
         for node in nodes {
             if *node == own {
@@ -119,8 +134,14 @@ impl HeldLeases {
     pub(super) fn follow(&self) {
         let state = self.local.published.state();
         let site = state.node(&self.local.id).map(|node| &node.value.site);
-        let own = state.clusters().map(|cluster| &cluster.value).filter(|cluster| Some(&cluster.site) == site);
-        let own = own.map(|cluster| cluster.name.clone()).filter(|name| state.lease(name).is_some()).collect();
+        let own = state
+            .clusters()
+            .map(|cluster| &cluster.value)
+            .filter(|cluster| Some(&cluster.site) == site);
+        let own = own
+            .map(|cluster| cluster.name.clone())
+            .filter(|name| state.lease(name).is_some())
+            .collect();
 
         self.table().follow(own, Terms::now(&state.timings().value).length, boottime());
     }
@@ -135,7 +156,8 @@ impl HeldLeases {
         move |answer: &Answer| {
             let state = self.local.published.state();
             let (membership, id) = state.membership();
-            // The agent learns the voters from this node, so it cannot count an answer under a later membership.
+            // The agent learns the voters from this node, so it cannot count an answer under a
+            // later membership.
             if answer.membership.index <= id.index {
                 granting.insert(answer.voter);
             }
@@ -157,8 +179,9 @@ impl HeldLeases {
 
     /// Stores the report of another node. That of an earlier release is always empty.
     pub(super) fn take(&self, from: NodeId, rows: &[proto::UnheldLease]) {
-        let read =
-            |row: &proto::UnheldLease| Some((row.cluster.parse().ok()?, Unheld { ago: row.ago, asks: row.asks }));
+        let read = |row: &proto::UnheldLease| {
+            Some((row.cluster.parse().ok()?, Unheld { ago: row.ago, asks: row.asks }))
+        };
         let report: Report = rows.iter().take(MOST).filter_map(read).collect();
         self.table().reports.insert(from, (boottime(), report));
     }
@@ -174,7 +197,8 @@ impl HeldLeases {
         let clusters = state.clusters().map(|cluster| &cluster.value);
         clusters
             .filter_map(|cluster| {
-                let unheld = table.judge(&cluster.name, nodes.get(&cluster.site)?, self.local.id, now)?;
+                let unheld =
+                    table.judge(&cluster.name, nodes.get(&cluster.site)?, self.local.id, now)?;
                 Some((cluster.name.clone(), unheld))
             })
             .collect()
@@ -210,14 +234,20 @@ mod tests {
         table.follow([cluster()].into(), LENGTH, 1_000);
 
         assert_eq!(table.judge(&cluster(), &[OWN], OWN, LENGTH - 1), None);
-        assert_eq!(table.judge(&cluster(), &[OWN], OWN, LENGTH + 5), Some(Unheld { ago: 5, asks: false }));
+        assert_eq!(
+            table.judge(&cluster(), &[OWN], OWN, LENGTH + 5),
+            Some(Unheld { ago: 5, asks: false })
+        );
     }
 
     #[test]
     fn only_a_grant_keeps_the_lease() {
         let mut table = started();
         ask_every_second(&mut table, 0..=20);
-        assert_eq!(table.judge(&cluster(), &[OWN], OWN, 20_000), Some(Unheld { ago: 12_000, asks: true }));
+        assert_eq!(
+            table.judge(&cluster(), &[OWN], OWN, 20_000),
+            Some(Unheld { ago: 12_000, asks: true })
+        );
 
         table.granted(&cluster(), 20_000 + LENGTH);
         assert_eq!(table.judge(&cluster(), &[OWN], OWN, 20_000), None);
@@ -230,9 +260,15 @@ mod tests {
         assert_eq!(judge(&table, 20_000), None, "the other node does not report");
 
         table.reports.insert(OTHER, (20_000, Report::new()));
-        assert_eq!(judge(&table, 20_000), None, "the other node has seen a grant, or runs an earlier release");
+        assert_eq!(
+            judge(&table, 20_000),
+            None,
+            "the other node has seen a grant, or runs an earlier release"
+        );
 
-        table.reports.insert(OTHER, (20_000, [(cluster(), Unheld { ago: 100, asks: false })].into()));
+        table
+            .reports
+            .insert(OTHER, (20_000, [(cluster(), Unheld { ago: 100, asks: false })].into()));
         assert_eq!(judge(&table, 21_000), Some(Unheld { ago: 1_100, asks: false }));
         assert_eq!(judge(&table, 20_001 + RECENT), None, "the report is too old");
     }
@@ -241,9 +277,15 @@ mod tests {
     fn refused_agent_is_reported_while_another_node_is_down() {
         let mut table = started();
         ask_every_second(&mut table, 20..=21);
-        assert_eq!(table.judge(&cluster(), &[OWN, OTHER], OWN, 21_000), None, "the agent has just changed nodes");
+        assert_eq!(
+            table.judge(&cluster(), &[OWN, OTHER], OWN, 21_000),
+            None,
+            "the agent has just changed nodes"
+        );
 
         ask_every_second(&mut table, 22..=25);
-        assert!(table.judge(&cluster(), &[OWN, OTHER], OWN, 25_000).is_some_and(|unheld| unheld.asks));
+        assert!(
+            table.judge(&cluster(), &[OWN, OTHER], OWN, 25_000).is_some_and(|unheld| unheld.asks)
+        );
     }
 }

@@ -1,5 +1,5 @@
-//! The known heads, and the selection that is sent. Neither reading a message nor writing one iterates over all known
-//! heads.
+//! The known heads, and the selection that is sent. Neither reading a message nor writing one
+//! iterates over all known heads.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet, VecDeque};
 use std::ops::Bound;
@@ -19,17 +19,19 @@ use crate::local::ring::STEP;
 
 /// The number of heads that are kept for each other node.
 const KEPT: usize = 96;
-/// The maximum number of nodes whose heads are forwarded in one message. The others follow in the next messages.
+/// The maximum number of nodes whose heads are forwarded in one message. The others follow in the
+/// next messages.
 const RELAYED: usize = 100;
-/// The number of heads that are recognised by their bytes, so that they are not verified again. Large federations keep
-/// more.
+/// The number of heads that are recognised by their bytes, so that they are not verified again.
+/// Large federations keep more.
 const KNOWN: usize = 1024;
 /// The number of such heads for each node.
 const KNOWN_OF_EACH: usize = 16;
-/// A node that has missed an entry for this long is not receiving the leader's messages. On a slow link, an entry may
-/// take a second.
+/// A node that has missed an entry for this long is not receiving the leader's messages. On a slow
+/// link, an entry may take a second.
 pub(super) const LAG: Duration = Duration::from_secs(5);
-/// The number of exchanges in which a new head of this node is sent to all peers, not only to those whose turn it is.
+/// The number of exchanges in which a new head of this node is sent to all peers, not only to those
+/// whose turn it is.
 const NEWS: u8 = 3;
 
 pub(super) struct KnownHeads {
@@ -39,23 +41,25 @@ pub(super) struct KnownHeads {
     told_times: BTreeMap<u64, u8>,
     pub(super) seen: PeerHeads,
     pub(super) findings: Findings,
-    /// The bytes of known heads. Several nodes send each of them every second, and checking them again would be
-    /// expensive.
+    /// The bytes of known heads. Several nodes send each of them every second, and checking them
+    /// again would be expensive.
     known: HashSet<Box<[u8]>>,
     /// The heads to send, selected once for each exchange.
     pub(super) told: Option<Outgoing>,
-    /// An operator has cleared the alarms about these nodes. Their heads are ignored up to these indexes.
+    /// An operator has cleared the alarms about these nodes. Their heads are ignored up to these
+    /// indexes.
     pub(super) settled: BTreeMap<NodeId, u64>,
     /// The last node whose heads were forwarded.
     relayed: NodeId,
-    /// For each other node, the time of its last message, and the index at which members last changed as far as it
-    /// knows.
+    /// For each other node, the time of its last message, and the index at which members last
+    /// changed as far as it knows.
     pub(super) heard: BTreeMap<NodeId, (Instant, u64)>,
     /// The nodes whose disks are nearly full, as they last reported.
     pub(super) low_disks: BTreeMap<NodeId, LowDisk>,
     /// The duration of the last exchanges with each node.
     pub(super) took: BTreeMap<NodeId, VecDeque<Duration>>,
-    /// The nodes that have not received the leader's messages for seconds, and when this node noticed it, by its own clock.
+    /// The nodes that have not received the leader's messages for seconds, and when this node
+    /// noticed it, by its own clock.
     pub(super) lagging: BTreeMap<NodeId, Millis>,
     pub(super) leader_contact: LeaderContact,
     /// The newest index, and when it was reached.
@@ -114,14 +118,15 @@ impl KnownHeads {
     /// Notes the index that this node has applied.
     pub(super) fn note_applied(&mut self, index: u64, now: Instant) {
         self.applied.push_back((now, index));
-        // Keep one element that is older than `LAG`. It shows which index was applied that long ago.
+        // Keep one element that is older than `LAG`. It shows which index was applied that long
+        // ago.
         while self.applied.get(1).is_some_and(|(at, _)| now.duration_since(*at) >= LAG) {
             self.applied.pop_front();
         }
     }
 
-    /// Returns true if a node still lacks an entry that this one applied at least [`LAG`] ago, or has not heard the
-    /// leader for that long.
+    /// Returns true if a node still lacks an entry that this one applied at least [`LAG`] ago, or
+    /// has not heard the leader for that long.
     pub(super) fn lags(&self, node: &NodeId, now: Instant) -> bool {
         let old = self.applied.front().filter(|(at, _)| now.duration_since(*at) >= LAG);
         old.zip(self.seen.newest(node)).is_some_and(|((_, index), signed)| signed < *index)
@@ -156,8 +161,8 @@ impl KnownHeads {
         self.told = None;
     }
 
-    /// Selects the heads for the next exchange: those of this node at the `wanted` indexes, and for some other nodes
-    /// the newest head and the last one at a multiple of [`STEP`].
+    /// Selects the heads for the next exchange: those of this node at the `wanted` indexes, and for
+    /// some other nodes the newest head and the last one at a multiple of [`STEP`].
     pub(super) fn outgoing(&mut self, wanted: &BTreeSet<u64>, members: u64) -> Outgoing {
         let (mut news, mut own) = (Vec::new(), Vec::new());
         for (index, head) in self.own.iter().rev().filter(|(index, _)| wanted.contains(index)) {
@@ -192,7 +197,8 @@ pub(super) struct PeerHeads {
 }
 
 impl PeerHeads {
-    /// Adds a head. Returns another head that the same node signed for the same index, if there is one.
+    /// Adds a head. Returns another head that the same node signed for the same index, if there is
+    /// one.
     pub(super) fn enter(&mut self, head: &SignedHead) -> Option<SignedHead> {
         let (node, index) = (head.node, head.head.index);
         let heads = self.heads.entry(node).or_default();
@@ -207,8 +213,9 @@ impl PeerHeads {
         None
     }
 
-    /// Removes and returns the heads up to index `applied`, because they can now be compared. Each head is returned
-    /// once. If its index is no longer in this node's history by then, it can never be compared.
+    /// Removes and returns the heads up to index `applied`, because they can now be compared. Each
+    /// head is returned once. If its index is no longer in this node's history by then, it can
+    /// never be compared.
     pub(super) fn due(&mut self, applied: u64) -> Vec<SignedHead> {
         let later = self.undecided.split_off(&(applied.saturating_add(1), NodeId(0)));
         let due = std::mem::replace(&mut self.undecided, later);
@@ -231,17 +238,22 @@ impl PeerHeads {
     }
 
     /// Returns the nodes after `last`, and then those from the beginning up to it.
-    fn after(&self, last: NodeId) -> impl Iterator<Item = (NodeId, &BTreeMap<u64, SignedHead>)> + use<'_> {
+    fn after(
+        &self,
+        last: NodeId,
+    ) -> impl Iterator<Item = (NodeId, &BTreeMap<u64, SignedHead>)> + use<'_> {
         let behind = self.heads.range((Bound::Excluded(last), Bound::Unbounded));
         behind.chain(self.heads.range(..=last)).map(|(node, heads)| (*node, heads))
     }
 }
 
-/// Removes old heads, but keeps those at multiples of [`STEP`] longer. Calls `gone` with each removed index.
+/// Removes old heads, but keeps those at multiples of [`STEP`] longer. Calls `gone` with each
+/// removed index.
 fn prune(heads: &mut BTreeMap<u64, SignedHead>, mut gone: impl FnMut(u64)) {
     while heads.len() > KEPT {
         let newest = heads.keys().rev().nth(KEPT / 2).copied().unwrap_or(u64::MAX);
-        let plain = heads.keys().find(|index| **index < newest && !index.is_multiple_of(STEP)).copied();
+        let plain =
+            heads.keys().find(|index| **index < newest && !index.is_multiple_of(STEP)).copied();
         let Some(index) = plain.or_else(|| heads.keys().next().copied()) else { return };
         heads.remove(&index);
         gone(index);
@@ -279,7 +291,8 @@ mod tests {
         seen.enter(&head(5, 51));
         assert_eq!(seen.due(50).len(), NODES as usize);
         assert_eq!(seen.due(51), [head(5, 51)]);
-        let other = SignedHead { head: Head { chain: Hash([9; 32]), ..head(5, 51).head }, ..head(5, 51) };
+        let other =
+            SignedHead { head: Head { chain: Hash([9; 32]), ..head(5, 51).head }, ..head(5, 51) };
         assert_eq!(seen.enter(&other), Some(head(5, 51)), "two heads for one index");
     }
 
@@ -315,14 +328,19 @@ mod tests {
         (2..=NODES).for_each(|node| assert_eq!(known_heads.seen.enter(&head(node, 40_000)), None));
         let size = |all: &[Bytes]| all.iter().map(Bytes::len).sum::<usize>();
         for _ in 0..NEWS {
-            assert_eq!(known_heads.outgoing(&wanted, 1).news.len(), wanted.len(), "every peer must get the new heads");
+            assert_eq!(
+                known_heads.outgoing(&wanted, 1).news.len(),
+                wanted.len(),
+                "every peer must get the new heads"
+            );
         }
         let idle = known_heads.outgoing(&wanted, 1);
         assert_eq!(size(&idle.news), 0);
         assert_eq!(idle.own.len(), wanted.len(), "a peer must get all heads in its turn");
         assert!(size(&idle.relayed) < 100 * 1024, "{} bytes are passed on", size(&idle.relayed));
         // All heads are forwarded in turn.
-        let nodes = (0..NODES / RELAYED as u64 + 1).flat_map(|_| known_heads.outgoing(&wanted, 1).relayed);
+        let nodes =
+            (0..NODES / RELAYED as u64 + 1).flat_map(|_| known_heads.outgoing(&wanted, 1).relayed);
         let nodes: BTreeSet<u64> =
             nodes.map(|head| serde_json::from_slice::<SignedHead>(&head).unwrap().node.0).collect();
         assert_eq!(nodes.len() as u64, NODES - 1);

@@ -11,7 +11,8 @@ use super::known::LAG;
 pub(super) struct LeaderContact {
     /// The leader with which this node is in contact, and since when.
     leader: Option<(NodeId, Instant)>,
-    /// The nodes whose last message said that they had not heard a leader for [`LAG`], and when it arrived.
+    /// The nodes whose last message said that they had not heard a leader for [`LAG`], and when it
+    /// arrived.
     without: BTreeMap<NodeId, Instant>,
 }
 
@@ -32,9 +33,12 @@ impl LeaderContact {
         }
     }
 
-    /// Returns true if a node has not heard the leader for [`LAG`], although this node has heard it all that time.
+    /// Returns true if a node has not heard the leader for [`LAG`], although this node has heard it
+    /// all that time.
     pub(super) fn misses_leader(&self, node: &NodeId) -> bool {
-        let Some(((leader, since), said)) = self.leader.zip(self.without.get(node)) else { return false };
+        let Some(((leader, since), said)) = self.leader.zip(self.without.get(node)) else {
+            return false;
+        };
         leader != *node && said.duration_since(since) >= LAG
     }
 }

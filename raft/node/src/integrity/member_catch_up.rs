@@ -44,7 +44,8 @@ impl MemberCatchUp {
 
     /// Asks a peer for the members that changed after `since`. Returns true if its answer is used.
     async fn ask(&self, peer: NodeId, since: u64) -> bool {
-        let request = self.peers.request(peer, proto::MembersRequest { since }, Some(ANSWER_TIMEOUT));
+        let request =
+            self.peers.request(peer, proto::MembersRequest { since }, Some(ANSWER_TIMEOUT));
         let mut client = self.peers.heads(peer);
         let reply = match tokio::time::timeout(ANSWER_TIMEOUT, client.members(request)).await {
             Ok(Ok(reply)) => reply.into_inner(),

@@ -22,7 +22,10 @@ pub(crate) struct HeadsService {
 
 #[tonic::async_trait]
 impl Calls for HeadsService {
-    async fn exchange(&self, request: Request<proto::HeadsMessage>) -> Result<Response<proto::HeadsMessage>, Status> {
+    async fn exchange(
+        &self,
+        request: Request<proto::HeadsMessage>,
+    ) -> Result<Response<proto::HeadsMessage>, Status> {
         let peer = self.gate.admit(&request, Service::Heads)?;
         let message = request.into_inner();
         self.head_tracker.take(peer, &message);
@@ -30,7 +33,10 @@ impl Calls for HeadsService {
         Ok(Response::new(proto::HeadsMessage { twice, ..self.head_tracker.message(false) }))
     }
 
-    async fn members(&self, request: Request<proto::MembersRequest>) -> Result<Response<proto::MembersReply>, Status> {
+    async fn members(
+        &self,
+        request: Request<proto::MembersRequest>,
+    ) -> Result<Response<proto::MembersReply>, Status> {
         self.gate.admit(&request, Service::Heads)?;
         #[cfg(feature = "tamper")]
         if self.local.tamper.hides_members() {

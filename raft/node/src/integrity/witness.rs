@@ -1,5 +1,5 @@
-//! The newest head of every other node, on disk. If a node restarts with an old copy of its disk, other nodes send it
-//! the newest head that it has signed. Its own signature proves the head.
+//! The newest head of every other node, on disk. If a node restarts with an old copy of its disk,
+//! other nodes send it the newest head that it has signed. Its own signature proves the head.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -29,12 +29,24 @@ pub(super) struct Witness {
 }
 
 impl Witness {
-    /// Loads the heads of this generation from disk. Unreadable ones are skipped, because other nodes send them again.
-    pub(super) fn open(tables: Tables, generation: u32, interval: Duration) -> Result<Self, StoreFailure> {
+    /// Loads the heads of this generation from disk. Unreadable ones are skipped, because other
+    /// nodes send them again.
+    pub(super) fn open(
+        tables: Tables,
+        generation: u32,
+        interval: Duration,
+    ) -> Result<Self, StoreFailure> {
         let rows = tables.rows(&HEADS)?.unwrap_or_default();
-        let heads = rows.into_iter().filter_map(|row| row.value.ok()).filter(|head| head.generation == generation);
+        let heads = rows
+            .into_iter()
+            .filter_map(|row| row.value.ok())
+            .filter(|head| head.generation == generation);
         let heads = heads.map(|head| (head.node, head)).collect();
-        Ok(Self { tables, interval, newest: Mutex::new(NewestHeads { heads, ..NewestHeads::default() }) })
+        Ok(Self {
+            tables,
+            interval,
+            newest: Mutex::new(NewestHeads { heads, ..NewestHeads::default() }),
+        })
     }
 
     fn newest(&self) -> MutexGuard<'_, NewestHeads> {
@@ -60,7 +72,8 @@ impl Witness {
         self.newest().heads.iter().map(|(node, head)| (*node, head.head.index)).collect()
     }
 
-    /// Writes the new heads, if the last write was long enough ago or `at_once` is set. Blocks on the disk.
+    /// Writes the new heads, if the last write was long enough ago or `at_once` is set. Blocks on
+    /// the disk.
     pub(super) fn keep(&self, at_once: bool) {
         let heads: Vec<(String, SignedHead)> = {
             let mut newest = self.newest();
@@ -70,10 +83,15 @@ impl Witness {
             }
             newest.written = Some(Instant::now());
             let changed = std::mem::take(&mut newest.changed);
-            changed.iter().filter_map(|node| Some((node.0.to_string(), newest.heads.get(node)?.clone()))).collect()
+            changed
+                .iter()
+                .filter_map(|node| Some((node.0.to_string(), newest.heads.get(node)?.clone())))
+                .collect()
         };
         // A store that cannot write ends the process.
-        if let Err(error) = self.tables.write(&HEADS, heads.iter().map(|(node, head)| (&node[..], Some(head)))) {
+        if let Err(error) =
+            self.tables.write(&HEADS, heads.iter().map(|(node, head)| (&node[..], Some(head))))
+        {
             tracing::warn!(%error,
                 "cannot write other nodes' signed log heads to disk; peers send them again after a restart");
         }
@@ -102,7 +120,9 @@ mod tests {
     fn newest_heads_survive_a_restart() {
         let (dir, header) = (tempfile::tempdir().unwrap(), Header { node: 1, federation: [0; 32] });
         let store = Store::create(dir.path(), header, StoreOptions::default()).unwrap();
-        let open = |generation| Witness::open(store.tables().clone(), generation, Duration::from_secs(60)).unwrap();
+        let open = |generation| {
+            Witness::open(store.tables().clone(), generation, Duration::from_secs(60)).unwrap()
+        };
         let witness = open(0);
 
         for (node, index) in [(2, 7), (2, 5), (3, 1)] {

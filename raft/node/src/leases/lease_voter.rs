@@ -5,8 +5,9 @@ use std::sync::Arc;
 
 use tokio::sync::Mutex;
 use verbund_lease::{
-    Answer, CannotClose, Closing, Expiry, ExpiryReport, Generation, Liveness, LivenessSettings, Memory, RECENT,
-    Refusal, Refused, Renewal, Standing, Start, Statement, Tick, Voter, VoterIdentity, is_current_request,
+    Answer, CannotClose, Closing, Expiry, ExpiryReport, Generation, Liveness, LivenessSettings,
+    Memory, RECENT, Refusal, Refused, Renewal, Standing, Start, Statement, Tick, Voter,
+    VoterIdentity, is_current_request,
 };
 use verbund_machine::State;
 use verbund_model::resource::{Der, SignedFinding, VoterFinding};
@@ -54,14 +55,19 @@ fn how(standing: Option<Standing>) -> &'static str {
 struct Table {
     voter: Voter,
     liveness: Liveness,
-    /// When each cluster's agent last sent a current request ([`is_current_request`]), whether it was granted or not.
+    /// When each cluster's agent last sent a current request ([`is_current_request`]), whether it
+    /// was granted or not.
     asked: BTreeMap<ClusterName, Tick>,
     /// The last report of each voter while this node leads, and when it arrived.
     reports: BTreeMap<NodeId, (Tick, BTreeMap<ClusterName, Expiry>)>,
 }
 
 impl Table {
-    fn answer(&mut self, renewals: &[Renewal], current: &CurrentState) -> Vec<Result<Answer, Refused>> {
+    fn answer(
+        &mut self,
+        renewals: &[Renewal],
+        current: &CurrentState,
+    ) -> Vec<Result<Answer, Refused>> {
         let leases = current.leases();
         let view = current.view(&leases);
         let now = boottime();
@@ -102,13 +108,24 @@ impl LeaseVoter {
         (tables, memory): (Tables, Memory),
         (log, last): (LogStore, u64),
     ) -> Self {
-        let identity =
-            VoterIdentity { federation: local.federation, federation_generation: local.generation, node: local.id };
+        let identity = VoterIdentity {
+            federation: local.federation,
+            federation_generation: local.generation,
+            node: local.id,
+        };
         let now = boottime();
         let liveness = Liveness::new(settings(&local.published.state()), now);
         let voter = Voter::start(identity, memory, last);
         let table = Table { voter, liveness, asked: BTreeMap::new(), reports: BTreeMap::new() };
-        Self { local, raft, signer, log, tables, table: Arc::new(Mutex::new(table)), writing: Arc::default() }
+        Self {
+            local,
+            raft,
+            signer,
+            log,
+            tables,
+            table: Arc::new(Mutex::new(table)),
+            writing: Arc::default(),
+        }
     }
 
     /// Receives a heartbeat of a site's daemon, and answers the renewals in it.
@@ -129,7 +146,9 @@ impl LeaseVoter {
             return Vec::new();
         }
 
-        let Some(current) = CurrentState::take(&self.local, &self.raft).await else { return Vec::new() };
+        let Some(current) = CurrentState::take(&self.local, &self.raft).await else {
+            return Vec::new();
+        };
         let answers = table.answer(renewals, &current);
         drop(table);
 
@@ -139,8 +158,9 @@ impl LeaseVoter {
         answers
     }
 
-    /// Writes the applied entries to disk, because each answer depends on them. Otherwise, after a power failure, the
-    /// voter would have forgotten a newer agent process and would grant the lease to the old one.
+    /// Writes the applied entries to disk, because each answer depends on them. Otherwise, after a
+    /// power failure, the voter would have forgotten a newer agent process and would grant the
+    /// lease to the old one.
     async fn make_log_durable(&self) -> bool {
         let log = self.log.clone();
         let flushed = tokio::task::spawn_blocking(move || log.flush()).await;
@@ -191,19 +211,23 @@ impl LeaseVoter {
     pub(crate) async fn standings(&self) -> BTreeMap<SiteName, Standing> {
         let table = self.table.lock().await;
         let state = self.local.published.state();
-        let standing = |site: SiteName| table.liveness.standing(&site, boottime()).map(|standing| (site, standing));
+        let standing = |site: SiteName| {
+            table.liveness.standing(&site, boottime()).map(|standing| (site, standing))
+        };
         expected(&state).into_iter().filter_map(standing).collect()
     }
 
-    /// Returns the sites that send heartbeats again but do not count as reachable yet, each with the remaining
-    /// milliseconds.
+    /// Returns the sites that send heartbeats again but do not count as reachable yet, each with
+    /// the remaining milliseconds.
     pub(crate) async fn returning(&self) -> BTreeMap<SiteName, u64> {
         let now = boottime();
         let left = |(site, standing)| match standing {
             Standing::Returning { until } | Standing::Presumed { until: Some(until) } => {
                 Some((site, until.saturating_sub(now)))
             }
-            Standing::Reachable | Standing::Presumed { until: None } | Standing::Silent { .. } => None,
+            Standing::Reachable | Standing::Presumed { until: None } | Standing::Silent { .. } => {
+                None
+            }
         };
         self.standings().await.into_iter().filter_map(left).collect()
     }
@@ -215,7 +239,8 @@ impl LeaseVoter {
         table.asked.iter().map(|(cluster, at)| (cluster.clone(), now.saturating_sub(*at))).collect()
     }
 
-    /// Returns the leases that this voter refuses or has not granted for some time. Returns `None` if the node has stopped.
+    /// Returns the leases that this voter refuses or has not granted for some time. Returns `None`
+    /// if the node has stopped.
     pub(crate) async fn expiries(&self) -> Option<BTreeMap<ClusterName, Expiry>> {
         let mut table = self.table.lock().await;
         let current = CurrentState::take(&self.local, &self.raft).await?;
@@ -236,33 +261,58 @@ impl LeaseVoter {
         let table = self.table.lock().await;
         let now = boottime();
         let reports = table.reports.clone().into_iter();
-        reports.map(|(voter, (at, expiries))| (voter, ExpiryReport { age: now.saturating_sub(at), expiries })).collect()
+        reports
+            .map(|(voter, (at, expiries))| {
+                (voter, ExpiryReport { age: now.saturating_sub(at), expiries })
+            })
+            .collect()
     }
 
     /// Confirms a finding with this node's signature, if this voter agrees.
     pub(crate) async fn find(&self, finding: &VoterFinding) -> Result<SignedFinding, NotFound> {
         let statement = match finding {
-            VoterFinding::LeaseEnded { cluster, generation } => self.close(cluster, Generation(*generation)).await?,
-            VoterFinding::Unreachable { site, presence } => self.judge(site, *presence, true).await?,
+            VoterFinding::LeaseEnded { cluster, generation } => {
+                self.close(cluster, Generation(*generation)).await?
+            }
+            VoterFinding::Unreachable { site, presence } => {
+                self.judge(site, *presence, true).await?
+            }
             VoterFinding::Returned { site, presence } => self.judge(site, *presence, false).await?,
         };
         let (signer, message) = (self.signer.clone(), statement.message());
         let signed = tokio::task::spawn_blocking(move || signer.sign(&message)).await;
-        let signature = signed.unwrap_or_else(|_| Err("signing panicked".to_owned())).map_err(NotFound::Sign)?;
-        Ok(SignedFinding { node: statement.node, membership: statement.membership, signature: Der(signature) })
+        let signature = signed
+            .unwrap_or_else(|_| Err("signing panicked".to_owned()))
+            .map_err(NotFound::Sign)?;
+        Ok(SignedFinding {
+            node: statement.node,
+            membership: statement.membership,
+            signature: Der(signature),
+        })
     }
 
     /// Like [`Self::find`], but the disk never finishes writing a refusal.
     #[cfg(feature = "tamper")]
-    pub(crate) async fn find_on_stuck_disk(&self, finding: &VoterFinding) -> Result<SignedFinding, NotFound> {
+    pub(crate) async fn find_on_stuck_disk(
+        &self,
+        finding: &VoterFinding,
+    ) -> Result<SignedFinding, NotFound> {
         let _writing = self.writing.lock().await;
         self.find(finding).await
     }
 
-    async fn judge(&self, site: &SiteName, presence: u64, lost: bool) -> Result<Statement, NotFound> {
+    async fn judge(
+        &self,
+        site: &SiteName,
+        presence: u64,
+        lost: bool,
+    ) -> Result<Statement, NotFound> {
         let table = self.table.lock().await;
         let current = CurrentState::take(&self.local, &self.raft).await.ok_or(NotFound::Stopped)?;
-        let known = current.state.presence(site).map_or((0, false), |held| (held.value.number, held.value.lost));
+        let known = current
+            .state
+            .presence(site)
+            .map_or((0, false), |held| (held.value.number, held.value.lost));
         // Only a present site can become lost, and only a lost one can return.
         if known != (presence, !lost) {
             return Err(NotFound::NotCurrent { site: site.clone(), asked: presence });
@@ -287,11 +337,17 @@ impl LeaseVoter {
         })
     }
 
-    /// Ends a lease at this voter. The refusal is on disk before the statement is sent (lease.md 5).
-    async fn close(&self, cluster: &ClusterName, generation: Generation) -> Result<Statement, NotFound> {
+    /// Ends a lease at this voter. The refusal is on disk before the statement is sent (lease.md
+    /// 5).
+    async fn close(
+        &self,
+        cluster: &ClusterName,
+        generation: Generation,
+    ) -> Result<Statement, NotFound> {
         loop {
-            // From the first refusal on, this voter no longer grants this generation of the lease. The table is
-            // unlocked while the refusal is written, so that a slow disk does not delay the renewals of other clusters.
+            // From the first refusal on, this voter no longer grants this generation of the lease.
+            // The table is unlocked while the refusal is written, so that a slow disk does not
+            // delay the renewals of other clusters.
             match self.try_close(cluster, generation).await? {
                 Closing::Statement(statement) => return Ok(statement),
                 Closing::MustPersist(refusal) => self.persist(refusal).await,
@@ -299,15 +355,20 @@ impl LeaseVoter {
         }
     }
 
-    async fn try_close(&self, cluster: &ClusterName, generation: Generation) -> Result<Closing, NotFound> {
+    async fn try_close(
+        &self,
+        cluster: &ClusterName,
+        generation: Generation,
+    ) -> Result<Closing, NotFound> {
         let mut table = self.table.lock().await;
         let current = CurrentState::take(&self.local, &self.raft).await.ok_or(NotFound::Stopped)?;
         let leases = current.leases();
         Ok(table.voter.close(cluster, generation, &current.view(&leases), boottime())?)
     }
 
-    /// Writes a refusal, and records that it is durable. Both also happen if the caller is cancelled during the write. Otherwise,
-    /// a disk that is slower than the leader's timeout would never lead to a statement.
+    /// Writes a refusal, and records that it is durable. Both also happen if the caller is
+    /// cancelled during the write. Otherwise, a disk that is slower than the leader's timeout would
+    /// never lead to a statement.
     async fn persist(&self, refusal: Refusal) {
         let (tables, table) = (self.tables.clone(), Arc::clone(&self.table));
         let one_at_a_time = self.writing.clone().lock_owned().await;
@@ -323,11 +384,12 @@ impl LeaseVoter {
         })
         .await;
 
-        if let Err(error) =
-            written.map_err(|error| error.to_string()).and_then(|kept| kept.map_err(|error| error.to_string()))
+        if let Err(error) = written
+            .map_err(|error| error.to_string())
+            .and_then(|kept| kept.map_err(|error| error.to_string()))
         {
-            // An unwritten refusal must not be sent. After a failed write it may be on disk anyway, so the node cannot
-            // continue.
+            // An unwritten refusal must not be sent. After a failed write it may be on disk anyway,
+            // so the node cannot continue.
             tracing::error!(%error, "cannot write a lease refusal to disk; exiting, check the disk");
             std::process::exit(1);
         }

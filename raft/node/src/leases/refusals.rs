@@ -6,8 +6,8 @@ use verbund_store::{StoreFailure, Table, Tables};
 /// Refusals by cluster.
 const REFUSALS: Table<Refusal> = Table::new("refusals", 1);
 
-/// Loads the refusals of earlier runs. If the log has entries but this table was never written, refusals may be lost.
-/// Then this voter does not grant leases or sign findings.
+/// Loads the refusals of earlier runs. If the log has entries but this table was never written,
+/// refusals may be lost. Then this voter does not grant leases or sign findings.
 pub(crate) fn recall(tables: &Tables, log_has_begun: bool) -> Result<Memory, StoreFailure> {
     let Some(rows) = tables.rows(&REFUSALS)? else {
         if log_has_begun {
@@ -53,7 +53,10 @@ mod tests {
         );
         assert_eq!(recall(store.tables(), false).unwrap(), Memory::Intact(Vec::new()));
 
-        let refusal = |generation| Refusal { cluster: "nord-1".parse().unwrap(), generation: Generation(generation) };
+        let refusal = |generation| Refusal {
+            cluster: "nord-1".parse().unwrap(),
+            generation: Generation(generation),
+        };
         keep(store.tables(), &refusal(6)).unwrap();
         keep(store.tables(), &refusal(7)).unwrap();
         store.close().unwrap();

@@ -23,8 +23,9 @@ const ANSWER_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// How long to wait for the other voters once there are enough statements.
 const GRACE: Duration = Duration::from_millis(50);
 
-/// How long to wait for the other voters after a refusal. The voter that refused may be slightly behind and is soon
-/// asked again, and an unreachable voter must not delay that. This is longer than any round trip.
+/// How long to wait for the other voters after a refusal. The voter that refused may be slightly
+/// behind and is soon asked again, and an unreachable voter must not delay that. This is longer
+/// than any round trip.
 const AFTER_REFUSAL: Duration = Duration::from_millis(600);
 
 /// How long a stopping daemon waits until the voters have received its announcement.
@@ -56,7 +57,8 @@ impl Rounds {
         join_all(self.voters().into_iter().map(|voter| self.renew_at(voter, &[]))).await;
     }
 
-    /// Asks every voter which leases expire there, and stores the reports (lease.md 14). Does nothing unless this node leads.
+    /// Asks every voter which leases expire there, and stores the reports (lease.md 14). Does
+    /// nothing unless this node leads.
     pub(crate) async fn collect_expiries(&self) {
         if !self.lease_voter.leads().await {
             return;
@@ -70,8 +72,8 @@ impl Rounds {
         join_all(self.voters().into_iter().map(collect)).await;
     }
 
-    /// Returns `None` if the voter answers without a report, as older releases do. The report of an unreachable voter is empty,
-    /// because it would not confirm anything either.
+    /// Returns `None` if the voter answers without a report, as older releases do. The report of an
+    /// unreachable voter is empty, because it would not confirm anything either.
     async fn expiries_at(&self, voter: NodeId) -> Option<BTreeMap<ClusterName, Expiry>> {
         if voter == self.local.id {
             return self.lease_voter.expiries().await;
@@ -79,7 +81,8 @@ impl Rounds {
 
         let request = self.peers.request(voter, proto::ExpiriesRequest {}, Some(ANSWER_TIMEOUT));
         let mut client = self.peers.lease(voter);
-        let unreachable = |code| matches!(code, Code::Unavailable | Code::Cancelled | Code::DeadlineExceeded);
+        let unreachable =
+            |code| matches!(code, Code::Unavailable | Code::Cancelled | Code::DeadlineExceeded);
         match tokio::time::timeout(ANSWER_TIMEOUT, client.expiries(request)).await {
             Ok(Ok(reply)) => serde_json::from_slice(&reply.into_inner().expiries).ok(),
             Ok(Err(status)) => unreachable(status.code()).then(BTreeMap::new),
@@ -87,12 +90,15 @@ impl Rounds {
         }
     }
 
-    /// Announces to all nodes that this one stops and will return. A voter that does not receive this reports the site
-    /// as lost. The next process of this node also does not take part until the other nodes know that this one has
-    /// ended.
+    /// Announces to all nodes that this one stops and will return. A voter that does not receive
+    /// this reports the site as lost. The next process of this node also does not take part until
+    /// the other nodes know that this one has ended.
     pub(crate) async fn say_back_soon(&self) {
         let state = self.local.published.state();
-        let others = state.active_nodes().map(|(node, _)| node.value.id).filter(|node| *node != self.local.id);
+        let others = state
+            .active_nodes()
+            .map(|(node, _)| node.value.id)
+            .filter(|node| *node != self.local.id);
         let back_within = state.timings().value.timings.restart();
         let tell = |peer: NodeId| async move {
             let message = proto::BeatRequest { back_within, ..self.message(&[]) };
@@ -111,9 +117,13 @@ impl Rounds {
         proto::BeatRequest { renewals, start: self.local.start, back_within: 0 }
     }
 
-    /// Sends renewals to every voter. Returns for each renewal, in order, the answers that came in time.
+    /// Sends renewals to every voter. Returns for each renewal, in order, the answers that came in
+    /// time.
     pub(crate) async fn renew(&self, renewals: &[Renewal]) -> Vec<Vec<RenewalResult>> {
-        let asked = self.voters().into_iter().map(|voter| async move { (voter, self.renew_at(voter, renewals).await) });
+        let asked = self
+            .voters()
+            .into_iter()
+            .map(|voter| async move { (voter, self.renew_at(voter, renewals).await) });
         let mut all: Vec<Vec<RenewalResult>> = vec![Vec::new(); renewals.len()];
         for (voter, answers) in join_all(asked).await {
             for (said, answer) in all.iter_mut().zip(answers) {
@@ -136,8 +146,9 @@ impl Rounds {
         asked.filter_map(std::future::ready).boxed()
     }
 
-    /// Asks every voter to confirm a finding. Waits only a moment longer once there are enough statements for a
-    /// verdict. A refusal also shortens the wait, because an unreachable voter would not answer anyway.
+    /// Asks every voter to confirm a finding. Waits only a moment longer once there are enough
+    /// statements for a verdict. A refusal also shortens the wait, because an unreachable voter
+    /// would not answer anyway.
     pub(crate) async fn find(&self, finding: &VoterFinding) -> VoterStatements {
         let ask = |voter: NodeId| async move { (voter, self.find_at(voter, finding).await) };
         let mut asked: FuturesUnordered<_> = self.voters().into_iter().map(ask).collect();
@@ -163,7 +174,11 @@ impl Rounds {
     }
 
     /// Checks a statement's signature. A single invalid one would make the whole verdict invalid.
-    fn check(&self, finding: &VoterFinding, statement: SignedFinding) -> Result<SignedFinding, String> {
+    fn check(
+        &self,
+        finding: &VoterFinding,
+        statement: SignedFinding,
+    ) -> Result<SignedFinding, String> {
         let state = self.local.published.state();
         let checked = state.check_statement(finding, &statement, &*self.local.verifier);
         checked.map(|()| statement).map_err(|refusal| refusal.to_string())
@@ -171,7 +186,8 @@ impl Rounds {
 
     fn voters(&self) -> Vec<NodeId> {
         let voters = voters(&self.local.published.state());
-        let all: std::collections::BTreeSet<NodeId> = voters.configs.into_iter().flatten().collect();
+        let all: std::collections::BTreeSet<NodeId> =
+            voters.configs.into_iter().flatten().collect();
         all.into_iter().collect()
     }
 
@@ -188,7 +204,9 @@ impl Rounds {
         let request = self.peers.request(voter, self.message(renewals), Some(ANSWER_TIMEOUT));
         let mut client = self.peers.lease(voter);
         match tokio::time::timeout(ANSWER_TIMEOUT, client.beat(request)).await {
-            Ok(Ok(reply)) => reply.into_inner().results.iter().filter_map(|result| read(voter, result)).collect(),
+            Ok(Ok(reply)) => {
+                reply.into_inner().results.iter().filter_map(|result| read(voter, result)).collect()
+            }
             Ok(Err(status)) => {
                 tracing::debug!(peer = %voter, %status, "heartbeat not answered");
                 Vec::new()
@@ -197,7 +215,11 @@ impl Rounds {
         }
     }
 
-    async fn find_at(&self, voter: NodeId, finding: &VoterFinding) -> Result<SignedFinding, String> {
+    async fn find_at(
+        &self,
+        voter: NodeId,
+        finding: &VoterFinding,
+    ) -> Result<SignedFinding, String> {
         if voter == self.local.id {
             return self.lease_voter.find(finding).await.map_err(|error| error.to_string());
         }
@@ -205,13 +227,15 @@ impl Rounds {
         let message = proto::FindingRequest { finding: proto::json(finding) };
         let request = self.peers.request(voter, message, Some(ANSWER_TIMEOUT));
         let mut client = self.peers.lease(voter);
-        let reply =
-            tokio::time::timeout(ANSWER_TIMEOUT, client.find(request)).await.map_err(|_| "no answer".to_owned())?;
+        let reply = tokio::time::timeout(ANSWER_TIMEOUT, client.find(request))
+            .await
+            .map_err(|_| "no answer".to_owned())?;
         let reply = reply.map_err(|status| status.message().to_owned())?.into_inner();
 
         match reply.result {
             Some(proto::finding_reply::Result::Statement(bytes)) => {
-                let statement: SignedFinding = serde_json::from_slice(&bytes).map_err(|error| error.to_string())?;
+                let statement: SignedFinding =
+                    serde_json::from_slice(&bytes).map_err(|error| error.to_string())?;
                 if statement.node == voter {
                     Ok(statement)
                 } else {
@@ -227,9 +251,12 @@ impl Rounds {
 /// Returns a voter's answer, or `None` if it is malformed or names another voter.
 fn read(voter: NodeId, result: &proto::BeatResult) -> Option<Result<Answer, Refused>> {
     match result.result.as_ref()? {
-        proto::beat_result::Result::Answer(bytes) => {
-            serde_json::from_slice::<Answer>(bytes).ok().filter(|answer| answer.voter == voter).map(Ok)
+        proto::beat_result::Result::Answer(bytes) => serde_json::from_slice::<Answer>(bytes)
+            .ok()
+            .filter(|answer| answer.voter == voter)
+            .map(Ok),
+        proto::beat_result::Result::Refused(bytes) => {
+            serde_json::from_slice::<Refused>(bytes).ok().map(Err)
         }
-        proto::beat_result::Result::Refused(bytes) => serde_json::from_slice::<Refused>(bytes).ok().map(Err),
     }
 }

@@ -24,7 +24,10 @@ pub(crate) struct LeaseService {
 
 #[tonic::async_trait]
 impl Calls for LeaseService {
-    async fn beat(&self, request: Request<proto::BeatRequest>) -> Result<Response<proto::BeatReply>, Status> {
+    async fn beat(
+        &self,
+        request: Request<proto::BeatRequest>,
+    ) -> Result<Response<proto::BeatReply>, Status> {
         let peer = self.gate.admit(&request, Service::Lease)?;
         let message = request.into_inner();
         if message.renewals.len() > MOST {
@@ -36,13 +39,15 @@ impl Calls for LeaseService {
 
         let state = self.local.published.state();
         let Some(site) = state.node(&peer).map(|node| node.value.site.clone()) else {
-            return Err(Status::failed_precondition("this node does not know the caller yet; retry in a few seconds"));
+            return Err(Status::failed_precondition(
+                "this node does not know the caller yet; retry in a few seconds",
+            ));
         };
 
         let mut renewals = Vec::with_capacity(message.renewals.len());
         for bytes in &message.renewals {
-            let renewal: Renewal =
-                serde_json::from_slice(bytes).map_err(|error| Status::invalid_argument(error.to_string()))?;
+            let renewal: Renewal = serde_json::from_slice(bytes)
+                .map_err(|error| Status::invalid_argument(error.to_string()))?;
             // A site renews only the leases of its own clusters.
             if state.cluster(&renewal.cluster).is_some_and(|cluster| cluster.value.site != site) {
                 let why = format!("cluster {} does not belong to site {site}", renewal.cluster);
@@ -65,11 +70,17 @@ impl Calls for LeaseService {
             Ok(answer) => proto::beat_result::Result::Answer(proto::json(&answer)),
             Err(why) => proto::beat_result::Result::Refused(proto::json(&why)),
         };
-        let results = results.into_iter().map(|said| proto::BeatResult { result: Some(result(said)) }).collect();
+        let results = results
+            .into_iter()
+            .map(|said| proto::BeatResult { result: Some(result(said)) })
+            .collect();
         Ok(Response::new(proto::BeatReply { results }))
     }
 
-    async fn find(&self, request: Request<proto::FindingRequest>) -> Result<Response<proto::FindingReply>, Status> {
+    async fn find(
+        &self,
+        request: Request<proto::FindingRequest>,
+    ) -> Result<Response<proto::FindingReply>, Status> {
         self.gate.admit(&request, Service::Lease)?;
         let finding: VoterFinding = serde_json::from_slice(&request.into_inner().finding)
             .map_err(|error| Status::invalid_argument(error.to_string()))?;
@@ -85,7 +96,11 @@ impl Calls for LeaseService {
         request: Request<proto::ExpiriesRequest>,
     ) -> Result<Response<proto::ExpiriesReply>, Status> {
         self.gate.admit(&request, Service::Lease)?;
-        let expiries = self.lease_voter.expiries().await.ok_or_else(|| Status::unavailable("this node has stopped"))?;
+        let expiries = self
+            .lease_voter
+            .expiries()
+            .await
+            .ok_or_else(|| Status::unavailable("this node has stopped"))?;
         Ok(Response::new(proto::ExpiriesReply { expiries: proto::json(&expiries) }))
     }
 }

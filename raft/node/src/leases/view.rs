@@ -22,8 +22,9 @@ impl CurrentState {
     pub(super) async fn take(local: &Local, raft: &Raft) -> Option<Self> {
         let members = raft.with_raft_state(|raft| {
             let members = &raft.membership_state;
-            let part =
-                |stored: &StoredMembership| stored.log_id().as_ref().map(|id| (*id, stored.membership().clone()));
+            let part = |stored: &StoredMembership| {
+                stored.log_id().as_ref().map(|id| (*id, stored.membership().clone()))
+            };
             (part(members.committed()), part(members.effective()))
         });
         let (committed, effective) = members.await.ok()?;
@@ -33,21 +34,28 @@ impl CurrentState {
         let state = local.published.state();
         let (known, known_id) = state.membership();
         let applied = state.applied().index;
-        let known_id = MembershipId { term: known_id.term, node: known_id.node, index: known_id.index };
+        let known_id =
+            MembershipId { term: known_id.term, node: known_id.node, index: known_id.index };
         let same = known.configs == sets(&membership);
 
-        // The voters can only be compared once all committed changes of members are applied. Then at most one change
-        // lies between the applied and the effective membership.
+        // The voters can only be compared once all committed changes of members are applied. Then
+        // at most one change lies between the applied and the effective membership.
         let unknown = committed.map_or(0, |(at, _)| at.index).max(known_id.index);
         if applied >= unknown && same {
-            // The voters have not changed since the applied membership. At most a learner was added or removed.
+            // The voters have not changed since the applied membership. At most a learner was added
+            // or removed.
             return Some(Self { state, effective: known_id, previous: 0 });
         }
         Some(Self { state, effective: id_of(&effective_at), previous: unknown })
     }
 
     pub(super) fn view<'a>(&self, leases: &'a StateLeases<'a>) -> View<'a> {
-        View { applied: self.state.applied().index, effective: self.effective, previous: self.previous, leases }
+        View {
+            applied: self.state.applied().index,
+            effective: self.effective,
+            previous: self.previous,
+            leases,
+        }
     }
 
     pub(super) fn leases(&self) -> StateLeases<'_> {
@@ -60,11 +68,19 @@ impl CurrentState {
 }
 
 fn id_of(id: &LogId) -> MembershipId {
-    MembershipId { term: id.committed_leader_id().term, node: id.committed_leader_id().node_id, index: id.index }
+    MembershipId {
+        term: id.committed_leader_id().term,
+        node: id.committed_leader_id().node_id,
+        index: id.index,
+    }
 }
 
 fn sets(membership: &Membership) -> Vec<std::collections::BTreeSet<NodeId>> {
-    membership.get_joint_config().iter().map(|set| set.iter().copied().map(NodeId).collect()).collect()
+    membership
+        .get_joint_config()
+        .iter()
+        .map(|set| set.iter().copied().map(NodeId).collect())
+        .collect()
 }
 
 /// Returns the voters of the last applied membership, or both sets during a change.
@@ -82,7 +98,9 @@ impl StateLeases<'_> {
             generation: Generation(lease.generation),
             terms,
             longest: terms.longer(before),
-            incarnation: Incarnation(self.0.cluster(&lease.cluster).map_or(0, |cluster| cluster.value.incarnation)),
+            incarnation: Incarnation(
+                self.0.cluster(&lease.cluster).map_or(0, |cluster| cluster.value.incarnation),
+            ),
         }
     }
 }

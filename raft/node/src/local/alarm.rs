@@ -14,7 +14,8 @@ use verbund_model::NodeId;
 use verbund_model::resource::Millis;
 use verbund_store::replace_file;
 
-/// The maximum number of alarms in memory. The oldest are dropped first, except those that are also on disk.
+/// The maximum number of alarms in memory. The oldest are dropped first, except those that are also
+/// on disk.
 const KEPT: usize = 256;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -38,8 +39,8 @@ pub enum Alarm {
         /// The reason, as the state machine words it.
         what: String,
     },
-    /// A node submitted a command whose cause does not exist. An honest node never does that. Replicas refused the
-    /// command.
+    /// A node submitted a command whose cause does not exist. An honest node never does that.
+    /// Replicas refused the command.
     #[error("{what}")]
     FalseCause {
         index: u64,
@@ -59,7 +60,8 @@ pub enum Alarm {
         /// The reason, as the state machine words it.
         what: String,
     },
-    /// A leader proposed Raft members that do not follow from the state. This node rejected the entry.
+    /// A leader proposed Raft members that do not follow from the state. This node rejected the
+    /// entry.
     #[error(
         "node {leader} proposed Raft members at index {index} that do not follow from the state: {why}. The entry was \
          rejected; examine that node"
@@ -96,7 +98,8 @@ pub enum Alarm {
         one: Box<SignedHead>,
         other: Box<SignedHead>,
     },
-    /// This node has no vote, and its history differs from that of the voters. It halts, and the others continue.
+    /// This node has no vote, and its history differs from that of the voters. It halts, and the
+    /// others continue.
     #[error(
         "this node's history at index {} differs from that of a majority of voters ({}). The node has halted; replace \
          it by a new one",
@@ -121,15 +124,17 @@ pub enum Alarm {
     )]
     Equivocation { one: Box<SignedHead>, other: Box<SignedHead> },
     /// `from` sent a log head in the name of `node`, with an invalid signature.
-    #[error("node {from} sent a head of node {node} with an invalid signature; examine node {from}")]
+    #[error(
+        "node {from} sent a head of node {node} with an invalid signature; examine node {from}"
+    )]
     ForgedHead {
         /// The node that sent it.
         from: NodeId,
         /// The node named in it.
         node: NodeId,
     },
-    /// The federation enabled a log format that this build does not support. The node halts before that entry, and
-    /// continues from there after an update.
+    /// The federation enabled a log format that this build does not support. The node halts before
+    /// that entry, and continues from there after an update.
     #[error(
         "entry {index} enabled log format {format} in this federation, but this daemon supports only formats up to \
          {known}; update it and start it again"
@@ -154,7 +159,9 @@ pub enum Alarm {
         second: Process,
     },
     /// The disk is nearly full, so this node refuses writes.
-    #[error("the disk of this node is nearly full ({free} bytes free), so writes are refused; free some space")]
+    #[error(
+        "the disk of this node is nearly full ({free} bytes free), so writes are refused; free some space"
+    )]
     LowDisk { free: u64 },
 }
 
@@ -193,8 +200,11 @@ impl Alarm {
             (Self::ClockAhead { node: a, .. }, Self::ClockAhead { node: b, .. })
             | (Self::LearnerDiffers { node: a, .. }, Self::LearnerDiffers { node: b, .. })
             | (Self::ForgedHead { from: a, .. }, Self::ForgedHead { from: b, .. }) => a == b,
-            (Self::LowDisk { .. }, Self::LowDisk { .. }) | (Self::Diverged { .. }, Self::Diverged { .. }) => true,
-            (Self::Equivocation { one: a, .. }, Self::Equivocation { one: b, .. }) => a.node == b.node,
+            (Self::LowDisk { .. }, Self::LowDisk { .. })
+            | (Self::Diverged { .. }, Self::Diverged { .. }) => true,
+            (Self::Equivocation { one: a, .. }, Self::Equivocation { one: b, .. }) => {
+                a.node == b.node
+            }
             (Self::Fork { one: a, other: b, .. }, Self::Fork { one: c, other: d, .. }) => {
                 (a.node, b.node) == (c.node, d.node) || (a.node, b.node) == (d.node, c.node)
             }
@@ -222,12 +232,12 @@ pub struct RaisedAlarm {
     pub last: Millis,
 }
 
-/// The name of a file in the alarms directory. An operator creates it to clear the alarms, and the node removes it
-/// afterwards.
+/// The name of a file in the alarms directory. An operator creates it to clear the alarms, and the
+/// node removes it afterwards.
 const REQUEST: &str = "clear";
 
-/// The alarms that a node keeps across restarts. Commands on its machine read them from disk, whether the node runs or
-/// not.
+/// The alarms that a node keeps across restarts. Commands on its machine read them from disk,
+/// whether the node runs or not.
 #[derive(Debug)]
 pub struct KeptAlarms {
     dir: PathBuf,
@@ -277,8 +287,8 @@ fn is_asked(dir: &Path) -> bool {
     matches!(fs::exists(dir.join(REQUEST)), Ok(true))
 }
 
-/// Keeps the files under another extension, as evidence. The request is removed last, so that an interrupted attempt is
-/// repeated.
+/// Keeps the files under another extension, as evidence. The request is removed last, so that an
+/// interrupted attempt is repeated.
 fn set_aside(dir: &Path) -> io::Result<()> {
     for path in files(dir)? {
         fs::rename(&path, path.with_extension("cleared"))?;
@@ -290,8 +300,9 @@ fn set_aside(dir: &Path) -> io::Result<()> {
     }
 }
 
-/// The alarms of a node. Forks, divergence and equivocation survive restarts. They are files, because a running node
-/// locks the store's tables, and operators must be able to read the alarms meanwhile.
+/// The alarms of a node. Forks, divergence and equivocation survive restarts. They are files,
+/// because a running node locks the store's tables, and operators must be able to read the alarms
+/// meanwhile.
 #[derive(Debug)]
 pub(crate) struct Alarms {
     dir: PathBuf,
@@ -301,8 +312,8 @@ pub(crate) struct Alarms {
 }
 
 impl Alarms {
-    /// Opens the directory, creates it if necessary, and loads the alarms of earlier runs. Fails if a file cannot be
-    /// read, because that alarm may be one that stops the node.
+    /// Opens the directory, creates it if necessary, and loads the alarms of earlier runs. Fails if
+    /// a file cannot be read, because that alarm may be one that stops the node.
     pub(crate) fn open(dir: &Path) -> io::Result<Self> {
         fs::create_dir_all(dir)?;
         if is_asked(dir) {
@@ -456,7 +467,10 @@ mod tests {
         let alarms = Alarms::open(dir.path()).unwrap();
         alarms.raise(Alarm::Equivocation { one: head(1, 1), other: head(1, 2) }, 0);
         for index in 0..1000 {
-            alarms.raise(Alarm::UnauthorisedEntry { index, leader: NodeId(1), what: String::new() }, index);
+            alarms.raise(
+                Alarm::UnauthorisedEntry { index, leader: NodeId(1), what: String::new() },
+                index,
+            );
         }
         assert_eq!(alarms.all().len(), KEPT);
         assert_eq!(alarms.all()[0].alarm.name(), "equivocation");

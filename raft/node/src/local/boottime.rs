@@ -3,8 +3,8 @@
 use rustix::time::{ClockId, clock_gettime};
 use verbund_lease::Tick;
 
-/// Returns the milliseconds of `CLOCK_BOOTTIME`. This clock never goes back, cannot be set, and also counts while the
-/// machine is suspended (lease.md 1).
+/// Returns the milliseconds of `CLOCK_BOOTTIME`. This clock never goes back, cannot be set, and
+/// also counts while the machine is suspended (lease.md 1).
 #[must_use]
 pub fn boottime() -> Tick {
     let now = clock_gettime(ClockId::Boottime);

@@ -10,8 +10,8 @@ use verbund_model::resource::Millis;
 
 use crate::local::boottime::boottime;
 
-/// Provides the time with which a leader stamps entries and followers check these timestamps. Applying entries never
-/// uses it.
+/// Provides the time with which a leader stamps entries and followers check these timestamps.
+/// Applying entries never uses it.
 pub trait Clock: Send + Sync {
     /// Returns the time in milliseconds since 1970, UTC.
     fn now(&self) -> Millis;
@@ -36,7 +36,8 @@ const TOLERANCE: Millis = MAX_AHEAD / 2;
 /// How long a reported clock counts, in milliseconds.
 const FRESH: Tick = 10_000;
 
-/// How long a refusal counts, in milliseconds. A leader sends a refused entry again several times a second.
+/// How long a refusal counts, in milliseconds. A leader sends a refused entry again several times a
+/// second.
 const REFUSED: Tick = 2_000;
 
 /// The clocks of the other nodes, as they last reported them.
@@ -66,8 +67,9 @@ impl Reports {
 
     /// Returns `own`, or the median of the voters' clocks if the two disagree.
     fn time_of_voters(&self, own: Millis, now: Tick) -> Millis {
-        let counts =
-            |(node, clock, ago): (NodeId, Millis, Tick)| (ago <= FRESH && self.voters.contains(&node)).then_some(clock);
+        let counts = |(node, clock, ago): (NodeId, Millis, Tick)| {
+            (ago <= FRESH && self.voters.contains(&node)).then_some(clock)
+        };
         let mut clocks: Vec<Millis> = self.readings(now).filter_map(counts).chain([own]).collect();
         clocks.sort_unstable();
 
@@ -75,16 +77,20 @@ impl Reports {
         if own.abs_diff(median) > TOLERANCE { median } else { own }
     }
 
-    /// Returns `own`, unless it has jumped ahead and no other node's clock agrees. Then the time continues from before
-    /// the jump.
+    /// Returns `own`, unless it has jumped ahead and no other node's clock agrees. Then the time
+    /// continues from before the jump.
     ///
-    /// The only voter commits alone, and the log's time never goes back: after one entry from the future, the other
-    /// nodes would append nothing until that day. Their clocks only confirm a jump, so they cannot move the time.
+    /// The only voter commits alone, and the log's time never goes back: after one entry from the
+    /// future, the other nodes would append nothing until that day. Their clocks only confirm a
+    /// jump, so they cannot move the time.
     fn time_of_only_voter(&self, own: Millis, now: Tick) -> Millis {
-        let steady = self.last_time.map_or(own, |(time, at)| time.saturating_add(now.saturating_sub(at)));
+        let steady =
+            self.last_time.map_or(own, |(time, at)| time.saturating_add(now.saturating_sub(at)));
         let has_jumped = own > steady.saturating_add(TOLERANCE);
-        let is_confirmed =
-            || self.clocks.is_empty() || self.readings(now).any(|(_, clock, _)| own.abs_diff(clock) <= TOLERANCE);
+        let is_confirmed = || {
+            self.clocks.is_empty()
+                || self.readings(now).any(|(_, clock, _)| own.abs_diff(clock) <= TOLERANCE)
+        };
 
         if has_jumped && !is_confirmed() { steady } else { own }
     }
@@ -113,29 +119,39 @@ impl PeerClocks {
         self.reports().refusals.insert(by, boottime());
     }
 
-    /// Returns true if so many voters refuse this leader's timestamps that they can elect another leader.
+    /// Returns true if so many voters refuse this leader's timestamps that they can elect another
+    /// leader.
     pub(crate) fn majority_refuses(&self) -> bool {
         let (reports, now) = (self.reports(), boottime());
-        let refuses =
-            |voter: &&NodeId| reports.refusals.get(voter).is_some_and(|at| now.saturating_sub(*at) <= REFUSED);
+        let refuses = |voter: &&NodeId| {
+            reports.refusals.get(voter).is_some_and(|at| now.saturating_sub(*at) <= REFUSED)
+        };
         reports.voters.iter().filter(refuses).count() * 2 > reports.voters.len() + 1
     }
 
     /// Returns by how many milliseconds `own` is ahead of each other clock.
     pub(crate) fn ahead(&self, own: Millis) -> BTreeMap<NodeId, i64> {
-        self.reports().readings(boottime()).map(|(node, clock, _)| (node, difference(own, clock))).collect()
+        self.reports()
+            .readings(boottime())
+            .map(|(node, clock, _)| (node, difference(own, clock)))
+            .collect()
     }
 
-    /// Returns the federation's time. That is `own`, unless it differs from the median of the voters' clocks by more
-    /// than [`TOLERANCE`]. Then it is the median, or the earlier of the two in the middle.
+    /// Returns the federation's time. That is `own`, unless it differs from the median of the
+    /// voters' clocks by more than [`TOLERANCE`]. Then it is the median, or the earlier of the two
+    /// in the middle.
     ///
-    /// So a leader whose clock jumps still creates timestamps that followers accept, and a follower with a wrong clock
-    /// still accepts entries.
+    /// So a leader whose clock jumps still creates timestamps that followers accept, and a follower
+    /// with a wrong clock still accepts entries.
     pub(crate) fn federation_time(&self, own: Millis) -> Millis {
         let (mut reports, now) = (self.reports(), boottime());
         let is_only_voter = reports.voters.is_empty();
 
-        let time = if is_only_voter { reports.time_of_only_voter(own, now) } else { reports.time_of_voters(own, now) };
+        let time = if is_only_voter {
+            reports.time_of_only_voter(own, now)
+        } else {
+            reports.time_of_voters(own, now)
+        };
         reports.last_time = Some((time, now));
         time
     }
@@ -154,7 +170,8 @@ mod tests {
     const HOUR: Millis = 3_600_000;
     const NOW: Millis = 1_000 * HOUR;
 
-    /// Returns the federation's time at a node whose clock shows `own`, while the other voters' clocks show `others`.
+    /// Returns the federation's time at a node whose clock shows `own`, while the other voters'
+    /// clocks show `others`.
     fn time(own: Millis, others: &[Millis]) -> Millis {
         let clocks = PeerClocks::default();
         let nodes = (2..).map(NodeId).take(others.len());
@@ -220,7 +237,10 @@ mod tests {
         clocks.federation_time(NOW);
 
         assert!(is_about(clocks.federation_time(NOW + HOUR), NOW));
-        assert!(is_about(clocks.federation_time(NOW + HOUR), NOW), "the next reading must ignore the jump, too");
+        assert!(
+            is_about(clocks.federation_time(NOW + HOUR), NOW),
+            "the next reading must ignore the jump, too"
+        );
 
         clocks.note(NodeId(2), NOW + HOUR);
         assert_eq!(clocks.federation_time(NOW + HOUR), NOW + HOUR);

@@ -41,7 +41,8 @@ macro_rules! counters {
 }
 
 counters! {
-    /// Requests to check a signature: before an entry reaches the log, in advance, and while it is applied.
+    /// Requests to check a signature: before an entry reaches the log, in advance, and while it is
+    /// applied.
     signatures_asked,
     /// Signatures that were actually verified. For the others, the result was cached.
     signatures_checked,

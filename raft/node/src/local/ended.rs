@@ -59,8 +59,9 @@ pub(crate) struct Proven {
     pub(crate) site: SiteName,
 }
 
-/// Returns the reason if a node of generation `own` must stop. `proven` contains the recoveries that were carried out.
-/// `recorded` contains the foundings in this node's own log, each with the generation that it ended and its directive.
+/// Returns the reason if a node of generation `own` must stop. `proven` contains the recoveries
+/// that were carried out. `recorded` contains the foundings in this node's own log, each with the
+/// generation that it ended and its directive.
 pub(crate) fn judge(own: u32, proven: &[Proven], recorded: &[(u32, Hash)]) -> Option<Ended> {
     if let Some(ended) = proven.iter().find(|one| one.generation >= own) {
         let Proven { directive, generation, site } = ended.clone();
@@ -69,8 +70,9 @@ pub(crate) fn judge(own: u32, proven: &[Proven], recorded: &[(u32, Hash)]) -> Op
     for one in proven {
         let known = recorded.iter().map(|(generation, hash)| (*generation, *hash));
         let held = proven.iter().map(|other| (other.generation, other.directive));
-        let rival =
-            known.chain(held).find(|(generation, hash)| *generation == one.generation && *hash != one.directive);
+        let rival = known
+            .chain(held)
+            .find(|(generation, hash)| *generation == one.generation && *hash != one.directive);
         if let Some((generation, other)) = rival {
             let generation = generation.saturating_add(1);
             return Some(Ended::FoundedTwice { generation, one: one.directive, other });
@@ -92,10 +94,16 @@ mod tests {
     fn newer_generation_ends_older_ones() {
         // Generation 0 continues as long as it is the only one.
         assert_eq!(judge(0, &[], &[]), None);
-        assert!(matches!(judge(0, &[proven(0, 1)], &[]), Some(Ended::Superseded { generation: 0, .. })));
+        assert!(matches!(
+            judge(0, &[proven(0, 1)], &[]),
+            Some(Ended::Superseded { generation: 0, .. })
+        ));
 
         // The node missed two generations.
-        assert!(matches!(judge(0, &[proven(1, 2)], &[]), Some(Ended::Superseded { generation: 1, .. })));
+        assert!(matches!(
+            judge(0, &[proven(1, 2)], &[]),
+            Some(Ended::Superseded { generation: 1, .. })
+        ));
 
         // A node of generation 1 continues if its log records the same directive.
         let recorded = [(0, Hash([1; 32]))];
@@ -103,15 +111,27 @@ mod tests {
         assert_eq!(judge(1, &[], &recorded), None);
 
         // With another directive for the same generation, both sides stop.
-        assert!(matches!(judge(1, &[proven(0, 2)], &recorded), Some(Ended::FoundedTwice { generation: 1, .. })));
-        assert!(matches!(judge(1, &[proven(0, 1)], &[(0, Hash([2; 32]))]), Some(Ended::FoundedTwice { .. })));
+        assert!(matches!(
+            judge(1, &[proven(0, 2)], &recorded),
+            Some(Ended::FoundedTwice { generation: 1, .. })
+        ));
+        assert!(matches!(
+            judge(1, &[proven(0, 1)], &[(0, Hash([2; 32]))]),
+            Some(Ended::FoundedTwice { .. })
+        ));
 
         // The receipts alone prove it, before the log is read.
-        assert!(matches!(judge(1, &[proven(0, 1), proven(0, 2)], &[]), Some(Ended::FoundedTwice { .. })));
+        assert!(matches!(
+            judge(1, &[proven(0, 1), proven(0, 2)], &[]),
+            Some(Ended::FoundedTwice { .. })
+        ));
 
         // Recoveries of successive generations do not conflict.
         let both = [(0, Hash([1; 32])), (1, Hash([2; 32]))];
         assert_eq!(judge(2, &[proven(0, 1), proven(1, 2)], &both), None);
-        assert!(matches!(judge(1, &[proven(0, 1), proven(1, 2)], &recorded), Some(Ended::Superseded { .. })));
+        assert!(matches!(
+            judge(1, &[proven(0, 1), proven(1, 2)], &recorded),
+            Some(Ended::Superseded { .. })
+        ));
     }
 }

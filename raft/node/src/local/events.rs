@@ -1,4 +1,5 @@
-//! The event feed for watches. Readers get recent changes in order, without gaps or repeats, and can resume (I3).
+//! The event feed for watches. Readers get recent changes in order, without gaps or repeats, and
+//! can resume (I3).
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -6,8 +7,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::watch;
 use verbund_machine::StateEvent;
 
-/// The maximum number of changes that are kept for readers that resume, and their approximate maximum size in bytes.
-/// Old versions of resources stay in memory with them. The changes of the newest entry are always kept.
+/// The maximum number of changes that are kept for readers that resume, and their approximate
+/// maximum size in bytes. Old versions of resources stay in memory with them. The changes of the
+/// newest entry are always kept.
 const KEPT: usize = 16 * 1024;
 const KEPT_BYTES: usize = 32 * 1024 * 1024;
 
@@ -78,7 +80,8 @@ impl Feed {
         self.moved.send_replace(applied);
     }
 
-    /// Returns about `limit` changes after `after`, in whole entries, and the index up to which they are complete.
+    /// Returns about `limit` changes after `after`, in whole entries, and the index up to which
+    /// they are complete.
     fn read(&self, after: u64, limit: usize) -> Result<(Vec<Arc<StateEvent>>, u64), Gone> {
         let ring = self.ring.lock().unwrap_or_else(PoisonError::into_inner);
         if after < ring.after {
@@ -118,8 +121,9 @@ impl Watch {
         self.after
     }
 
-    /// Waits for the next changes, and returns them in order and in whole entries. Returns `None` once the node has
-    /// stopped. Fails with [`Gone`] if the reader was too slow, or the state jumped to a snapshot.
+    /// Waits for the next changes, and returns them in order and in whole entries. Returns `None`
+    /// once the node has stopped. Fails with [`Gone`] if the reader was too slow, or the state
+    /// jumped to a snapshot.
     pub async fn next(&mut self) -> Option<Result<Vec<Arc<StateEvent>>, Gone>> {
         loop {
             self.moved.borrow_and_update();
@@ -147,7 +151,8 @@ mod tests {
 
     #[test]
     fn feed_limits_the_bytes_that_it_keeps() {
-        let manifest = serde_json::json!({ "kind": "ConfigMap", "data": { "text": "x".repeat(200_000) } });
+        let manifest =
+            serde_json::json!({ "kind": "ConfigMap", "data": { "text": "x".repeat(200_000) } });
         let requirements = serde_json::json!({
             "zone": "internal", "schutzbedarf": "normal", "confidentiality": "internal", "stage": "production",
             "amounts": {},
@@ -163,14 +168,22 @@ mod tests {
 
         let feed = Feed::new(0);
         for index in 1..=600 {
-            let held = Versioned { version: index, created: 0, changed: 0, value: workload.clone() };
+            let held =
+                Versioned { version: index, created: 0, changed: 0, value: workload.clone() };
             let object = Object::Workload(Arc::new(held));
-            feed.extend(vec![StateEvent { index, part: 0, change: Change::Updated, object }], index);
+            feed.extend(
+                vec![StateEvent { index, part: 0, change: Change::Updated, object }],
+                index,
+            );
         }
 
         let (kept, _) = feed.read(600 - 100, usize::MAX).unwrap();
         assert_eq!(kept.len(), 100, "the newest events must be kept");
         let ring = feed.ring.lock().unwrap();
-        assert!(ring.events.len() * 200_000 <= KEPT_BYTES, "{} versions of 200 KB are kept", ring.events.len());
+        assert!(
+            ring.events.len() * 200_000 <= KEPT_BYTES,
+            "{} versions of 200 KB are kept",
+            ring.events.len()
+        );
     }
 }

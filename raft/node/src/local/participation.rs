@@ -6,8 +6,8 @@ use tokio::sync::watch;
 
 use super::ended::Ended;
 
-/// Describes how far this node takes part: whether peers may call it, whether it votes, and why it has stopped
-/// permanently.
+/// Describes how far this node takes part: whether peers may call it, whether it votes, and why it
+/// has stopped permanently.
 #[derive(Debug)]
 pub(crate) struct Participation {
     open: watch::Sender<bool>,
@@ -28,7 +28,8 @@ impl Participation {
         }
     }
 
-    /// Returns true if peers may call. A node that was offline first receives the directives that it missed.
+    /// Returns true if peers may call. A node that was offline first receives the directives that
+    /// it missed.
     pub(crate) fn is_open(&self) -> bool {
         *self.open.borrow()
     }
@@ -45,8 +46,8 @@ impl Participation {
         let _ = self.open.subscribe().wait_for(|open| *open).await;
     }
 
-    /// Returns true if a majority of sites has sent its directives since this node started. Until then the node neither
-    /// votes nor runs for election, however long it takes.
+    /// Returns true if a majority of sites has sent its directives since this node started. Until
+    /// then the node neither votes nor runs for election, however long it takes.
     pub(crate) fn has_heard(&self) -> bool {
         self.has_heard.load(Ordering::Acquire)
     }
@@ -55,13 +56,14 @@ impl Participation {
         self.has_heard.store(true, Ordering::Release);
     }
 
-    /// Returns true if the store was filled from a backup. Such a node does not take part until it founds a generation.
+    /// Returns true if the store was filled from a backup. Such a node does not take part until it
+    /// founds a generation.
     pub(crate) const fn is_restored(&self) -> bool {
         self.is_restored
     }
 
-    /// Returns the greatest index of a head that this node signed before it was restored, as far as peers have reported
-    /// one. Otherwise returns 0.
+    /// Returns the greatest index of a head that this node signed before it was restored, as far as
+    /// peers have reported one. Otherwise returns 0.
     pub(crate) fn forgotten(&self) -> u64 {
         self.forgotten.load(Ordering::SeqCst)
     }
@@ -75,7 +77,8 @@ impl Participation {
         self.ended.borrow().clone()
     }
 
-    /// Stops this node permanently. It refuses peer calls and no longer votes. Later calls do not change the reason.
+    /// Stops this node permanently. It refuses peer calls and no longer votes. Later calls do not
+    /// change the reason.
     pub(crate) fn end(&self, ended: Ended) {
         self.has_heard.store(false, Ordering::Release);
         self.ended.send_if_modified(|held| {

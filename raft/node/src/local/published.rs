@@ -12,7 +12,8 @@ use verbund_machine::State;
 pub(crate) struct Published {
     state: ArcSwap<State>,
     index: watch::Sender<u64>,
-    /// The waiting tasks, by the index for which they wait, so that only those are woken whose index is reached.
+    /// The waiting tasks, by the index for which they wait, so that only those are woken whose
+    /// index is reached.
     waiting: Mutex<BTreeMap<u64, Vec<oneshot::Sender<()>>>>,
     /// When this node last had contact with its leader or, as leader, with a quorum.
     fresh: Mutex<Option<Instant>>,
@@ -21,7 +22,12 @@ pub(crate) struct Published {
 impl Published {
     pub(crate) fn new(state: State) -> Self {
         let index = watch::Sender::new(state.applied().index);
-        Self { state: ArcSwap::from_pointee(state), index, waiting: Mutex::default(), fresh: Mutex::new(None) }
+        Self {
+            state: ArcSwap::from_pointee(state),
+            index,
+            waiting: Mutex::default(),
+            fresh: Mutex::new(None),
+        }
     }
 
     pub(crate) fn state(&self) -> Arc<State> {

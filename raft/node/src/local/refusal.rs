@@ -1,5 +1,5 @@
-//! Reasons for refusing a peer's message. They are sent in the details of a gRPC status, so that the peer can react to
-//! them.
+//! Reasons for refusing a peer's message. They are sent in the details of a gRPC status, so that
+//! the peer can react to them.
 
 use serde::{Deserialize, Serialize};
 use tonic::{Code, Status};
@@ -12,7 +12,9 @@ pub(crate) enum PeerRefusal {
     #[error("{0}")]
     NotAllowed(String),
     /// The message names another node than the certificate.
-    #[error("the message is from node {claimed}, but the certificate belongs to node {certificate}")]
+    #[error(
+        "the message is from node {claimed}, but the certificate belongs to node {certificate}"
+    )]
     NotTheSpeaker {
         /// The node that the message names.
         claimed: NodeId,
@@ -29,8 +31,11 @@ pub(crate) enum PeerRefusal {
         /// The difference between the expected and the proposed members.
         why: String,
     },
-    /// This node has not applied the entry on which a membership is based in time. The caller should retry.
-    #[error("the membership is based on index {basis}, but this node has applied only index {applied}")]
+    /// This node has not applied the entry on which a membership is based in time. The caller
+    /// should retry.
+    #[error(
+        "the membership is based on index {basis}, but this node has applied only index {applied}"
+    )]
     BasisNotApplied { basis: u64, applied: u64 },
     /// A timestamp is too far ahead.
     #[error("the timestamp of entry {index} is {ahead} ms in the future")]
@@ -39,12 +44,14 @@ pub(crate) enum PeerRefusal {
         /// The difference in milliseconds.
         ahead: Millis,
     },
-    #[error("this node has detected a fork and accepts no entries until an operator clears the alarm")]
+    #[error(
+        "this node has detected a fork and accepts no entries until an operator clears the alarm"
+    )]
     WritesStopped,
     #[error("cannot read the message: {0}")]
     Malformed(String),
-    /// This node was offline and is still fetching directives. It does not accept calls until then. The caller should
-    /// retry.
+    /// This node was offline and is still fetching directives. It does not accept calls until then.
+    /// The caller should retry.
     #[error("this node is still catching up on directives; retry in a few seconds")]
     NotYet,
     /// Two processes take part as this node.
@@ -68,7 +75,11 @@ impl PeerRefusal {
             | Self::RunsTwice(_) => Code::FailedPrecondition,
         };
         // Serialising a plain structure into a growing vector cannot fail.
-        Status::with_details(code, self.to_string(), postcard::to_stdvec(self).unwrap_or_default().into())
+        Status::with_details(
+            code,
+            self.to_string(),
+            postcard::to_stdvec(self).unwrap_or_default().into(),
+        )
     }
 
     /// Returns the refusal in a status, if a peer put one there.

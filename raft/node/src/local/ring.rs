@@ -18,7 +18,8 @@ struct Heads {
     marks: VecDeque<Head>,
 }
 
-/// The heads of recent indexes. Applying entries adds them, and the exchange of heads compares them.
+/// The heads of recent indexes. Applying entries adds them, and the exchange of heads compares
+/// them.
 #[derive(Debug, Default)]
 pub(crate) struct Ring(Mutex<Heads>);
 
@@ -52,8 +53,9 @@ impl Ring {
     /// Returns the head after `index`, if it is still kept.
     pub(crate) fn at(&self, index: u64) -> Option<Head> {
         let ring = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let find =
-            |heads: &VecDeque<Head>| heads.binary_search_by_key(&index, |head| head.index).ok().map(|at| heads[at]);
+        let find = |heads: &VecDeque<Head>| {
+            heads.binary_search_by_key(&index, |head| head.index).ok().map(|at| heads[at])
+        };
         find(&ring.recent).or_else(|| find(&ring.marks))
     }
 

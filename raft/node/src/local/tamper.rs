@@ -1,5 +1,5 @@
-//! **Tests only** (cargo feature `tamper`, in no release): the behaviour of a hostile leader, and switches for
-//! defences, so that tests can show that an attack succeeds without its defence.
+//! **Tests only** (cargo feature `tamper`, in no release): the behaviour of a hostile leader, and
+//! switches for defences, so that tests can show that an attack succeeds without its defence.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -52,7 +52,8 @@ struct Plan {
     ignores_leader: bool,
     known_format: u32,
     snapshot_delay: u64,
-    /// The number of messages after which each snapshot transfer breaks, and the offsets at which transfers began.
+    /// The number of messages after which each snapshot transfer breaks, and the offsets at which
+    /// transfers began.
     snapshot_breaks: Option<usize>,
     snapshot_offsets: Vec<u64>,
 }
@@ -96,7 +97,8 @@ impl Tamper {
         self.plan().speaks_as
     }
 
-    /// Changes the timestamp of the next command to `follower` by 1 ms. The other followers get the original.
+    /// Changes the timestamp of the next command to `follower` by 1 ms. The other followers get the
+    /// original.
     pub fn lie_to(&self, follower: NodeId) {
         self.plan().lie_to = Some(follower);
     }
@@ -107,8 +109,8 @@ impl Tamper {
         self.plan().lies
     }
 
-    /// Returns the changed entry for `follower` at `index`, or `None` if the follower gets the original. `alter`
-    /// changes an entry.
+    /// Returns the changed entry for `follower` at `index`, or `None` if the follower gets the
+    /// original. `alter` changes an entry.
     pub(crate) fn other_body(
         &self,
         follower: NodeId,
@@ -156,13 +158,16 @@ impl Tamper {
         self.plan().snapshot_offsets.clone()
     }
 
-    /// Returns the messages of a snapshot, and a future that completes when the connection is to break.
+    /// Returns the messages of a snapshot, and a future that completes when the connection is to
+    /// break.
     pub(crate) fn break_snapshot<S: Stream<Item: Send> + Send + 'static>(
         &self,
         offset: u64,
         parts: S,
-    ) -> (impl Stream<Item = S::Item> + Send + 'static + use<S>, impl Future<Output = ()> + Send + 'static + use<S>)
-    {
+    ) -> (
+        impl Stream<Item = S::Item> + Send + 'static + use<S>,
+        impl Future<Output = ()> + Send + 'static + use<S>,
+    ) {
         let mut plan = self.plan();
         plan.snapshot_offsets.push(offset);
         let after = plan.snapshot_breaks.unwrap_or(usize::MAX);
@@ -193,7 +198,8 @@ impl Tamper {
         }
     }
 
-    /// Makes this node end the leader's calls without reading them, as if the link were broken in that direction.
+    /// Makes this node end the leader's calls without reading them, as if the link were broken in
+    /// that direction.
     pub fn ignore_leader(&self, ignores: bool) {
         self.plan().ignores_leader = ignores;
     }
@@ -227,17 +233,19 @@ impl Tamper {
     }
 }
 
-/// Calls a node's Raft service over the given connections, in the name of `claimed`. Returns the status code and
-/// message.
+/// Calls a node's Raft service over the given connections, in the name of `claimed`. Returns the
+/// status code and message.
 pub async fn call_raft(
     connections: &PeerConnections,
     federation: FederationId,
     node: NodeId,
     claimed: NodeId,
 ) -> (Code, String) {
-    let channel = Endpoint::from_static("http://peer.invalid").connect_with_connector_lazy(connections.connector(node));
+    let channel = Endpoint::from_static("http://peer.invalid")
+        .connect_with_connector_lazy(connections.connector(node));
     let vote = proto::Vote { term: 1_000_000, node: claimed.0, committed: false };
-    let mut request = tonic::Request::new(proto::VoteRequest { vote: Some(vote), last: None, transfer: false });
+    let mut request =
+        tonic::Request::new(proto::VoteRequest { vote: Some(vote), last: None, transfer: false });
 
     let values = [
         (header::FEDERATION, federation.to_string()),

@@ -14,17 +14,18 @@ use crate::local::counters::Counters;
 
 /// The maximum number of results in each of the cache's two generations.
 const KEPT: usize = 32 * 1024;
-/// The maximum number of bundles that wait for the helper threads. Further signatures are checked while entries are
-/// applied.
+/// The maximum number of bundles that wait for the helper threads. Further signatures are checked
+/// while entries are applied.
 const WAITING: usize = 256;
-/// The helper threads are not used for this many commands or fewer. Waking a thread costs about as much as checking
-/// them.
+/// The helper threads are not used for this many commands or fewer. Waking a thread costs about as
+/// much as checking them.
 const FEW: usize = 2;
 
 type Answer = Arc<OnceLock<bool>>;
 
-/// A cache in two generations. A hit in the old one moves the result to the young one. When the young one is full, it
-/// replaces the old one. This limits the size, and no list of recent uses is needed.
+/// A cache in two generations. A hit in the old one moves the result to the young one. When the
+/// young one is full, it replaces the old one. This limits the size, and no list of recent uses is
+/// needed.
 #[derive(Default)]
 struct Memory {
     young: HashMap<Hash, Answer>,
@@ -57,15 +58,17 @@ impl CachedVerifier {
         Self { inner, memory: Mutex::default(), counters }
     }
 
-    /// Returns the cached result, or computes it. Concurrent callers with the same bytes wait for the first one.
+    /// Returns the cached result, or computes it. Concurrent callers with the same bytes wait for
+    /// the first one.
     fn remembered(&self, of: Hash, compute: impl FnOnce() -> bool) -> bool {
         let answer = self.memory.lock().unwrap_or_else(PoisonError::into_inner).answer(of);
         *answer.get_or_init(compute)
     }
 }
 
-/// Hashes the key and the parts, each with its length in front. Uses aws-lc, because it runs several times for each
-/// write, and the pure crates' SHA-256 takes twice as long on processors without SHA instructions.
+/// Hashes the key and the parts, each with its length in front. Uses aws-lc, because it runs
+/// several times for each write, and the pure crates' SHA-256 takes twice as long on processors
+/// without SHA instructions.
 fn fingerprint(key: &PublicKey, parts: &[&[u8]]) -> Hash {
     let mut context = Context::new(&SHA256);
     for part in [key.algorithm().as_str().as_bytes(), key.point()].iter().chain(parts) {
@@ -86,11 +89,18 @@ impl SignatureVerifier for CachedVerifier {
         })
     }
 
-    /// Envelopes of one batch share a signature, which is cached as well. Hashing the path from an envelope to the root
-    /// of the batch costs more than hashing the envelope, so that result is cached, too.
+    /// Envelopes of one batch share a signature, which is cached as well. Hashing the path from an
+    /// envelope to the root of the batch costs more than hashing the envelope, so that result is
+    /// cached, too.
     fn verify_envelope(&self, key: &PublicKey, envelope: &Envelope) -> bool {
-        let check = || envelope.signed().is_some_and(|signed| self.verify(key, &signed.message, signed.signature));
-        let Authentication::Batch { signature, proof } = &envelope.authentication else { return check() };
+        let check = || {
+            envelope
+                .signed()
+                .is_some_and(|signed| self.verify(key, &signed.message, signed.signature))
+        };
+        let Authentication::Batch { signature, proof } = &envelope.authentication else {
+            return check();
+        };
         let mut way = [proof.index.to_be_bytes(), proof.size.to_be_bytes()].concat();
         way.extend(proof.path.iter().flat_map(|sibling| sibling.0));
         self.remembered(fingerprint(key, &[signature, &way, &envelope.payload]), check)
@@ -119,7 +129,8 @@ impl Helpers {
         let (sender, receiver) = sync_channel::<Vec<bytes::Bytes>>(WAITING);
         let receiver = Arc::new(Mutex::new(receiver));
         for _ in 0..thread::available_parallelism().map_or(1, usize::from).min(8) {
-            let (receiver, verifier, extract) = (receiver.clone(), verifier.clone(), extract.clone());
+            let (receiver, verifier, extract) =
+                (receiver.clone(), verifier.clone(), extract.clone());
             let work = move || help(&receiver, &verifier, &*extract);
             if let Err(error) = thread::Builder::new().name("verify".to_owned()).spawn(work) {
                 tracing::warn!(%error,
@@ -129,8 +140,8 @@ impl Helpers {
         Self { sender }
     }
 
-    /// Passes commands to the helper threads. If these are busy, the signatures are checked while the entries are
-    /// applied.
+    /// Passes commands to the helper threads. If these are busy, the signatures are checked while
+    /// the entries are applied.
     pub(crate) fn ahead(&self, commands: Vec<bytes::Bytes>) {
         if commands.len() <= FEW {
             return;
@@ -144,7 +155,11 @@ impl Helpers {
     }
 }
 
-fn help(receiver: &Mutex<Receiver<Vec<bytes::Bytes>>>, verifier: &CachedVerifier, extract: &Extract) {
+fn help(
+    receiver: &Mutex<Receiver<Vec<bytes::Bytes>>>,
+    verifier: &CachedVerifier,
+    extract: &Extract,
+) {
     loop {
         let bundle = receiver.lock().unwrap_or_else(PoisonError::into_inner).recv();
         let Ok(bundle) = bundle else { return };
@@ -184,7 +199,8 @@ mod tests {
             assert!(verifier.verify(&key(1), b"m", b"s"));
         }
         assert_eq!(counters.signatures_checked.get(), 1);
-        // Other bytes are checked again, even if key, message and signature are the same when joined.
+        // Other bytes are checked again, even if key, message and signature are the same when
+        // joined.
         verifier.verify(&key(2), b"m", b"s");
         verifier.verify(&key(1), b"ms", b"");
         verifier.verify(&key(1), b"", b"sm");
@@ -215,7 +231,9 @@ mod tests {
         }
         assert_eq!(counters.signatures_checked.get(), 4);
 
-        let Authentication::Batch { proof, .. } = envelope(1, 1).authentication else { unreachable!() };
+        let Authentication::Batch { proof, .. } = envelope(1, 1).authentication else {
+            unreachable!()
+        };
         let longer = BatchProof { size: 9, ..proof };
         let authentication = Authentication::Batch { signature: vec![1], proof: longer };
         assert!(
@@ -235,11 +253,13 @@ mod tests {
             ..envelope(1, 0)
         };
         let one = with(vec![1], BatchProof { index: 0, size: 2, path: vec![Hash(sibling)] });
-        // If they were joined without lengths, both envelopes would have the same bytes. The signature contains most of
-        // the other's proof, and eight bytes that make the batch size 1.
+        // If they were joined without lengths, both envelopes would have the same bytes. The
+        // signature contains most of the other's proof, and eight bytes that make the batch size 1.
         let signature = [&[1, 0, 0, 0, 0, 0, 0, 0, 2], &sibling[..24]].concat();
         let other = with(signature, BatchProof { index: 0, size: 1, path: Vec::new() });
-        assert!(verifier.verify_envelope(&key(1), &one) && verifier.verify_envelope(&key(1), &other));
+        assert!(
+            verifier.verify_envelope(&key(1), &one) && verifier.verify_envelope(&key(1), &other)
+        );
         assert_eq!(counters.signatures_checked.get(), 2, "an answer was used for another envelope");
     }
 
@@ -257,13 +277,20 @@ mod tests {
     fn helpers_check_signatures_in_advance() {
         let counters = Arc::new(Counters::default());
         let verifier = Arc::new(CachedVerifier::new(Arc::new(Says(true)), counters.clone()));
-        let helpers = Helpers::start(&verifier, Arc::new(|bytes: &[u8]| Some((key(1), envelope(bytes[0], 0)))));
+        let helpers = Helpers::start(
+            &verifier,
+            Arc::new(|bytes: &[u8]| Some((key(1), envelope(bytes[0], 0)))),
+        );
 
         helpers.ahead((0..40_u8).map(|i| bytes::Bytes::from(vec![i])).collect());
 
         let deadline = Instant::now() + Duration::from_secs(20);
         while counters.signatures_checked.get() < 40 {
-            assert!(Instant::now() < deadline, "checked {} of 40 signatures", counters.signatures_checked.get());
+            assert!(
+                Instant::now() < deadline,
+                "checked {} of 40 signatures",
+                counters.signatures_checked.get()
+            );
             thread::sleep(Duration::from_millis(1));
         }
 

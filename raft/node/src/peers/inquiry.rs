@@ -13,16 +13,18 @@ use crate::local::proto;
 
 pub const MAX_QUESTION: usize = 512 * 1024;
 pub const MAX_ANSWER: usize = 1024 * 1024;
-/// The maximum number of questions of other nodes that are answered at the same time. Further ones are refused.
+/// The maximum number of questions of other nodes that are answered at the same time. Further ones
+/// are refused.
 pub(crate) const MAX_CONCURRENT: usize = 64;
 /// How long a node waits for an answer. An agent may take up to 15 s.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(18);
 
-/// Answers the questions of other nodes. The certificate identifies the asking node. The question names the user, and
-/// the implementation must verify that user's permissions.
+/// Answers the questions of other nodes. The certificate identifies the asking node. The question
+/// names the user, and the implementation must verify that user's permissions.
 pub trait Inquiries: Send + Sync + 'static {
-    /// Returns the answer to a question of node `from`, in at most [`MAX_ANSWER`] bytes, or the reason why it cannot
-    /// read the question. Question and answer are JSON in the implementation's own format.
+    /// Returns the answer to a question of node `from`, in at most [`MAX_ANSWER`] bytes, or the
+    /// reason why it cannot read the question. Question and answer are JSON in the implementation's
+    /// own format.
     fn answer(&self, from: NodeId, question: Bytes) -> BoxFuture<'static, Result<Bytes, String>>;
 }
 
@@ -31,7 +33,8 @@ pub trait Inquiries: Send + Sync + 'static {
 pub struct NoAnswer {
     pub node: NodeId,
     pub reason: String,
-    /// The node received the question, but cannot read it. All releases report this as `InvalidArgument`.
+    /// The node received the question, but cannot read it. All releases report this as
+    /// `InvalidArgument`.
     pub is_unreadable: bool,
 }
 

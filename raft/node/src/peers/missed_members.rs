@@ -1,13 +1,14 @@
 //! Members that were admitted while this node was offline.
 //!
-//! If one of them became the leader, this node would refuse its connections. Then it would never receive the entries
-//! that admit that member. So each exchange of heads also contains the last change of members. A node that
-//! lacks that change **and receives no entries** asks the peer for the members. It uses those that its own state lacks
-//! only for connections, and only until its state has caught up or some time has passed. A joining node uses them
-//! until its state has reached its own admission, however long that takes.
+//! If one of them became the leader, this node would refuse its connections. Then it would never
+//! receive the entries that admit that member. So each exchange of heads also contains the last
+//! change of members. A node that lacks that change **and receives no entries** asks the peer for
+//! the members. It uses those that its own state lacks only for connections, and only until its
+//! state has caught up or some time has passed. A joining node uses them until its state has
+//! reached its own admission, however long that takes.
 //!
-//! A malicious peer could report members that do not exist, which could then connect. Their entries are checked like
-//! those of any leader. If they show a different history, this node halts alone.
+//! A malicious peer could report members that do not exist, which could then connect. Their entries
+//! are checked like those of any leader. If they show a different history, this node halts alone.
 
 use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
@@ -67,7 +68,8 @@ pub(crate) struct MissedMembers {
 /// Returns the members that changed after the index `since`.
 pub(crate) fn members_since(state: &State, since: u64) -> Vec<Member> {
     let member = |(node, site): (&verbund_machine::Held<_>, &verbund_machine::Held<_>)| {
-        let (node, site): (&verbund_model::resource::Node, &verbund_model::resource::Site) = (&node.value, &site.value);
+        let (node, site): (&verbund_model::resource::Node, &verbund_model::resource::Site) =
+            (&node.value, &site.value);
         Member {
             node: node.id,
             site: site.name.clone(),
@@ -75,10 +77,15 @@ pub(crate) fn members_since(state: &State, since: u64) -> Vec<Member> {
             addresses: node.addresses.clone(),
         }
     };
-    state.active_nodes().filter(|(node, site)| node.version.max(site.version) > since).map(member).collect()
+    state
+        .active_nodes()
+        .filter(|(node, site)| node.version.max(site.version) > since)
+        .map(member)
+        .collect()
 }
 
-/// Returns the members in a peer's answer that the state lacks. Returns `None` if the answer is malformed or too long.
+/// Returns the members in a peer's answer that the state lacks. Returns `None` if the answer is
+/// malformed or too long.
 fn unknown_of(told: &[u8], state: &State) -> Option<Vec<Member>> {
     let mut members: Vec<Member> = serde_json::from_slice(told).ok()?;
     members.retain(|member| state.node(&member.node).is_none());
@@ -92,7 +99,8 @@ pub(crate) fn last_change(state: &State) -> u64 {
 }
 
 impl MissedMembers {
-    /// Reads a peer's answer, which describes the state at `index`. Returns `None` if it is malformed or too long.
+    /// Reads a peer's answer, which describes the state at `index`. Returns `None` if it is
+    /// malformed or too long.
     pub(crate) fn read(index: u64, answer: &[u8], state: &State) -> Option<Self> {
         Some(Self { index, members: unknown_of(answer, state)?, since: Instant::now() })
     }
@@ -106,7 +114,10 @@ impl MissedMembers {
     pub(super) fn add_domains(&self, state: &State, bundle: &mut Bundle) {
         for member in self.unknown(state) {
             let anchors = member.anchors.iter().map(|anchor| anchor.0.clone()).collect();
-            bundle.domains.entry(domain_of(state, member)).or_insert(Domain { anchors, ..Domain::default() });
+            bundle
+                .domains
+                .entry(domain_of(state, member))
+                .or_insert(Domain { anchors, ..Domain::default() });
         }
     }
 
@@ -117,7 +128,10 @@ impl MissedMembers {
         networks: &'a BTreeSet<String>,
     ) -> impl Iterator<Item = (NodeId, Route)> + 'a {
         self.unknown(state).map(move |member| {
-            (member.node, route_to(domain_of(state, member), member.node, &member.addresses, networks))
+            (
+                member.node,
+                route_to(domain_of(state, member), member.node, &member.addresses, networks),
+            )
         })
     }
 
@@ -156,7 +170,8 @@ mod tests {
         let state = state();
         let known = state.active_nodes().next().unwrap().0.value.id;
         let strangers = |count| (0..count).map(|number| 1_000_000 + number);
-        let members = unknown_of(&told(strangers(MAX_MEMBERS as u64).chain([known.0])), &state).unwrap();
+        let members =
+            unknown_of(&told(strangers(MAX_MEMBERS as u64).chain([known.0])), &state).unwrap();
         assert_eq!(members.len(), MAX_MEMBERS, "known members must not count towards the limit");
         assert!(unknown_of(&told(strangers(MAX_MEMBERS as u64 + 1)), &state).is_none());
         assert!(unknown_of(b"[{}]", &state).is_none());

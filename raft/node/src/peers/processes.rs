@@ -1,10 +1,11 @@
-//! Detects two processes that run as the same node. This happens if an operator starts a copy of its data directory, or
-//! a replaced machine returns. Both processes have the node's keys, so certificates do not distinguish them. Instead,
-//! each call contains the start time of its process.
+//! Detects two processes that run as the same node. This happens if an operator starts a copy of
+//! its data directory, or a replaced machine returns. Both processes have the node's keys, so
+//! certificates do not distinguish them. Instead, each call contains the start time of its process.
 //!
-//! Two processes that vote under one id could elect two leaders. So a starting node asks a majority of sites whether
-//! another process of the same node still calls them, and does not take part until there is none. If two processes of a
-//! node take part nevertheless, the other nodes do not accept either of them as leader.
+//! Two processes that vote under one id could elect two leaders. So a starting node asks a majority
+//! of sites whether another process of the same node still calls them, and does not take part until
+//! there is none. If two processes of a node take part nevertheless, the other nodes do not accept
+//! either of them as leader.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -16,14 +17,15 @@ use verbund_model::resource::Millis;
 use crate::local::alarm::{Alarm, Process};
 use crate::local::proto;
 
-/// A process that has not called for this long counts as ended. Nodes call each voter several times a second, and all
-/// others every second.
+/// A process that has not called for this long counts as ended. Nodes call each voter several times
+/// a second, and all others every second.
 const PROCESS_TIMEOUT: Duration = Duration::from_secs(2);
-/// The overlap after which two processes count as running at the same time: each must still call this long after the
-/// first call of the other. The last calls of an ended process may arrive after the first calls of its successor.
+/// The overlap after which two processes count as running at the same time: each must still call
+/// this long after the first call of the other. The last calls of an ended process may arrive after
+/// the first calls of its successor.
 const TOGETHER: Duration = Duration::from_millis(800);
-/// How long two concurrent processes are reported. Nodes without a vote learn of them when heads are exchanged, which
-/// takes longer while a node is unreachable.
+/// How long two concurrent processes are reported. Nodes without a vote learn of them when heads
+/// are exchanged, which takes longer while a node is unreachable.
 const KEPT: Duration = Duration::from_secs(6);
 /// The maximum number of processes that are remembered for one node.
 const MAX_PROCESSES: usize = 4;
@@ -57,7 +59,9 @@ impl ObservedProcess {
 
 impl From<Twice> for proto::RunsTwice {
     fn from(twice: Twice) -> Self {
-        let process = |Process { start, address }| Some(proto::Process { start, address: address.to_string() });
+        let process = |Process { start, address }| {
+            Some(proto::Process { start, address: address.to_string() })
+        };
         Self { first: process(twice.first), second: process(twice.second) }
     }
 }
@@ -90,25 +94,33 @@ impl Processes {
         self.observed.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Notes a call of `node`, whose certificate was checked. `votes` is false while the process waits for a majority
-    /// of sites.
+    /// Notes a call of `node`, whose certificate was checked. `votes` is false while the process
+    /// waits for a majority of sites.
     pub(crate) fn called(&self, node: NodeId, process: Process, votes: bool, now: Instant) {
         let mut all = self.all();
         let observed = all.entry(node).or_default();
-        if let Some(known) = observed.iter_mut().find(|known| known.process.start == process.start) {
+        if let Some(known) = observed.iter_mut().find(|known| known.process.start == process.start)
+        {
             (known.process, known.votes, known.last) = (process, votes, now);
             return;
         }
         observed.retain(|known| now.saturating_duration_since(known.last) <= KEPT);
         if observed.len() < MAX_PROCESSES {
-            observed.push(ObservedProcess { process, votes, first: now, last: now, stopped: false });
+            observed.push(ObservedProcess {
+                process,
+                votes,
+                first: now,
+                last: now,
+                stopped: false,
+            });
         }
     }
 
     /// Notes that a process announced its stop.
     pub(crate) fn stops(&self, node: NodeId, start: Millis) {
         let mut all = self.all();
-        let known = all.get_mut(&node).into_iter().flatten().find(|known| known.process.start == start);
+        let known =
+            all.get_mut(&node).into_iter().flatten().find(|known| known.process.start == start);
         if let Some(known) = known {
             known.stopped = true;
         }
@@ -117,8 +129,11 @@ impl Processes {
     /// Returns true if another process of `node` called a moment ago.
     pub(crate) fn beside(&self, node: NodeId, start: Millis, now: Instant) -> bool {
         let all = self.all();
-        let mut others = all.get(&node).into_iter().flatten().filter(|known| known.process.start != start);
-        others.any(|other| !other.stopped && now.saturating_duration_since(other.last) <= PROCESS_TIMEOUT)
+        let mut others =
+            all.get(&node).into_iter().flatten().filter(|known| known.process.start != start);
+        others.any(|other| {
+            !other.stopped && now.saturating_duration_since(other.last) <= PROCESS_TIMEOUT
+        })
     }
 
     /// Notes that a peer sees two processes of this node.
@@ -129,12 +144,17 @@ impl Processes {
     /// Returns the two processes of this node that a peer recently reported.
     pub(crate) fn reported(&self, now: Instant) -> Option<Twice> {
         let reported = self.reported.lock().unwrap_or_else(PoisonError::into_inner);
-        reported.filter(|(_, at)| now.saturating_duration_since(*at) <= KEPT).map(|(twice, _)| twice)
+        reported
+            .filter(|(_, at)| now.saturating_duration_since(*at) <= KEPT)
+            .map(|(twice, _)| twice)
     }
 
     /// Returns all nodes that run as two processes.
     pub(crate) fn twice(&self, now: Instant) -> Vec<Twice> {
-        self.all().iter().filter_map(|(node, observed)| twice(*node, observed, now, |_| true)).collect()
+        self.all()
+            .iter()
+            .filter_map(|(node, observed)| twice(*node, observed, now, |_| true))
+            .collect()
     }
 
     /// Returns the two processes of `node`, if there are two.
@@ -145,14 +165,17 @@ impl Processes {
     /// Returns true if all running processes of `node` still wait for a majority of sites.
     pub(crate) fn waits(&self, node: NodeId, now: Instant) -> bool {
         let all = self.all();
-        let lives = |known: &&ObservedProcess| now.saturating_duration_since(known.last) <= PROCESS_TIMEOUT;
+        let lives =
+            |known: &&ObservedProcess| now.saturating_duration_since(known.last) <= PROCESS_TIMEOUT;
         let mut living = all.get(&node).into_iter().flatten().filter(lives).peekable();
         living.peek().is_some() && living.all(|known| !known.votes)
     }
 
     /// Returns true if two processes of `node` take part in elections, so neither may lead.
     pub(crate) fn both_vote(&self, node: NodeId, now: Instant) -> bool {
-        self.all().get(&node).is_some_and(|observed| twice(node, observed, now, |known| known.votes).is_some())
+        self.all()
+            .get(&node)
+            .is_some_and(|observed| twice(node, observed, now, |known| known.votes).is_some())
     }
 }
 
@@ -162,12 +185,15 @@ fn twice(
     now: Instant,
     which: impl Fn(&ObservedProcess) -> bool,
 ) -> Option<Twice> {
-    let lives =
-        |known: &&ObservedProcess| !known.stopped && now.saturating_duration_since(known.last) <= KEPT && which(known);
+    let lives = |known: &&ObservedProcess| {
+        !known.stopped && now.saturating_duration_since(known.last) <= KEPT && which(known)
+    };
     let mut living: Vec<&ObservedProcess> = observed.iter().filter(lives).collect();
     living.sort_by_key(|known| known.process.start);
-    let mut pairs =
-        living.iter().enumerate().flat_map(|(at, one)| living[at + 1..].iter().map(move |other| (one, other)));
+    let mut pairs = living
+        .iter()
+        .enumerate()
+        .flat_map(|(at, one)| living[at + 1..].iter().map(move |other| (one, other)));
     let (first, second) = pairs.find(|(one, other)| one.together(other))?;
     Some(Twice { node, first: first.process, second: second.process })
 }
@@ -192,7 +218,8 @@ mod tests {
         for millis in (0..2_000).step_by(400) {
             processes.called(NODE, process(1), true, at(begin, millis));
         }
-        // The first process was killed, and the node restarted at once. A late call of the first process arrives.
+        // The first process was killed, and the node restarted at once. A late call of the first
+        // process arrives.
         processes.called(NODE, process(2), false, at(begin, 2_100));
         processes.called(NODE, process(1), true, at(begin, 2_200));
         for millis in (2_300..6_000).step_by(100) {
@@ -209,7 +236,9 @@ mod tests {
         assert!(processes.beside(NODE, 2, begin), "control: both processes run");
         processes.stops(NODE, 1);
         processes.called(NODE, process(1), true, at(begin, 10));
-        assert!(!processes.beside(NODE, 2, at(begin, 50)) && !processes.beside(NodeId(8), 2, begin));
+        assert!(
+            !processes.beside(NODE, 2, at(begin, 50)) && !processes.beside(NodeId(8), 2, begin)
+        );
         // The next process calls at once, but does not take part yet.
         let later = at(begin, 5_000);
         processes.called(NODE, process(2), false, later);
@@ -230,7 +259,10 @@ mod tests {
 
         let now = at(begin, 4_000);
         let twice = Twice { node: NODE, first: process(1), second: process(2) };
-        assert_eq!((processes.twice(now), processes.runs_twice(NODE, now)), (vec![twice], Some(twice)));
+        assert_eq!(
+            (processes.twice(now), processes.runs_twice(NODE, now)),
+            (vec![twice], Some(twice))
+        );
 
         // The copy still waits, so the other process may lead.
         assert!(!processes.both_vote(NODE, now));

@@ -1,5 +1,5 @@
-//! Updates trust and routes when the state or the directives change, so that admitted, moved, removed and excluded
-//! members are treated accordingly a moment later.
+//! Updates trust and routes when the state or the directives change, so that admitted, moved,
+//! removed and excluded members are treated accordingly a moment later.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -18,17 +18,21 @@ use super::route::route_to;
 use crate::directive_store::DirectiveStore;
 use crate::local::Local;
 
-/// How long to wait after a change of the state before connections are closed, so that a node that leaves still gets
-/// its answer. Directives take effect at once.
+/// How long to wait after a change of the state before connections are closed, so that a node that
+/// leaves still gets its answer. Directives take effect at once.
 const ANSWERED: Duration = Duration::from_millis(100);
 /// How often open connections are checked again.
 const REVIEW: Duration = Duration::from_secs(60);
 
-/// Returns the trust bundle for `state`. Revocation lists are not part of the state, so they are copied from `current`.
+/// Returns the trust bundle for `state`. Revocation lists are not part of the state, so they are
+/// copied from `current`.
 #[must_use]
 pub fn bundle_of(state: &State, current: &Bundle) -> Bundle {
     let federation = &state.federation().value.name;
-    let domain_of = |site: &verbund_model::SiteName| TrustDomain { site: site.clone(), federation: federation.clone() };
+    let domain_of = |site: &verbund_model::SiteName| TrustDomain {
+        site: site.clone(),
+        federation: federation.clone(),
+    };
     let domains = state.sites().map(|site| {
         let name = domain_of(&site.value.name);
         let before = current.domains.get(&name);
@@ -42,43 +46,65 @@ pub fn bundle_of(state: &State, current: &Bundle) -> Bundle {
         (name, domain)
     });
 
-    // Nodes that a recovery removed may still exchange directives. The gate refuses all their other calls.
+    // Nodes that a recovery removed may still exchange directives. The gate refuses all their other
+    // calls.
     let recoveries: BTreeSet<u64> = state.recoveries().map(|(index, _, _)| index).collect();
     let removed = state.nodes().filter(|node| node.value.standing == NodeStanding::Removed);
-    let removed =
-        removed.filter(|node| !recoveries.contains(&node.version) || state.is_excluded_site(&node.value.site));
+    let removed = removed.filter(|node| {
+        !recoveries.contains(&node.version) || state.is_excluded_site(&node.value.site)
+    });
 
     let distrust = state.distrust();
-    let left = state.sites().filter(|site| site.value.standing == Standing::Left).map(|site| site.value.name.clone());
+    let left = state
+        .sites()
+        .filter(|site| site.value.standing == Standing::Left)
+        .map(|site| site.value.name.clone());
     Bundle {
         // Increases with every entry, and is greater than that of the empty state.
         sequence: state.applied().index + 1,
         domains: domains.collect(),
         excluded_sites: distrust.sites.into_iter().chain(left).collect(),
         excluded_ids: removed
-            .map(|node| SpiffeId { trust_domain: domain_of(&node.value.site), subject: Subject::Node(node.value.id) })
+            .map(|node| SpiffeId {
+                trust_domain: domain_of(&node.value.site),
+                subject: Subject::Node(node.value.id),
+            })
             .collect(),
         refused_keys: current.refused_keys.union(&distrust.keys).copied().collect(),
     }
 }
 
-/// Returns the anchors of a site that its new anchor replaces. For each of them, also returns the CAs below it that are
-/// still valid: those in the state, and the new anchor, which the old one has signed.
+/// Returns the anchors of a site that its new anchor replaces. For each of them, also returns the
+/// CAs below it that are still valid: those in the state, and the new anchor, which the old one has
+/// signed.
 fn leaving(site: &Site) -> BTreeMap<KeyId, BTreeSet<KeyId>> {
     let Some(succession) = &site.succession else { return BTreeMap::new() };
-    let cas = site.authorities.iter().map(|authority| &authority.key).chain([&site.issuing_key]).map(key_id);
+    let cas = site
+        .authorities
+        .iter()
+        .map(|authority| &authority.key)
+        .chain([&site.issuing_key])
+        .map(key_id);
     let known: BTreeSet<KeyId> = cas.chain([succession.anchor]).collect();
     // An unreadable anchor makes the whole domain invalid.
     let anchors = site.anchors.iter().filter_map(|anchor| CaCertificate::from_der(&anchor.0).ok());
-    let leaving = anchors.map(|anchor| key_id(&anchor.key)).filter(|anchor| *anchor != succession.anchor);
+    let leaving =
+        anchors.map(|anchor| key_id(&anchor.key)).filter(|anchor| *anchor != succession.anchor);
     leaving.map(|anchor| (anchor, known.clone())).collect()
 }
 
-/// Returns the routes to the other active nodes. Only addresses in `networks` count, or all if that is empty.
+/// Returns the routes to the other active nodes. Only addresses in `networks` count, or all if that
+/// is empty.
 #[must_use]
-pub fn routes_of(state: &State, me: NodeId, networks: &BTreeSet<String>) -> BTreeMap<NodeId, Route> {
+pub fn routes_of(
+    state: &State,
+    me: NodeId,
+    networks: &BTreeSet<String>,
+) -> BTreeMap<NodeId, Route> {
     let federation = &state.federation().value.name;
-    let others = state.nodes().filter(|node| node.value.id != me && node.value.standing == NodeStanding::Active);
+    let others = state
+        .nodes()
+        .filter(|node| node.value.id != me && node.value.standing == NodeStanding::Active);
     let route = |node: &Node| {
         let trust_domain = TrustDomain { site: node.site.clone(), federation: federation.clone() };
         (node.id, route_to(trust_domain, node.id, &node.addresses, networks))
@@ -97,10 +123,14 @@ pub(crate) struct Recipient {
     pub(crate) route: Route,
 }
 
-/// Returns the nodes that recoveries removed, at their old addresses. Each appears twice: under its old id, and as the
-/// founder that it would be if another recovery had chosen it. Nodes whose address now belongs to an active node are
-/// left out.
-pub(crate) fn to_notify(state: &State, own: &SiteName, networks: &BTreeSet<String>) -> Vec<Recipient> {
+/// Returns the nodes that recoveries removed, at their old addresses. Each appears twice: under its
+/// old id, and as the founder that it would be if another recovery had chosen it. Nodes whose
+/// address now belongs to an active node are left out.
+pub(crate) fn to_notify(
+    state: &State,
+    own: &SiteName,
+    networks: &BTreeSet<String>,
+) -> Vec<Recipient> {
     let recoveries: Vec<(u64, u32)> = state
         .recoveries()
         .filter_map(|(index, _, recovery)| Some((index, recovery.survivors_end()?.generation)))
@@ -114,7 +144,10 @@ pub(crate) fn to_notify(state: &State, own: &SiteName, networks: &BTreeSet<Strin
     let mut told = Vec::new();
     for held in state.nodes().filter(|node| node.value.standing == NodeStanding::Removed) {
         let node: &Node = &held.value;
-        let Some((_, generation)) = recoveries.iter().find(|(index, _)| *index == held.version) else { continue };
+        let Some((_, generation)) = recoveries.iter().find(|(index, _)| *index == held.version)
+        else {
+            continue;
+        };
         let accepts_nothing = node.addresses.iter().all(|address| address.network == API_NETWORK);
         if node.site == *own || state.is_excluded_site(&node.site) || accepts_nothing {
             continue;
@@ -123,12 +156,19 @@ pub(crate) fn to_notify(state: &State, own: &SiteName, networks: &BTreeSet<Strin
             continue;
         }
 
-        let trust_domain = TrustDomain { site: node.site.clone(), federation: state.federation().value.name.clone() };
+        let trust_domain = TrustDomain {
+            site: node.site.clone(),
+            federation: state.federation().value.name.clone(),
+        };
         let route = |id: NodeId| route_to(trust_domain.clone(), id, &node.addresses, networks);
         told.push(Recipient { key: node.id, node: node.id, route: route(node.id) });
         let founder = Recovery::founder(*generation);
         // No federation reaches that generation.
-        told.push(Recipient { key: NodeId::mint(u32::MAX, node.id.counter()), node: founder, route: route(founder) });
+        told.push(Recipient {
+            key: NodeId::mint(u32::MAX, node.id.counter()),
+            node: founder,
+            route: route(founder),
+        });
     }
     told
 }
@@ -144,13 +184,15 @@ pub(crate) struct Transport {
     /// Notified when sites or nodes changed, or the state jumped to a snapshot.
     pub(crate) members_changed: Arc<Notify>,
     pub(crate) networks: BTreeSet<String>,
-    /// True if this node does not accept inbound connections. Then it keeps reverse connections to all others.
+    /// True if this node does not accept inbound connections. Then it keeps reverse connections to
+    /// all others.
     pub(crate) accepts_nothing: bool,
     /// The site of this node.
     pub(crate) site: SiteName,
     /// The sequence number of the trust bundle with which the node started.
     pub(crate) given: u64,
-    /// The reverse connections. The lock is held while trust and routes change, so that changes do not overlap.
+    /// The reverse connections. The lock is held while trust and routes change, so that changes do
+    /// not overlap.
     pub(crate) keepers: Mutex<BTreeMap<NodeId, Keeper>>,
 }
 
@@ -173,8 +215,9 @@ impl Transport {
         self.keepers.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Updates trust and routes from the state and the directives. When this returns, no excluded node is connected.
-    /// Returns how many connections were closed. Must be called within a tokio runtime.
+    /// Updates trust and routes from the state and the directives. When this returns, no excluded
+    /// node is connected. Returns how many connections were closed. Must be called within a tokio
+    /// runtime.
     pub(crate) fn follow(&self) -> usize {
         let mut keepers = self.keepers();
         let state = self.local.published.state();
@@ -183,8 +226,8 @@ impl Transport {
         let current = self.trust.bundle();
         let told = self.reported_members.get(&state);
 
-        // A joining node gets trust and routes that are newer than its own state. They are used until the state has
-        // caught up.
+        // A joining node gets trust and routes that are newer than its own state. They are used
+        // until the state has caught up.
         let is_behind = state.applied().index + 1 < self.given;
         let (mut bundle, mut routes) = if is_behind {
             (current.clone(), BTreeMap::clone(&self.connections.routes()))
@@ -193,7 +236,9 @@ impl Transport {
         };
         if let Some(told) = &told {
             told.add_domains(&state, &mut bundle);
-            for (node, route) in told.routes(&state, &self.networks).filter(|(node, _)| *node != self.local.id) {
+            for (node, route) in
+                told.routes(&state, &self.networks).filter(|(node, _)| *node != self.local.id)
+            {
                 routes.entry(node).or_insert(route);
             }
         }
@@ -201,9 +246,12 @@ impl Transport {
         self.directive_store.add_to(&mut bundle, &self.site);
         let closed = self.install(bundle, &current);
 
-        routes.retain(|node, route| !self.directive_store.distrusts_node(*node, &route.id.trust_domain.site));
+        routes.retain(|node, route| {
+            !self.directive_store.distrusts_node(*node, &route.id.trust_domain.site)
+        });
         let known: BTreeSet<NodeId> = routes.keys().copied().collect();
-        for told in to_notify(&state, &self.site, &self.networks).into_iter().filter(|_| !is_behind) {
+        for told in to_notify(&state, &self.site, &self.networks).into_iter().filter(|_| !is_behind)
+        {
             routes.entry(told.key).or_insert(told.route);
         }
         let reached: BTreeSet<NodeId> = routes.keys().copied().collect();
@@ -213,7 +261,8 @@ impl Transport {
         closed
     }
 
-    /// Installs a bundle if it differs from `current`. Returns how many connections were closed because of it.
+    /// Installs a bundle if it differs from `current`. Returns how many connections were closed
+    /// because of it.
     fn install(&self, mut bundle: Bundle, current: &Bundle) -> usize {
         let sequence = std::mem::replace(&mut bundle.sequence, current.sequence);
         if bundle == *current {

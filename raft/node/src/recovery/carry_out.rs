@@ -11,7 +11,9 @@ use verbund_identity::{Directive, Envelope, Statement};
 use verbund_machine::Entry;
 use verbund_model::resource::{LogEnd, Recovery, SignedDirective};
 use verbund_model::{Hash, NodeId};
-use verbund_store::{Header, LogId, LogRecord, OpenError, Store, StoreFailure, StoreOptions, replace_file};
+use verbund_store::{
+    Header, LogId, LogRecord, OpenError, Store, StoreFailure, StoreOptions, replace_file,
+};
 
 use super::restore::settle;
 use crate::consensus::raft::log::{candidacy, term_of};
@@ -20,7 +22,9 @@ use crate::consensus::raft::{Body, Membership, Payload, codec};
 #[derive(Debug, thiserror::Error)]
 pub enum CarryOutError {
     /// The file with the accepted recovery is invalid.
-    #[error("cannot carry out the recovery in {path}: {why}; to continue in the old generation, remove the file")]
+    #[error(
+        "cannot carry out the recovery in {path}: {why}; to continue in the old generation, remove the file"
+    )]
     Pending { path: PathBuf, why: String },
     /// The store cannot be opened or handed over.
     #[error(transparent)]
@@ -57,12 +61,14 @@ pub(crate) fn write_pending(dir: &Path, signed: &SignedDirective) -> io::Result<
     replace_file(&pending(dir), &serde_json::to_vec_pretty(signed)?, None)
 }
 
-/// Carries out the recovery that this store's node has accepted, if there is one. Appends the founding entry to the
-/// whole log, which then continues under the founder's id. Returns that id, even if this was done before. If the log
-/// has grown since the recovery was accepted, does nothing, and the node continues in its old generation. That is safe,
-/// because other nodes do not act on the recovery before the founding entry is applied.
+/// Carries out the recovery that this store's node has accepted, if there is one. Appends the
+/// founding entry to the whole log, which then continues under the founder's id. Returns that id,
+/// even if this was done before. If the log has grown since the recovery was accepted, does
+/// nothing, and the node continues in its old generation. That is safe, because other nodes do not
+/// act on the recovery before the founding entry is applied.
 ///
-/// No node may have the store open. `old` names the id under which the node ran. Can be repeated after an interruption.
+/// No node may have the store open. `old` names the id under which the node ran. Can be repeated
+/// after an interruption.
 pub fn carry_out(dir: &Path, old: Header) -> Result<Option<NodeId>, CarryOutError> {
     let path = pending(dir);
     let bytes = match fs::read(&path) {
@@ -71,9 +77,12 @@ pub fn carry_out(dir: &Path, old: Header) -> Result<Option<NodeId>, CarryOutErro
     };
 
     let wrong = |why: String| CarryOutError::Pending { path: path.clone(), why };
-    let signed: SignedDirective = serde_json::from_slice(&bytes).map_err(|error| wrong(error.to_string()))?;
-    let directive = Directive::from_payload(&signed.payload.0).map_err(|error| wrong(error.to_string()))?;
-    let recovery = directive.order.recovery().ok_or_else(|| wrong("it is not a recovery".to_owned()))?;
+    let signed: SignedDirective =
+        serde_json::from_slice(&bytes).map_err(|error| wrong(error.to_string()))?;
+    let directive =
+        Directive::from_payload(&signed.payload.0).map_err(|error| wrong(error.to_string()))?;
+    let recovery =
+        directive.order.recovery().ok_or_else(|| wrong("it is not a recovery".to_owned()))?;
 
     let founder = Recovery::founder(directive.generation);
     if old.node == founder.0 {
@@ -86,20 +95,24 @@ pub fn carry_out(dir: &Path, old: Header) -> Result<Option<NodeId>, CarryOutErro
     }
 
     let end = recovery.survivors_end().filter(|end| end.node.0 == old.node);
-    let end = end.ok_or_else(|| wrong(format!("it names another survivor than node {}", NodeId(old.node))))?;
+    let end = end.ok_or_else(|| {
+        wrong(format!("it names another survivor than node {}", NodeId(old.node)))
+    })?;
     let at = LogId { term: end.term, node: end.leader.0, index: end.index };
     let term = match term(dir, old, at, &Directive::hash_of(&signed))? {
         Prepared::Term(term) => term,
         Prepared::Moved(found) => {
             tracing::error!(wanted = %at, found,
                 "log continued after the recovery was prepared; recovery not carried out, prepare it again");
-            fs::rename(&path, path.with_extension("refused")).map_err(|source| CarryOutError::Io { path, source })?;
+            fs::rename(&path, path.with_extension("refused"))
+                .map_err(|source| CarryOutError::Io { path, source })?;
             return Ok(None);
         }
     };
 
     let members = BTreeMap::from([(founder.0, ())]);
-    let membership = Membership::new(vec![[founder.0].into()], members).map_err(|error| wrong(error.to_string()))?;
+    let membership = Membership::new(vec![[founder.0].into()], members)
+        .map_err(|error| wrong(error.to_string()))?;
     let body = Body::Founding { membership, directive: signed };
     let payload = codec::encode(&Payload { body, basis: at.index });
     let record = LogRecord { id: LogId { term, node: founder.0, index: at.index + 1 }, payload };
@@ -126,11 +139,12 @@ enum Prepared {
     Moved(String),
 }
 
-/// Returns the founder's first term, which is above every term that this node has seen. It is written to disk before
-/// the store changes, so that a repetition creates the same entry.
+/// Returns the founder's first term, which is above every term that this node has seen. It is
+/// written to disk before the store changes, so that a repetition creates the same entry.
 fn term(dir: &Path, old: Header, at: LogId, directive: &Hash) -> Result<Prepared, CarryOutError> {
     let path = dir.join("recovery.term");
-    let decided = fs::read(&path).ok().and_then(|bytes| serde_json::from_slice::<Decided>(&bytes).ok());
+    let decided =
+        fs::read(&path).ok().and_then(|bytes| serde_json::from_slice::<Decided>(&bytes).ok());
     if let Some(decided) = decided.filter(|decided| decided.directive == *directive) {
         return Ok(Prepared::Term(decided.term));
     }
@@ -138,11 +152,15 @@ fn term(dir: &Path, old: Header, at: LogId, directive: &Hash) -> Result<Prepared
     let (last, vote) = (store.log().last()?, store.log().vote()?);
     store.close()?;
     if last != Some(at) {
-        return Ok(Prepared::Moved(last.map_or_else(|| "nothing".to_owned(), |last| last.to_string())));
+        return Ok(Prepared::Moved(
+            last.map_or_else(|| "nothing".to_owned(), |last| last.to_string()),
+        ));
     }
     let voted = vote.as_deref().and_then(term_of).unwrap_or(0);
     let decided = Decided { directive: *directive, term: voted.max(at.term) + 1 };
-    let written = serde_json::to_vec(&decided).map_err(io::Error::from).and_then(|b| replace_file(&path, &b, None));
+    let written = serde_json::to_vec(&decided)
+        .map_err(io::Error::from)
+        .and_then(|b| replace_file(&path, &b, None));
     written.map_err(|source| CarryOutError::Io { path, source })?;
     Ok(Prepared::Term(decided.term))
 }
@@ -157,12 +175,16 @@ pub struct LostEntry {
     pub statement: Option<Statement>,
 }
 
-/// Returns the entries in the log of a stopped node that the survivor's log, which ends at `end`, lacks. These entries
-/// were lost in the recovery.
+/// Returns the entries in the log of a stopped node that the survivor's log, which ends at `end`,
+/// lacks. These entries were lost in the recovery.
 ///
-/// They can have lower indexes than `end`, too. If the survivor has a long uncommitted end, the entries of a later
-/// leader may have the same indexes.
-pub fn lost_entries(dir: &Path, header: Header, end: &LogEnd) -> Result<Vec<LostEntry>, CarryOutError> {
+/// They can have lower indexes than `end`, too. If the survivor has a long uncommitted end, the
+/// entries of a later leader may have the same indexes.
+pub fn lost_entries(
+    dir: &Path,
+    header: Header,
+    end: &LogEnd,
+) -> Result<Vec<LostEntry>, CarryOutError> {
     let store = Store::open(dir, header, StoreOptions::default())?;
     let mut lost = Vec::new();
     let mut next = first_beyond(&store, dir, end)?;
@@ -181,9 +203,15 @@ pub fn lost_entries(dir: &Path, header: Header, end: &LogEnd) -> Result<Vec<Lost
                 Body::Command(command) => Entry::from_bytes(&command.0).ok(),
                 _ => None,
             };
-            let statement = entry.as_ref().and_then(|entry| Envelope::from_bytes(&entry.envelope).ok());
-            let statement = statement.and_then(|envelope| Statement::from_payload(&envelope.payload).ok());
-            lost.push(LostEntry { index: record.id.index, stamp: entry.map(|entry| entry.stamp), statement });
+            let statement =
+                entry.as_ref().and_then(|entry| Envelope::from_bytes(&entry.envelope).ok());
+            let statement =
+                statement.and_then(|envelope| Statement::from_payload(&envelope.payload).ok());
+            lost.push(LostEntry {
+                index: record.id.index,
+                stamp: entry.map(|entry| entry.stamp),
+                statement,
+            });
         }
     }
 
@@ -191,14 +219,15 @@ pub fn lost_entries(dir: &Path, header: Header, end: &LogEnd) -> Result<Vec<Lost
     Ok(lost)
 }
 
-/// Returns the first index from which on all entries are missing in the log that ends at `end`. Terms never decrease
-/// along a log.
+/// Returns the first index from which on all entries are missing in the log that ends at `end`.
+/// Terms never decrease along a log.
 fn first_beyond(store: &Store, dir: &Path, end: &LogEnd) -> Result<u64, CarryOutError> {
     let last = store.log().last()?.map_or(0, |last| last.index);
     let mut first = end.index.min(last) + 1;
     while first > 0 {
         let before = read(store, dir, first - 1..first)?;
-        if before.iter().all(|record| (record.id.term, record.id.node) <= (end.term, end.leader.0)) {
+        if before.iter().all(|record| (record.id.term, record.id.node) <= (end.term, end.leader.0))
+        {
             break;
         }
         first -= 1;

@@ -1,5 +1,5 @@
-//! The end of this node's log. Coordinators need its signature to prepare a recovery, and the survivor compares it with
-//! the directive.
+//! The end of this node's log. Coordinators need its signature to prepare a recovery, and the
+//! survivor compares it with the directive.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -15,7 +15,8 @@ use crate::local::{HeadSigner, Local};
 
 /// The number of bytes of entries that are read together.
 const PIECE: usize = 4 * 1024 * 1024;
-/// How long a signature is reused. The request does not need a permission, so it must not cost a signature each time.
+/// How long a signature is reused. The request does not need a permission, so it must not cost a
+/// signature each time.
 const FRESH: Duration = Duration::from_secs(60);
 
 /// Reads and signs the end of this node's log.
@@ -28,15 +29,19 @@ pub(crate) struct LogEndReader {
 }
 
 impl LogEndReader {
-    /// Returns the state after the last entry of the log, committed or not, because a recovery keeps the whole log.
-    /// Does not change the published state. Blocks on the disk. Fails if an entry cannot be read or applied.
+    /// Returns the state after the last entry of the log, committed or not, because a recovery
+    /// keeps the whole log. Does not change the published state. Blocks on the disk. Fails if an
+    /// entry cannot be read or applied.
     pub(crate) fn state(&self) -> Result<State, String> {
         let mut state = (*self.local.published.state()).clone();
         let last = self.log.last().map_err(|error| error.to_string())?.ok_or("the log is empty")?;
 
         let next = |state: &State| if state.entries() == 0 { 0 } else { state.applied().index + 1 };
         while next(&state) <= last.index {
-            let records = self.log.read(next(&state)..last.index + 1, PIECE).map_err(|error| error.to_string())?;
+            let records = self
+                .log
+                .read(next(&state)..last.index + 1, PIECE)
+                .map_err(|error| error.to_string())?;
             if records.is_empty() {
                 return Err(format!("the log has no entry {}", next(&state)));
             }
@@ -49,7 +54,9 @@ impl LogEndReader {
         if (applied.term, applied.node, applied.index) == (last.term, last.node, last.index) {
             Ok(state)
         } else {
-            Err(format!("the log changed while it was read; it ends at {last}, but was read up to {applied}"))
+            Err(format!(
+                "the log changed while it was read; it ends at {last}, but was read up to {applied}"
+            ))
         }
     }
 
@@ -87,9 +94,17 @@ impl LogEndReader {
     }
 }
 
-fn apply(state: &mut State, record: &verbund_store::LogRecord, local: &Local) -> Result<(), String> {
+fn apply(
+    state: &mut State,
+    record: &verbund_store::LogRecord,
+    local: &Local,
+) -> Result<(), String> {
     let payload = codec::decode(&record.payload).map_err(|error| error.to_string())?;
-    let at = verbund_machine::LogId { term: record.id.term, node: record.id.node, index: record.id.index };
+    let at = verbund_machine::LogId {
+        term: record.id.term,
+        node: record.id.node,
+        index: record.id.index,
+    };
     let members;
     let entry = match &payload.body {
         Body::Blank => LogEntry::Blank,

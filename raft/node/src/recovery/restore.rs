@@ -1,9 +1,9 @@
 //! Fills the store of a stopped node from a backup.
 //!
-//! If the node gets a new id, the backup only saves transfers. If it keeps the id of a lost node, the next federation
-//! generation can be founded from the store. Such a store gets a mark. Its node may have lost votes and refusals, so it
-//! neither votes, nor accepts calls, nor grants leases, until a recovery that names it as the survivor is carried out
-//! (lease.md 13).
+//! If the node gets a new id, the backup only saves transfers. If it keeps the id of a lost node,
+//! the next federation generation can be founded from the store. Such a store gets a mark. Its node
+//! may have lost votes and refusals, so it neither votes, nor accepts calls, nor grants leases,
+//! until a recovery that names it as the survivor is carried out (lease.md 13).
 
 use std::fs;
 use std::io;
@@ -12,7 +12,9 @@ use std::sync::Arc;
 
 use verbund_identity::SignedHead;
 use verbund_machine::{AuditRecord, RecordedEntry, State};
-use verbund_store::{ArchiveError, Header, OpenError, Store, StoreFailure, StoreOptions, replace_file};
+use verbund_store::{
+    ArchiveError, Header, OpenError, Store, StoreFailure, StoreOptions, replace_file,
+};
 
 use super::CarryOutError;
 use crate::consensus::archive_start::ArchiveStart;
@@ -59,7 +61,8 @@ impl Restoring {
     /// Creates the store of `header`'s node in `dir`. Fails if there already is one.
     pub fn begin(dir: &Path, header: Header, node: RestoreAs) -> Result<Self, RestoreError> {
         if node == RestoreAs::Survivor {
-            // Create the mark first, before the directory contains anything that looks like a node's own log.
+            // Create the mark first, before the directory contains anything that looks like a
+            // node's own log.
             let marked = fs::create_dir_all(dir).and_then(|()| replace_file(&mark(dir), b"", None));
             marked.map_err(|source| RestoreError::Io { path: dir.to_owned(), source })?;
         }
@@ -72,7 +75,8 @@ impl Restoring {
         move |source| RestoreError::Io { path, source }
     }
 
-    /// Sets the state with which the archive begins, for a backup that does not reach back to the genesis.
+    /// Sets the state with which the archive begins, for a backup that does not reach back to the
+    /// genesis.
     pub fn begin_with(&self, state: &State) -> Result<(), RestoreError> {
         let start = ArchiveStart::of(&self.store, state.federation().value.id);
         start.set(state).map_err(self.io())
@@ -85,10 +89,12 @@ impl Restoring {
             archive.start_at(record.at.index)?;
         }
         archive.append(record.at.index, &record.to_bytes())?;
-        if let RecordedEntry::Membership { membership, .. } | RecordedEntry::Founding { membership, .. } = &record.entry
+        if let RecordedEntry::Membership { membership, .. }
+        | RecordedEntry::Founding { membership, .. } = &record.entry
         {
             let at = codec::log_id(record.at.term, record.at.node, record.at.index);
-            self.members = StoredMembership::new(Some(at), from_machine(membership).map_err(self.io())?);
+            self.members =
+                StoredMembership::new(Some(at), from_machine(membership).map_err(self.io())?);
         }
         Ok(())
     }
@@ -104,7 +110,9 @@ impl Restoring {
         let meta = SnapshotMeta { last_log_id: Some(last), last_membership: self.members.clone() };
         self.store.archive().sync()?;
         let snapshot = Snapshot { meta, snapshot: Arc::new(state.clone()) };
-        image::write(self.store.image(), None, &snapshot).map_err(io::Error::other).map_err(self.io())?;
+        image::write(self.store.image(), None, &snapshot)
+            .map_err(io::Error::other)
+            .map_err(self.io())?;
         // Vote and log are now the same as if a leader had sent the snapshot.
         self.store.log().save_vote(&candidacy(at.term, at.node))?;
         self.store.log().purge(to_store(&last))?;
@@ -130,13 +138,14 @@ fn mark(dir: &Path) -> PathBuf {
 
 /// Returns true if the store came from a backup and its node has not founded a generation yet.
 pub(crate) fn is_restored(dir: &Path) -> bool {
-    // If the file cannot be checked, treat the store as restored. A node that may have lost its votes must not take
-    // part.
+    // If the file cannot be checked, treat the store as restored. A node that may have lost its
+    // votes must not take part.
     fs::exists(mark(dir)).unwrap_or(true)
 }
 
-/// Removes the mark of a restored store, which continues under the founder's id. No node has voted or granted leases
-/// under that id. Does nothing if there is no mark. No node may have the store open.
+/// Removes the mark of a restored store, which continues under the founder's id. No node has voted
+/// or granted leases under that id. Does nothing if there is no mark. No node may have the store
+/// open.
 pub(super) fn settle(dir: &Path, founder: Header) -> Result<(), CarryOutError> {
     if !is_restored(dir) {
         return Ok(());

@@ -21,20 +21,21 @@ pub struct NodeConfig {
     pub id: NodeId,
     /// The genesis document, byte for byte.
     pub genesis: Vec<u8>,
-    /// True if this node founds the federation. Then it is the only voter of an empty log. Has no effect once the log
-    /// has entries.
+    /// True if this node founds the federation. Then it is the only voter of an empty log. Has no
+    /// effect once the log has entries.
     pub found: bool,
     pub timing: Timing,
     /// The exchange of heads, and checkpoints.
     pub heads: HeadSettings,
     /// The networks in which this node can reach others. If empty, all networks.
     pub networks: BTreeSet<String>,
-    /// True if inbound connections are forbidden. Then this node opens connections on which the others call it.
+    /// True if inbound connections are forbidden. Then this node opens connections on which the
+    /// others call it.
     pub accepts_nothing: bool,
     /// The maximum number of writes in the queue. Further ones wait until there is room.
     pub pending_writes: usize,
-    /// How long a starting node without a vote waits for the directives of a majority of sites before it accepts calls.
-    /// A voter waits without a limit.
+    /// How long a starting node without a vote waits for the directives of a majority of sites
+    /// before it accepts calls. A voter waits without a limit.
     pub hear: Duration,
     /// **Tests only**: the latest log format that this build claims to support.
     #[cfg(feature = "tamper")]
@@ -69,12 +70,12 @@ impl NodeConfig {
 /// The parts that a node needs besides its settings.
 pub struct NodeParts {
     pub store: Store,
-    /// The trust of its connections, which the node keeps up to date with the state. A joining node does not know the
-    /// other members until its state has caught up. Until then, it starts with the bundle of its contact
-    /// ([`crate::bundle_of`]).
+    /// The trust of its connections, which the node keeps up to date with the state. A joining node
+    /// does not know the other members until its state has caught up. Until then, it starts with
+    /// the bundle of its contact ([`crate::bundle_of`]).
     pub trust: Arc<Trust>,
-    /// The connections to and from other nodes. The node keeps their routes up to date. A joining node starts with the
-    /// routes of its contact ([`crate::routes_of`]).
+    /// The connections to and from other nodes. The node keeps their routes up to date. A joining
+    /// node starts with the routes of its contact ([`crate::routes_of`]).
     pub connections: PeerConnections,
     /// New connections of members.
     pub incoming: Incoming,
@@ -90,7 +91,9 @@ pub enum StartError {
     Genesis(#[from] verbund_machine::GenesisError),
     #[error(transparent)]
     Timing(#[from] TimingError),
-    #[error("the store in {dir} belongs to {found}, not to node {wanted}; check the data directory and the node id")]
+    #[error(
+        "the store in {dir} belongs to {found}, not to node {wanted}; check the data directory and the node id"
+    )]
     WrongStore {
         /// The store's directory.
         dir: String,

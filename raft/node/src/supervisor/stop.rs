@@ -16,8 +16,8 @@ const HAND_OVER: Duration = Duration::from_millis(400);
 const LAST_SNAPSHOT: Duration = Duration::from_millis(400);
 
 impl NodeHandle {
-    /// Waits until the node no longer takes part, because it was stopped, has halted, or its disk failed. Returns the
-    /// reason.
+    /// Waits until the node no longer takes part, because it was stopped, has halted, or its disk
+    /// failed. Returns the reason.
     pub async fn stopped(&self) -> String {
         let mut metrics = self.0.raft.metrics();
         loop {
@@ -27,8 +27,8 @@ impl NodeHandle {
                 }
                 return self.ended().map_or_else(|| fatal.to_string(), |ended| ended.to_string());
             }
-            // Do not watch each change: the metrics change with every write, and would wake the daemon's main thread
-            // each time.
+            // Do not watch each change: the metrics change with every write, and would wake the
+            // daemon's main thread each time.
             tokio::time::sleep(STOPPED_LOOK).await;
             if metrics.changed().await.is_err() {
                 return "stopped".to_owned();
@@ -36,8 +36,8 @@ impl NodeHandle {
         }
     }
 
-    /// Stops the node in order: hands leadership over, takes a snapshot, closes all connections, and writes everything
-    /// to disk. Fails if the store cannot be closed.
+    /// Stops the node in order: hands leadership over, takes a snapshot, closes all connections,
+    /// and writes everything to disk. Fails if the store cannot be closed.
     pub async fn shutdown(&self) -> Result<(), verbund_store::StoreFailure> {
         tokio::join!(self.hand_over(), self.leave_nothing_to_replay());
         self.stop().await;
@@ -50,12 +50,16 @@ impl NodeHandle {
         });
         let closed = closed.await;
         closed.unwrap_or_else(|error| {
-            Err(verbund_store::StoreFailure::Failed { what: "closing the store".to_owned(), why: error.to_string() })
+            Err(verbund_store::StoreFailure::Failed {
+                what: "closing the store".to_owned(),
+                why: error.to_string(),
+            })
         })
     }
 
-    /// Stops at once, without a handover. The disk is in the same state as after a crash. The store is closed when the
-    /// last handle is dropped. Closes all connections that use the node's trust, including those of other components.
+    /// Stops at once, without a handover. The disk is in the same state as after a crash. The store
+    /// is closed when the last handle is dropped. Closes all connections that use the node's trust,
+    /// including those of other components.
     pub async fn stop(&self) {
         self.0.tasks.abort_all();
         self.0.trust.close();
@@ -64,8 +68,8 @@ impl NodeHandle {
         let _ = self.0.raft.shutdown().await;
     }
 
-    /// Takes a snapshot of the applied state, so that the next start is quick. If that takes too long, the node stops
-    /// anyway.
+    /// Takes a snapshot of the applied state, so that the next start is quick. If that takes too
+    /// long, the node stops anyway.
     async fn leave_nothing_to_replay(&self) {
         let applied = self.status().head.index;
         let mut metrics = self.0.raft.metrics();
@@ -78,7 +82,10 @@ impl NodeHandle {
             }
         };
         if tokio::time::timeout(LAST_SNAPSHOT, taken).await.is_err() {
-            tracing::warn!(applied, "cannot write the last snapshot in time; the next start replays the log");
+            tracing::warn!(
+                applied,
+                "cannot write the last snapshot in time; the next start replays the log"
+            );
         }
     }
 

@@ -1,4 +1,5 @@
-//! Attacks by a hostile member. Each defence has a control: the same attack succeeds while the defence is off.
+//! Attacks by a hostile member. Each defence has a control: the same attack succeeds while the
+//! defence is off.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -26,8 +27,15 @@ async fn all_nodes_refuse_a_forged_envelope() {
     let cluster = Cluster::of(3).await;
     let leader = cluster.leader().await;
     let submitted = cluster.node(leader).forge(forged(&cluster, "forged")).await.unwrap();
-    assert!(matches!(submitted.outcome, Outcome::Refused(Refusal::BadSignature { .. })), "{:?}", submitted.outcome);
-    until("all nodes have the alarm", || cluster.all().all(|running| running.has_alarm("unauthorised-entry"))).await;
+    assert!(
+        matches!(submitted.outcome, Outcome::Refused(Refusal::BadSignature { .. })),
+        "{:?}",
+        submitted.outcome
+    );
+    until("all nodes have the alarm", || {
+        cluster.all().all(|running| running.has_alarm("unauthorised-entry"))
+    })
+    .await;
     cluster.until_equal().await;
     for running in cluster.all() {
         let state = running.node.read().await.unwrap();
@@ -41,8 +49,8 @@ async fn all_nodes_refuse_a_forged_envelope() {
     assert!(entry_exists(&cluster.node(leader).read().await.unwrap(), "true"));
 }
 
-/// The leader of three voters proposes itself as the only voter. Returns the cluster, the leader, and whether that was
-/// committed.
+/// The leader of three voters proposes itself as the only voter. Returns the cluster, the leader,
+/// and whether that was committed.
 async fn propose_sole_voter(defended: bool) -> (Cluster, usize, bool) {
     let cluster = Cluster::of(3).await;
     let leader = cluster.leader().await;
@@ -64,7 +72,10 @@ async fn followers_reject_a_forged_membership() {
     assert!(!done, "followers must reject the membership");
     let followers: Vec<usize> = (0..3).filter(|i| *i != leader).collect();
     for follower in &followers {
-        until("the follower has the alarm", || cluster.running(*follower).has_alarm("forged-membership")).await;
+        until("the follower has the alarm", || {
+            cluster.running(*follower).has_alarm("forged-membership")
+        })
+        .await;
         let alarms = cluster.node(*follower).alarms();
         let named = format!("node {}", cluster.running(leader).id);
         assert!(
@@ -103,11 +114,15 @@ async fn followers_reject_far_future_timestamps() {
     let leader = cluster.leader().await;
     cluster.must(leader, cluster.entry("before")).await;
     cluster.node(leader).tamper().stamp_with(Some(YEAR_2099));
-    let submitted =
-        tokio::time::timeout(Duration::from_secs(3), cluster.node(leader).submit(cluster.entry("late"))).await;
+    let submitted = tokio::time::timeout(
+        Duration::from_secs(3),
+        cluster.node(leader).submit(cluster.entry("late")),
+    )
+    .await;
     assert!(!matches!(submitted, Ok(Ok(_))), "no follower may accept the entry");
     for follower in (0..3).filter(|i| *i != leader) {
-        until("the follower has the alarm", || cluster.running(follower).has_alarm("clock-ahead")).await;
+        until("the follower has the alarm", || cluster.running(follower).has_alarm("clock-ahead"))
+            .await;
         assert!(cluster.node(follower).read_stale().0.time() < YEAR_2099);
     }
     until("the leader has the alarm", || cluster.running(leader).has_alarm("clock-ahead")).await;
@@ -124,7 +139,8 @@ async fn control_far_future_timestamp_succeeds_without_the_check() {
     let leader = cluster.leader().await;
     cluster.all().for_each(|running| running.node.tamper().switch_off(Defence::Stamp));
     cluster.node(leader).tamper().stamp_with(Some(YEAR_2099));
-    // The log's time is now past the end of the envelope's validity. No later envelope would be valid either.
+    // The log's time is now past the end of the envelope's validity. No later envelope would be
+    // valid either.
     let outcome = cluster.submit(leader, cluster.entry("late")).await;
     assert!(matches!(outcome, Outcome::Refused(Refusal::Expired { .. })), "{outcome:?}");
     assert!(cluster.node(leader).read().await.unwrap().time() >= YEAR_2099);
@@ -137,7 +153,8 @@ async fn leader_with_a_fast_clock_resigns() {
     cluster.running(leader).clock.shift(3_600_000);
     until("another node leads", || {
         let leaders: Vec<_> = cluster.all().map(|running| running.node.status().leader).collect();
-        leaders.iter().all(|l| l.is_some() && *l == leaders[0]) && leaders[0] != Some(cluster.running(leader).id)
+        leaders.iter().all(|l| l.is_some() && *l == leaders[0])
+            && leaders[0] != Some(cluster.running(leader).id)
     })
     .await;
     assert!(cluster.running(leader).has_alarm("clock-ahead"));
@@ -146,7 +163,8 @@ async fn leader_with_a_fast_clock_resigns() {
     cluster.until_equal().await;
 }
 
-/// The leader sends one follower a different entry than the others. Returns the cluster, the leader, and that follower.
+/// The leader sends one follower a different entry than the others. Returns the cluster, the
+/// leader, and that follower.
 async fn forked_federation(defended: bool) -> (Cluster, usize, usize) {
     let cluster = Cluster::of(3).await;
     let leader = cluster.leader().await;
@@ -158,19 +176,25 @@ async fn forked_federation(defended: bool) -> (Cluster, usize, usize) {
     cluster.until_equal().await;
     cluster.node(leader).tamper().lie_to(cluster.running(fooled).id);
     cluster.must(leader, cluster.entry("two-stories")).await;
-    until("the leader has sent the changed entry", || cluster.node(leader).tamper().lies() == 1).await;
+    until("the leader has sent the changed entry", || cluster.node(leader).tamper().lies() == 1)
+        .await;
     (cluster, leader, fooled)
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn fork_stops_writes_even_after_a_restart() {
     let (mut cluster, leader, fooled) = forked_federation(true).await;
-    until("all nodes report the fork", || cluster.all().all(|running| running.has_alarm("fork"))).await;
+    until("all nodes report the fork", || cluster.all().all(|running| running.has_alarm("fork")))
+        .await;
     let named = cluster.running(fooled).id.to_string();
     for (index, running) in cluster.nodes.iter().flatten().enumerate() {
         let alarms = running.node.alarms();
         let fork = alarms.iter().find(|raised| raised.alarm.name() == "fork").unwrap();
-        assert!(fork.alarm.to_string().contains(&named), "the alarm must name the nodes: {}", fork.alarm);
+        assert!(
+            fork.alarm.to_string().contains(&named),
+            "the alarm must name the nodes: {}",
+            fork.alarm
+        );
         let error = running.node.submit(cluster.entry(&format!("late-{index}"))).await.unwrap_err();
         assert!(matches!(error, SubmitError::WritesStopped { .. }), "{error}");
     }
@@ -178,14 +202,21 @@ async fn fork_stops_writes_even_after_a_restart() {
     let gone = cluster.kill(other).await;
     cluster.revive(other, gone).await;
     let error = cluster.node(other).submit(cluster.entry("later")).await.unwrap_err();
-    assert!(matches!(error, SubmitError::WritesStopped { .. }), "writes must stay stopped after a restart: {error}");
-    assert!(entry_exists(&cluster.node(other).read_stale().0, "before"), "earlier entries must be kept");
+    assert!(
+        matches!(error, SubmitError::WritesStopped { .. }),
+        "writes must stay stopped after a restart: {error}"
+    );
+    assert!(
+        entry_exists(&cluster.node(other).read_stale().0, "before"),
+        "earlier entries must be kept"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn writes_resume_after_operators_clear_a_fork() {
     let (mut cluster, leader, fooled) = forked_federation(true).await;
-    until("all nodes report the fork", || cluster.all().all(|running| running.has_alarm("fork"))).await;
+    until("all nodes report the fork", || cluster.all().all(|running| running.has_alarm("fork")))
+        .await;
     cluster.kill(fooled).await;
     let others: Vec<usize> = (0..3).filter(|node| *node != fooled).collect();
     for node in &others {
@@ -228,8 +259,14 @@ async fn two_heads_for_one_index_raise_an_alarm() {
     let cluster = Cluster::of(3).await;
     let liar = cluster.follower().await;
     cluster.node(liar).tamper().sign_two_heads(true);
-    until("a node reports the two heads", || cluster.all().any(|running| running.has_alarm("equivocation"))).await;
-    let raised = cluster.all().flat_map(|running| running.node.alarms()).find(|r| r.alarm.name() == "equivocation");
+    until("a node reports the two heads", || {
+        cluster.all().any(|running| running.has_alarm("equivocation"))
+    })
+    .await;
+    let raised = cluster
+        .all()
+        .flat_map(|running| running.node.alarms())
+        .find(|r| r.alarm.name() == "equivocation");
     assert!(raised.unwrap().alarm.to_string().contains(&cluster.running(liar).id.to_string()));
 }
 
@@ -238,7 +275,8 @@ async fn diverged_learner_halts_alone() {
     let mut cluster = Cluster::of(3).await;
     let learner = cluster.admit().await;
     let id = cluster.running(learner).id;
-    until("the new node is a learner", || cluster.node(learner).status().learners.contains(&id)).await;
+    until("the new node is a learner", || cluster.node(learner).status().learners.contains(&id))
+        .await;
     cluster.until_equal().await;
     let leader = cluster.leader().await;
     cluster.node(leader).tamper().lie_to(id);
@@ -248,7 +286,10 @@ async fn diverged_learner_halts_alone() {
     assert!(!why.is_empty());
     let next = (0..3).find(|i| *i != learner).unwrap();
     cluster.must(next, cluster.entry("they-go-on")).await;
-    assert!(cluster.all().filter(|r| r.id != id).all(|running| !running.has_alarm("fork")), "alone");
+    assert!(
+        cluster.all().filter(|r| r.id != id).all(|running| !running.has_alarm("fork")),
+        "alone"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -279,7 +320,11 @@ async fn node_cannot_send_messages_for_another() {
 }
 
 /// Returns connections to a running node with any certificate.
-fn connections_with(identity: std::sync::Arc<LiveIdentity>, target: &Running, site: &Site) -> PeerConnections {
+fn connections_with(
+    identity: std::sync::Arc<LiveIdentity>,
+    target: &Running,
+    site: &Site,
+) -> PeerConnections {
     let (connections, _inbound) = PeerConnections::new(
         TlsCredentials { trust: target.trust.clone(), identity },
         PeerConnectionsSettings::default(),
@@ -297,15 +342,18 @@ async fn operator_certificate_cannot_call_raft() {
     let cluster = Cluster::of(1).await;
     let target = cluster.running(0);
     // A valid certificate of the site's CA, but for a user.
-    let identity = issue_identity(&cluster.sites[0], Subject::User(UserId::new("operator").unwrap()));
+    let identity =
+        issue_identity(&cluster.sites[0], Subject::User(UserId::new("operator").unwrap()));
     let connections = connections_with(identity, target, &cluster.sites[0]);
-    let (code, message) = call_raft(&connections, cluster.federation, target.id, NodeId::mint(0, 1)).await;
+    let (code, message) =
+        call_raft(&connections, cluster.federation, target.id, NodeId::mint(0, 1)).await;
     assert_eq!(code, Code::PermissionDenied, "{message}");
     assert!(message.contains("operator"), "{message}");
     // Control: without the table of permissions the call reaches Raft.
     target.node.tamper().switch_off(Defence::MayCall);
     target.node.tamper().switch_off(Defence::Speaker);
-    let (code, message) = call_raft(&connections, cluster.federation, target.id, NodeId::mint(0, 1)).await;
+    let (code, message) =
+        call_raft(&connections, cluster.federation, target.id, NodeId::mint(0, 1)).await;
     assert_eq!(code, Code::Ok, "{message}");
 }
 
@@ -322,13 +370,15 @@ async fn certificate_for_a_foreign_node_is_refused() {
         (cluster.running(2).id, "belongs to site site-3"),
         (NodeId::mint(0, 0), "was never admitted"),
     ] {
-        let connections = connections_with(issue_identity(site, Subject::Node(node)), target, &cluster.sites[0]);
+        let connections =
+            connections_with(issue_identity(site, Subject::Node(node)), target, &cluster.sites[0]);
         let (code, message) = call_raft(&connections, cluster.federation, target.id, node).await;
         assert_eq!(code, Code::PermissionDenied, "{message}");
         assert!(message.contains(wanted), "{message}");
     }
 
-    let connections = connections_with(issue_identity(site, Subject::Node(second)), target, &cluster.sites[0]);
+    let connections =
+        connections_with(issue_identity(site, Subject::Node(second)), target, &cluster.sites[0]);
     let elsewhere = FederationId(Hash([7; 32]));
     let (code, message) = call_raft(&connections, elsewhere, target.id, second).await;
     assert_eq!(code, Code::FailedPrecondition, "{message}");

@@ -28,7 +28,8 @@ async fn writes_continue_after_the_leaders_clock_jumped() {
     for round in 0..3 {
         let leader = cluster.leader().await;
         write_with_wrong_clock(&cluster, leader, &format!("during-{round}"), HOUR).await;
-        // If an entry with the wrong time had been applied, this write could only succeed after an hour.
+        // If an entry with the wrong time had been applied, this write could only succeed after an
+        // hour.
         cluster.must(leader, cluster.entry(&format!("after-{round}"))).await;
     }
     cluster.until_equal().await;
@@ -58,7 +59,10 @@ async fn follower_with_a_slow_clock_raises_no_alarm() {
     tokio::time::sleep(3 * cluster.heads.interval).await;
     cluster.running(slow).clock.shift(-HOUR);
     cluster.must(leader, cluster.entry("during")).await;
-    until("the slow node has the entry", || entry_exists(&cluster.node(slow).read_stale().0, "during")).await;
+    until("the slow node has the entry", || {
+        entry_exists(&cluster.node(slow).read_stale().0, "during")
+    })
+    .await;
     assert_eq!(clock_alarms(&cluster), 0);
     // It can also lead, because it uses the time on which most clocks agree.
     cluster.node(leader).transfer_leader(cluster.running(slow).id).await;

@@ -1,5 +1,5 @@
-//! Directives work without the log. At all nodes that can be reached, they take effect at once. At the others, they
-//! take effect before these nodes accept peers.
+//! Directives work without the log. At all nodes that can be reached, they take effect at once. At
+//! the others, they take effect before these nodes accept peers.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -26,7 +26,9 @@ fn unsigned(cluster: &Cluster, site: usize) -> SignedDirective {
         predecessor: federation.id.0,
         coordinator_set_version: federation.coordinators.version,
         issued: 1,
-        order: state.exclude_site_order(&cluster.sites[site].domain.site, "its operator sold the keys").unwrap(),
+        order: state
+            .exclude_site_order(&cluster.sites[site].domain.site, "its operator sold the keys")
+            .unwrap(),
         accept_quorum_loss: true,
     };
     SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() }
@@ -48,12 +50,19 @@ fn exclusion(cluster: &Cluster, site: usize) -> SignedDirective {
 fn connected(cluster: &Cluster, node: usize, other: usize) -> bool {
     let id = cluster.running(other).id;
     let subject = verbund_identity::Subject::Node(id);
-    cluster.node(node).status().connections.iter().any(|connection| connection.peer.subject == subject)
+    cluster
+        .node(node)
+        .status()
+        .connections
+        .iter()
+        .any(|connection| connection.peer.subject == subject)
 }
 
 /// Returns all running nodes except `out`.
 fn others(cluster: &Cluster, out: usize) -> Vec<usize> {
-    (0..cluster.nodes.len()).filter(|index| *index != out && cluster.nodes[*index].is_some()).collect()
+    (0..cluster.nodes.len())
+        .filter(|index| *index != out && cluster.nodes[*index].is_some())
+        .collect()
 }
 
 async fn until_enforced(cluster: &Cluster, out: usize) {
@@ -66,7 +75,10 @@ async fn until_enforced(cluster: &Cluster, out: usize) {
     })
     .await;
     for node in rest {
-        assert!(!connected(cluster, node, out), "node {node} is still connected to the excluded node");
+        assert!(
+            !connected(cluster, node, out),
+            "node {node} is still connected to the excluded node"
+        );
     }
 }
 
@@ -84,47 +96,68 @@ async fn exclusion_submitted_at_one_node_reaches_all() {
 
     let signed = exclusion(&cluster, out);
     let taken = cluster.node(1).take_directive(&to_file(&signed)).await.unwrap();
-    assert!(taken.is_new && !connected(&cluster, 1, out), "an accepted directive must be in effect");
+    assert!(
+        taken.is_new && !connected(&cluster, 1, out),
+        "an accepted directive must be in effect"
+    );
     assert!(cluster.node(1).distrusts_key(&key_id(cluster.sites[out].node_key.public_key())));
     until_enforced(&cluster, out).await;
     let again = cluster.node(1).take_directive(&to_file(&signed)).await.unwrap();
     assert!(!again.is_new && again.hash == taken.hash, "a repeated directive must change nothing");
 
-    for held in others(&cluster, out).iter().map(|node| cluster.node(*node).directives().remove(0)) {
+    for held in others(&cluster, out).iter().map(|node| cluster.node(*node).directives().remove(0))
+    {
         assert_eq!((held.hash, held.recorded), (taken.hash, false));
         for signed in &held.receipts {
             let state = cluster.node(0).read_stale().0;
             let node = state.node(&signed.receipt.node).unwrap();
             let key = &state.key(&node.value.key).unwrap().value.key;
             assert!(AwsVerifier.verify(key, &signed.receipt.message(), &signed.signature));
-            assert!(node.value.site == signed.receipt.site && signed.receipt.done >= signed.receipt.heard);
-            assert!(signed.receipt.lines >= 1, "the excluded node was connected everywhere: {signed:?}");
+            assert!(
+                node.value.site == signed.receipt.site
+                    && signed.receipt.done >= signed.receipt.heard
+            );
+            assert!(
+                signed.receipt.lines >= 1,
+                "the excluded node was connected everywhere: {signed:?}"
+            );
         }
     }
-    let written = tokio::time::timeout(Duration::from_secs(20), cluster.node(out).submit(cluster.entry("after"))).await;
+    let written = tokio::time::timeout(
+        Duration::from_secs(20),
+        cluster.node(out).submit(cluster.entry("after")),
+    )
+    .await;
     assert!(
-        matches!(written, Err(_) | Ok(Err(SubmitError::NoLeader | SubmitError::OutcomeUnknown { .. }))),
+        matches!(
+            written,
+            Err(_) | Ok(Err(SubmitError::NoLeader | SubmitError::OutcomeUnknown { .. }))
+        ),
         "{written:?}"
     );
     // The others continue, and the log records the directive.
     cluster.must(0, cluster.entry("without-it")).await;
-    cluster.must(0, cluster.coordinator.envelope(Command::RecordDirective { directive: signed })).await;
+    cluster
+        .must(0, cluster.coordinator.envelope(Command::RecordDirective { directive: signed }))
+        .await;
     for node in others(&cluster, out) {
-        until("the log has recorded the directive", || cluster.node(node).directives()[0].recorded).await;
+        until("the log has recorded the directive", || cluster.node(node).directives()[0].recorded)
+            .await;
         assert!(!connected(&cluster, node, out));
         assert!(!entry_exists(&cluster.node(node).read_stale().0, "after"));
     }
 }
 
-/// An auditor requires a majority of the sites that were active at an index. An exclusion lowers that number.
+/// An auditor requires a majority of the sites that were active at an index. An exclusion lowers
+/// that number.
 #[tokio::test(flavor = "multi_thread")]
 async fn heads_before_an_exclusion_need_the_old_majority() {
     let mut cluster = Cluster::of(3).await;
     let out = cluster.admit().await;
     cluster.until_equal().await;
 
-    // A node signs only the newest entry at each exchange, every 200 ms. So many entries have heads of one or two sites
-    // only.
+    // A node signs only the newest entry at each exchange, every 200 ms. So many entries have heads
+    // of one or two sites only.
     let first = cluster.node(0).read_stale().0.applied().index;
     for number in 0..25 {
         cluster.must(0, cluster.entry(&format!("entry-{number}"))).await;
@@ -134,7 +167,8 @@ async fn heads_before_an_exclusion_need_the_old_majority() {
     let directive = exclusion(&cluster, out);
     let command = Command::RecordDirective { directive };
     cluster.must(0, cluster.coordinator.envelope(command)).await;
-    let excluded = cluster.node(0).read_stale().0.site(&cluster.sites[out].domain.site).unwrap().version;
+    let excluded =
+        cluster.node(0).read_stale().0.site(&cluster.sites[out].domain.site).unwrap().version;
 
     let vouched = |most| cluster.node(0).vouched_heads(most);
     until("a majority of the remaining sites has signed the head", || {
@@ -153,17 +187,24 @@ async fn directive_is_relayed_to_an_unconnected_node() {
     let (bringer, other) = (cluster.admit_silent().await, cluster.admit_silent().await);
     cluster.until_equal().await;
     until("all possible connections are open", || {
-        [bringer, other, out].iter().all(|node| connected(&cluster, 0, *node)) && connected(&cluster, other, out)
+        [bringer, other, out].iter().all(|node| connected(&cluster, 0, *node))
+            && connected(&cluster, other, out)
     })
     .await;
-    assert!(!connected(&cluster, bringer, other), "two nodes without listeners cannot be connected");
+    assert!(
+        !connected(&cluster, bringer, other),
+        "two nodes without listeners cannot be connected"
+    );
 
     cluster.node(bringer).take_directive(&to_file(&exclusion(&cluster, out))).await.unwrap();
     until("the other node has enforced the directive", || {
         cluster.node(other).directives().len() == 1 && !connected(&cluster, other, out)
     })
     .await;
-    until("the first node has forwarded the directive", || cluster.node(0).counts().directives_passed_on == 1).await;
+    until("the first node has forwarded the directive", || {
+        cluster.node(0).counts().directives_passed_on == 1
+    })
+    .await;
     until_enforced(&cluster, out).await;
 }
 
@@ -180,11 +221,18 @@ async fn excluded_leader_is_replaced() {
     let rest = others(&cluster, out);
     until("another node leads", || {
         let leaders: Vec<_> = rest.iter().map(|node| cluster.node(*node).status().leader).collect();
-        leaders[0].is_some() && leaders[0] != Some(cluster.running(out).id) && leaders.iter().all(|l| *l == leaders[0])
+        leaders[0].is_some()
+            && leaders[0] != Some(cluster.running(out).id)
+            && leaders.iter().all(|l| *l == leaders[0])
     })
     .await;
 
-    cluster.must(follower, cluster.coordinator.envelope(Command::RecordDirective { directive: signed })).await;
+    cluster
+        .must(
+            follower,
+            cluster.coordinator.envelope(Command::RecordDirective { directive: signed }),
+        )
+        .await;
     until("the excluded node is no longer a voter", || {
         rest.iter().all(|node| {
             let voters = cluster.node(*node).status().voters;
@@ -193,8 +241,15 @@ async fn excluded_leader_is_replaced() {
     })
     .await;
 
-    let written = tokio::time::timeout(Duration::from_secs(20), cluster.node(out).submit(cluster.entry("alone"))).await;
-    assert!(!matches!(written, Ok(Ok(_))), "an excluded leader must not be able to write: {written:?}");
+    let written = tokio::time::timeout(
+        Duration::from_secs(20),
+        cluster.node(out).submit(cluster.entry("alone")),
+    )
+    .await;
+    assert!(
+        !matches!(written, Ok(Ok(_))),
+        "an excluded leader must not be able to write: {written:?}"
+    );
     cluster.must(follower, cluster.entry("after")).await;
     let state = cluster.node(follower).read().await.unwrap();
     assert!(entry_exists(&state, "after") && !entry_exists(&state, "alone"));
@@ -216,7 +271,11 @@ async fn returning_node_fetches_directives_before_accepting_peers() {
     // The excluded site keeps trying to connect.
     cluster.revive(2, gone).await;
     assert!(cluster.node(2).heard_directives(Duration::from_secs(30)).await);
-    assert_eq!(cluster.node(2).directives().len(), 1, "the node must have the directive before it accepts peers");
+    assert_eq!(
+        cluster.node(2).directives().len(),
+        1,
+        "the node must have the directive before it accepts peers"
+    );
     assert!(!connected(&cluster, 2, out));
     until_enforced(&cluster, out).await;
 
@@ -224,7 +283,11 @@ async fn returning_node_fetches_directives_before_accepting_peers() {
     let gone = cluster.kill(2).await;
     let (first, second) = (cluster.kill(0).await, cluster.kill(1).await);
     cluster.revive(2, gone).await;
-    assert_eq!(cluster.node(2).directives().len(), 1, "the node must read the directive from its disk");
+    assert_eq!(
+        cluster.node(2).directives().len(),
+        1,
+        "the node must read the directive from its disk"
+    );
     assert!(
         !cluster.node(2).heard_directives(Duration::from_millis(500)).await,
         "no majority of sites can have sent its directives"
@@ -261,7 +324,10 @@ async fn directive_without_valid_signatures_is_refused() {
         (&altered, DirectiveError::BadSignature { key }),
         (&forged, DirectiveError::BadSignature { key }),
     ] {
-        assert_eq!(cluster.node(0).take_directive(&to_file(signed)).await, Err(NotTaken::Invalid(wanted)));
+        assert_eq!(
+            cluster.node(0).take_directive(&to_file(signed)).await,
+            Err(NotTaken::Invalid(wanted))
+        );
     }
     // A peer that sends an invalid directive is disconnected and counted. It may connect again.
     let told = cluster.node(out).tell_directive(cluster.running(0).id, to_file(&foreign)).await;
@@ -270,8 +336,13 @@ async fn directive_without_valid_signatures_is_refused() {
     until("the sender is connected again", || connected(&cluster, 0, out)).await;
     assert!(cluster.all().all(|running| running.node.directives().is_empty()));
 
-    // Control: the same peer may send the directive with a valid signature, even though it is the excluded node itself.
-    cluster.node(out).tell_directive(cluster.running(0).id, to_file(&exclusion(&cluster, out))).await.ok();
+    // Control: the same peer may send the directive with a valid signature, even though it is the
+    // excluded node itself.
+    cluster
+        .node(out)
+        .tell_directive(cluster.running(0).id, to_file(&exclusion(&cluster, out)))
+        .await
+        .ok();
     until_enforced(&cluster, out).await;
 }
 
@@ -301,15 +372,18 @@ async fn directive_of_unknown_coordinators_waits_until_they_are_known() {
         accept_quorum_loss: false,
     };
 
-    let mut signed = SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
+    let mut signed =
+        SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
     sign(&mut signed, &next);
 
     let refused = cluster.node(0).take_directive(&to_file(&signed)).await;
     assert_eq!(refused, Err(NotTaken::Ahead { found: 2, known: 1 }));
     assert!(cluster.node(0).directives().is_empty());
 
-    let action =
-        verbund_model::resource::Action::SetCoordinators { keys: vec![next.public_key().clone()], threshold: 1 };
+    let action = verbund_model::resource::Action::SetCoordinators {
+        keys: vec![next.public_key().clone()],
+        threshold: 1,
+    };
     cluster.must(0, cluster.coordinator.envelope(Command::Propose { action })).await;
     until("the waiting directive is accepted", || cluster.node(0).directives().len() == 1).await;
 }
@@ -323,12 +397,16 @@ async fn new_site_takes_exclusions_from_the_state() {
     let signed = exclusion(&cluster, out);
     cluster.node(1).take_directive(&to_file(&signed)).await.unwrap();
     until_enforced(&cluster, out).await;
-    cluster.must(0, cluster.coordinator.envelope(Command::RecordDirective { directive: signed })).await;
+    cluster
+        .must(0, cluster.coordinator.envelope(Command::RecordDirective { directive: signed }))
+        .await;
     let _gone = cluster.kill(out).await;
 
-    // The signer is no longer a coordinator. From now on, only the state proves the directive to nodes that join.
+    // The signer is no longer a coordinator. From now on, only the state proves the directive to
+    // nodes that join.
     let successor = Arc::new(SoftwareKey::generate(Algorithm::P384).unwrap());
-    let action = Action::SetCoordinators { keys: vec![successor.public_key().clone()], threshold: 1 };
+    let action =
+        Action::SetCoordinators { keys: vec![successor.public_key().clone()], threshold: 1 };
     cluster.must(0, cluster.coordinator.envelope(Command::Propose { action })).await;
     cluster.coordinator = Author::new(cluster.federation, successor, 1);
     cluster.must(0, cluster.coordinator.envelope(Command::OpenSession {})).await;
@@ -381,20 +459,24 @@ async fn directive_arrives_after_interrupted_exchanges() {
         cluster.node(node).tamper().be_silent_about_directives(silent);
     };
 
-    // Each node starts while the other one does not answer, gets answers from the majority, and cancels its call to the
-    // other.
+    // Each node starts while the other one does not answer, gets answers from the majority, and
+    // cancels its call to the other.
     for (starts, is_silent) in [(bringer, other), (other, bringer)] {
         silence(&cluster, is_silent, true);
         let gone = cluster.kill(starts).await;
         cluster.revive(starts, gone).await;
-        until("the node has the directives of a majority", || cluster.node(starts).has_heard()).await;
+        until("the node has the directives of a majority", || cluster.node(starts).has_heard())
+            .await;
     }
 
     silence(&cluster, other, true);
     let signed = exclusion(&cluster, out);
     let (_first, _second) = (cluster.kill(out).await, cluster.kill(2).await);
     cluster.node(bringer).take_directive(&to_file(&signed)).await.unwrap();
-    assert!(cluster.node(other).directives().is_empty(), "control: the other node does not have the directive yet");
+    assert!(
+        cluster.node(other).directives().is_empty(),
+        "control: the other node does not have the directive yet"
+    );
 
     // The connection works again. Without a quorum the log cannot deliver the directive.
     [bringer, other].into_iter().for_each(|node| silence(&cluster, node, false));

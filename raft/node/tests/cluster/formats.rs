@@ -1,4 +1,5 @@
-//! A node of an older build in a federation that enables a log format which the node does not support.
+//! A node of an older build in a federation that enables a log format which the node does not
+//! support.
 
 use verbund_machine::FORMAT;
 use verbund_model::resource::Action;
@@ -15,8 +16,9 @@ fn switch_on(format: u32) -> Command {
     Command::Propose { action: Action::SwitchOn { format } }
 }
 
-/// Starts three nodes and enables the formats of a later release. One follower does not support them, unless `updated`
-/// is set. Returns the cluster, that follower, and the index of the last entry that enabled a format.
+/// Starts three nodes and enables the formats of a later release. One follower does not support
+/// them, unless `updated` is set. Returns the cluster, that follower, and the index of the last
+/// entry that enabled a format.
 async fn switched_on(updated: bool) -> (Cluster, usize, u64) {
     let cluster = Cluster::of(3).await;
     let leader = cluster.leader().await;
@@ -55,12 +57,17 @@ async fn older_build_halts_at_an_unknown_format() {
     };
     assert!(named(&said), "{said}");
     let alarms = cluster.node(old).alarms();
-    let alarm =
-        alarms.iter().find(|raised| raised.alarm.name() == "unknown-format").expect("the old node has the alarm");
+    let alarm = alarms
+        .iter()
+        .find(|raised| raised.alarm.name() == "unknown-format")
+        .expect("the old node has the alarm");
     assert!(named(&alarm.alarm.to_string()), "{}", alarm.alarm);
     let state = cluster.node(old).read_stale().0;
     assert!(state.applied().index < entry, "the unknown entry must not be applied");
-    assert!(entry_exists(&state, "before") && !entry_exists(&state, "after"), "no later entry may be applied");
+    assert!(
+        entry_exists(&state, "before") && !entry_exists(&state, "after"),
+        "no later entry may be applied"
+    );
 
     // The others continue without that alarm.
     let others: Vec<usize> = (0..3).filter(|number| *number != old).collect();
@@ -69,7 +76,8 @@ async fn older_build_halts_at_an_unknown_format() {
         assert!(!cluster.running(*number).has_alarm("unknown-format"));
     }
 
-    // The same build cannot start again, because of the same entry. After an update, the node continues from there.
+    // The same build cannot start again, because of the same entry. After an update, the node
+    // continues from there.
     let gone = cluster.kill(old).await;
     let said = cluster.does_not_revive(gone).await;
     assert!(named(&said), "{said}");
@@ -92,14 +100,16 @@ async fn control_build_that_knows_the_format_continues() {
     assert!(entry_exists(&running.node.read_stale().0, "after"));
 }
 
-/// If the node accepted it, replicas would apply the entry and halt until a release supports the format.
+/// If the node accepted it, replicas would apply the entry and halt until a release supports the
+/// format.
 #[tokio::test(flavor = "multi_thread")]
 async fn node_refuses_to_enable_an_unknown_format() {
     let cluster = Cluster::found().await;
     for format in 2..=FORMAT {
         cluster.must(0, cluster.coordinator.envelope(switch_on(format))).await;
     }
-    let error = cluster.node(0).submit(cluster.coordinator.envelope(switch_on(LATER))).await.unwrap_err();
+    let error =
+        cluster.node(0).submit(cluster.coordinator.envelope(switch_on(LATER))).await.unwrap_err();
     let SubmitError::Refused(Refusal::Invalid { reason, .. }) = &error else { panic!("{error}") };
     assert!(reason.is("unknown_format"), "{error}");
     cluster.must(0, cluster.entry("after")).await;

@@ -1,5 +1,5 @@
-//! Questions that nodes forward for users. The certificate identifies the asking node, and questions and answers have a
-//! maximum size.
+//! Questions that nodes forward for users. The certificate identifies the asking node, and
+//! questions and answers have a maximum size.
 
 use std::sync::Arc;
 
@@ -30,11 +30,15 @@ impl Inquiries for Echo {
 async fn inquiry_names_the_asking_node() {
     let cluster = Cluster::of(3).await;
     let (asker, target) = (1, 2);
-    let (me, to, other) = (cluster.running(asker).id, cluster.running(target).id, cluster.running(0).id);
+    let (me, to, other) =
+        (cluster.running(asker).id, cluster.running(target).id, cluster.running(0).id);
     let ask = async |question: Bytes| cluster.node(asker).inquire(to, question).await;
 
     let refused = ask(Bytes::from_static(b"early")).await.unwrap_err();
-    assert!(refused.node == to && refused.reason.contains("cannot answer questions yet"), "{refused}");
+    assert!(
+        refused.node == to && refused.reason.contains("cannot answer questions yet"),
+        "{refused}"
+    );
 
     cluster.node(target).answer_inquiries(Arc::new(Echo));
     assert_eq!(ask(Bytes::from_static(b"what?")).await.unwrap(), format!("{me}: what?"));

@@ -1,4 +1,5 @@
-//! Runs whole nodes in one process, with real keys, certificates, TLS on loopback, and stores in temporary directories.
+//! Runs whole nodes in one process, with real keys, certificates, TLS on loopback, and stores in
+//! temporary directories.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -16,16 +17,19 @@ use tokio::task::JoinHandle;
 use verbund_identity::{Envelope, Statement, Subject, key_id};
 use verbund_keys::{AwsVerifier, Signer, SoftwareKey};
 use verbund_model::resource::{Der, OrgRole, UserRole};
-use verbund_model::{Accepted, Algorithm, Command, Document, FederationId, NodeId, Outcome, UserId};
+use verbund_model::{
+    Accepted, Algorithm, Command, Document, FederationId, NodeId, Outcome, UserId,
+};
 use verbund_node::tamper::Defence;
 use verbund_node::{
-    Clock, HeadSettings, HeadSigner, NodeConfig, NodeHandle, NodeParts, Role, StartError, SystemClock, Timing,
-    bundle_of, routes_of,
+    Clock, HeadSettings, HeadSigner, NodeConfig, NodeHandle, NodeParts, Role, StartError,
+    SystemClock, Timing, bundle_of, routes_of,
 };
 use verbund_samples::Site;
 use verbund_store::{Header, Store, StoreOptions};
 use verbund_tls::{
-    Acceptor, Bundle, Limits, Listener, LiveIdentity, PeerConnections, PeerConnectionsSettings, TlsCredentials, Trust,
+    Acceptor, Bundle, Limits, Listener, LiveIdentity, PeerConnections, PeerConnectionsSettings,
+    TlsCredentials, Trust,
 };
 
 /// How long a test waits for a condition before it fails.
@@ -78,7 +82,13 @@ pub struct Author {
 
 impl Author {
     pub fn new(federation: FederationId, key: Arc<SoftwareKey>, session: u64) -> Self {
-        Self { key, federation, session, sequence: AtomicU64::new(0), generation: AtomicU32::new(0) }
+        Self {
+            key,
+            federation,
+            session,
+            sequence: AtomicU64::new(0),
+            generation: AtomicU32::new(0),
+        }
     }
 
     /// Returns an author whose key is not registered.
@@ -110,16 +120,22 @@ impl Author {
 
 /// Creates the keys of a site in one of the Länder.
 fn new_site(number: usize, address: Option<SocketAddr>) -> Site {
-    let site = Site::new(&format!("site-{number}"), &format!("org-{number}"), SystemClock.now()).unwrap();
+    let site =
+        Site::new(&format!("site-{number}"), &format!("org-{number}"), SystemClock.now()).unwrap();
     // A node without inbound connections from other nodes may still have an address for clients.
     let address = address.map_or("api=127.0.0.1:1".to_owned(), |address| address.to_string());
-    Site { land: LANDS[(number - 1) % LANDS.len()].parse().unwrap(), address: address.parse().unwrap(), ..site }
+    Site {
+        land: LANDS[(number - 1) % LANDS.len()].parse().unwrap(),
+        address: address.parse().unwrap(),
+        ..site
+    }
 }
 
 /// Issues a certificate of a site's CA for any subject.
 pub fn issue_identity(site: &Site, subject: Subject) -> Arc<LiveIdentity> {
     let names = vec!["localhost".to_owned()];
-    let identity = site.ca.issue_identity(subject, names, Vec::new(), DAY, OffsetDateTime::now_utc()).unwrap();
+    let identity =
+        site.ca.issue_identity(subject, names, Vec::new(), DAY, OffsetDateTime::now_utc()).unwrap();
     let chain = identity.chain.iter().map(|c| CertificateDer::from(c.der().to_vec())).collect();
     let key = PrivatePkcs8KeyDer::from(identity.key.to_pkcs8().unwrap().to_vec());
     LiveIdentity::from_pkcs8(chain, CertificateDer::from(site.root.der().to_vec()), key).unwrap()
@@ -187,7 +203,8 @@ pub fn quick() -> Timing {
 }
 
 impl Cluster {
-    /// Starts a federation with one node, which leads, and opens sessions for the coordinator and the administrator.
+    /// Starts a federation with one node, which leads, and opens sessions for the coordinator and
+    /// the administrator.
     pub async fn found() -> Self {
         Self::found_with(quick()).await
     }
@@ -200,7 +217,8 @@ impl Cluster {
         let coordinator = Arc::new(SoftwareKey::generate(Algorithm::P384).unwrap());
         let admin = Arc::new(SoftwareKey::generate(Algorithm::P256).unwrap());
         let keys = vec![coordinator.public_key().clone()];
-        let genesis = site.genesis(SystemClock.now(), keys, admin.public_key().clone()).unwrap().to_bytes();
+        let genesis =
+            site.genesis(SystemClock.now(), keys, admin.public_key().clone()).unwrap().to_bytes();
         let federation = FederationId(verbund_identity::sha256(&genesis));
 
         let mut cluster = Self {
@@ -258,7 +276,8 @@ impl Cluster {
         self.nodes.iter().flatten()
     }
 
-    /// Submits an envelope at a node. Repeats it while there is no leader or the outcome is unknown.
+    /// Submits an envelope at a node. Repeats it while there is no leader or the outcome is
+    /// unknown.
     pub async fn submit(&self, index: usize, envelope: Bytes) -> Outcome {
         let since = Instant::now();
         loop {
@@ -285,7 +304,8 @@ impl Cluster {
 
     /// Like [`Self::entry`], with a document of about `bytes` bytes.
     pub fn entry_of(&self, name: &str, bytes: usize) -> Bytes {
-        let document = Document::from_value(&serde_json::json!({ "text": "x".repeat(bytes) })).unwrap();
+        let document =
+            Document::from_value(&serde_json::json!({ "text": "x".repeat(bytes) })).unwrap();
         self.admin.envelope(Command::ApplyCatalogueEntry {
             name: name.parse().unwrap(),
             organisation: self.sites[0].organisation.clone(),
@@ -307,11 +327,21 @@ impl Cluster {
         self.start_joiner(id, None).await
     }
 
-    /// Admits a new site, and starts its node only after `meanwhile`, with the members that it learned on joining.
-    pub async fn admit_late(&mut self, listens: bool, meanwhile: impl AsyncFnOnce(&mut Self)) -> usize {
+    /// Admits a new site, and starts its node only after `meanwhile`, with the members that it
+    /// learned on joining.
+    pub async fn admit_late(
+        &mut self,
+        listens: bool,
+        meanwhile: impl AsyncFnOnce(&mut Self),
+    ) -> usize {
         let (listener, address) = listens.then_some(listen().await).unzip();
         // The site is in the founder's Land, so later sites get their votes first.
-        let id = self.admit_site(Site { land: self.sites[0].land, ..new_site(self.sites.len() + 1, address) }).await;
+        let id = self
+            .admit_site(Site {
+                land: self.sites[0].land,
+                ..new_site(self.sites.len() + 1, address)
+            })
+            .await;
         let (site, given) = (self.sites.len() - 1, self.members_for(id, self.first_running()));
 
         meanwhile(self).await;
@@ -349,11 +379,17 @@ impl Cluster {
         self.must(contact, self.coordinator.envelope(invite)).await;
 
         let request = site.ask(&self.federation, &key_id(one_time.public_key())).unwrap();
-        let accepted = self.must(contact, Author::new(self.federation, one_time, 0).envelope(request)).await;
-        let Accepted::Waiting { subject, .. } = accepted else { panic!("the request is not waiting: {accepted:?}") };
+        let accepted =
+            self.must(contact, Author::new(self.federation, one_time, 0).envelope(request)).await;
+        let Accepted::Waiting { subject, .. } = accepted else {
+            panic!("the request is not waiting: {accepted:?}")
+        };
 
-        let approved = self.must(contact, self.coordinator.envelope(Command::Approve { subject })).await;
-        let Accepted::Admitted { node } = approved else { panic!("the site was not admitted: {approved:?}") };
+        let approved =
+            self.must(contact, self.coordinator.envelope(Command::Approve { subject })).await;
+        let Accepted::Admitted { node } = approved else {
+            panic!("the site was not admitted: {approved:?}")
+        };
         self.sites.push(site);
         node
     }
@@ -366,8 +402,13 @@ impl Cluster {
         self.nodes.len() - 1
     }
 
-    /// Returns the trust bundle and the routes that the joiner `id` gets from the node at `contact`.
-    fn members_for(&self, id: NodeId, contact: usize) -> (Bundle, BTreeMap<NodeId, verbund_tls::Route>) {
+    /// Returns the trust bundle and the routes that the joiner `id` gets from the node at
+    /// `contact`.
+    fn members_for(
+        &self,
+        id: NodeId,
+        contact: usize,
+    ) -> (Bundle, BTreeMap<NodeId, verbund_tls::Route>) {
         let known = self.node(contact).read_stale().0;
         (bundle_of(&known, &Bundle::default()), routes_of(&known, id, &Default::default()))
     }
@@ -418,13 +459,16 @@ impl Cluster {
         let (bundle, routes) = given.unwrap_or_default();
         let trust = Trust::new(bundle);
         let credentials = TlsCredentials { trust: trust.clone(), identity: identity.clone() };
-        let (connections, inbound) = PeerConnections::new(credentials, PeerConnectionsSettings::default());
+        let (connections, inbound) =
+            PeerConnections::new(credentials, PeerConnectionsSettings::default());
         connections.set_routes(routes);
 
         let address = listener.as_ref().map(|listener| listener.local_addr().unwrap());
         let listening = listener.map(|listener| {
             let kind = Listener::Peers { joining: false };
-            let mut acceptor = Acceptor::start(listener, kind, trust.clone(), &identity, Limits::default()).unwrap();
+            let mut acceptor =
+                Acceptor::start(listener, kind, trust.clone(), &identity, Limits::default())
+                    .unwrap();
             let serving = connections.clone();
             tokio::spawn(async move {
                 while let Some(accepted) = acceptor.next().await {
@@ -460,8 +504,8 @@ impl Cluster {
         }
     }
 
-    /// Returns the directory of a node's store. Founders of two generations may have the same id, so the site is part
-    /// of the name.
+    /// Returns the directory of a node's store. Founders of two generations may have the same id,
+    /// so the site is part of the name.
     pub fn dir(&self, id: NodeId, site: usize) -> PathBuf {
         self.dirs.path().join(format!("{id}-{site}"))
     }
@@ -470,8 +514,8 @@ impl Cluster {
         Header { node: id.0, federation: self.federation.0.0 }
     }
 
-    /// Carries out the recovery that a stopped node has accepted, and starts the node as the founder of the next
-    /// generation.
+    /// Carries out the recovery that a stopped node has accepted, and starts the node as the
+    /// founder of the next generation.
     pub async fn found_next_generation(&mut self, index: usize, (id, site, address): Gone) {
         let (dir, header) = (self.dir(id, site), self.header(id));
         let since = Instant::now();
@@ -495,11 +539,20 @@ impl Cluster {
     }
 
     /// Like [`Self::add_node`]. `prepare` fills the node's directory before it starts.
-    pub async fn add_node_over(&mut self, contact: usize, site: usize, prepare: impl FnOnce(&Self, NodeId)) -> usize {
+    pub async fn add_node_over(
+        &mut self,
+        contact: usize,
+        site: usize,
+        prepare: impl FnOnce(&Self, NodeId),
+    ) -> usize {
         let (listener, address) = listen().await;
         self.sites[site].node_key = Arc::new(SoftwareKey::generate(Algorithm::P256).unwrap());
         let of = &self.sites[site];
-        let binding = verbund_identity::node_binding(&self.federation, &of.domain.site, of.node_key.public_key());
+        let binding = verbund_identity::node_binding(
+            &self.federation,
+            &of.domain.site,
+            of.node_key.public_key(),
+        );
 
         let add = Command::AddNode {
             site: of.domain.site.clone(),
@@ -620,7 +673,8 @@ async fn reopen(dir: &std::path::Path, header: Header, free: &Arc<AtomicU64>) ->
 
 /// Listens at a port that stays reserved for this node while it is stopped.
 async fn listen() -> (TcpListener, SocketAddr) {
-    let listener = TcpListener::bind(("127.0.0.1", verbund_kit::Ports::free().unwrap())).await.unwrap();
+    let listener =
+        TcpListener::bind(("127.0.0.1", verbund_kit::Ports::free().unwrap())).await.unwrap();
     let address = listener.local_addr().unwrap();
     (listener, address)
 }

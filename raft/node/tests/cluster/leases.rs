@@ -48,7 +48,8 @@ impl Agent {
     }
 }
 
-/// Starts three sites with short timings. The first has a cluster with an open lease and a running agent.
+/// Starts three sites with short timings. The first has a cluster with an open lease and a running
+/// agent.
 async fn with_lease() -> (Cluster, Author, Agent) {
     let cluster = Cluster::of(3).await;
     let set = Command::Propose { action: Action::SetTimings { timings: TIMINGS } };
@@ -71,7 +72,8 @@ async fn with_lease() -> (Cluster, Author, Agent) {
 
     let node = Author::new(cluster.federation, Arc::clone(&cluster.sites[0].node_key), 1);
     cluster.must(0, node.envelope(Command::OpenSession {})).await;
-    let open = Command::OpenLease { cluster: "nord-1".parse().unwrap(), generation: 1, refusal: None };
+    let open =
+        Command::OpenLease { cluster: "nord-1".parse().unwrap(), generation: 1, refusal: None };
     cluster.must(0, node.envelope(open)).await;
 
     let mut agent = Agent { author: Author::new(cluster.federation, agent, 1), incarnation: 0 };
@@ -104,7 +106,8 @@ async fn lease_ends_only_without_renewals() {
     let (cluster, author, agent) = with_lease().await;
     let mut nonce = 0;
 
-    // While the lease is renewed, no majority confirms its end, even after several times its length.
+    // While the lease is renewed, no majority confirms its end, even after several times its
+    // length.
     let began = verbund_node::boottime();
     while verbund_node::boottime() < began + 4_000 {
         nonce += 1;
@@ -112,12 +115,15 @@ async fn lease_ends_only_without_renewals() {
         let answers = said[0].iter().filter(|(_, said)| said.is_ok()).count();
         assert!(answers >= 2, "a majority must answer: {said:?}");
         let found = cluster.node(1).find(&ended()).await;
-        assert!(found.statements.len() < 2, "no majority may state the end of a held lease: {found:?}");
+        assert!(
+            found.statements.len() < 2,
+            "no majority may state the end of a held lease: {found:?}"
+        );
         tokio::time::sleep(std::time::Duration::from_millis(100)).await;
     }
 
-    // Without renewals they confirm its end. From then on they refuse this lease generation, even before there is a
-    // verdict.
+    // Without renewals they confirm its end. From then on they refuse this lease generation, even
+    // before there is a verdict.
     let statements = found(cluster.node(1), &ended(), 3).await;
     let said = cluster.node(0).renew(&[agent.renewal(1, nonce + 1)]).await;
     assert!(said[0].iter().all(|(_, said)| matches!(said, Err(Refused::Ended { .. }))), "{said:?}");
@@ -129,8 +135,8 @@ async fn lease_ends_only_without_renewals() {
     assert!(!state.lease(&"nord-1".parse().unwrap()).unwrap().value.open);
 }
 
-/// After a restart, voters do not know which process they answered last. Two of three restart here, and neither may
-/// answer the older process.
+/// After a restart, voters do not know which process they answered last. Two of three restart here,
+/// and neither may answer the older process.
 #[tokio::test(flavor = "multi_thread")]
 async fn restarted_voters_refuse_an_older_agent_process() {
     let (mut cluster, _, mut agent) = with_lease().await;
@@ -146,7 +152,8 @@ async fn restarted_voters_refuse_an_older_agent_process() {
     }
     cluster.leader().await;
 
-    // Wait until both have caught up and answer the newer process. The older one asks first each time.
+    // Wait until both have caught up and answer the newer process. The older one asks first each
+    // time.
     let mut newer = BTreeSet::new();
     for nonce in 2..300 {
         let older = Renewal { nonce: Nonce(nonce), ..older.clone() };
@@ -162,7 +169,8 @@ async fn restarted_voters_refuse_an_older_agent_process() {
     panic!("the newer start was answered by {newer:?} only");
 }
 
-/// Otherwise, after a power failure, the voter would not know the newer process and would answer the older one.
+/// Otherwise, after a power failure, the voter would not know the newer process and would answer
+/// the older one.
 #[tokio::test(flavor = "multi_thread")]
 async fn voter_grants_nothing_before_its_log_is_durable() {
     let (cluster, _, mut agent) = with_lease().await;
@@ -180,7 +188,11 @@ async fn voter_grants_nothing_before_its_log_is_durable() {
 
     let answers = async |nonce| {
         let said = cluster.node(0).renew(&[agent.renewal(1, nonce)]).await;
-        said[0].iter().filter(|(_, said)| said.is_ok()).map(|(voter, _)| *voter).collect::<BTreeSet<_>>()
+        said[0]
+            .iter()
+            .filter(|(_, said)| said.is_ok())
+            .map(|(voter, _)| *voter)
+            .collect::<BTreeSet<_>>()
     };
     let mut nonce = 1;
     loop {
@@ -213,8 +225,8 @@ async fn voter_answers_renewals_while_it_writes_a_refusal() {
         }
     };
 
-    // This renewal is of an old process, so it does not extend the lease. The reason for its refusal changes when the
-    // voter begins to write.
+    // This renewal is of an old process, so it does not extend the lease. The reason for its
+    // refusal changes when the voter begins to write.
     let renewal = Renewal { incarnation: Incarnation(0), ..agent.renewal(1, 1) };
     let answered = async {
         loop {
@@ -237,10 +249,16 @@ async fn voter_answers_renewals_while_it_writes_a_refusal() {
 async fn refusing(cluster: &Cluster) -> Vec<verbund_model::NodeId> {
     for _ in 0..600 {
         let reports = cluster.node(cluster.leader().await).expiry_reports().await;
-        let expired = |report: &ExpiryReport| report.expiries.values().any(|expiry| expiry.wait == 0);
+        let expired =
+            |report: &ExpiryReport| report.expiries.values().any(|expiry| expiry.wait == 0);
         if reports.values().filter(|report| expired(report)).count() == 3 {
-            let refuses = |report: &ExpiryReport| report.expiries.values().any(|expiry| expiry.refused);
-            return reports.iter().filter(|(_, report)| refuses(report)).map(|(voter, _)| *voter).collect();
+            let refuses =
+                |report: &ExpiryReport| report.expiries.values().any(|expiry| expiry.refused);
+            return reports
+                .iter()
+                .filter(|(_, report)| refuses(report))
+                .map(|(voter, _)| *voter)
+                .collect();
         }
         tokio::time::sleep(std::time::Duration::from_millis(100)).await;
     }
@@ -276,14 +294,24 @@ async fn new_timings_do_not_bring_a_dead_site_back() {
     cluster.must(0, author.envelope(Command::SubmitVerdict { finding, statements })).await;
 
     let timings = Timings { unreachable_after: 60_000, ..TIMINGS };
-    cluster.must(0, cluster.coordinator.envelope(Command::Propose { action: Action::SetTimings { timings } })).await;
+    cluster
+        .must(
+            0,
+            cluster
+                .coordinator
+                .envelope(Command::Propose { action: Action::SetTimings { timings } }),
+        )
+        .await;
     for node in [cluster.node(0), cluster.node(1)] {
         let followed = async {
-            while matches!(node.standings().await.get(&site), None | Some(Standing::Silent { .. })) {
+            while matches!(node.standings().await.get(&site), None | Some(Standing::Silent { .. }))
+            {
                 tokio::time::sleep(std::time::Duration::from_millis(20)).await;
             }
         };
-        tokio::time::timeout(TIMEOUT, followed).await.expect("the voter must follow the new timings");
+        tokio::time::timeout(TIMEOUT, followed)
+            .await
+            .expect("the voter must follow the new timings");
     }
 
     let said = cluster.node(0).find(&VoterFinding::Returned { site, presence: 1 }).await;
@@ -325,17 +353,25 @@ async fn every_node_knows_whether_a_lease_is_held() {
     let granted = agent.renewal(1, 1);
     let refused = Renewal { incarnation: Incarnation(0), ..granted.clone() };
     let renew_until = async |renewal: &Renewal, wanted: Option<bool>| {
-        let asks = |running: &Running| running.node.unheld_leases().get(&renewal.cluster).map(|unheld| unheld.asks);
+        let asks = |running: &Running| {
+            running.node.unheld_leases().get(&renewal.cluster).map(|unheld| unheld.asks)
+        };
         while !cluster.all().all(|running| asks(running) == wanted) {
             futures::StreamExt::count(cluster.node(0).renew_each(renewal.clone())).await;
             tokio::time::sleep(std::time::Duration::from_millis(100)).await;
         }
     };
 
-    tokio::time::timeout(TIMEOUT, renew_until(&refused, Some(true))).await.expect("all must report the refusals");
-    tokio::time::timeout(TIMEOUT, renew_until(&granted, None)).await.expect("grants must end the report");
+    tokio::time::timeout(TIMEOUT, renew_until(&refused, Some(true)))
+        .await
+        .expect("all must report the refusals");
+    tokio::time::timeout(TIMEOUT, renew_until(&granted, None))
+        .await
+        .expect("grants must end the report");
 
-    let is_silent = |running: &Running| running.node.unheld_leases().get(&granted.cluster).is_some_and(|one| !one.asks);
+    let is_silent = |running: &Running| {
+        running.node.unheld_leases().get(&granted.cluster).is_some_and(|one| !one.asks)
+    };
     until("all report that the agent no longer asks", || cluster.all().all(is_silent)).await;
 }
 
@@ -356,7 +392,10 @@ async fn only_a_silent_site_is_found_unreachable() {
     let leader = cluster.leader().await;
     if leader == 2 {
         cluster.node(2).transfer_leader(cluster.running(0).id).await;
-        until("the first node leads", || cluster.node(0).status().leader == Some(cluster.running(0).id)).await;
+        until("the first node leads", || {
+            cluster.node(0).status().leader == Some(cluster.running(0).id)
+        })
+        .await;
     }
 
     let found_of_living = cluster.node(0).find(&unreachable).await;
@@ -365,10 +404,15 @@ async fn only_a_silent_site_is_found_unreachable() {
     let gone = cluster.kill(2).await;
     let statements = found(cluster.node(0), &unreachable, 2).await;
 
-    // One statement is not enough, and statements about one site do not prove anything about another.
-    let one = Command::SubmitVerdict { finding: unreachable.clone(), statements: statements[..1].to_vec() };
+    // One statement is not enough, and statements about one site do not prove anything about
+    // another.
+    let one = Command::SubmitVerdict {
+        finding: unreachable.clone(),
+        statements: statements[..1].to_vec(),
+    };
     assert!(matches!(cluster.submit(0, author.envelope(one)).await, Outcome::Refused(_)));
-    let other = VoterFinding::Unreachable { site: cluster.sites[1].domain.site.clone(), presence: 0 };
+    let other =
+        VoterFinding::Unreachable { site: cluster.sites[1].domain.site.clone(), presence: 0 };
     let forged = Command::SubmitVerdict { finding: other, statements: statements.clone() };
     assert!(matches!(cluster.submit(0, author.envelope(forged)).await, Outcome::Refused(_)));
 
@@ -380,6 +424,8 @@ async fn only_a_silent_site_is_found_unreachable() {
     let presence = cluster.node(0).read().await.unwrap().presence(&silent).unwrap().value.number;
     let returned = VoterFinding::Returned { site: silent.clone(), presence };
     let statements = found(cluster.node(0), &returned, 2).await;
-    cluster.must(0, author.envelope(Command::SubmitVerdict { finding: returned, statements })).await;
+    cluster
+        .must(0, author.envelope(Command::SubmitVerdict { finding: returned, statements }))
+        .await;
     assert!(!cluster.node(0).read().await.unwrap().is_lost(&silent));
 }

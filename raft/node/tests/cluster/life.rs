@@ -1,4 +1,5 @@
-//! Normal operation of a federation: writes, reads, restarts, joining and leaving, snapshots, checkpoints, full disks.
+//! Normal operation of a federation: writes, reads, restarts, joining and leaving, snapshots,
+//! checkpoints, full disks.
 
 mod checkpoints;
 mod full_disks;
@@ -26,7 +27,11 @@ async fn write_at_one_node_is_readable_at_every_node() {
     for i in 0..20 {
         let name = format!("entry-{i}");
         let submitted = cluster.node(writer).submit(cluster.entry(&name)).await.unwrap();
-        assert!(matches!(submitted.outcome, Outcome::Accepted(Accepted::Changed { .. })), "{:?}", submitted.outcome);
+        assert!(
+            matches!(submitted.outcome, Outcome::Accepted(Accepted::Changed { .. })),
+            "{:?}",
+            submitted.outcome
+        );
         // The writer's own node sees its write without a linearizable read.
         assert!(entry_exists(&cluster.node(writer).read_stale().0, &name));
         assert!(entry_exists(&cluster.node(reader).read().await.unwrap(), &name));
@@ -34,7 +39,10 @@ async fn write_at_one_node_is_readable_at_every_node() {
     }
 
     let vouched = cluster.node(leader).counts().reads_vouched;
-    assert!(vouched > 0, "leader and reader are in every majority of three, so some reads must need no other node");
+    assert!(
+        vouched > 0,
+        "leader and reader are in every majority of three, so some reads must need no other node"
+    );
     cluster.until_equal().await;
     assert_eq!(cluster.node(leader).status().role, Role::Leader);
     assert!(cluster.all().all(|running| running.alarms().is_empty()));
@@ -52,7 +60,8 @@ async fn invalid_envelopes_never_reach_the_log() {
     let cluster = Cluster::of(1).await;
     let last = cluster.node(0).status().last;
     let stranger = crate::kit::Author::stranger(&cluster);
-    let error = cluster.node(0).submit(stranger.envelope(Command::OpenSession {})).await.unwrap_err();
+    let error =
+        cluster.node(0).submit(stranger.envelope(Command::OpenSession {})).await.unwrap_err();
     assert!(matches!(error, SubmitError::Refused(Refusal::UnknownKey { .. })), "{error}");
     let mut forged = cluster.entry("forged").to_vec();
     let end = forged.len() - 1;
@@ -76,8 +85,10 @@ async fn killed_follower_catches_up_from_the_log() {
         cluster.must(other, cluster.entry(&format!("while-{i}"))).await;
     }
     cluster.revive(victim, gone).await;
-    until("the restarted node has all entries", || entry_exists(&cluster.node(victim).read_stale().0, "while-49"))
-        .await;
+    until("the restarted node has all entries", || {
+        entry_exists(&cluster.node(victim).read_stale().0, "while-49")
+    })
+    .await;
     assert!(entry_exists(&cluster.node(victim).read().await.unwrap(), "before"));
     cluster.must(victim, cluster.entry("after")).await;
     cluster.until_equal().await;
@@ -94,7 +105,10 @@ async fn writes_continue_after_the_leader_is_killed() {
     assert_ne!(leader, victim);
     cluster.must(leader, cluster.entry("after")).await;
     cluster.revive(victim, gone).await;
-    until("the restarted node has caught up", || entry_exists(&cluster.node(victim).read_stale().0, "after")).await;
+    until("the restarted node has caught up", || {
+        entry_exists(&cluster.node(victim).read_stale().0, "after")
+    })
+    .await;
     assert!(entry_exists(&cluster.node(victim).read_stale().0, "before"));
     cluster.until_equal().await;
 }
@@ -138,11 +152,18 @@ async fn follower_behind_the_purged_log_gets_a_snapshot() {
     for i in 0..600 {
         cluster.must(writer, cluster.entry_of(&format!("entry-{i}"), 500)).await;
     }
-    until("the log was purged", || cluster.node(writer).status().purged.is_some_and(|at| at > 300)).await;
+    until("the log was purged", || cluster.node(writer).status().purged.is_some_and(|at| at > 300))
+        .await;
 
     cluster.revive(victim, gone).await;
-    until("the restarted node has caught up", || entry_exists(&cluster.node(victim).read_stale().0, "entry-599")).await;
-    assert!(cluster.node(victim).counts().snapshots_installed > 0, "the node must have received a snapshot");
+    until("the restarted node has caught up", || {
+        entry_exists(&cluster.node(victim).read_stale().0, "entry-599")
+    })
+    .await;
+    assert!(
+        cluster.node(victim).counts().snapshots_installed > 0,
+        "the node must have received a snapshot"
+    );
     cluster.must(victim, cluster.entry("after")).await;
     cluster.until_equal().await;
 
@@ -150,17 +171,22 @@ async fn follower_behind_the_purged_log_gets_a_snapshot() {
     let missing = cluster.node(victim).archive().missing();
     let gap = missing.first().expect("the snapshot left a gap").clone();
     let from = cluster.running(writer).id;
-    let records = cluster.node(victim).fetch_records(from, gap.start, gap.end - 1).await.unwrap().unwrap();
+    let records =
+        cluster.node(victim).fetch_records(from, gap.start, gap.end - 1).await.unwrap().unwrap();
     assert_eq!(records.len() as u64, gap.end - gap.start);
 
     // The node also restarts from its own snapshot.
     let gone = cluster.kill(victim).await;
     cluster.revive(victim, gone).await;
-    until("the restarted node has its state", || entry_exists(&cluster.node(victim).read_stale().0, "after")).await;
+    until("the restarted node has its state", || {
+        entry_exists(&cluster.node(victim).read_stale().0, "after")
+    })
+    .await;
     cluster.until_equal().await;
 }
 
-/// A process can stop after it received a snapshot and before it removed the log entries that the snapshot replaces.
+/// A process can stop after it received a snapshot and before it removed the log entries that the
+/// snapshot replaces.
 #[tokio::test(flavor = "multi_thread")]
 async fn log_that_contradicts_the_image_is_discarded() {
     let mut cluster = Cluster::of(1).await;
@@ -175,12 +201,17 @@ async fn log_that_contradicts_the_image_is_discarded() {
     let written = cluster.node(0).read_stale().0.applied();
     let gone = cluster.kill(0).await;
 
-    let store = Store::open(&cluster.dir(gone.0, gone.1), cluster.header(gone.0), StoreOptions::default()).unwrap();
+    let store =
+        Store::open(&cluster.dir(gone.0, gone.1), cluster.header(gone.0), StoreOptions::default())
+            .unwrap();
     let last = replaced.last.unwrap();
     store.log().truncate_after(Some(last)).unwrap();
     let old = |index| LogId { term: replaced.term, node: written.node, index };
     let blank = |index| LogRecord { id: old(index), payload: vec![1].into() };
-    store.log().append((last + 1..written.index + 50).map(blank).collect(), Box::new(|_| {})).unwrap();
+    store
+        .log()
+        .append((last + 1..written.index + 50).map(blank).collect(), Box::new(|_| {}))
+        .unwrap();
     store.log().save_committed(old(last)).unwrap();
     store.close().unwrap();
 
@@ -197,7 +228,8 @@ async fn joiner_gets_a_snapshot_and_becomes_a_voter() {
     for i in 0..300 {
         cluster.must(0, cluster.entry(&format!("entry-{i}"))).await;
     }
-    until("the log was purged", || cluster.node(0).status().purged.is_some_and(|at| at > 100)).await;
+    until("the log was purged", || cluster.node(0).status().purged.is_some_and(|at| at > 100))
+        .await;
 
     let second = cluster.admit().await;
     // With only two organisations, there is one voter. So the second site is a learner.
@@ -206,8 +238,14 @@ async fn joiner_gets_a_snapshot_and_becomes_a_voter() {
         status.role == Role::Learner && status.learners.contains(&cluster.running(second).id)
     })
     .await;
-    until("the learner has the state", || entry_exists(&cluster.node(second).read_stale().0, "entry-299")).await;
-    assert!(cluster.node(second).counts().snapshots_installed > 0, "the learner must have received a snapshot");
+    until("the learner has the state", || {
+        entry_exists(&cluster.node(second).read_stale().0, "entry-299")
+    })
+    .await;
+    assert!(
+        cluster.node(second).counts().snapshots_installed > 0,
+        "the learner must have received a snapshot"
+    );
 
     let third = cluster.admit().await;
     cluster.until_voters(3).await;
@@ -224,7 +262,8 @@ async fn joiner_catches_up_under_heavy_writes() {
     for i in 0..400 {
         cluster.must(0, cluster.entry(&format!("entry-{i}"))).await;
     }
-    until("the log was purged", || cluster.node(0).status().purged.is_some_and(|at| at > 100)).await;
+    until("the log was purged", || cluster.node(0).status().purged.is_some_and(|at| at > 100))
+        .await;
     cluster.node(0).tamper().delay_snapshots(600);
     let joiner = cluster.admit().await;
     let mut written = 0;
@@ -245,15 +284,20 @@ async fn interrupted_snapshot_resumes() {
     for i in 0..400 {
         cluster.must(0, cluster.entry_of(&format!("entry-{i}"), 60_000)).await;
     }
-    until("the log was purged", || cluster.node(0).status().purged.is_some_and(|at| at > 100)).await;
+    until("the log was purged", || cluster.node(0).status().purged.is_some_and(|at| at > 100))
+        .await;
 
     // Break the connection after more messages than the buffers on the way to a peer hold.
     cluster.node(0).tamper().break_snapshots(Some(16));
     let joiner = cluster.admit().await;
-    let resumptions = || cluster.node(0).tamper().snapshot_offsets().iter().filter(|offset| **offset > 0).count();
+    let resumptions =
+        || cluster.node(0).tamper().snapshot_offsets().iter().filter(|offset| **offset > 0).count();
     until("the transfer was resumed several times", || resumptions() > 1).await;
     cluster.must(0, cluster.entry("meanwhile")).await;
-    until("the joiner has the state", || entry_exists(&cluster.node(joiner).read_stale().0, "entry-399")).await;
+    until("the joiner has the state", || {
+        entry_exists(&cluster.node(joiner).read_stale().0, "entry-399")
+    })
+    .await;
 
     let offsets = cluster.node(0).tamper().snapshot_offsets();
     // If the connection breaks before any data arrived, the transfer starts from the beginning.
@@ -266,8 +310,8 @@ async fn interrupted_snapshot_resumes() {
     cluster.until_equal().await;
 }
 
-/// Stops one of three nodes, admits two sites, and makes one of them the leader. Returns the stopped node, which does
-/// not know the leader.
+/// Stops one of three nodes, admits two sites, and makes one of them the leader. Returns the
+/// stopped node, which does not know the leader.
 async fn with_unknown_leader() -> (Cluster, usize, Gone) {
     let mut cluster = Cluster::of(3).await;
     let victim = cluster.follower().await;
@@ -295,9 +339,13 @@ async fn admit_a_leader(cluster: &mut Cluster, voters: usize) {
 async fn joiner_follows_a_leader_admitted_after_it() {
     for listens in [true, false] {
         let mut cluster = Cluster::of(1).await;
-        let late = cluster.admit_late(listens, async |cluster| admit_a_leader(cluster, 3).await).await;
+        let late =
+            cluster.admit_late(listens, async |cluster| admit_a_leader(cluster, 3).await).await;
 
-        until("the joiner has the entry", || entry_exists(&cluster.node(late).read_stale().0, "meanwhile")).await;
+        until("the joiner has the entry", || {
+            entry_exists(&cluster.node(late).read_stale().0, "meanwhile")
+        })
+        .await;
     }
 }
 
@@ -306,7 +354,10 @@ async fn returning_node_follows_a_leader_admitted_meanwhile() {
     let (mut cluster, victim, gone) = with_unknown_leader().await;
     let leader = cluster.leader().await;
     cluster.revive(victim, gone).await;
-    until("the returning node has the entry", || entry_exists(&cluster.node(victim).read_stale().0, "meanwhile")).await;
+    until("the returning node has the entry", || {
+        entry_exists(&cluster.node(victim).read_stale().0, "meanwhile")
+    })
+    .await;
     assert_eq!(cluster.leader().await, leader, "the leader must not have changed");
     cluster.until_equal().await;
 }
@@ -314,13 +365,16 @@ async fn returning_node_follows_a_leader_admitted_meanwhile() {
 #[tokio::test(flavor = "multi_thread")]
 async fn returning_node_asks_another_peer_for_missed_members() {
     let (mut cluster, victim, gone) = with_unknown_leader().await;
-    // The returning node knows two peers. A search for the newest change of members always finds the one with the
-    // greater id, because both know the same change.
+    // The returning node knows two peers. A search for the newest change of members always finds
+    // the one with the greater id, because both know the same change.
     let known = (0..3).filter(|index| *index != victim);
     let refusing = known.max_by_key(|index| cluster.running(*index).id).unwrap();
     cluster.node(refusing).tamper().hide_members();
     cluster.revive(victim, gone).await;
-    until("the returning node has the entry", || entry_exists(&cluster.node(victim).read_stale().0, "meanwhile")).await;
+    until("the returning node has the entry", || {
+        entry_exists(&cluster.node(victim).read_stale().0, "meanwhile")
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -331,8 +385,8 @@ async fn joiner_gets_the_log_after_a_voter_was_replaced() {
     let _gone = cluster.kill(victim).await;
     let leader = cluster.leader().await;
 
-    // The leader probes a new follower's log from the middle, at a multiple of eight. Place the change of voters there,
-    // right after its basis, which the new follower cannot have applied.
+    // The leader probes a new follower's log from the middle, at a multiple of eight. Place the
+    // change of voters there, right after its basis, which the new follower cannot have applied.
     let last = |cluster: &Cluster| cluster.node(leader).status().last.unwrap();
     let mut written = 0;
     while last(&cluster) % 8 != 6 {
@@ -352,7 +406,10 @@ async fn joiner_gets_the_log_after_a_voter_was_replaced() {
     let new = cluster.admit().await;
     let leader = cluster.leader().await;
     cluster.must(leader, cluster.entry("after")).await;
-    until("the new node has the entry", || entry_exists(&cluster.node(new).read_stale().0, "after")).await;
+    until("the new node has the entry", || {
+        entry_exists(&cluster.node(new).read_stale().0, "after")
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -368,7 +425,8 @@ async fn removed_node_cannot_return() {
     until("the replaced node is no longer a member", || {
         cluster.all().all(|running| {
             let status = running.node.status();
-            !status.voters.iter().flatten().any(|node| *node == lost) && !status.learners.contains(&lost)
+            !status.voters.iter().flatten().any(|node| *node == lost)
+                && !status.learners.contains(&lost)
         })
     })
     .await;
@@ -380,7 +438,11 @@ async fn removed_node_cannot_return() {
     let before = cluster.node(0).status();
     let (code, _) = cluster.node(victim).call_as(NodeId::mint(0, 1), lost).await;
     assert_ne!(code, verbund_node::tamper::Code::Ok);
-    assert_eq!(cluster.node(0).status().term, before.term, "a removed node must not cause an election");
+    assert_eq!(
+        cluster.node(0).status().term,
+        before.term,
+        "a removed node must not cause an election"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -404,7 +466,8 @@ async fn watch_reports_each_change_once() {
 
     // A watch that resumes after the third event gets the fourth and the fifth.
     let mut resumed = node.watch(seen[2].index).unwrap();
-    let again: Vec<_> = resumed.next().await.unwrap().unwrap().iter().map(|event| event.render()).collect();
+    let again: Vec<_> =
+        resumed.next().await.unwrap().unwrap().iter().map(|event| event.render()).collect();
     assert_eq!(again, seen[3..]);
     assert!(node.watch(0).is_ok());
 }
@@ -435,7 +498,11 @@ async fn stopping_leader_hands_over() {
     running.node.shutdown().await.unwrap();
     let next = cluster.leader().await;
     assert_ne!(next, leader);
-    assert_eq!(cluster.node(next).status().term, term + 1, "the handover must need only one election");
+    assert_eq!(
+        cluster.node(next).status().term,
+        term + 1,
+        "the handover must need only one election"
+    );
     cluster.must(next, cluster.entry("after")).await;
 }
 
@@ -449,9 +516,17 @@ async fn leader_that_loses_its_vote_hands_over() {
     }
 
     let (organisation, site) = (site.organisation.clone(), Some(site.domain.site.clone()));
-    cluster.must(0, cluster.admin.envelope(Command::Leave { organisation, site, step: LeaveStep::Begin })).await;
+    cluster
+        .must(
+            0,
+            cluster.admin.envelope(Command::Leave { organisation, site, step: LeaveStep::Begin }),
+        )
+        .await;
 
-    until("a voter leads", || cluster.node(0).status().leader.is_some_and(|leader| leader != founder)).await;
+    until("a voter leads", || {
+        cluster.node(0).status().leader.is_some_and(|leader| leader != founder)
+    })
+    .await;
     cluster.must(0, cluster.entry("after")).await;
 }
 
@@ -464,15 +539,22 @@ async fn site_without_inbound_connections_can_lead() {
 
     assert_eq!(cluster.running(silent).address, None);
     let state = cluster.node(0).read().await.unwrap();
-    let routes = verbund_node::routes_of(&state, cluster.running(0).id, &std::collections::BTreeSet::new());
-    assert!(routes[&cluster.running(silent).id].addresses.is_empty(), "the address of its API must not be dialled");
+    let routes =
+        verbund_node::routes_of(&state, cluster.running(0).id, &std::collections::BTreeSet::new());
+    assert!(
+        routes[&cluster.running(silent).id].addresses.is_empty(),
+        "the address of its API must not be dialled"
+    );
     cluster.must(silent, cluster.entry("from-within")).await;
     assert!(entry_exists(&cluster.node(0).read().await.unwrap(), "from-within"));
 
     // It can also lead: followers answer on connections that it opened.
     let leader = cluster.leader().await;
     cluster.node(leader).transfer_leader(cluster.running(silent).id).await;
-    until("the node without an address leads", || cluster.node(silent).status().role == Role::Leader).await;
+    until("the node without an address leads", || {
+        cluster.node(silent).status().role == Role::Leader
+    })
+    .await;
     cluster.must(0, cluster.entry("through-it")).await;
     assert!(entry_exists(&cluster.node(1).read().await.unwrap(), "through-it"));
 
@@ -525,7 +607,8 @@ async fn voter_that_misses_heartbeats_lags_without_a_write() {
 
     cluster.node(deaf).tamper().ignore_leader(true);
     let id = cluster.running(deaf).id;
-    until("the other nodes report only this voter", || others().all(|by| lagging(by) == [id])).await;
+    until("the other nodes report only this voter", || others().all(|by| lagging(by) == [id]))
+        .await;
 
     cluster.node(deaf).tamper().ignore_leader(false);
     until("no node reports a voter", || (0..3).all(|by| lagging(by).is_empty())).await;
@@ -543,8 +626,15 @@ async fn concurrent_clients_at_all_nodes_succeed() {
                 for i in 0..10 {
                     let name = format!("entry-{node}-{writer}-{i}");
                     let submitted = cluster.node(node).submit(cluster.entry(&name)).await.unwrap();
-                    assert!(matches!(submitted.outcome, Outcome::Accepted(_)), "{:?}", submitted.outcome);
-                    assert!(entry_exists(&cluster.node((node + 1) % 3).read().await.unwrap(), &name));
+                    assert!(
+                        matches!(submitted.outcome, Outcome::Accepted(_)),
+                        "{:?}",
+                        submitted.outcome
+                    );
+                    assert!(entry_exists(
+                        &cluster.node((node + 1) % 3).read().await.unwrap(),
+                        &name
+                    ));
                 }
             })
         })

@@ -1,5 +1,5 @@
-//! Whole federations in one process: replication, membership, restarts, and attacks by a hostile leader. No test
-//! measures time. Each waits for conditions, with a time limit.
+//! Whole federations in one process: replication, membership, restarts, and attacks by a hostile
+//! leader. No test measures time. Each waits for conditions, with a time limit.
 
 #![allow(clippy::unwrap_used)] // a test kit: what fails here fails the test
 

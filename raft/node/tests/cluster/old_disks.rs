@@ -1,5 +1,5 @@
-//! A node that starts on an old copy of its disk. It lacks votes and entries that it acknowledged, so it must not take
-//! part.
+//! A node that starts on an old copy of its disk. It lacks votes and entries that it acknowledged,
+//! so it must not take part.
 
 use std::path::Path;
 
@@ -44,8 +44,9 @@ fn exchange(cluster: &Cluster, gone: &Gone, with: &Path) {
     std::fs::rename(aside, with).unwrap();
 }
 
-/// Starts four sites with three voters. Only the first node and [`OLD`] acknowledge the last entry. Then the first node
-/// stops, and [`OLD`] restarts with an older disk. Returns the two stopped nodes and the path of the newer disk.
+/// Starts four sites with three voters. Only the first node and [`OLD`] acknowledge the last entry.
+/// Then the first node stops, and [`OLD`] restarts with an older disk. Returns the two stopped
+/// nodes and the path of the newer disk.
 async fn restart_with_old_disk(cluster: &mut Cluster) -> (Gone, Gone, std::path::PathBuf) {
     cluster.admit().await;
     cluster.until_voters(3).await;
@@ -66,7 +67,9 @@ async fn restart_with_old_disk(cluster: &mut Cluster) -> (Gone, Gone, std::path:
     let old = cluster.running(OLD).id;
     let seen = |cluster: &Cluster| {
         let peers = cluster.node(WITNESS).status().peers;
-        peers.iter().any(|peer| peer.node == old && peer.signed.is_some_and(|signed| signed >= index))
+        peers
+            .iter()
+            .any(|peer| peer.node == old && peer.signed.is_some_and(|signed| signed >= index))
     };
     until("the witness has a head that the node signed", || seen(cluster)).await;
     // The witness remembers the heads after a restart.
@@ -84,8 +87,10 @@ async fn restart_with_old_disk(cluster: &mut Cluster) -> (Gone, Gone, std::path:
 async fn node_with_an_old_disk_halts() {
     let mut cluster = Cluster::of(3).await;
     let (first, gone, newer) = restart_with_old_disk(&mut cluster).await;
-    until("the node has detected its old disk", || matches!(cluster.node(OLD).ended(), Some(Ended::RolledBack { .. })))
-        .await;
+    until("the node has detected its old disk", || {
+        matches!(cluster.node(OLD).ended(), Some(Ended::RolledBack { .. }))
+    })
+    .await;
     assert!(!cluster.node(OLD).has_heard(), "a node with an old disk must not vote");
     let why = cluster.node(OLD).stopped().await;
     assert!(why.contains("is an old copy") && why.contains("verbund node add"), "{why}");
@@ -117,10 +122,16 @@ async fn control_old_disk_loses_writes_without_the_check() {
     let mut cluster = Cluster::of(3).await;
     cluster.undefended = [Defence::Recall].into();
     restart_with_old_disk(&mut cluster).await;
-    until("both nodes accept peers", || cluster.node(OLD).has_heard() && cluster.node(AWAY).has_heard()).await;
+    until("both nodes accept peers", || {
+        cluster.node(OLD).has_heard() && cluster.node(AWAY).has_heard()
+    })
+    .await;
     cluster.kill(WITNESS).await;
     let leads = |node: usize| cluster.node(node).status().role == Role::Leader;
     until("the two nodes elect a leader", || leads(OLD) || leads(AWAY)).await;
     let leader = if leads(OLD) { OLD } else { AWAY };
-    assert!(!entry_exists(&cluster.node(leader).read().await.unwrap(), "kept"), "VOID: no write was lost");
+    assert!(
+        !entry_exists(&cluster.node(leader).read().await.unwrap(), "kept"),
+        "VOID: no write was lost"
+    );
 }

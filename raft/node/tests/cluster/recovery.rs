@@ -1,5 +1,5 @@
-//! Recovery after the permanent loss of a quorum: the longest log founds the next generation, once. Nodes of the old
-//! generation halt.
+//! Recovery after the permanent loss of a quorum: the longest log founds the next generation, once.
+//! Nodes of the old generation halt.
 
 use std::time::Duration;
 
@@ -7,7 +7,8 @@ use verbund_identity::directive::{DirectiveError, to_file};
 use verbund_identity::{Directive, Envelope, Statement, add_signature};
 use verbund_keys::{AwsVerifier, Signer as _};
 use verbund_model::resource::{
-    Absence, AbsentNode, Der, DirectiveAction, LogEnd, NodeStanding, Recovery, SignedDirective, SignedLogEnd, UserRole,
+    Absence, AbsentNode, Der, DirectiveAction, LogEnd, NodeStanding, Recovery, SignedDirective,
+    SignedLogEnd, UserRole,
 };
 use verbund_model::{Command, Hash, NodeId, Refusal, UserId};
 use verbund_node::tamper::Defence;
@@ -52,7 +53,8 @@ pub async fn ends(cluster: &Cluster, nodes: &[usize]) -> Vec<SignedLogEnd> {
     ends
 }
 
-/// Returns a directive that founds the next generation from `survivor`, signed by the only coordinator.
+/// Returns a directive that founds the next generation from `survivor`, signed by the only
+/// coordinator.
 pub fn recovery(
     cluster: &Cluster,
     survivor: NodeId,
@@ -93,7 +95,8 @@ pub fn recovery(
 
 /// Signs a directive with the key of the only coordinator.
 pub fn sign(cluster: &Cluster, directive: &Directive) -> SignedDirective {
-    let mut signed = SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
+    let mut signed =
+        SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
     let key = &cluster.coordinator.key;
     let signature = key.sign(&Directive::message(&signed.payload.0)).unwrap();
     add_signature(&mut signed, key.public_key(), &signature, &AwsVerifier).unwrap();
@@ -111,7 +114,9 @@ fn exclusion(cluster: &Cluster, site: usize) -> SignedDirective {
         predecessor: federation.id.0,
         coordinator_set_version: federation.coordinators.version,
         issued: 1,
-        order: state.exclude_site_order(&cluster.sites[site].domain.site, "its operator sold the keys").unwrap(),
+        order: state
+            .exclude_site_order(&cluster.sites[site].domain.site, "its operator sold the keys")
+            .unwrap(),
         accept_quorum_loss: true,
     };
     sign(cluster, &directive)
@@ -128,9 +133,12 @@ fn superseded(ended: Option<Ended>) -> bool {
     matches!(ended, Some(Ended::Superseded { generation: 0, .. }))
 }
 
-/// Returns the names of the catalogue entries in a stopped node's log that a log ending at `end` lacks.
+/// Returns the names of the catalogue entries in a stopped node's log that a log ending at `end`
+/// lacks.
 fn lost(cluster: &Cluster, gone: &Gone, end: &LogEnd) -> Vec<String> {
-    let lost = verbund_node::lost_entries(&cluster.dir(gone.0, gone.1), cluster.header(gone.0), end).unwrap();
+    let lost =
+        verbund_node::lost_entries(&cluster.dir(gone.0, gone.1), cluster.header(gone.0), end)
+            .unwrap();
     let name = |command: Command| match command {
         Command::ApplyCatalogueEntry { name, .. } => Some(name.to_string()),
         _ => None,
@@ -142,7 +150,8 @@ fn lost(cluster: &Cluster, gone: &Gone, end: &LogEnd) -> Vec<String> {
 async fn next_generation_continues_from_the_longest_log() {
     let mut cluster = eight_sites().await;
     let (lost_voters, out, longer, shorter) = ([0, 1, 2], 2, 3, 4);
-    // One survivor misses a write, and only the three nodes that are lost later have the last write.
+    // One survivor misses a write, and only the three nodes that are lost later have the last
+    // write.
     let mut away = kill(&mut cluster, &[shorter]).await;
     cluster.must(0, cluster.entry("kept")).await;
     cluster.until_equal().await;
@@ -158,7 +167,8 @@ async fn next_generation_continues_from_the_longest_log() {
     assert!(ends[1].end.reach() < ends[0].end.reach(), "VOID: no log is shorter");
     assert!(ends[2..].iter().all(|signed| signed.end.reach() <= ends[0].end.reach()));
 
-    // A directive excludes one of the lost sites. It takes effect without a quorum, but cannot be recorded in the log.
+    // A directive excludes one of the lost sites. It takes effect without a quorum, but cannot be
+    // recorded in the log.
     let exclusion = exclusion(&cluster, out);
     let excluded = cluster.node(shorter).take_directive(&to_file(&exclusion)).await.unwrap().hash;
     until("all running nodes have the directive", || {
@@ -172,9 +182,13 @@ async fn next_generation_continues_from_the_longest_log() {
     let (_, signed) = recovery(&cluster, short, &ends, &lost_voters, after);
     for node in [shorter, longer] {
         let refused = cluster.node(node).take_directive(&to_file(&signed)).await;
-        assert!(matches!(refused, Err(NotTaken::Invalid(DirectiveError::ShorterSurvivor { .. }))), "{refused:?}");
+        assert!(
+            matches!(refused, Err(NotTaken::Invalid(DirectiveError::ShorterSurvivor { .. }))),
+            "{refused:?}"
+        );
     }
-    // Omitting the longer logs does not help either, because the survivor has received heads that their nodes signed.
+    // Omitting the longer logs does not help either, because the survivor has received heads that
+    // their nodes signed.
     let absent = [0, 1, 2, 3];
     let (_, signed) = recovery(&cluster, short, &ends[1..2], &absent, after);
     let unnamed = |refused: &Result<_, NotTaken>| match refused {
@@ -195,8 +209,14 @@ async fn next_generation_continues_from_the_longest_log() {
     let survivor = cluster.running(longer).id;
     let (_, signed) = recovery(&cluster, survivor, &ends, &[0, 1], after);
     let refused = cluster.node(longer).take_directive(&to_file(&signed)).await;
-    assert!(matches!(&refused, Err(NotTaken::NotRecovered { why }) if why.contains("voter 0.3")), "{refused:?}");
-    assert!(answer.iter().all(|node| cluster.node(*node).ended().is_none()), "a refused recovery must not stop a node");
+    assert!(
+        matches!(&refused, Err(NotTaken::NotRecovered { why }) if why.contains("voter 0.3")),
+        "{refused:?}"
+    );
+    assert!(
+        answer.iter().all(|node| cluster.node(*node).ended().is_none()),
+        "a refused recovery must not stop a node"
+    );
 
     // The longest log is accepted. The directive is submitted at another node, which forwards it.
     let (_, signed) = recovery(&cluster, survivor, &ends, &lost_voters, after);
@@ -206,9 +226,15 @@ async fn next_generation_continues_from_the_longest_log() {
     })
     .await;
     for node in [shorter, 5, 6, 7] {
-        until("every node has the directive", || cluster.node(node).directives().iter().any(|held| held.hash == hash))
-            .await;
-        assert_eq!(cluster.node(node).ended(), None, "no node may stop before the founder continues");
+        until("every node has the directive", || {
+            cluster.node(node).directives().iter().any(|held| held.hash == hash)
+        })
+        .await;
+        assert_eq!(
+            cluster.node(node).ended(),
+            None,
+            "no node may stop before the founder continues"
+        );
     }
     let stopped = cluster.node(longer).stopped().await;
     assert!(stopped.contains("continues as node 1.1"), "{stopped}");
@@ -223,7 +249,10 @@ async fn next_generation_continues_from_the_longest_log() {
 
     // The nodes of the old generation learn of the new one and halt permanently.
     for node in [shorter, 5, 6, 7] {
-        until("the nodes of the old generation have halted", || superseded(cluster.node(node).ended())).await;
+        until("the nodes of the old generation have halted", || {
+            superseded(cluster.node(node).ended())
+        })
+        .await;
         let why = cluster.node(node).stopped().await;
         assert!(why.contains("federation generation 0 has ended"), "{why}");
         let gone = cluster.kill(node).await;
@@ -235,8 +264,20 @@ async fn next_generation_continues_from_the_longest_log() {
     cluster.admin.sign_for_generation(1);
     cluster.coordinator.sign_for_generation(1);
     cluster.must(longer, cluster.entry("after")).await;
-    cluster.must(longer, cluster.coordinator.envelope(Command::RecordDirective { directive: exclusion })).await;
-    assert!(cluster.node(longer).read().await.unwrap().is_excluded_site(&cluster.sites[out].domain.site));
+    cluster
+        .must(
+            longer,
+            cluster.coordinator.envelope(Command::RecordDirective { directive: exclusion }),
+        )
+        .await;
+    assert!(
+        cluster
+            .node(longer)
+            .read()
+            .await
+            .unwrap()
+            .is_excluded_site(&cluster.sites[out].domain.site)
+    );
     let bind = Command::BindRole {
         organisation: cluster.sites[0].organisation.clone(),
         user: UserId::new("admin").unwrap(),
@@ -254,17 +295,23 @@ async fn next_generation_continues_from_the_longest_log() {
     assert_eq!(cluster.node(back).ended(), None);
     assert!(cluster.node(back).alarms().is_empty() && cluster.node(longer).alarms().is_empty());
 
-    // Two lost nodes return under their old ids. They never vote, and halt once they learn of the new generation. Their
-    // logs contain the lost write.
+    // Two lost nodes return under their old ids. They never vote, and halt once they learn of the
+    // new generation. Their logs contain the lost write.
     let mut gone = gone;
     for (node, gone) in gone.drain(..2) {
         assert_eq!(lost(&cluster, &gone, &ends[0].end), ["lost"]);
-        // If an earlier leader left a longer, uncommitted log, the entries of a later leader are lost, too.
+        // If an earlier leader left a longer, uncommitted log, the entries of a later leader are
+        // lost, too.
         let long = LogEnd { term: 0, index: last + 100, ..ends[0].end.clone() };
         assert!(lost(&cluster, &gone, &long).ends_with(&["kept".to_owned(), "lost".to_owned()]));
         cluster.revive(node, gone).await;
-        until("the returning node has learned of the new generation", || superseded(cluster.node(node).ended())).await;
-        assert!(!cluster.node(node).has_heard() && cluster.node(node).status().role != Role::Leader);
+        until("the returning node has learned of the new generation", || {
+            superseded(cluster.node(node).ended())
+        })
+        .await;
+        assert!(
+            !cluster.node(node).has_heard() && cluster.node(node).status().role != Role::Leader
+        );
         let gone = cluster.kill(node).await;
         assert!(cluster.does_not_revive(gone).await.contains("has ended"));
     }
@@ -289,7 +336,10 @@ async fn restarted_minority_of_sites_cannot_elect_a_leader() {
         for node in nodes {
             let status = cluster.node(node).status();
             // A node may still name the leader for which it voted before the restart.
-            assert!(status.role != Role::Leader && !cluster.node(node).has_heard(), "{node} takes part: {status:?}");
+            assert!(
+                status.role != Role::Leader && !cluster.node(node).has_heard(),
+                "{node} takes part: {status:?}"
+            );
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
@@ -298,11 +348,14 @@ async fn restarted_minority_of_sites_cannot_elect_a_leader() {
     for node in nodes {
         cluster.node(node).tamper().switch_off(Defence::Hear);
     }
-    until("the three nodes elect a leader", || nodes.iter().all(|node| cluster.node(*node).status().leader.is_some()))
-        .await;
+    until("the three nodes elect a leader", || {
+        nodes.iter().all(|node| cluster.node(*node).status().leader.is_some())
+    })
+    .await;
     cluster.must(0, cluster.entry("by-three")).await;
 
-    // Sites that start together can all continue, because they exchange the directives on their disks.
+    // Sites that start together can all continue, because they exchange the directives on their
+    // disks.
     let mut gone = kill(&mut cluster, &nodes).await;
     gone.extend(five.to_vec());
     revive(&mut cluster, gone).await;
@@ -323,7 +376,10 @@ async fn generation_founded_twice_halts_both() {
     let founding = cluster.kill(1).await;
     cluster.found_next_generation(1, founding).await;
     until("the first founder leads", || cluster.node(1).status().role == Role::Leader).await;
-    until("the first founder has signed its receipt", || cluster.node(1).directives()[0].receipts.len() == 1).await;
+    until("the first founder has signed its receipt", || {
+        cluster.node(1).directives()[0].receipts.len() == 1
+    })
+    .await;
     let one = cluster.kill(1).await;
 
     cluster.revive(2, other).await;
@@ -333,7 +389,10 @@ async fn generation_founded_twice_halts_both() {
     let founding = cluster.kill(2).await;
     cluster.found_next_generation(2, founding).await;
     until("the second founder leads", || cluster.node(2).status().role == Role::Leader).await;
-    until("the second founder has signed its receipt", || cluster.node(2).directives()[0].receipts.len() == 1).await;
+    until("the second founder has signed its receipt", || {
+        cluster.node(2).directives()[0].receipts.len() == 1
+    })
+    .await;
     // Control: each continues while it is alone.
     assert_eq!(cluster.node(2).ended(), None);
 
@@ -369,7 +428,10 @@ async fn founder_appends_no_statement_of_the_old_generation() {
     while answer == Err(SubmitError::NoLeader) {
         answer = cluster.node(1).submit(old.clone()).await;
     }
-    assert_eq!(answer, Err(SubmitError::Refused(Refusal::WrongGeneration { found: 0, current: 1 })));
+    assert_eq!(
+        answer,
+        Err(SubmitError::Refused(Refusal::WrongGeneration { found: 0, current: 1 }))
+    );
 
     cluster.admin.sign_for_generation(1);
     cluster.must(1, cluster.entry("new")).await;
@@ -382,8 +444,10 @@ async fn malformed_statements_of_members_raise_no_alarm() {
     let good = Envelope::from_bytes(&cluster.entry("w")).unwrap();
     let statement = Statement::from_payload(&good.payload).unwrap();
 
-    let sealed = cluster.admin.sign(&Statement { sealed: vec!["AAAA".to_owned()], ..statement.clone() });
-    let others = cluster.admin.sign(&Statement { key: verbund_model::KeyId::default(), ..statement });
+    let sealed =
+        cluster.admin.sign(&Statement { sealed: vec!["AAAA".to_owned()], ..statement.clone() });
+    let others =
+        cluster.admin.sign(&Statement { key: verbund_model::KeyId::default(), ..statement });
     let others = Envelope { key: good.key, ..Envelope::from_bytes(&others).unwrap() }.to_bytes();
     for envelope in [sealed, others.into()] {
         let answer = cluster.node(0).submit(envelope).await;
@@ -398,10 +462,14 @@ async fn malformed_statements_of_members_raise_no_alarm() {
 async fn learner_votes_only_after_it_has_applied_the_last_change_of_members() {
     let mut cluster = Cluster::found().await;
     cluster.admit().await;
-    until("the second node is a learner", || cluster.node(0).read_stale().0.membership().0.learners.len() == 1).await;
+    until("the second node is a learner", || {
+        cluster.node(0).read_stale().0.membership().0.learners.len() == 1
+    })
+    .await;
     cluster.until_equal().await;
 
-    // The third site makes all three voters. The second node misses that, although it lacks only a few entries.
+    // The third site makes all three voters. The second node misses that, although it lacks only a
+    // few entries.
     let gone = cluster.kill(1).await;
     cluster.admit().await;
     cluster.until_equal().await;

@@ -1,5 +1,5 @@
-//! Stores restored from a backup. Under a new id, a backup only saves transfers. Under the old id, the node does not
-//! take part until it founds the next federation generation.
+//! Stores restored from a backup. Under a new id, a backup only saves transfers. Under the old id,
+//! the node does not take part until it founds the next federation generation.
 
 use std::time::Duration;
 
@@ -22,7 +22,8 @@ impl Backup {
     fn of(node: &NodeHandle) -> Self {
         let state = (*node.read_stale().0).clone();
         let records = node.archive().read(0..state.applied().index + 1).unwrap();
-        let records = records.map(|record| AuditRecord::from_bytes(&record.unwrap().1).unwrap()).collect();
+        let records =
+            records.map(|record| AuditRecord::from_bytes(&record.unwrap().1).unwrap()).collect();
         Self { state, records }
     }
 
@@ -48,7 +49,9 @@ async fn restored_node_votes_only_after_founding_a_generation() {
     let (index, restored) = (cluster.node(0).status().head.index, cluster.running(1).id);
     let seen = |cluster: &Cluster| {
         let peers = cluster.node(0).status().peers;
-        peers.iter().any(|peer| peer.node == restored && peer.signed.is_some_and(|signed| signed >= index))
+        peers
+            .iter()
+            .any(|peer| peer.node == restored && peer.signed.is_some_and(|signed| signed >= index))
     };
     until("another node has a head that the node signed", || seen(&cluster)).await;
     cluster.node(0).shutdown().await.unwrap();
@@ -72,16 +75,21 @@ async fn restored_node_votes_only_after_founding_a_generation() {
     }
     cluster.kill(0).await;
 
-    // Peers have sent the node the newest head that it signed before. The operator must confirm that loss before the
-    // node can found a generation.
+    // Peers have sent the node the newest head that it signed before. The operator must confirm
+    // that loss before the node can found a generation.
     let ends = ends(&cluster, &[1]).await;
     assert_eq!(ends[0].end.index, backup.state.applied().index);
     let (mut directive, signed) = recovery(&cluster, restored, &ends, &[0, 2], None);
     let file = verbund_identity::directive::to_file;
     let refused = cluster.node(1).take_directive(&file(&signed)).await;
-    assert!(matches!(&refused, Err(NotTaken::NotRecovered { why }) if why.contains("states the loss")), "{refused:?}");
+    assert!(
+        matches!(&refused, Err(NotTaken::NotRecovered { why }) if why.contains("states the loss")),
+        "{refused:?}"
+    );
     let told = cluster.node(1).members_at_end().await.unwrap().1;
-    let DirectiveAction::Recover(order) = &mut directive.order else { panic!("the directive is not a recovery") };
+    let DirectiveAction::Recover(order) = &mut directive.order else {
+        panic!("the directive is not a recovery")
+    };
     order.absent[0].seen = told.get(&restored).copied();
     assert!(order.absent[0].seen >= Some(index), "{told:?}");
     cluster.node(1).take_directive(&file(&sign(&cluster, &directive))).await.unwrap();
@@ -97,13 +105,17 @@ async fn restored_node_votes_only_after_founding_a_generation() {
     cluster.must(1, cluster.entry("after")).await;
     assert!(cluster.node(1).archive().missing().is_empty(), "the audit log must be complete");
 
-    // Another site returns with a backup of the new generation. While the leader searches for the end of that site's
-    // log, it sends the founding entry again. The new node has this entry only in its snapshot.
+    // Another site returns with a backup of the new generation. While the leader searches for the
+    // end of that site's log, it sends the founding entry again. The new node has this entry only
+    // in its snapshot.
     cluster.must(1, cluster.admin.envelope(operate(&cluster))).await;
     let backup = Backup::of(cluster.node(1));
     let prepare = |cluster: &Cluster, id| backup.restore(cluster, id, 0, RestoreAs::NewNode);
     let back = cluster.add_node_over(1, 0, prepare).await;
-    until("the new node has caught up", || cluster.node(back).status().head.index > backup.state.applied().index).await;
+    until("the new node has caught up", || {
+        cluster.node(back).status().head.index > backup.state.applied().index
+    })
+    .await;
     cluster.until_equal().await;
     assert!(cluster.all().all(|running| running.alarms().is_empty()));
 }
@@ -131,7 +143,10 @@ async fn control_unmarked_restore_votes_under_the_old_id() {
     backup.restore(&cluster, gone[1].0, gone[1].1, RestoreAs::NewNode);
     cluster.revive(1, gone[1]).await;
     cluster.revive(0, gone[0]).await;
-    until("a node leads", || cluster.all().any(|running| running.node.status().role == Role::Leader)).await;
+    until("a node leads", || {
+        cluster.all().any(|running| running.node.status().role == Role::Leader)
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -145,11 +160,17 @@ async fn new_node_continues_from_the_backup() {
     cluster.must(0, cluster.entry("later")).await;
     let prepare = |cluster: &Cluster, id| backup.restore(cluster, id, 0, RestoreAs::NewNode);
     let new = cluster.add_node_over(0, 0, prepare).await;
-    until("the new node has the later entry", || entry_exists(&cluster.node(new).read_stale().0, "later")).await;
+    until("the new node has the later entry", || {
+        entry_exists(&cluster.node(new).read_stale().0, "later")
+    })
+    .await;
     assert!(entry_exists(&cluster.node(new).read_stale().0, "entry-0"));
     let counts = cluster.node(new).counts();
     assert!(counts.entries_applied < 20 && counts.snapshots_installed == 0, "{counts:?}");
     assert!(cluster.node(new).archive().missing().is_empty());
     cluster.until_equal().await;
-    assert!(!cluster.node(new).is_restored() && cluster.all().all(|running| running.alarms().is_empty()));
+    assert!(
+        !cluster.node(new).is_restored()
+            && cluster.all().all(|running| running.alarms().is_empty())
+    );
 }

@@ -2,7 +2,8 @@
 
 use verbund_model::SecretName;
 use verbund_model::resource::{
-    Cluster, ClusterStanding, CopyRole, DistanceClass, EvidenceKind, Mode, Observation, Operator, PlacedCopy, Standing,
+    Cluster, ClusterStanding, CopyRole, DistanceClass, EvidenceKind, Mode, Observation, Operator,
+    PlacedCopy, Standing,
 };
 
 use super::{Case, Violation};
@@ -30,8 +31,8 @@ impl Case<'_> {
         Ok(())
     }
 
-    /// Returns true if a standby is the fallback of an active copy. Without an active copy, the workload will continue
-    /// there.
+    /// Returns true if a standby is the fallback of an active copy. Without an active copy, the
+    /// workload will continue there.
     fn is_fallback(&self, copy: &PlacedCopy) -> bool {
         let active = self.placement.copies.iter().any(|other| other.role == CopyRole::Active);
         active && self.placement.target.as_ref() != Some(&copy.cluster)
@@ -47,7 +48,8 @@ impl Case<'_> {
     /// Returns true if neither the cluster's site nor the site's organisation was excluded.
     pub(super) fn is_member(&self, cluster: &Cluster) -> bool {
         let site = self.inventory.sites.get(&cluster.site);
-        let organisation = site.and_then(|site| self.inventory.organisations.get(&site.organisation));
+        let organisation =
+            site.and_then(|site| self.inventory.organisations.get(&site.organisation));
         let standings = [site.map(|site| &site.standing), organisation];
         standings.into_iter().flatten().all(|standing| *standing != Standing::Excluded)
     }
@@ -58,7 +60,8 @@ impl Case<'_> {
         let consented = self.demand.customer.as_ref().is_none_or(|customer| {
             let consent = self.inventory.consents.get(&self.demand.name);
             consent.is_some_and(|given| {
-                given.customer == *customer && (given.sites.is_empty() || given.sites.contains(&cluster.site))
+                given.customer == *customer
+                    && (given.sites.is_empty() || given.sites.contains(&cluster.site))
             })
         });
 
@@ -77,14 +80,20 @@ impl Case<'_> {
 
     fn site(&self, cluster: &Cluster) -> Result<(), Violation> {
         let site = self.inventory.sites.get(&cluster.site);
-        let organisation = site.and_then(|site| self.inventory.organisations.get(&site.organisation));
+        let organisation =
+            site.and_then(|site| self.inventory.organisations.get(&site.organisation));
         let facts = self.inventory.facts.get(&cluster.site);
-        let vetoed =
-            self.inventory.vetoes.get(&self.demand.name).is_some_and(|sites| sites.contains_key(&cluster.site));
+        let vetoed = self
+            .inventory
+            .vetoes
+            .get(&self.demand.name)
+            .is_some_and(|sites| sites.contains_key(&cluster.site));
 
         let sealed = self.inventory.secrets.get(&self.demand.name);
         let can_open = |secret: &SecretName| {
-            let key = sealed.and_then(|all| all.get(secret)).and_then(|recipients| recipients.get(&cluster.site));
+            let key = sealed
+                .and_then(|all| all.get(secret))
+                .and_then(|recipients| recipients.get(&cluster.site));
             key.is_some() && key == site.map(|site| &site.sealing_key)
         };
         let allowed = &self.demand.shape.sites;
@@ -124,7 +133,13 @@ impl Case<'_> {
                 (Rule::Observation, ready.is_some()),
                 (Rule::Networks, wanted.networks.is_subset(&spec.networks)),
                 (Rule::ClusterKinds, wanted.cluster_kinds.is_subset(&spec.cluster_kinds)),
-                (Rule::Labels, wanted.labels.iter().all(|pair| spec.labels.get_key_value(pair.0) == Some(pair))),
+                (
+                    Rule::Labels,
+                    wanted
+                        .labels
+                        .iter()
+                        .all(|pair| spec.labels.get_key_value(pair.0) == Some(pair)),
+                ),
             ],
         )?;
         ready.map_or(Ok(()), |seen| self.software(cluster, seen))
@@ -146,7 +161,8 @@ impl Case<'_> {
         )
     }
 
-    /// Checks the capacity: what the cluster has, minus what others use, minus what every other workload has reserved there.
+    /// Checks the capacity: what the cluster has, minus what others use, minus what every other
+    /// workload has reserved there.
     fn room(&self, cluster: &Cluster) -> Result<(), Violation> {
         let exclusive = matches!(self.demand.mode, Mode::Exclusive { .. });
         let leased = self.inventory.leases.get(&cluster.name).is_some_and(|lease| lease.open);
@@ -161,7 +177,8 @@ impl Case<'_> {
         // The demand is added to everything else. The nodes must be able to provide the sum.
         reserved.add(&self.demand.amounts);
         reserved.add(&seen.foreign);
-        let can = |of: fn(&verbund_model::resource::Amounts) -> u64| u128::from(of(&seen.allocatable));
+        let can =
+            |of: fn(&verbund_model::resource::Amounts) -> u64| u128::from(of(&seen.allocatable));
         let wants = &self.demand.amounts;
         let plain = [
             (wants.cpu_millis, can(|a| a.cpu_millis)),
@@ -169,7 +186,10 @@ impl Case<'_> {
             (wants.storage_bytes, can(|a| a.storage_bytes)),
             (wants.pods, can(|a| a.pods)),
         ];
-        let fits = plain.iter().zip(reserved.plain).all(|((want, has), needed)| *want == 0 || needed <= *has);
+        let fits = plain
+            .iter()
+            .zip(reserved.plain)
+            .all(|((want, has), needed)| *want == 0 || needed <= *has);
         let extended = wants.extended.iter().filter(|(_, want)| **want > 0).all(|(name, _)| {
             let needed = reserved.extended.get(name).copied().unwrap_or(0);
             needed <= u128::from(seen.allocatable.extended_of(name))
@@ -178,20 +198,27 @@ impl Case<'_> {
         self.hold(cluster, &[(Rule::Capacity, fits), (Rule::ExtendedResources, extended)])
     }
 
-    /// Checks that a standby is at another site than each active copy, and in the demanded distance class.
+    /// Checks that a standby is at another site than each active copy, and in the demanded distance
+    /// class.
     fn far_enough(&self, cluster: &Cluster) -> Result<(), Violation> {
         for active in self.placement.copies.iter().filter(|copy| copy.role == CopyRole::Active) {
             let Some(other) = self.inventory.clusters.get(&active.cluster) else { continue };
             if other.site == cluster.site {
                 return Err(Violation::SameSite(cluster.site.clone()));
             }
-            let demanded = self.demand.standby.map_or(DistanceClass::Betriebsredundant, |standby| standby.distance);
+            let demanded = self
+                .demand
+                .standby
+                .map_or(DistanceClass::Betriebsredundant, |standby| standby.distance);
             if demanded == DistanceClass::Betriebsredundant {
                 continue;
             }
 
-            let place = |cluster: &Cluster| self.inventory.facts.get(&cluster.site).map(|facts| facts.coordinates);
-            let reached = place(other).zip(place(cluster)).map(|(from, to)| class(kilometres(from, to)));
+            let place = |cluster: &Cluster| {
+                self.inventory.facts.get(&cluster.site).map(|facts| facts.coordinates)
+            };
+            let reached =
+                place(other).zip(place(cluster)).map(|(from, to)| class(kilometres(from, to)));
             let kept = match reached {
                 Some(DistanceClass::Georedundant) => true,
                 Some(DistanceClass::GeoredundantMitBegruendung) => self.has_exception(),
@@ -204,6 +231,10 @@ impl Case<'_> {
 
     fn has_exception(&self) -> bool {
         let mut all = self.inventory.exceptions_of(&self.demand.name);
-        all.any(|one| one.rule == GEOREDUNDANCY && one.approvals.iter().nth(1).is_some() && self.now < one.until)
+        all.any(|one| {
+            one.rule == GEOREDUNDANCY
+                && one.approvals.iter().nth(1).is_some()
+                && self.now < one.until
+        })
     }
 }

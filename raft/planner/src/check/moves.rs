@@ -26,7 +26,9 @@ impl Case<'_> {
     /// Returns true if a copy is newly active, or has another epoch or generation than before.
     pub(super) fn is_activated(&self, copy: &PlacedCopy) -> bool {
         let same = |old: &PlacedCopy| {
-            old.role == CopyRole::Active && old.epoch == copy.epoch && old.generation == copy.generation
+            old.role == CopyRole::Active
+                && old.epoch == copy.epoch
+                && old.generation == copy.generation
         };
         copy.role == CopyRole::Active && !self.old(&copy.cluster).is_some_and(same)
     }
@@ -39,7 +41,8 @@ impl Case<'_> {
         let moving = usize::from(self.placement.target.is_some());
         let wanted = match self.demand.mode {
             Mode::Exclusive { .. } => 1,
-            // A relocation starts the new copy first. A copy at a lost site stays until another one replaces it.
+            // A relocation starts the new copy first. A copy at a lost site stays until another one
+            // replaces it.
             Mode::Parallel { copies } => usize::from(copies) + moving,
         };
         let found = self.role(CopyRole::Active).count();
@@ -47,14 +50,16 @@ impl Case<'_> {
             return Err(Violation::TooManyActive { found, wanted });
         }
         // While the workload waits, its next place is reserved in addition to the standby.
-        let waits = self.placement.waiting.as_ref().is_some_and(|waiting| *waiting != Waiting::Window);
+        let waits =
+            self.placement.waiting.as_ref().is_some_and(|waiting| *waiting != Waiting::Window);
         let reserved = usize::from(waits);
         let wanted = usize::from(self.demand.standby.is_some()) + reserved.max(moving);
         let found = self.role(CopyRole::Standby).count();
         if found > wanted { Err(Violation::TooManyStandbys { found, wanted }) } else { Ok(()) }
     }
 
-    /// Checks that active copies are at different sites. One that moves to another cluster of its site does not count.
+    /// Checks that active copies are at different sites. One that moves to another cluster of its
+    /// site does not count.
     fn apart(&self) -> Result<(), Violation> {
         let leaving = self.placement.home.as_ref().filter(|_| self.placement.target.is_some());
         let mut seen = BTreeMap::new();
@@ -92,21 +97,25 @@ impl Case<'_> {
         Ok(())
     }
 
-    /// Checks that a copy that ran stays until it is proven stopped, and that only such copies are stopped.
+    /// Checks that a copy that ran stays until it is proven stopped, and that only such copies are
+    /// stopped.
     fn remains(&self) -> Result<(), Violation> {
         let ran = |role| matches!(role, CopyRole::Active | CopyRole::Stopping);
         for old in self.before.map_or(&[][..], |before| &before.copies) {
             let now = self.placement.copies.iter().find(|copy| copy.cluster == old.cluster);
-            // No agent can stop a copy at a removed cluster, and reports from an excluded site are not trusted.
+            // No agent can stop a copy at a removed cluster, and reports from an excluded site are
+            // not trusted.
             let excluded = |cluster| !self.is_member(cluster) && old.generation == 0;
-            let removed = self.inventory.clusters.get(&old.cluster).is_none_or(|cluster| excluded(cluster));
+            let removed =
+                self.inventory.clusters.get(&old.cluster).is_none_or(|cluster| excluded(cluster));
             let parallel = matches!(self.demand.mode, Mode::Parallel { .. });
             let stays = now.is_some_and(|copy| ran(copy.role)) || (parallel && removed);
             if ran(old.role) && !stays {
                 return Err(Violation::Vanished(old.cluster.clone()));
             }
         }
-        let unfounded = |copy: &&PlacedCopy| !self.old(&copy.cluster).is_some_and(|old| ran(old.role));
+        let unfounded =
+            |copy: &&PlacedCopy| !self.old(&copy.cluster).is_some_and(|old| ran(old.role));
         match self.role(CopyRole::Stopping).find(unfounded) {
             Some(copy) => Err(Violation::NothingToStop(copy.cluster.clone())),
             None => Ok(()),
@@ -115,9 +124,12 @@ impl Case<'_> {
 
     fn waiting(&self) -> Result<(), Violation> {
         let wrong = match &self.placement.waiting {
-            Some(Waiting::Fence { cluster }) => !self.placement.copies.iter().any(|copy| copy.cluster == *cluster),
+            Some(Waiting::Fence { cluster }) => {
+                !self.placement.copies.iter().any(|copy| copy.cluster == *cluster)
+            }
             Some(Waiting::Person) => {
-                self.demand.failover == FailoverAuthority::Automatic && self.demand.data_wait.is_none()
+                self.demand.failover == FailoverAuthority::Automatic
+                    && self.demand.data_wait.is_none()
             }
             Some(Waiting::Return { .. }) => self.demand.data_wait.is_none(),
             Some(Waiting::NotPlaceable | Waiting::Turn) => false,
@@ -130,13 +142,22 @@ impl Case<'_> {
     fn activation(&self, copy: &PlacedCopy) -> Result<(), Violation> {
         self.authority(copy)?;
         self.rows(copy)?;
-        let open = self.inventory.leases.get(&copy.cluster).filter(|lease| lease.open).map(|lease| lease.generation);
+        let open = self
+            .inventory
+            .leases
+            .get(&copy.cluster)
+            .filter(|lease| lease.open)
+            .map(|lease| lease.generation);
         let generation_fits = match self.demand.mode {
             Mode::Exclusive { .. } => open == Some(copy.generation),
             Mode::Parallel { .. } => copy.generation == 0,
         };
         if !generation_fits {
-            return Err(Violation::Generation { cluster: copy.cluster.clone(), found: copy.generation, open });
+            return Err(Violation::Generation {
+                cluster: copy.cluster.clone(),
+                found: copy.generation,
+                open,
+            });
         }
         match self.demand.mode {
             Mode::Exclusive { fence } => self.fenced(copy, fence),
@@ -144,15 +165,20 @@ impl Case<'_> {
         }
     }
 
-    /// Checks that an exclusive copy starts only when every other one is proven stopped (lease.md 5, 8, 11).
+    /// Checks that an exclusive copy starts only when every other one is proven stopped (lease.md
+    /// 5, 8, 11).
     fn fenced(&self, started: &PlacedCopy, fence: FenceLevel) -> Result<(), Violation> {
         for old in self.before.map_or(&[][..], |before| &before.copies) {
-            if old.role == CopyRole::Standby || old.cluster == started.cluster || self.commits_through(old, started) {
+            if old.role == CopyRole::Standby
+                || old.cluster == started.cluster
+                || self.commits_through(old, started)
+            {
                 continue;
             }
             let closed = self.inventory.leases.get(&old.cluster).is_some_and(|lease| {
                 old.generation != 0
-                    && old.generation <= lease.generation - u64::from(lease.open && lease.generation > 0)
+                    && old.generation
+                        <= lease.generation - u64::from(lease.open && lease.generation > 0)
             });
             if !closed || fence == FenceLevel::Agent {
                 return Err(Violation::NotFenced(old.cluster.clone()));
@@ -161,8 +187,8 @@ impl Case<'_> {
         Ok(())
     }
 
-    /// Returns true if every commit of `old` waits for the database of `started`, which has all earlier ones. Then `old`
-    /// commits nothing after the promotion (data.md 1).
+    /// Returns true if every commit of `old` waits for the database of `started`, which has all
+    /// earlier ones. Then `old` commits nothing after the promotion (data.md 1).
     fn commits_through(&self, old: &PlacedCopy, started: &PlacedCopy) -> bool {
         self.inventory.replication(&self.placement.workload).is_some_and(|replication| {
             replication.primary == old.cluster
@@ -171,21 +197,28 @@ impl Case<'_> {
         })
     }
 
-    /// Checks that a workload starts where its rows are, unless a person or its owner accepts their loss (data.md 3).
+    /// Checks that a workload starts where its rows are, unless a person or its owner accepts their
+    /// loss (data.md 3).
     fn rows(&self, started: &PlacedCopy) -> Result<(), Violation> {
-        let Some(replication) = self.inventory.replication(&self.placement.workload) else { return Ok(()) };
+        let Some(replication) = self.inventory.replication(&self.placement.workload) else {
+            return Ok(());
+        };
         let cluster = &started.cluster;
         let handed_over = replication.serving && replication.token.is_some();
         let gets_all = replication.standby.as_ref() == Some(cluster)
             && (replication.state == ReplicaState::Current || handed_over);
-        let has_some = replication.copies.get(cluster).is_some_and(|copy| copy.complete_until.is_some());
-        let accepted = self.placement.cause == Cause::Failover || replication.loss_accepted.as_ref() == Some(cluster);
-        let lacks_little = match (self.inventory.lag(&self.placement.workload), self.demand.allowed_loss) {
-            (Some(Lag::Since(since)), Some(allowed)) => {
-                replication.standby.as_ref() == Some(cluster) && started.since <= since.saturating_add(allowed)
-            }
-            _ => false,
-        };
+        let has_some =
+            replication.copies.get(cluster).is_some_and(|copy| copy.complete_until.is_some());
+        let accepted = self.placement.cause == Cause::Failover
+            || replication.loss_accepted.as_ref() == Some(cluster);
+        let lacks_little =
+            match (self.inventory.lag(&self.placement.workload), self.demand.allowed_loss) {
+                (Some(Lag::Since(since)), Some(allowed)) => {
+                    replication.standby.as_ref() == Some(cluster)
+                        && started.since <= since.saturating_add(allowed)
+                }
+                _ => false,
+            };
         if replication.primary == *cluster || gets_all || (has_some && (accepted || lacks_little)) {
             return Ok(());
         }
@@ -205,7 +238,8 @@ impl Case<'_> {
         let Some(before) = self.before else { return Ok(()) };
         let waited = before.waiting == Some(Waiting::Person);
         let stopped_now = self.role(CopyRole::Stopping).find(|copy| {
-            self.old(&copy.cluster).is_some_and(|old| old.role == CopyRole::Active) && self.was_lost(copy)
+            self.old(&copy.cluster).is_some_and(|old| old.role == CopyRole::Active)
+                && self.was_lost(copy)
         });
 
         let elsewhere = self.old(&started.cluster).is_none_or(|old| old.role != CopyRole::Active);
@@ -225,7 +259,9 @@ impl Case<'_> {
                 let lease = self.inventory.leases.get(&copy.cluster);
                 !lease.is_some_and(|lease| lease.open && lease.generation == copy.generation)
             }
-            Mode::Parallel { .. } => self.inventory.absent.contains(&cluster.site) && self.is_member(cluster),
+            Mode::Parallel { .. } => {
+                self.inventory.absent.contains(&cluster.site) && self.is_member(cluster)
+            }
         }
     }
 }

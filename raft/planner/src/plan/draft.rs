@@ -43,14 +43,31 @@ impl<'g, 'a> Draft<'g, 'a> {
         let mut placement = before.cloned().unwrap_or_else(|| empty(&demand.name, request));
         placement.waiting = None;
         let subject = workspace.subject(demand);
-        let replication = workspace.inventory.replication(&demand.name).filter(|_| authority == Authority::AsDemanded);
+        let replication = workspace
+            .inventory
+            .replication(&demand.name)
+            .filter(|_| authority == Authority::AsDemanded);
         let (choices, lacks) = (vec![], vec![]);
-        Self { workspace, request, demand, replication, subject, authority, before, placement, choices, lacks }
+        Self {
+            workspace,
+            request,
+            demand,
+            replication,
+            subject,
+            authority,
+            before,
+            placement,
+            choices,
+            lacks,
+        }
     }
 
     /// Returns true if a person asked for a move.
     pub(super) const fn is_asked(&self) -> bool {
-        matches!(self.request.cause, Cause::Failover | Cause::Relocate | Cause::Failback | Cause::Drill)
+        matches!(
+            self.request.cause,
+            Cause::Failover | Cause::Relocate | Cause::Failback | Cause::Drill
+        )
     }
 
     /// Returns true if a lost copy may be replaced without another decision by a person.
@@ -63,8 +80,8 @@ impl<'g, 'a> Draft<'g, 'a> {
         self.moves_by_itself() || self.request.cause == Cause::Applied
     }
 
-    /// Returns true if running copies stay until their maintenance windows open. That does not apply to a workload that was
-    /// just changed, because its author has seen the whole plan.
+    /// Returns true if running copies stay until their maintenance windows open. That does not
+    /// apply to a workload that was just changed, because its author has seen the whole plan.
     pub(super) fn is_held(&self) -> bool {
         self.request.held && self.request.cause != Cause::Applied
     }
@@ -73,7 +90,8 @@ impl<'g, 'a> Draft<'g, 'a> {
         self.authority == Authority::Ignored || self.demand.failover == FailoverAuthority::Automatic
     }
 
-    /// Returns true if the workload already had permission to continue, and only waited for a place.
+    /// Returns true if the workload already had permission to continue, and only waited for a
+    /// place.
     pub(super) fn waited_for_place(&self) -> bool {
         self.waited() == Some(&Waiting::NotPlaceable)
     }
@@ -104,7 +122,8 @@ impl<'g, 'a> Draft<'g, 'a> {
 
     /// Returns true if this plan activated the copy.
     pub(super) fn is_new(&self, cluster: &ClusterName) -> bool {
-        self.copy(cluster).is_some_and(|copy| copy.epoch > self.before.map_or(0, |before| before.epoch))
+        self.copy(cluster)
+            .is_some_and(|copy| copy.epoch > self.before.map_or(0, |before| before.epoch))
     }
 
     fn copy_mut(&mut self, cluster: &ClusterName) -> Option<&mut PlacedCopy> {
@@ -136,11 +155,19 @@ impl<'g, 'a> Draft<'g, 'a> {
     }
 
     /// Creates a search for a copy of `role` beside the copies at `others`, but not at `avoid`.
-    pub(super) fn seek<'s>(&'s self, role: CopyRole, others: &[ClusterName], avoid: &'s [ClusterName]) -> Seek<'s> {
+    pub(super) fn seek<'s>(
+        &'s self,
+        role: CopyRole,
+        others: &[ClusterName],
+        avoid: &'s [ClusterName],
+    ) -> Seek<'s> {
         Seek {
             subject: &self.subject,
             role,
-            others: others.iter().filter_map(|other| self.workspace.other(self.demand, other)).collect(),
+            others: others
+                .iter()
+                .filter_map(|other| self.workspace.other(self.demand, other))
+                .collect(),
             holds: self.before.map_or(&[], |before| &before.copies),
             avoid,
             home: self.placement.home.as_ref(),
@@ -159,8 +186,8 @@ impl<'g, 'a> Draft<'g, 'a> {
         }
     }
 
-    /// Returns why the place of a copy is no longer valid, without temporary reasons. `None` if the cluster no longer
-    /// exists.
+    /// Returns why the place of a copy is no longer valid, without temporary reasons. `None` if the
+    /// cluster no longer exists.
     pub(super) fn misfits(&self, cluster: &ClusterName) -> Option<Vec<Reason>> {
         let seek = self.seek(CopyRole::Active, &[], &[]);
         let mut reasons = self.workspace.reasons(&seek, cluster)?;
@@ -170,27 +197,41 @@ impl<'g, 'a> Draft<'g, 'a> {
 
     /// Returns true if a copy must not stay where it is, even if there is no other place.
     pub(super) fn must_leave(&self, cluster: &ClusterName) -> bool {
-        self.misfits(cluster).is_none_or(|reasons| reasons.iter().any(|reason| reason.rule().binds_what_runs()))
+        self.misfits(cluster)
+            .is_none_or(|reasons| reasons.iter().any(|reason| reason.rule().binds_what_runs()))
     }
 
-    /// Returns true if a copy should move because its place is no longer valid, or has no room for it after its owner
-    /// changed its demands.
+    /// Returns true if a copy should move because its place is no longer valid, or has no room for
+    /// it after its owner changed its demands.
     pub(super) fn should_leave(&self, cluster: &ClusterName) -> bool {
         let seek = self.seek(CopyRole::Active, &[], &[]);
-        let crowded = |reason: &Reason| matches!(reason, Reason::Capacity { .. } | Reason::ExtendedResource { .. });
+        let crowded = |reason: &Reason| {
+            matches!(reason, Reason::Capacity { .. } | Reason::ExtendedResource { .. })
+        };
         let applied = self.request.cause == Cause::Applied;
-        let matters = |reason: &Reason| !reason.rule().is_momentary() || (applied && crowded(reason));
+        let matters =
+            |reason: &Reason| !reason.rule().is_momentary() || (applied && crowded(reason));
         self.workspace.reasons(&seek, cluster).is_none_or(|reasons| reasons.iter().any(matters))
     }
 
     /// Returns a place for an active copy beside `others`. A standby comes before any other place.
-    pub(super) fn find(&self, others: &[ClusterName], avoid: &[ClusterName]) -> Option<ClusterName> {
-        let fits = |cluster: &&ClusterName| !avoid.contains(cluster) && self.unfit(cluster, others).is_none();
+    pub(super) fn find(
+        &self,
+        others: &[ClusterName],
+        avoid: &[ClusterName],
+    ) -> Option<ClusterName> {
+        let fits = |cluster: &&ClusterName| {
+            !avoid.contains(cluster) && self.unfit(cluster, others).is_none()
+        };
         let standby = self.at(CopyRole::Standby).find(fits);
         if let Some(replication) = self.replication {
             return standby.or(Some(&replication.primary).filter(fits)).cloned();
         }
-        let best = || self.workspace.best(&self.seek(CopyRole::Active, others, avoid)).map(|(cluster, _)| cluster);
+        let best = || {
+            self.workspace
+                .best(&self.seek(CopyRole::Active, others, avoid))
+                .map(|(cluster, _)| cluster)
+        };
         standby.or_else(best).cloned()
     }
 
@@ -229,12 +270,21 @@ impl<'g, 'a> Draft<'g, 'a> {
 
     /// Frees a reserved place.
     pub(super) fn drop_standby(&mut self, cluster: &ClusterName) {
-        self.placement.copies.retain(|copy| copy.cluster != *cluster || copy.role != CopyRole::Standby);
+        self.placement
+            .copies
+            .retain(|copy| copy.cluster != *cluster || copy.role != CopyRole::Standby);
     }
 
     fn set(&mut self, cluster: &ClusterName, role: CopyRole, epoch: u64, generation: u64) {
         let cluster = cluster.clone();
-        let copy = PlacedCopy { cluster, role, epoch, generation, since: self.request.now, phase: CopyPhase::Pending };
+        let copy = PlacedCopy {
+            cluster,
+            role,
+            epoch,
+            generation,
+            since: self.request.now,
+            phase: CopyPhase::Pending,
+        };
         match self.placement.copies.binary_search_by(|other| other.cluster.cmp(&copy.cluster)) {
             Ok(at) => self.placement.copies[at] = copy,
             Err(at) => self.placement.copies.insert(at, copy),
@@ -262,7 +312,8 @@ impl<'g, 'a> Draft<'g, 'a> {
 
     /// Returns the plan. An unchanged placement keeps its cause and its change ticket.
     pub(super) fn finish(mut self) -> Plan {
-        let missing = self.placement.waiting.as_ref().is_some_and(|waiting| *waiting != Waiting::Window);
+        let missing =
+            self.placement.waiting.as_ref().is_some_and(|waiting| *waiting != Waiting::Window);
         if missing && !self.lacks.contains(&Lack::Active) {
             self.lacks.insert(0, Lack::Active);
         }
@@ -279,7 +330,8 @@ impl<'g, 'a> Draft<'g, 'a> {
     pub(super) fn refuse(mut self, refused: Refused) -> Plan {
         self.choices.clear();
         let report = self.report(Some(refused));
-        let placement = self.before.cloned().unwrap_or_else(|| empty(&self.demand.name, self.request));
+        let placement =
+            self.before.cloned().unwrap_or_else(|| empty(&self.demand.name, self.request));
         Plan { placement, changed: false, report }
     }
 

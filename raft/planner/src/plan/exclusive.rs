@@ -32,7 +32,11 @@ pub(super) fn place(draft: &mut Draft<'_, '_>, fence: FenceLevel) -> Result<(), 
 }
 
 /// Keeps, moves or stops the active copy.
-fn keep_or_move(draft: &mut Draft<'_, '_>, serving: &ClusterName, fence: FenceLevel) -> Result<(), Refused> {
+fn keep_or_move(
+    draft: &mut Draft<'_, '_>,
+    serving: &ClusterName,
+    fence: FenceLevel,
+) -> Result<(), Refused> {
     if draft.is_asked() {
         return move_on_request(draft, serving);
     }
@@ -47,7 +51,10 @@ fn keep_or_move(draft: &mut Draft<'_, '_>, serving: &ClusterName, fence: FenceLe
     }
 
     let is_lost = draft.is_lost(serving) || (!leased && draft.unfit(serving, &[]).is_some());
-    if is_lost && draft.may_replace() && (draft.has_current_standby() || draft.has_standby_within_rpo()) {
+    if is_lost
+        && draft.may_replace()
+        && (draft.has_current_standby() || draft.has_standby_within_rpo())
+    {
         match draft.waits_until() {
             Some(until) => draft.wait(Waiting::Return { until }),
             None => draft.stop(serving),
@@ -62,8 +69,9 @@ fn keep_or_move(draft: &mut Draft<'_, '_>, serving: &ClusterName, fence: FenceLe
         return Ok(());
     }
 
-    // Its lease has ended. If the next generation is already open, the copy continues in place: its agent accepts the new
-    // epoch only after all containers of the old one have ended (lease.md 9 to 11).
+    // Its lease has ended. If the next generation is already open, the copy continues in place: its
+    // agent accepts the new epoch only after all containers of the old one have ended (lease.md 9
+    // to 11).
     if draft.unfit(serving, &[]).is_none() {
         match running(draft, fence, Some(serving)) {
             Some(cluster) => draft.wait(Waiting::Fence { cluster }),
@@ -99,9 +107,12 @@ fn reserve_target(draft: &mut Draft<'_, '_>, serving: Option<&ClusterName>) -> R
         }
         _ => match draft.request.target.clone() {
             Some(target) => target,
-            // Without an active copy, `start` searches for a place, and reports what the workload waits for.
+            // Without an active copy, `start` searches for a place, and reports what the workload
+            // waits for.
             None if serving.is_none() && draft.replication.is_none() => return Ok(()),
-            None => draft.find(&[], &away).ok_or_else(|| lacks_data(draft).unwrap_or(Refused::NoPlace))?,
+            None => draft
+                .find(&[], &away)
+                .ok_or_else(|| lacks_data(draft).unwrap_or(Refused::NoPlace))?,
         },
     };
 
@@ -137,8 +148,8 @@ fn lacks_data(draft: &Draft<'_, '_>) -> Option<Refused> {
     refusals.find(|refused| matches!(refused, Refused::LacksData { .. }))
 }
 
-/// Moves a copy whose place is no longer valid, if there is another place, which is reserved first. If the move must wait
-/// for a window, the placement shows that.
+/// Moves a copy whose place is no longer valid, if there is another place, which is reserved first.
+/// If the move must wait for a window, the placement shows that.
 fn move_if_possible(draft: &mut Draft<'_, '_>, serving: &ClusterName) {
     if let Some(place) = draft.find(&[], std::slice::from_ref(serving)) {
         if draft.is_held() {
@@ -156,7 +167,8 @@ fn start(draft: &mut Draft<'_, '_>, fence: FenceLevel) {
     let Some(place) = next_place(draft) else {
         let running = running(draft, fence, None);
         // A person can still choose a standby that lacks rows.
-        let otherwise = if lacks_data(draft).is_some() { Waiting::Person } else { Waiting::NotPlaceable };
+        let otherwise =
+            if lacks_data(draft).is_some() { Waiting::Person } else { Waiting::NotPlaceable };
         draft.wait(running.map_or(otherwise, |cluster| Waiting::Fence { cluster }));
         draft.lack(Lack::Active);
         return;
@@ -175,7 +187,8 @@ fn start(draft: &mut Draft<'_, '_>, fence: FenceLevel) {
     }
 }
 
-/// Returns the place where a person wants it, if that still fits; else a standby; else the best place.
+/// Returns the place where a person wants it, if that still fits; else a standby; else the best
+/// place.
 fn next_place(draft: &mut Draft<'_, '_>) -> Option<ClusterName> {
     if let Some(target) = draft.placement.target.clone() {
         if draft.unfit(&target, &[]).is_none() {
@@ -186,19 +199,27 @@ fn next_place(draft: &mut Draft<'_, '_>) -> Option<ClusterName> {
     draft.find(&[], &[])
 }
 
-/// Returns the first old copy that may still run. A copy at `place` does not count: the same agent activates the new epoch
-/// there, and ends the old one first (lease.md 11).
-fn running(draft: &Draft<'_, '_>, fence: FenceLevel, place: Option<&ClusterName>) -> Option<ClusterName> {
+/// Returns the first old copy that may still run. A copy at `place` does not count: the same agent
+/// activates the new epoch there, and ends the old one first (lease.md 11).
+fn running(
+    draft: &Draft<'_, '_>,
+    fence: FenceLevel,
+    place: Option<&ClusterName>,
+) -> Option<ClusterName> {
     let old = draft.placement.copies.iter().filter(|copy| copy.role != CopyRole::Standby);
-    let mut old = old.filter(|copy| Some(&copy.cluster) != place && !draft.is_fenced_by_standby(&copy.cluster, place));
+    let mut old = old.filter(|copy| {
+        Some(&copy.cluster) != place && !draft.is_fenced_by_standby(&copy.cluster, place)
+    });
     let by_time = matches!(fence, FenceLevel::Data | FenceLevel::Guard);
-    old.find(|copy| !(by_time && has_ended(draft, &copy.cluster, copy.generation))).map(|copy| copy.cluster.clone())
+    old.find(|copy| !(by_time && has_ended(draft, &copy.cluster, copy.generation)))
+        .map(|copy| copy.cluster.clone())
 }
 
 /// Returns true if the lease under which a copy ran has ended.
 fn has_ended(draft: &Draft<'_, '_>, cluster: &ClusterName, generation: u64) -> bool {
     let lease = draft.lease(cluster);
-    generation > 0 && lease.is_some_and(|(last, open)| last > generation || (last == generation && !open))
+    generation > 0
+        && lease.is_some_and(|(last, open)| last > generation || (last == generation && !open))
 }
 
 /// Returns true if an active copy runs under the open generation.

@@ -18,13 +18,15 @@ pub(super) fn place(draft: &mut Draft<'_, '_>, wanted: usize) -> Result<(), Refu
         complete_relocation(draft);
     }
 
-    let held = !draft.may_replace() && (draft.waited_for_person() || (lost && !draft.waited_for_place()));
+    let held =
+        !draft.may_replace() && (draft.waited_for_person() || (lost && !draft.waited_for_place()));
     replace_and_fill(draft, wanted, held);
 
     // Surplus copies stop before others move, because they need no other place.
     stop_surplus(draft, wanted);
     if draft.may_move() && draft.placement.target.is_none() {
-        // A copy that leaves may make room for another one, so this repeats, at most once for each copy.
+        // A copy that leaves may make room for another one, so this repeats, at most once for each
+        // copy.
         let mut rounds = wanted;
         while rounds > 0 && move_misplaced(draft) {
             rounds -= 1;
@@ -33,12 +35,14 @@ pub(super) fn place(draft: &mut Draft<'_, '_>, wanted: usize) -> Result<(), Refu
     Ok(())
 }
 
-/// Removes copies at removed clusters, where no agent can stop them, and at excluded sites, which are not trusted.
+/// Removes copies at removed clusters, where no agent can stop them, and at excluded sites, which
+/// are not trusted.
 ///
-/// Keeps copies at excluded sites that ran under a lease before the workload became parallel, because it may become
-/// exclusive again.
+/// Keeps copies at excluded sites that ran under a lease before the workload became parallel,
+/// because it may become exclusive again.
 fn forget_removed(draft: &mut Draft<'_, '_>) {
-    let all: Vec<ClusterName> = draft.placement.copies.iter().map(|copy| copy.cluster.clone()).collect();
+    let all: Vec<ClusterName> =
+        draft.placement.copies.iter().map(|copy| copy.cluster.clone()).collect();
     for cluster in all {
         let unleased = || draft.copy(&cluster).is_some_and(|copy| copy.generation == 0);
         if draft.view(&cluster).is_none_or(|view| view.is_excluded() && unleased()) {
@@ -66,15 +70,20 @@ fn dead(draft: &Draft<'_, '_>) -> Vec<ClusterName> {
     draft.at(CopyRole::Active).filter(|cluster| draft.is_lost(cluster)).cloned().collect()
 }
 
-/// Moves a copy at a person's request. A relocation starts the new copy first, and stops the old one when the new one is
-/// ready. A failover stops the old copy immediately.
+/// Moves a copy at a person's request. A relocation starts the new copy first, and stops the old
+/// one when the new one is ready. A failover stops the old copy immediately.
 fn move_on_request(draft: &mut Draft<'_, '_>) -> Result<(), Refused> {
     let cancelled = cancel_relocation(draft);
     let dead = dead(draft);
     let target = match draft.request.cause {
         Cause::Drill => {
             let standbys = draft.of_role(CopyRole::Standby);
-            draft.request.target.clone().or_else(|| standbys.first().cloned()).ok_or(Refused::NoStandby)?
+            draft
+                .request
+                .target
+                .clone()
+                .or_else(|| standbys.first().cloned())
+                .ok_or(Refused::NoStandby)?
         }
         Cause::Relocate => draft.request.target.clone().ok_or(Refused::NoTarget)?,
         Cause::Failback => {
@@ -94,7 +103,11 @@ fn move_on_request(draft: &mut Draft<'_, '_>) -> Result<(), Refused> {
 
     if cancelled.as_ref() == Some(&target) {
         let reasons = draft.misfits(&target).unwrap_or_default();
-        return if reasons.is_empty() { Ok(()) } else { Err(Refused::Unfit { cluster: target, reasons }) };
+        return if reasons.is_empty() {
+            Ok(())
+        } else {
+            Err(Refused::Unfit { cluster: target, reasons })
+        };
     }
     if draft.copy(&target).is_some_and(|copy| copy.role == CopyRole::Active) {
         return Err(Refused::AlreadyThere { cluster: target });
@@ -132,15 +145,18 @@ fn cancel_relocation(draft: &mut Draft<'_, '_>) -> Option<ClusterName> {
     Some(home)
 }
 
-/// Returns the live copy that leaves for `target`: the one at the same site, else one whose place is no longer valid, else
-/// one that is not ready, else the last by name. Never one that this plan activated, nor one that a relocation under way
-/// involves.
+/// Returns the live copy that leaves for `target`: the one at the same site, else one whose place
+/// is no longer valid, else one that is not ready, else the last by name. Never one that this plan
+/// activated, nor one that a relocation under way involves.
 fn leaving(draft: &Draft<'_, '_>, target: Option<&ClusterName>) -> Option<ClusterName> {
     let ends = [draft.placement.target.as_ref(), left_behind(draft)];
-    let may_leave = |cluster: &ClusterName| !draft.is_new(cluster) && !ends.contains(&Some(cluster));
+    let may_leave =
+        |cluster: &ClusterName| !draft.is_new(cluster) && !ends.contains(&Some(cluster));
     let live: Vec<ClusterName> = live(draft).into_iter().filter(may_leave).collect();
     let site = target.and_then(|target| draft.site_of(target));
-    let ready = |cluster: &ClusterName| draft.copy(cluster).is_some_and(|copy| copy.phase == CopyPhase::Ready);
+    let ready = |cluster: &ClusterName| {
+        draft.copy(cluster).is_some_and(|copy| copy.phase == CopyPhase::Ready)
+    };
     let same_site = live.iter().find(|cluster| site.is_some() && draft.site_of(cluster) == site);
     let misplaced = || live.iter().find(|cluster| draft.should_leave(cluster));
     let unready = || live.iter().find(|cluster| !ready(cluster));
@@ -151,15 +167,18 @@ fn others_than(draft: &Draft<'_, '_>, leaving: &Option<ClusterName>) -> Vec<Clus
     live(draft).into_iter().filter(|cluster| Some(cluster) != leaving.as_ref()).collect()
 }
 
-/// Completes a relocation if the new copy is ready. Cancels it if the new copy no longer exists or is lost.
+/// Completes a relocation if the new copy is ready. Cancels it if the new copy no longer exists or
+/// is lost.
 fn complete_relocation(draft: &mut Draft<'_, '_>) {
     let Some(target) = draft.placement.target.clone() else { return };
-    let arrived = draft.copy(&target).filter(|copy| copy.role == CopyRole::Active && !draft.is_lost(&target));
+    let arrived =
+        draft.copy(&target).filter(|copy| copy.role == CopyRole::Active && !draft.is_lost(&target));
     match arrived.map(|copy| copy.phase == CopyPhase::Ready) {
         Some(false) => return,
         Some(true) => {
             let home = draft.placement.home.clone();
-            let left = home.filter(|home| draft.copy(home).is_some_and(|copy| copy.role == CopyRole::Active));
+            let left = home
+                .filter(|home| draft.copy(home).is_some_and(|copy| copy.role == CopyRole::Active));
             if let Some(left) = left {
                 draft.stop(&left);
             }
@@ -171,8 +190,9 @@ fn complete_relocation(draft: &mut Draft<'_, '_>) {
     draft.placement.target = None;
 }
 
-/// Replaces lost copies and adds missing ones, unless a person must decide first. A lost copy stays active until another one
-/// replaces it, because its site keeps running it if it is only cut off (I14).
+/// Replaces lost copies and adds missing ones, unless a person must decide first. A lost copy stays
+/// active until another one replaces it, because its site keeps running it if it is only cut off
+/// (I14).
 fn replace_and_fill(draft: &mut Draft<'_, '_>, wanted: usize, held: bool) {
     let mut dead = dead(draft);
     while staying(draft) < wanted {
@@ -181,7 +201,8 @@ fn replace_and_fill(draft: &mut Draft<'_, '_>, wanted: usize, held: bool) {
             return;
         }
 
-        // The site of a copy that a relocation leaves behind is no option, because the relocation may still be cancelled.
+        // The site of a copy that a relocation leaves behind is no option, because the relocation
+        // may still be cancelled.
         let live = live(draft);
         let avoid = draft.of_role(CopyRole::Active);
         let Some(place) = draft.find(&live, &avoid) else {
@@ -206,7 +227,10 @@ fn left_behind<'d>(draft: &'d Draft<'_, '_>) -> Option<&'d ClusterName> {
 /// Returns the number of live copies, without the one that a relocation under way leaves behind.
 fn staying(draft: &Draft<'_, '_>) -> usize {
     let left = left_behind(draft);
-    draft.at(CopyRole::Active).filter(|cluster| Some(*cluster) != left && !draft.is_lost(cluster)).count()
+    draft
+        .at(CopyRole::Active)
+        .filter(|cluster| Some(*cluster) != left && !draft.is_lost(cluster))
+        .count()
 }
 
 /// Stops a lost copy. A relocation under way still knows which copy it leaves behind.
@@ -218,8 +242,8 @@ fn stop_lost(draft: &mut Draft<'_, '_>, cluster: &ClusterName) {
     }
 }
 
-/// Moves copies whose place is no longer valid, if there is another one. If a move must wait for a window, the placement
-/// shows that. Returns true if any copy moved.
+/// Moves copies whose place is no longer valid, if there is another one. If a move must wait for a
+/// window, the placement shows that. Returns true if any copy moved.
 fn move_misplaced(draft: &mut Draft<'_, '_>) -> bool {
     let mut moved = false;
     for cluster in live(draft) {

@@ -26,7 +26,8 @@ pub(super) fn place(draft: &mut Draft<'_, '_>) {
         return;
     }
 
-    let held: Vec<ClusterName> = draft.placement.copies.iter().map(|copy| copy.cluster.clone()).collect();
+    let held: Vec<ClusterName> =
+        draft.placement.copies.iter().map(|copy| copy.cluster.clone()).collect();
     let seek = draft.seek(CopyRole::Standby, &active, &held);
     match draft.workspace.best(&seek) {
         Some((place, _)) => draft.reserve(place, &active),
@@ -34,12 +35,14 @@ pub(super) fn place(draft: &mut Draft<'_, '_>) {
     }
 }
 
-/// Keeps standbys while there is no active copy, because the workload will continue at one of them: the requested place, and
-/// one more if a standby is demanded. Frees those that may never run it.
+/// Keeps standbys while there is no active copy, because the workload will continue at one of them:
+/// the requested place, and one more if a standby is demanded. Frees those that may never run it.
 fn hold(draft: &mut Draft<'_, '_>) {
     let target = draft.placement.target.clone();
     let mut standbys = draft.of_role(CopyRole::Standby);
-    standbys.sort_by_key(|standby| (Some(standby) != target.as_ref(), draft.unfit(standby, &[]).is_some()));
+    standbys.sort_by_key(|standby| {
+        (Some(standby) != target.as_ref(), draft.unfit(standby, &[]).is_some())
+    });
     let mut room = 1 + usize::from(draft.demand.standby.is_some());
     for standby in &standbys {
         if room == 0 || draft.must_leave(standby) {
@@ -53,7 +56,8 @@ fn hold(draft: &mut Draft<'_, '_>) {
     }
 }
 
-/// Returns true if a standby is still valid. Temporary reasons do not matter, except that its site is lost.
+/// Returns true if a standby is still valid. Temporary reasons do not matter, except that its site
+/// is lost.
 fn stays(draft: &Draft<'_, '_>, standby: &ClusterName, active: &[ClusterName]) -> bool {
     let seek = draft.seek(CopyRole::Standby, active, &[]);
     let reasons = draft.workspace.reasons(&seek, standby);

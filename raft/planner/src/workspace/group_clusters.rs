@@ -19,7 +19,8 @@ use crate::score::{Near, Spot, score};
 use crate::sum::Sum;
 use crate::view::{ClusterView, SiteView};
 
-/// The clusters of one group, in the order of names. Places and sites are identified by their indexes.
+/// The clusters of one group, in the order of names. Places and sites are identified by their
+/// indexes.
 pub(super) struct GroupClusters<'a> {
     views: Vec<ClusterView<'a>>,
     /// For each place, the index of its offer.
@@ -37,8 +38,9 @@ pub(super) struct GroupClusters<'a> {
     bounds: Vec<ScoreBound>,
     /// While a loss is tried: the earlier reservations of each place where they have changed.
     before: Option<BTreeMap<usize, Sum>>,
-    /// For each shape, by its address, the places that fit, apart from other copies. They do not change within a batch.
-    /// Equal shapes have one address ([`Demand::shape`]); if not, a shape would only be tried twice.
+    /// For each shape, by its address, the places that fit, apart from other copies. They do not
+    /// change within a batch. Equal shapes have one address ([`Demand::shape`]); if not, a shape
+    /// would only be tried twice.
     fits: Memo<*const Shape, [usize]>,
     /// For each demand on sites, whether the site of each place fits.
     sites_fit: Memo<SiteDemand, [bool]>,
@@ -48,7 +50,8 @@ pub(super) struct GroupClusters<'a> {
     homes: Memo<OrgName, [Option<u32>]>,
 }
 
-/// The kilometres from one point to each site of a group; `None` for a site without a known position.
+/// The kilometres from one point to each site of a group; `None` for a site without a known
+/// position.
 pub(crate) type Away = Rc<[Option<u32>]>;
 
 /// The rank of a place: its score, then its position in the order of names. Greater is better.
@@ -56,13 +59,16 @@ type Rank = (u32, Reverse<usize>);
 
 impl<'a> GroupClusters<'a> {
     pub(super) fn of(inventory: &'a Inventory, group: &Group) -> Self {
-        let offers = inventory.groups.get(group).into_iter().flat_map(|offers| offers.values()).enumerate();
-        let mut clusters: Vec<_> =
-            offers.flat_map(|(offer, clusters)| clusters.values().map(move |cluster| (&**cluster, offer))).collect();
+        let offers =
+            inventory.groups.get(group).into_iter().flat_map(|offers| offers.values()).enumerate();
+        let mut clusters: Vec<_> = offers
+            .flat_map(|(offer, clusters)| clusters.values().map(move |cluster| (&**cluster, offer)))
+            .collect();
         clusters.sort_by(|(one, _), (other, _)| one.name.cmp(&other.name));
 
         let (mut sites, mut site_views) = (BTreeMap::new(), vec![]);
-        let (mut views, mut site_of) = (Vec::with_capacity(clusters.len()), Vec::with_capacity(clusters.len()));
+        let (mut views, mut site_of) =
+            (Vec::with_capacity(clusters.len()), Vec::with_capacity(clusters.len()));
         let mut offers = vec![0; clusters.iter().map(|(_, offer)| offer + 1).max().unwrap_or(0)];
         for (index, (cluster, offer)) in clusters.iter().enumerate() {
             let site = *sites.entry(&cluster.site).or_insert(site_views.len());
@@ -78,7 +84,10 @@ impl<'a> GroupClusters<'a> {
             loads: SiteLoads::of(site_views.len(), views.iter().zip(site_of.iter().copied())),
             sizes: Sizes::of(&views),
             bounds: views.iter().map(ScoreBound::of).collect(),
-            points: site_views.iter().map(|site| site.facts.map(|facts| Point::of(facts.coordinates))).collect(),
+            points: site_views
+                .iter()
+                .map(|site| site.facts.map(|facts| Point::of(facts.coordinates)))
+                .collect(),
             views,
             offer_of: clusters.into_iter().map(|(_, offer)| offer).collect(),
             offers,
@@ -140,22 +149,34 @@ impl<'a> GroupClusters<'a> {
 
     fn set_gone(&mut self, site: &SiteName, gone: bool) {
         let Some(number) = self.sites.get(site) else { return };
-        let there = self.views.iter_mut().zip(&mut self.bounds).zip(&self.site_of).filter(|(_, site)| *site == number);
+        let there = self
+            .views
+            .iter_mut()
+            .zip(&mut self.bounds)
+            .zip(&self.site_of)
+            .filter(|(_, site)| *site == number);
         for ((view, bound), _) in there {
             view.gone = gone;
             *bound = ScoreBound::of(view);
         }
     }
 
-    /// Returns the best place by score, then by name. `None` if no place fits. Tries the places with the greatest bounds
-    /// first, and stops when no other place can be better.
-    pub(super) fn best(&self, seek: &Seek<'_>, inventory: &Inventory) -> Option<(&'a ClusterName, Score)> {
+    /// Returns the best place by score, then by name. `None` if no place fits. Tries the places
+    /// with the greatest bounds first, and stops when no other place can be better.
+    pub(super) fn best(
+        &self,
+        seek: &Seek<'_>,
+        inventory: &Inventory,
+    ) -> Option<(&'a ClusterName, Score)> {
         let near = self.near(seek, inventory);
         let loss = self.loss(seek);
         let fits = &seek.subject.fits;
 
         let mut bounds: Vec<Rank> = Vec::with_capacity(fits.len());
-        bounds.extend(fits.iter().filter_map(|&index| Some((self.bound(index, &near, &loss)?, Reverse(index)))));
+        bounds.extend(
+            fits.iter()
+                .filter_map(|&index| Some((self.bound(index, &near, &loss)?, Reverse(index)))),
+        );
         let mut bounds = BinaryHeap::from(bounds);
 
         let mut best: Option<(Rank, Score)> = None;
@@ -191,27 +212,40 @@ impl<'a> GroupClusters<'a> {
         Loss::of(seek, self.loads.least_brought(), &self.sizes)
     }
 
-    pub(super) fn score(&self, seek: &Seek<'_>, inventory: &Inventory, cluster: &ClusterName) -> Option<Score> {
+    pub(super) fn score(
+        &self,
+        seek: &Seek<'_>,
+        inventory: &Inventory,
+        cluster: &ClusterName,
+    ) -> Option<Score> {
         Some(self.score_at(self.index(cluster)?, seek, &self.near(seek, inventory)))
     }
 
     fn score_at(&self, index: usize, seek: &Seek<'_>, near: &Near) -> Score {
         let site = self.site_of[index];
         let free_of_site = self.loads.free_with(site, &seek.subject.amounts);
-        let spot =
-            Spot { view: &self.views[index], index, site, free_of_site, worst_other: self.loads.worst_other(site) };
+        let spot = Spot {
+            view: &self.views[index],
+            index,
+            site,
+            free_of_site,
+            worst_other: self.loads.worst_other(site),
+        };
         score(seek, near, &spot)
     }
 
     /// Returns the places that fit, apart from other copies and lost sites.
     pub(super) fn fits(&self, inventory: &Inventory, now: Millis, shape: &'a Shape) -> Rc<[usize]> {
         self.fits.get(&std::ptr::from_ref(shape), || {
-            let offers = self.offers.iter().map(|&one| filter::cluster_fits(shape, self.views[one].cluster));
+            let offers =
+                self.offers.iter().map(|&one| filter::cluster_fits(shape, self.views[one].cluster));
             let offers: Vec<bool> = offers.collect();
             let ask = Ask { shape, inventory, now };
             let try_all = || self.views.iter().map(|view| filter::site_fits(&ask, view)).collect();
             let sites = self.sites_fit.get(&shape.of_site(), try_all);
-            (0..self.views.len()).filter(|index| offers[self.offer_of[*index]] && sites[*index]).collect()
+            (0..self.views.len())
+                .filter(|index| offers[self.offer_of[*index]] && sites[*index])
+                .collect()
         })
     }
 
@@ -223,18 +257,22 @@ impl<'a> GroupClusters<'a> {
         })
     }
 
-    /// Combines the kilometres from several points to each site with `choose`. `None` if there is no point.
+    /// Combines the kilometres from several points to each site with `choose`. `None` if there is
+    /// no point.
     fn away_from(
         &self,
         points: impl Iterator<Item = Coordinates>,
         choose: fn(Option<u32>, Option<u32>) -> Option<u32>,
     ) -> Option<Away> {
-        let both = |one: Away, other: Away| one.iter().zip(&*other).map(|(one, other)| choose(*one, *other)).collect();
+        let both = |one: Away, other: Away| {
+            one.iter().zip(&*other).map(|(one, other)| choose(*one, *other)).collect()
+        };
         points.map(|point| self.away(point)).reduce(both)
     }
 
-    /// Returns what the place should be near to: the farthest of the other copies; without any, the place where the workload
-    /// was before; without that, the nearest site of the customer or the operator.
+    /// Returns what the place should be near to: the farthest of the other copies; without any, the
+    /// place where the workload was before; without that, the nearest site of the customer or the
+    /// operator.
     fn near(&self, seek: &Seek<'_>, inventory: &Inventory) -> Near {
         let home = || seek.home.and_then(|home| inventory.facts.get(inventory.site_of(home)?));
         let away = if !seek.others.is_empty() {
@@ -245,9 +283,11 @@ impl<'a> GroupClusters<'a> {
             let organisation = seek.subject.demand.home();
             Some(self.homes.get(organisation, || {
                 // An unknown distance is never the shortest.
-                let nearest = |one: Option<u32>, other: Option<u32>| one.into_iter().chain(other).min();
+                let nearest =
+                    |one: Option<u32>, other: Option<u32>| one.into_iter().chain(other).min();
                 let nowhere = || self.points.iter().map(|_| None).collect();
-                self.away_from(Near::homes(organisation, inventory).into_iter(), nearest).unwrap_or_else(nowhere)
+                self.away_from(Near::homes(organisation, inventory).into_iter(), nearest)
+                    .unwrap_or_else(nowhere)
             }))
         };
 

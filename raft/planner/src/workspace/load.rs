@@ -8,7 +8,8 @@ pub(super) struct SiteLoads {
     /// The capacity of all sites.
     whole: [u128; 2],
     sites: Vec<SiteLoad>,
-    /// For CPU and for memory, the two sites whose loss would put most load on the others: the load, and the site's index.
+    /// For CPU and for memory, the two sites whose loss would put most load on the others: the
+    /// load, and the site's index.
     worst: [[(u64, usize); 2]; 2],
 }
 
@@ -25,8 +26,12 @@ struct SiteLoad {
 
 impl SiteLoads {
     /// Creates the loads of `count` sites. Each place comes with the index of its site.
-    pub(super) fn of<'p, 'a: 'p>(count: usize, views: impl Iterator<Item = (&'p ClusterView<'a>, usize)>) -> Self {
-        let mut loads = Self { whole: [0; 2], sites: vec![SiteLoad::default(); count], worst: [NO_SITE; 2] };
+    pub(super) fn of<'p, 'a: 'p>(
+        count: usize,
+        views: impl Iterator<Item = (&'p ClusterView<'a>, usize)>,
+    ) -> Self {
+        let mut loads =
+            Self { whole: [0; 2], sites: vec![SiteLoad::default(); count], worst: [NO_SITE; 2] };
         for (view, site) in views {
             let site = &mut loads.sites[site];
             for i in 0..2 {
@@ -78,7 +83,8 @@ impl SiteLoads {
         self.sites[site].free_with(amounts)
     }
 
-    /// Returns the load from the loss of the worst site other than this one, in millionths of the remaining capacity.
+    /// Returns the load from the loss of the worst site other than this one, in millionths of the
+    /// remaining capacity.
     pub(super) fn worst_other(&self, site: usize) -> [u64; 2] {
         self.worst.map(|[first, second]| if first.1 == site { second.0 } else { first.0 })
     }
@@ -97,7 +103,8 @@ impl SiteLoad {
     fn refresh(&mut self, whole: [u128; 2]) {
         self.share = core::array::from_fn(|i| {
             let rest = whole[i] - self.capacity[i];
-            let share = (self.reserved[i] * 1_000_000).checked_div(rest).unwrap_or(u128::from(u32::MAX));
+            let share =
+                (self.reserved[i] * 1_000_000).checked_div(rest).unwrap_or(u128::from(u32::MAX));
             u64::try_from(share).unwrap_or(u64::MAX).min(u64::from(u32::MAX))
         });
         self.free = self.free_with(&[0; 4]);
@@ -106,8 +113,11 @@ impl SiteLoad {
     fn free_with(&self, amounts: &[u64; 4]) -> u32 {
         let left = (0..2).map(|i| {
             let capacity = self.capacity[i];
-            let free = capacity.saturating_sub(self.reserved[i]).saturating_sub(u128::from(amounts[i]));
-            (free * u128::from(BEST)).checked_div(capacity).map_or(0, |part| u32::try_from(part).unwrap_or(BEST))
+            let free =
+                capacity.saturating_sub(self.reserved[i]).saturating_sub(u128::from(amounts[i]));
+            (free * u128::from(BEST))
+                .checked_div(capacity)
+                .map_or(0, |part| u32::try_from(part).unwrap_or(BEST))
         });
         left.min().unwrap_or(0)
     }

@@ -24,8 +24,15 @@ fn place_and_change(small: &mut Small, events: &[(usize, u8)]) {
         match what {
             0 => workload.spec.requirements.amounts.cpu_millis += 2000,
             1 => workload.spec.requirements.zone = Zone::External,
-            2 => workload.spec.standby = Some(Standby { distance: DistanceClass::Betriebsredundant }),
-            3 => small.inventory.put_lease(&Lease { cluster, generation: 1, open: false, opened_at: 1 }),
+            2 => {
+                workload.spec.standby = Some(Standby { distance: DistanceClass::Betriebsredundant })
+            }
+            3 => small.inventory.put_lease(&Lease {
+                cluster,
+                generation: 1,
+                open: false,
+                opened_at: 1,
+            }),
             4 if small.clusters.len() > 1 => {
                 small.inventory.remove_cluster(&cluster);
                 small.clusters.remove(&cluster);
@@ -40,22 +47,33 @@ fn place_and_change(small: &mut Small, events: &[(usize, u8)]) {
 }
 
 /// Returns whether a workload lacks an active copy that serves, and whether it lacks a standby.
-fn lacks(small: &Small, inventory: &Inventory, workload: &Workload, placement: Option<&Placement>) -> [bool; 2] {
+fn lacks(
+    small: &Small,
+    inventory: &Inventory,
+    workload: &Workload,
+    placement: Option<&Placement>,
+) -> [bool; 2] {
     let copies = placement.map_or(&[][..], |placement| &placement.copies);
     let of = |role| copies.iter().filter(move |copy| copy.role == role);
     let open = |copy: &&PlacedCopy| {
-        inventory.lease(&copy.cluster).is_some_and(|lease| lease.open && lease.generation == copy.generation)
+        inventory
+            .lease(&copy.cluster)
+            .is_some_and(|lease| lease.open && lease.generation == copy.generation)
     };
-    let there = |copy: &&PlacedCopy| small.clusters.get(&copy.cluster).is_some_and(|site| !small.sites[site]);
+    let there = |copy: &&PlacedCopy| {
+        small.clusters.get(&copy.cluster).is_some_and(|site| !small.sites[site])
+    };
     let (serving, wanted) = match workload.spec.mode {
         Mode::Exclusive { .. } => (of(CopyRole::Active).filter(open).count(), 1),
-        Mode::Parallel { copies } => (of(CopyRole::Active).filter(there).count(), usize::from(copies)),
+        Mode::Parallel { copies } => {
+            (of(CopyRole::Active).filter(there).count(), usize::from(copies))
+        }
     };
     [serving < wanted, workload.spec.standby.is_some() && of(CopyRole::Standby).count() == 0]
 }
 
-/// Returns the federation after the loss of a site. The copies at its clusters are proven to have stopped, and no
-/// decision is awaited.
+/// Returns the federation after the loss of a site. The copies at its clusters are proven to have
+/// stopped, and no decision is awaited.
 fn without(small: &Small, site: &SiteName, here: &[&ClusterName], hit: &[&Workload]) -> Small {
     let mut after = small.clone();
     after.sites.insert(site.clone(), true);
@@ -78,17 +96,23 @@ fn without(small: &Small, site: &SiteName, here: &[&ClusterName], hit: &[&Worklo
 
 /// Determines the effect of losing a site by losing it in a copy of the state.
 fn lose(small: &Small, site: &SiteName) -> SiteLoss {
-    let here: Vec<&ClusterName> = small.clusters.iter().filter(|(_, at)| *at == site).map(|(name, _)| name).collect();
+    let here: Vec<&ClusterName> =
+        small.clusters.iter().filter(|(_, at)| *at == site).map(|(name, _)| name).collect();
     let has = |workload: &Workload, role| {
-        let copies = small.inventory.placement(&workload.name).map_or(&[][..], |placement| &placement.copies);
+        let copies = small
+            .inventory
+            .placement(&workload.name)
+            .map_or(&[][..], |placement| &placement.copies);
         copies.iter().any(|copy| here.contains(&&copy.cluster) && copy.role == role)
     };
-    let hit = |workload: &&Workload| has(workload, CopyRole::Active) || has(workload, CopyRole::Standby);
+    let hit =
+        |workload: &&Workload| has(workload, CopyRole::Active) || has(workload, CopyRole::Standby);
     let mut hit: Vec<&Workload> = small.workloads.iter().filter(hit).collect();
     hit.sort_by_key(|workload| (Reverse(workload.spec.priority), workload.name.clone()));
 
     let after = without(small, site, &here, &hit);
-    let requests: Vec<_> = hit.iter().map(|workload| request(&workload.name, Cause::Released)).collect();
+    let requests: Vec<_> =
+        hit.iter().map(|workload| request(&workload.name, Cause::Released)).collect();
     let (mut would_not_fit, mut without_standby) = (vec![], vec![]);
     for (workload, plan) in hit.iter().zip(plan_batch(&after.inventory, &requests)) {
         let before = small.inventory.placement(&workload.name);
@@ -101,7 +125,8 @@ fn lose(small: &Small, site: &SiteName) -> SiteLoss {
         }
     }
 
-    let count = |role| u32::try_from(hit.iter().filter(|workload| has(workload, role)).count()).unwrap();
+    let count =
+        |role| u32::try_from(hit.iter().filter(|workload| has(workload, role)).count()).unwrap();
     SiteLoss {
         site: site.clone(),
         can_be_lost: would_not_fit.is_empty(),

@@ -1,4 +1,5 @@
-//! The checker accepts valid placements. It refuses them after a manual change that breaks a hard rule.
+//! The checker accepts valid placements. It refuses them after a manual change that breaks a hard
+//! rule.
 
 use crate::support::scenario::Scenario;
 use crate::support::state::{NOW, change, name};
@@ -6,7 +7,8 @@ use verbund_model::WorkloadName;
 use verbund_model::resource::*;
 use verbund_planner::{Inventory, Plan, Request, Rule, Violation, check, plan};
 
-/// Two placed workloads: an exclusive one with a georedundant standby, and a parallel one with two copies.
+/// Two placed workloads: an exclusive one with a georedundant standby, and a parallel one with two
+/// copies.
 const STATE: &str = r#"
 shows: what the checker is tried on
 state:
@@ -51,7 +53,14 @@ fn placement(inventory: &Inventory, workload: &str) -> Placement {
 }
 
 fn request(workload: &str, cause: Cause) -> Request {
-    Request { workload: name(workload), cause, now: NOW, target: None, change: change(), held: false }
+    Request {
+        workload: name(workload),
+        cause,
+        now: NOW,
+        target: None,
+        change: change(),
+        held: false,
+    }
 }
 
 fn planned(inventory: &Inventory, request: &Request) -> Plan {
@@ -61,10 +70,18 @@ fn planned(inventory: &Inventory, request: &Request) -> Plan {
 }
 
 fn copy(cluster: &str, role: CopyRole, epoch: u64, generation: u64) -> PlacedCopy {
-    PlacedCopy { cluster: name(cluster), role, epoch, generation, since: NOW, phase: CopyPhase::Pending }
+    PlacedCopy {
+        cluster: name(cluster),
+        role,
+        epoch,
+        generation,
+        since: NOW,
+        phase: CopyPhase::Pending,
+    }
 }
 
-/// Checks the first placement of a new workload, with an active copy at `berlin-1`, after a change of the state.
+/// Checks the first placement of a new workload, with an active copy at `berlin-1`, after a change
+/// of the state.
 fn check_in_berlin(change_state: impl Fn(&mut Inventory), demand: &str) -> Result<(), Violation> {
     let mut inventory = inventory();
     let text: crate::support::state::WorkloadText = serde_saphyr::from_str(demand).unwrap();
@@ -112,30 +129,78 @@ fn refuses_each_broken_rule_of_the_place() {
         (Rule::Observation, plain, "clusters: {berlin-1: {site: berlin, ready: false}}"),
         (Rule::Observation, plain, "clusters: {berlin-1: {site: berlin, observed: false}}"),
         (Rule::Zone, plain, "clusters: {berlin-1: {site: berlin, zone: raised}}"),
-        (Rule::Schutzbedarf, plain, "clusters: {berlin-1: {site: berlin, schutzbedarf: sehr-hoch}}"),
-        (Rule::Confidentiality, plain, "clusters: {berlin-1: {site: berlin, confidentiality: public}}"),
+        (
+            Rule::Schutzbedarf,
+            plain,
+            "clusters: {berlin-1: {site: berlin, schutzbedarf: sehr-hoch}}",
+        ),
+        (
+            Rule::Confidentiality,
+            plain,
+            "clusters: {berlin-1: {site: berlin, confidentiality: public}}",
+        ),
         (Rule::Stage, plain, "clusters: {berlin-1: {site: berlin, stage: test}}"),
         (Rule::Country, plain, "sites: {berlin: {at: [52.5, 13.4], country: AT}}"),
         (Rule::Country, plain, "sites: {berlin: {}}"),
-        (Rule::PublicControl, "{important: true}", "sites: {berlin: {at: [52.5, 13.4], operator: private}}"),
-        (Rule::Networks, "{networks: [ndb]}", "clusters: {berlin-1: {site: berlin, networks: [internet]}}"),
-        (Rule::Kubernetes, "{kubernetesMin: '1.34'}", "clusters: {berlin-1: {site: berlin, kubernetes: '1.33'}}"),
-        (Rule::Kubernetes, "{kubernetesMax: '1.35'}", "clusters: {berlin-1: {site: berlin, kubernetes: '1.36'}}"),
-        (Rule::ApiKinds, "{kinds: [v1/Service]}", "clusters: {berlin-1: {site: berlin, kinds: [v1/Pod]}}"),
+        (
+            Rule::PublicControl,
+            "{important: true}",
+            "sites: {berlin: {at: [52.5, 13.4], operator: private}}",
+        ),
+        (
+            Rule::Networks,
+            "{networks: [ndb]}",
+            "clusters: {berlin-1: {site: berlin, networks: [internet]}}",
+        ),
+        (
+            Rule::Kubernetes,
+            "{kubernetesMin: '1.34'}",
+            "clusters: {berlin-1: {site: berlin, kubernetes: '1.33'}}",
+        ),
+        (
+            Rule::Kubernetes,
+            "{kubernetesMax: '1.35'}",
+            "clusters: {berlin-1: {site: berlin, kubernetes: '1.36'}}",
+        ),
+        (
+            Rule::ApiKinds,
+            "{kinds: [v1/Service]}",
+            "clusters: {berlin-1: {site: berlin, kinds: [v1/Pod]}}",
+        ),
         (
             Rule::StorageClasses,
             "{storageClasses: [standard]}",
             "clusters: {berlin-1: {site: berlin, storageClasses: []}}",
         ),
-        (Rule::IngressClasses, "{ingressClasses: [nginx]}", "clusters: {berlin-1: {site: berlin, ingressClasses: []}}"),
-        (Rule::Labels, "{labels: {disk: nvme}}", "clusters: {berlin-1: {site: berlin, labels: {disk: hdd}}}"),
+        (
+            Rule::IngressClasses,
+            "{ingressClasses: [nginx]}",
+            "clusters: {berlin-1: {site: berlin, ingressClasses: []}}",
+        ),
+        (
+            Rule::Labels,
+            "{labels: {disk: nvme}}",
+            "clusters: {berlin-1: {site: berlin, labels: {disk: hdd}}}",
+        ),
         (Rule::LicenceVeto, plain, "vetoes: [{site: berlin, workload: fresh, reason: no}]"),
-        (Rule::Secrets, "{secrets: [db]}", "{secrets: [{workload: fresh, name: db, to: [hamburg]}]}"),
-        (Rule::Secrets, "{secrets: [db]}", "{secrets: [{workload: fresh, name: db, to: [], before: [berlin]}]}"),
+        (
+            Rule::Secrets,
+            "{secrets: [db]}",
+            "{secrets: [{workload: fresh, name: db, to: [hamburg]}]}",
+        ),
+        (
+            Rule::Secrets,
+            "{secrets: [db]}",
+            "{secrets: [{workload: fresh, name: db, to: [], before: [berlin]}]}",
+        ),
         (Rule::ExtendedResources, "{wants: {cpu: 1, gpu: 1}}", "{}"),
         (Rule::Capacity, "{wants: {cpu: 900}}", "{}"),
         (Rule::Capacity, plain, "clusters: {berlin-1: {site: berlin, foreign: {cpu: 97}}}"),
-        (Rule::Lease, "{exclusive: guard}", "clusters: {berlin-1: {site: berlin, leaseOpen: false}}"),
+        (
+            Rule::Lease,
+            "{exclusive: guard}",
+            "clusters: {berlin-1: {site: berlin, leaseOpen: false}}",
+        ),
     ];
 
     for (rule, demand, state) in cases {
@@ -149,8 +214,8 @@ fn refuses_each_broken_rule_of_the_place() {
     }
 }
 
-/// No copy may stay at an excluded site. A parallel copy is removed immediately. An exclusive one is stopped, and stays in the
-/// placement until its stop is confirmed.
+/// No copy may stay at an excluded site. A parallel copy is removed immediately. An exclusive one
+/// is stopped, and stays in the placement until its stop is confirmed.
 #[test]
 fn copies_must_leave_an_excluded_site() {
     let mut inventory = inventory();
@@ -159,7 +224,10 @@ fn copies_must_leave_an_excluded_site() {
     for (workload, mode) in [("held", "exclusive"), ("wide", "parallel")] {
         let before = placement(&inventory, workload);
         let stays = check(&inventory, &before, NOW);
-        assert!(matches!(stays, Err(Violation::Place { rule: Rule::Membership, .. })), "{mode}: {stays:?}");
+        assert!(
+            matches!(stays, Err(Violation::Place { rule: Rule::Membership, .. })),
+            "{mode}: {stays:?}"
+        );
 
         let plan = planned(&inventory, &request(workload, Cause::Excluded));
         assert!(plan.changed, "{mode}");
@@ -169,7 +237,11 @@ fn copies_must_leave_an_excluded_site() {
         let vanished = check(&inventory, &gone, NOW);
         match mode {
             "exclusive" => assert_eq!(vanished, Err(Violation::Vanished(name("hamburg-1")))),
-            _ => assert_eq!(vanished, Ok(()), "a parallel copy may leave an excluded site without proof"),
+            _ => assert_eq!(
+                vanished,
+                Ok(()),
+                "a parallel copy may leave an excluded site without proof"
+            ),
         }
     }
 
@@ -190,22 +262,38 @@ fn refuses_missing_evidence_consent_and_permission() {
         (Rule::ScsKaas, "scs-kaas"),
     ];
     for (number, (rule, kind)) in evidence.into_iter().enumerate() {
-        let forget = |inventory: &mut Inventory| inventory.remove_evidence(&name(&format!("evidence-{number}")));
+        let forget = |inventory: &mut Inventory| {
+            inventory.remove_evidence(&name(&format!("evidence-{number}")))
+        };
         let refused = check_in_berlin(forget, &format!("{{evidence: [{kind}]}}"));
-        assert!(matches!(refused, Err(Violation::Place { rule: found, .. }) if found == rule), "{refused:?}");
+        assert!(
+            matches!(refused, Err(Violation::Place { rule: found, .. }) if found == rule),
+            "{refused:?}"
+        );
     }
 
-    let workload = |text: &str| serde_saphyr::from_str::<crate::support::state::WorkloadText>(text).unwrap();
-    let demand =
-        |inventory: &mut Inventory, text: &str| inventory.put_workload(&workload(text).workload(&name("fresh")));
+    let workload =
+        |text: &str| serde_saphyr::from_str::<crate::support::state::WorkloadText>(text).unwrap();
+    let demand = |inventory: &mut Inventory, text: &str| {
+        inventory.put_workload(&workload(text).workload(&name("fresh")))
+    };
     let elsewhere = check_in_berlin(|inventory| demand(inventory, "{sites: [hamburg]}"), "{}");
-    assert!(matches!(elsewhere, Err(Violation::Place { rule: Rule::AllowedSites, .. })), "{elsewhere:?}");
+    assert!(
+        matches!(elsewhere, Err(Violation::Place { rule: Rule::AllowedSites, .. })),
+        "{elsewhere:?}"
+    );
     let unconsented = check_in_berlin(|inventory| demand(inventory, "{customer: bezirk}"), "{}");
-    assert!(matches!(unconsented, Err(Violation::Place { rule: Rule::Consent, .. })), "{unconsented:?}");
+    assert!(
+        matches!(unconsented, Err(Violation::Place { rule: Rule::Consent, .. })),
+        "{unconsented:?}"
+    );
 
     let scoped = "{kinds: [v1/Service, rbac.authorization.k8s.io/v1/ClusterRole]}";
     let unlisted = check_in_berlin(|inventory| demand(inventory, scoped), "{}");
-    assert!(matches!(unlisted, Err(Violation::Place { rule: Rule::ClusterKinds, .. })), "{unlisted:?}");
+    assert!(
+        matches!(unlisted, Err(Violation::Place { rule: Rule::ClusterKinds, .. })),
+        "{unlisted:?}"
+    );
 }
 
 #[test]
@@ -213,7 +301,8 @@ fn refuses_a_standby_that_is_too_near() {
     let inventory = inventory();
     for (cluster, near) in [("bremen-1", true), ("hannover-1", true), ("berlin-1", false)] {
         let mut placement = placement(&inventory, "held");
-        placement.copies = vec![copy("hamburg-1", CopyRole::Active, 3, 1), copy(cluster, CopyRole::Standby, 0, 0)];
+        placement.copies =
+            vec![copy("hamburg-1", CopyRole::Active, 3, 1), copy(cluster, CopyRole::Standby, 0, 0)];
         placement.copies.sort_by(|a, b| a.cluster.cmp(&b.cluster));
         let refused = check(&inventory, &placement, NOW);
         let too_near = matches!(refused, Err(Violation::Place { rule: Rule::Distance, .. }));
@@ -224,10 +313,14 @@ fn refuses_a_standby_that_is_too_near() {
 #[test]
 fn exception_allows_a_standby_at_100_km() {
     let mut inventory = inventory();
-    put(&mut inventory, "exceptions: [{rule: georedundancy, workload: held, days: 1, approvals: 2}]");
+    put(
+        &mut inventory,
+        "exceptions: [{rule: georedundancy, workload: held, days: 1, approvals: 2}]",
+    );
     let at = |cluster: &str| {
         let mut placement = placement(&inventory, "held");
-        placement.copies = vec![copy("hamburg-1", CopyRole::Active, 3, 1), copy(cluster, CopyRole::Standby, 0, 0)];
+        placement.copies =
+            vec![copy("hamburg-1", CopyRole::Active, 3, 1), copy(cluster, CopyRole::Standby, 0, 0)];
         placement.copies.sort_by(|a, b| a.cluster.cmp(&b.cluster));
         check(&inventory, &placement, NOW)
     };
@@ -235,13 +328,16 @@ fn exception_allows_a_standby_at_100_km() {
     assert!(matches!(at("bremen-1"), Err(Violation::Place { rule: Rule::Distance, .. })));
 }
 
-/// Checks the planned placement of the exclusive workload after its lease has ended, with a manual change.
+/// Checks the planned placement of the exclusive workload after its lease has ended, with a manual
+/// change.
 fn check_after_failover(change_plan: impl Fn(&mut Placement)) -> Result<(), Violation> {
     let mut inventory = inventory();
     let (cluster, generation, open) = (name("hamburg-1"), 1, false);
     inventory.put_lease(&Lease { cluster, generation, open, opened_at: 1 });
     let mut plan = planned(&inventory, &request("held", Cause::Verdict { index: 9 }));
-    assert!(plan.placement.copies.iter().any(|copy| copy.role == CopyRole::Active && copy.epoch == 4));
+    assert!(
+        plan.placement.copies.iter().any(|copy| copy.role == CopyRole::Active && copy.epoch == 4)
+    );
     change_plan(&mut plan.placement);
     check(&inventory, &plan.placement, NOW)
 }
@@ -255,7 +351,10 @@ fn refuses_wrong_epochs_generations_and_orders() {
     assert_eq!(check_after_failover(|_| {}), Ok(()));
     let epoch = |change: fn(&mut Placement)| {
         let refused = check_after_failover(change);
-        assert!(matches!(refused, Err(Violation::Epoch { .. } | Violation::PlacementEpoch { .. })), "{refused:?}");
+        assert!(
+            matches!(refused, Err(Violation::Epoch { .. } | Violation::PlacementEpoch { .. })),
+            "{refused:?}"
+        );
     };
     epoch(|placement| active(placement).epoch = 3);
     epoch(|placement| active(placement).epoch = 5);
@@ -266,7 +365,9 @@ fn refuses_wrong_epochs_generations_and_orders() {
     assert!(matches!(generation, Err(Violation::Generation { .. })), "{generation:?}");
     let order = check_after_failover(|placement| placement.copies.reverse());
     assert!(matches!(order, Err(Violation::Order(_))), "{order:?}");
-    let twice = check_after_failover(|placement| placement.copies.push(placement.copies.last().unwrap().clone()));
+    let twice = check_after_failover(|placement| {
+        placement.copies.push(placement.copies.last().unwrap().clone())
+    });
     assert!(matches!(twice, Err(Violation::Order(_))), "{twice:?}");
 }
 
@@ -275,24 +376,34 @@ fn refuses_activation_before_the_old_copy_stopped() {
     let inventory = inventory();
     let mut early = placement(&inventory, "held");
     early.epoch = 4;
-    early.copies = vec![copy("hamburg-1", CopyRole::Stopping, 3, 1), copy("muenchen-1", CopyRole::Active, 4, 1)];
+    early.copies = vec![
+        copy("hamburg-1", CopyRole::Stopping, 3, 1),
+        copy("muenchen-1", CopyRole::Active, 4, 1),
+    ];
     let refused = check(&inventory, &early, NOW);
     assert!(matches!(refused, Err(Violation::NotFenced(_))), "the lease is open: {refused:?}");
 
-    let vanished = check_after_failover(|placement| placement.copies.retain(|copy| copy.role != CopyRole::Stopping));
+    let vanished = check_after_failover(|placement| {
+        placement.copies.retain(|copy| copy.role != CopyRole::Stopping)
+    });
     assert!(matches!(vanished, Err(Violation::Vanished(_))), "{vanished:?}");
 
     let two = check_after_failover(|placement| {
-        let stopping = placement.copies.iter_mut().find(|copy| copy.role == CopyRole::Stopping).unwrap();
+        let stopping =
+            placement.copies.iter_mut().find(|copy| copy.role == CopyRole::Stopping).unwrap();
         stopping.role = CopyRole::Active;
     });
     assert!(matches!(two, Err(Violation::TooManyActive { .. })), "{two:?}");
 
     let demoted = check_after_failover(|placement| {
-        let stopping = placement.copies.iter_mut().find(|copy| copy.role == CopyRole::Stopping).unwrap();
+        let stopping =
+            placement.copies.iter_mut().find(|copy| copy.role == CopyRole::Stopping).unwrap();
         stopping.role = CopyRole::Standby;
     });
-    assert!(demoted.is_err(), "a running copy must be proven stopped before it becomes a standby: {demoted:?}");
+    assert!(
+        demoted.is_err(),
+        "a running copy must be proven stopped before it becomes a standby: {demoted:?}"
+    );
 }
 
 #[test]
@@ -320,7 +431,9 @@ fn refuses_surplus_copies_and_shared_sites() {
         check(&inventory, &placement, NOW)
     };
 
-    let old = || vec![copy("hamburg-1", CopyRole::Active, 1, 0), copy("muenchen-1", CopyRole::Active, 2, 0)];
+    let old = || {
+        vec![copy("hamburg-1", CopyRole::Active, 1, 0), copy("muenchen-1", CopyRole::Active, 2, 0)]
+    };
     assert_eq!(wide(old(), 2), Ok(()));
 
     let mut three = old();
@@ -348,7 +461,8 @@ fn refuses_surplus_copies_and_shared_sites() {
     nowhere[1].role = CopyRole::Stopping;
     assert!(matches!(wide(nowhere, 3), Err(Violation::UnknownCluster(_))));
 
-    let none: Vec<PlacedCopy> = old().into_iter().map(|copy| PlacedCopy { role: CopyRole::Stopping, ..copy }).collect();
+    let none: Vec<PlacedCopy> =
+        old().into_iter().map(|copy| PlacedCopy { role: CopyRole::Stopping, ..copy }).collect();
     assert_eq!(wide(none, 2), Err(Violation::Waiting));
 
     let unknown = Placement { workload: name("unknown"), ..placement(&inventory, "wide") };
@@ -359,7 +473,8 @@ fn refuses_surplus_copies_and_shared_sites() {
 #[test]
 fn refuses_an_unrequested_failover() {
     let mut inventory = inventory();
-    let text = "{wants: {cpu: 4, memory: 8}, exclusive: guard, standby: georedundant, failover: ask}";
+    let text =
+        "{wants: {cpu: 4, memory: 8}, exclusive: guard, standby: georedundant, failover: ask}";
     let asks: crate::support::state::WorkloadText = serde_saphyr::from_str(text).unwrap();
     inventory.put_workload(&asks.workload(&name("held")));
     let (cluster, generation, open) = (name("hamburg-1"), 1, false);
@@ -372,12 +487,15 @@ fn refuses_an_unrequested_failover() {
     assert!(matches!(refused, Err(Violation::Authority(_))), "{refused:?}");
 }
 
-/// While a workload is held back, a copy that should move stays. The placement shows that it waits for a window, and does not
-/// count anything as missing. A workload that runs nowhere does not wait for a window.
+/// While a workload is held back, a copy that should move stays. The placement shows that it waits
+/// for a window, and does not count anything as missing. A workload that runs nowhere does not wait
+/// for a window.
 #[test]
 fn held_workload_moves_only_in_a_maintenance_window() {
     let mut inventory = inventory();
-    for (workload, mode) in [("held", "exclusive: guard, standby: georedundant"), ("wide", "copies: 1")] {
+    for (workload, mode) in
+        [("held", "exclusive: guard, standby: georedundant"), ("wide", "copies: 1")]
+    {
         let text = format!("{{wants: {{cpu: 4, memory: 8}}, {mode}, labels: {{disk: nvme}}}}");
         let nvme: crate::support::state::WorkloadText = serde_saphyr::from_str(&text).unwrap();
         inventory.put_workload(&nvme.workload(&name(workload)));
@@ -386,12 +504,20 @@ fn held_workload_moves_only_in_a_maintenance_window() {
     for workload in ["held", "wide"] {
         let before = placement(&inventory, workload);
         let free = planned(&inventory, &request(workload, Cause::Room));
-        assert_ne!(free.placement.copies, before.copies, "control: the workload moves if it is not held back");
+        assert_ne!(
+            free.placement.copies, before.copies,
+            "control: the workload moves if it is not held back"
+        );
 
         let held = planned(&inventory, &Request { held: true, ..request(workload, Cause::Room) });
         assert_eq!(held.placement.waiting, Some(Waiting::Window));
         let active = |placement: &Placement| {
-            placement.copies.iter().filter(|copy| copy.role == CopyRole::Active).cloned().collect::<Vec<_>>()
+            placement
+                .copies
+                .iter()
+                .filter(|copy| copy.role == CopyRole::Active)
+                .cloned()
+                .collect::<Vec<_>>()
         };
         assert!(active(&held.placement).iter().all(|copy| active(&before).contains(copy)));
         assert!(held.report.lacks.iter().all(|lack| *lack != verbund_planner::Lack::Active));

@@ -1,5 +1,6 @@
-//! The plans for large federations stay the same to the byte. So a faster planner cannot change decisions by accident. If plans
-//! change on purpose, the digests here change, too, and members switch on the new behaviour through the log.
+//! The plans for large federations stay the same to the byte. So a faster planner cannot change
+//! decisions by accident. If plans change on purpose, the digests here change, too, and members
+//! switch on the new behaviour through the log.
 
 use crate::support::large::{federation, fill, request, workload};
 use crate::support::state::{NOW, change, name};
@@ -21,11 +22,12 @@ impl Digest {
     }
 }
 
-/// A large federation with events. All workloads are placed, some requirements change, and a site is lost.
+/// A large federation with events. All workloads are placed, some requirements change, and a site
+/// is lost.
 struct Course {
     inventory: Inventory,
-    /// The digests of all plans from one call, of the plans that are applied batch by batch, and of the answers of `capacity` and
-    /// `why`.
+    /// The digests of all plans from one call, of the plans that are applied batch by batch, and of
+    /// the answers of `capacity` and `why`.
     digests: [Digest; 3],
 }
 
@@ -69,15 +71,19 @@ impl Course {
     /// Loses a site, and then the leases of its clusters.
     fn lose(&mut self, site: SiteName, clusters: impl Iterator<Item = usize>) {
         self.inventory.put_presence(&Presence { site: site.clone(), number: 1, lost: true });
-        let ended = clusters
-            .map(|number| VoterFinding::LeaseEnded { cluster: name(&format!("cluster-{number}")), generation: 1 });
-        for finding in std::iter::once(VoterFinding::Unreachable { site, presence: 1 }).chain(ended) {
+        let ended = clusters.map(|number| VoterFinding::LeaseEnded {
+            cluster: name(&format!("cluster-{number}")),
+            generation: 1,
+        });
+        for finding in std::iter::once(VoterFinding::Unreachable { site, presence: 1 }).chain(ended)
+        {
             if let VoterFinding::LeaseEnded { cluster, generation } = &finding {
                 let (cluster, generation) = (cluster.clone(), *generation);
                 self.inventory.put_lease(&Lease { cluster, generation, open: false, opened_at: 1 });
             }
             let names = lost(&self.inventory, &finding);
-            let requests: Vec<Request> = names.iter().map(|name| request(name, Cause::Verdict { index: 1 })).collect();
+            let requests: Vec<Request> =
+                names.iter().map(|name| request(name, Cause::Verdict { index: 1 })).collect();
             self.plan(&requests);
         }
     }
@@ -85,13 +91,15 @@ impl Course {
 
 #[test]
 fn plans_for_a_mixed_federation_are_stable() {
-    let digests = [16_712_867_808_227_105_677, 3_858_850_431_993_474_765, 16_586_209_298_626_237_967];
+    let digests =
+        [16_712_867_808_227_105_677, 3_858_850_431_993_474_765, 16_586_209_298_626_237_967];
     assert_eq!(Course::of(60, 270, 6000, false), digests);
 }
 
 /// The federation has no room for all workloads.
 #[test]
 fn plans_for_a_full_federation_are_stable() {
-    let digests = [17_650_127_343_063_907_117, 8_032_243_226_027_401_182, 13_519_554_707_864_352_306];
+    let digests =
+        [17_650_127_343_063_907_117, 8_032_243_226_027_401_182, 13_519_554_707_864_352_306];
     assert_eq!(Course::of(9, 14, 4000, true), digests);
 }

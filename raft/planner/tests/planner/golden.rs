@@ -1,5 +1,5 @@
-//! Scenarios in text files. The input is a state, and the output is placements with reasons. `VERBUND_BLESS=1` writes the output
-//! into the files.
+//! Scenarios in text files. The input is a state, and the output is placements with reasons.
+//! `VERBUND_BLESS=1` writes the output into the files.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -13,7 +13,8 @@ const LINE: &str = "\n=== out ===\n";
 
 fn files() -> Vec<PathBuf> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/golden");
-    let mut files: Vec<PathBuf> = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+    let mut files: Vec<PathBuf> =
+        fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
     files.retain(|path| path.extension().is_some_and(|extension| extension == "txt"));
     files.sort();
     files
@@ -28,13 +29,14 @@ fn scenarios_match_the_golden_files() {
     for path in files {
         let text = fs::read_to_string(&path).unwrap();
         let (input, expected) = text.split_once(LINE).unwrap_or((text.trim_end(), ""));
-        let scenario: Scenario =
-            serde_saphyr::from_str(input).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+        let scenario: Scenario = serde_saphyr::from_str(input)
+            .unwrap_or_else(|error| panic!("{}: {error}", path.display()));
         let out = run(&scenario);
         if bless {
             fs::write(&path, format!("{input}{LINE}{out}")).unwrap();
         } else if out != expected {
-            differ.push(format!("{}\n--- written\n{expected}\n--- came out\n{out}", path.display()));
+            differ
+                .push(format!("{}\n--- written\n{expected}\n--- came out\n{out}", path.display()));
         }
     }
     assert!(differ.is_empty(), "{}", differ.join("\n"));

@@ -1,5 +1,6 @@
-//! Plans 100,000 workloads on 1,000 clusters within 30 s and 2 GiB. The benchmark has the actual goals. The limit applies to the
-//! CPU time of this thread, so that other programs do not affect it.
+//! Plans 100,000 workloads on 1,000 clusters within 30 s and 2 GiB. The benchmark has the actual
+//! goals. The limit applies to the CPU time of this thread, so that other programs do not affect
+//! it.
 
 use std::time::Duration;
 

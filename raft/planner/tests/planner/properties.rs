@@ -1,21 +1,32 @@
-//! Properties that hold after any events in any order. Every plan passes the checker. No exclusive workload starts while
-//! another copy may run. Planning again without a new event changes nothing. The inventory depends only on its content.
+//! Properties that hold after any events in any order. Every plan passes the checker. No exclusive
+//! workload starts while another copy may run. Planning again without a new event changes nothing.
+//! The inventory depends only on its content.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::support::state::{AmountsText, ClusterText, NOW, SecretText, SiteText, State, WorkloadText, change, name};
+use crate::support::state::{
+    AmountsText, ClusterText, NOW, SecretText, SiteText, State, WorkloadText, change, name,
+};
 use proptest::prelude::*;
 use verbund_model::resource::*;
 use verbund_model::{ClusterName, SiteName, WorkloadName};
-use verbund_planner::{Inventory, Plan, Request, check, excluded, lost, plan, plan_batch, why, would_change};
+use verbund_planner::{
+    Inventory, Plan, Request, check, excluded, lost, plan, plan_batch, why, would_change,
+};
 
 const SITES: usize = 6;
 const CLUSTERS: usize = 9;
 const WORKLOADS: usize = 8;
 /// The workload that needs a secret.
 const SEALED: usize = 6;
-const PLACES: [[f64; 2]; SITES] =
-    [[53.551, 9.993], [52.520, 13.404], [48.135, 11.581], [52.375, 9.732], [53.865, 10.686], [50.937, 6.960]];
+const PLACES: [[f64; 2]; SITES] = [
+    [53.551, 9.993],
+    [52.520, 13.404],
+    [48.135, 11.581],
+    [52.375, 9.732],
+    [53.865, 10.686],
+    [50.937, 6.960],
+];
 
 #[derive(Clone, Debug)]
 enum Event {
@@ -68,7 +79,8 @@ struct World {
     sites: BTreeMap<SiteName, SiteText>,
     clusters: BTreeMap<ClusterName, ClusterText>,
     workloads: BTreeMap<WorkloadName, WorkloadText>,
-    /// The copies of exclusive workloads that may run: cluster, epoch, generation. Recorded independently of the placements.
+    /// The copies of exclusive workloads that may run: cluster, epoch, generation. Recorded
+    /// independently of the placements.
     running: BTreeMap<WorkloadName, Vec<(ClusterName, u64, u64)>>,
     /// The roles for which a chosen place was compared with all alternatives.
     compared: BTreeSet<CopyRole>,
@@ -88,11 +100,18 @@ fn site_name(number: usize) -> SiteName {
 
 fn cluster_text(number: usize) -> ClusterText {
     let has = AmountsText { cpu: 10 + number as u64, memory: 64, storage: 100, pods: 100, gpu: 0 };
-    ClusterText { site: Some(site_name(number % SITES)), has, price: 1000 * number as u32, ..ClusterText::default() }
+    ClusterText {
+        site: Some(site_name(number % SITES)),
+        has,
+        price: 1000 * number as u32,
+        ..ClusterText::default()
+    }
 }
 
 fn workload_text(number: usize) -> WorkloadText {
-    let exclusive = [Some(FenceLevel::Data), Some(FenceLevel::Guard), Some(FenceLevel::Agent), None][number % 4];
+    let exclusive =
+        [Some(FenceLevel::Data), Some(FenceLevel::Guard), Some(FenceLevel::Agent), None]
+            [number % 4];
     let classes = [None, Some(DistanceClass::Georedundant), Some(DistanceClass::Betriebsredundant)];
     WorkloadText {
         exclusive,
@@ -109,7 +128,8 @@ fn workload_text(number: usize) -> WorkloadText {
 
 impl World {
     fn new() -> Self {
-        let sites = (0..SITES).map(|n| (site_name(n), SiteText { at: Some(PLACES[n]), ..SiteText::default() }));
+        let sites = (0..SITES)
+            .map(|n| (site_name(n), SiteText { at: Some(PLACES[n]), ..SiteText::default() }));
         let clusters = (0..CLUSTERS).map(|n| (cluster_name(n), cluster_text(n)));
         let workloads = (0..WORKLOADS).map(|n| (workload_name(n), workload_text(n)));
         let (sites, clusters, workloads): (BTreeMap<_, _>, BTreeMap<_, _>, BTreeMap<_, _>) =
@@ -117,13 +137,21 @@ impl World {
         let mut inventory = Inventory::default();
         let (s, c, w) = (sites.clone(), clusters.clone(), workloads.clone());
         State { sites: s, clusters: c, workloads: w, ..State::default() }.put(&mut inventory);
-        Self { inventory, sites, clusters, workloads, running: BTreeMap::new(), compared: BTreeSet::new() }
+        Self {
+            inventory,
+            sites,
+            clusters,
+            workloads,
+            running: BTreeMap::new(),
+            compared: BTreeSet::new(),
+        }
     }
 
     fn happen(&mut self, event: &Event) {
         match event {
             Event::Plan { workload, cause, target } => {
-                let mut request = request(&workload_name(*workload), cause_of(*cause), target.map(cluster_name));
+                let mut request =
+                    request(&workload_name(*workload), cause_of(*cause), target.map(cluster_name));
                 request.held = workload % 2 == 0;
                 let plan = plan(&self.inventory, &request);
                 self.apply_plan(plan, &request);
@@ -131,14 +159,20 @@ impl World {
             Event::Finding { kind, which } => self.finding(*kind, *which),
             Event::Presence { site, lost } => {
                 let site = site_name(*site);
-                self.inventory.put_presence(&Presence { site: site.clone(), number: 1, lost: *lost });
+                self.inventory.put_presence(&Presence {
+                    site: site.clone(),
+                    number: 1,
+                    lost: *lost,
+                });
                 self.sites.get_mut(&site).unwrap().lost = *lost;
             }
             Event::Lease { cluster, open } => self.lease(&cluster_name(*cluster), *open),
             Event::Receipt { workload } => self.receipt(&workload_name(*workload)),
-            Event::Ready { workload } => self.change_placement(&workload_name(*workload), |placement| {
-                placement.copies.iter_mut().for_each(|copy| copy.phase = CopyPhase::Ready);
-            }),
+            Event::Ready { workload } => {
+                self.change_placement(&workload_name(*workload), |placement| {
+                    placement.copies.iter_mut().for_each(|copy| copy.phase = CopyPhase::Ready);
+                })
+            }
             Event::Reshape { workload, how } => self.reshape(&workload_name(*workload), *how),
             Event::Alter { cluster, how } => self.alter(*cluster, *how),
             Event::Standing { site, suspended } => {
@@ -163,7 +197,11 @@ impl World {
                 let (site, workload) = (site_name(*site), workload_name(*workload));
                 self.inventory.remove_veto(&site, &workload);
                 if !lifted {
-                    self.inventory.put_veto(&LicenceVeto { site, workload, reason: "licence".into() });
+                    self.inventory.put_veto(&LicenceVeto {
+                        site,
+                        workload,
+                        reason: "licence".into(),
+                    });
                 }
             }
             Event::Consent { workload, sites } => {
@@ -171,7 +209,11 @@ impl World {
                 self.inventory.remove_consent(&workload);
                 if let Some(site) = sites {
                     let sites = (*site..SITES).map(site_name).collect();
-                    self.inventory.put_consent(&Consent { customer: name("bezirk"), workload, sites });
+                    self.inventory.put_consent(&Consent {
+                        customer: name("bezirk"),
+                        workload,
+                        sites,
+                    });
                 }
             }
             Event::Secret { workload, sites } => {
@@ -179,7 +221,8 @@ impl World {
                 self.inventory.remove_secret(&workload, &name("db"));
                 if let Some(site) = sites {
                     let to = (*site..SITES).map(site_name).collect();
-                    let text = SecretText { workload, name: name("db"), to, before: BTreeSet::new() };
+                    let text =
+                        SecretText { workload, name: name("db"), to, before: BTreeSet::new() };
                     self.inventory.put_secret(&text.secret());
                 }
             }
@@ -189,7 +232,9 @@ impl World {
                 workload: workload_name(*workload),
                 reason: String::new(),
                 until: NOW + 1,
-                approvals: (0..*approvals).map(|n| verbund_model::KeyId(verbund_model::Hash([n; 32]))).collect(),
+                approvals: (0..*approvals)
+                    .map(|n| verbund_model::KeyId(verbund_model::Hash([n; 32])))
+                    .collect(),
             }),
             Event::RemoveCluster { cluster } => {
                 let cluster = cluster_name(*cluster);
@@ -204,14 +249,19 @@ impl World {
             0 => {
                 let cluster = cluster_name(which);
                 self.lease(&cluster, false);
-                let Some(generation) = self.inventory.lease(&cluster).map(|lease| lease.generation) else { return };
+                let Some(generation) = self.inventory.lease(&cluster).map(|lease| lease.generation)
+                else {
+                    return;
+                };
                 VoterFinding::LeaseEnded { cluster, generation }
             }
             1 => VoterFinding::Unreachable { site: site_name(which % SITES), presence: 1 },
             _ => VoterFinding::Returned { site: site_name(which % SITES), presence: 1 },
         };
 
-        if let VoterFinding::Unreachable { site, .. } | VoterFinding::Returned { site, .. } = &finding {
+        if let VoterFinding::Unreachable { site, .. } | VoterFinding::Returned { site, .. } =
+            &finding
+        {
             let lost = matches!(finding, VoterFinding::Unreachable { .. });
             self.inventory.put_presence(&Presence { site: site.clone(), number: 1, lost });
             self.sites.get_mut(site).unwrap().lost = lost;
@@ -219,28 +269,31 @@ impl World {
 
         let names = lost(&self.inventory, &finding);
         let cause = Cause::Verdict { index: 1 };
-        let requests: Vec<Request> = names.iter().map(|name| request(name, cause.clone(), None)).collect();
+        let requests: Vec<Request> =
+            names.iter().map(|name| request(name, cause.clone(), None)).collect();
         for (plan, request) in plan_batch(&self.inventory, &requests).into_iter().zip(&requests) {
             self.apply_plan(plan, request);
         }
     }
 
-    /// Excludes a site. No copy may be active or reserved there afterwards, even if there is no other place.
+    /// Excludes a site. No copy may be active or reserved there afterwards, even if there is no
+    /// other place.
     fn exclude(&mut self, site: SiteName) {
         let text = self.sites.get_mut(&site).unwrap();
         text.standing = Standing::Excluded;
         text.put(&site, &mut self.inventory);
         let sites = [site].into();
         let names = excluded(&self.inventory, &sites);
-        let requests: Vec<Request> = names.iter().map(|name| request(name, Cause::Excluded, None)).collect();
+        let requests: Vec<Request> =
+            names.iter().map(|name| request(name, Cause::Excluded, None)).collect();
         for (plan, request) in plan_batch(&self.inventory, &requests).into_iter().zip(&requests) {
             self.apply_plan(plan, request);
         }
         assert!(excluded(&self.inventory, &sites).is_empty());
     }
 
-    /// Checks that a single newly chosen place is the best of all places that `why` scores. The planner skips places whose upper
-    /// bound is too low, and `why` does not.
+    /// Checks that a single newly chosen place is the best of all places that `why` scores. The
+    /// planner skips places whose upper bound is too low, and `why` does not.
     fn assert_best_choice(&mut self, plan: &Plan, before: Option<&Placement>) {
         let [choice] = plan.report.choices.as_slice() else { return };
         let copies = before.map_or(&[][..], |placement| &placement.copies);
@@ -257,16 +310,24 @@ impl World {
         let free = report.clusters.iter().filter(|cluster| cluster.holds.is_none());
         let fits = free.filter_map(|cluster| Some((cluster.score?, &cluster.cluster)));
         let best = fits.max_by_key(|(score, cluster)| (score.total, std::cmp::Reverse(*cluster)));
-        assert_eq!(best, Some((choice.score, &choice.cluster)), "the plan must choose the best place: {report:#?}");
+        assert_eq!(
+            best,
+            Some((choice.score, &choice.cluster)),
+            "the plan must choose the best place: {report:#?}"
+        );
         self.compared.insert(choice.role);
     }
 
-    /// Applies a plan. The checker must accept it, no other copy may run, and planning again must change nothing.
+    /// Applies a plan. The checker must accept it, no other copy may run, and planning again must
+    /// change nothing.
     fn apply_plan(&mut self, plan: Plan, request: &Request) {
         let cause = &request.cause;
         let name = plan.placement.workload.clone();
         let before = self.inventory.placement(&name).cloned();
-        assert_eq!(plan.changed, before.as_ref() != Some(&plan.placement) && plan.report.refused.is_none());
+        assert_eq!(
+            plan.changed,
+            before.as_ref() != Some(&plan.placement) && plan.report.refused.is_none()
+        );
         if !plan.changed {
             return;
         }
@@ -277,7 +338,10 @@ impl World {
         self.inventory.put_placement(&plan.placement);
         let once_more = Request { cause: Cause::Room, target: None, ..request.clone() };
         let again = verbund_planner::plan(&self.inventory, &once_more);
-        assert_eq!(again.placement, plan.placement, "planned again after {cause:?}, from {before:#?}");
+        assert_eq!(
+            again.placement, plan.placement,
+            "planned again after {cause:?}, from {before:#?}"
+        );
     }
 
     /// Checks that no copy of an exclusive workload starts while another one may run.
@@ -288,10 +352,16 @@ impl World {
             if running.iter().any(|(_, epoch, _)| *epoch == copy.epoch) {
                 continue;
             }
-            for (cluster, _, generation) in running.iter().filter(|(cluster, ..)| *cluster != copy.cluster) {
+            for (cluster, _, generation) in
+                running.iter().filter(|(cluster, ..)| *cluster != copy.cluster)
+            {
                 let lease = self.inventory.lease(cluster).unwrap();
                 let ended = lease.generation > *generation || !lease.open;
-                assert!(ended && fence != FenceLevel::Agent, "{} may run at {cluster}", placement.workload);
+                assert!(
+                    ended && fence != FenceLevel::Agent,
+                    "{} may run at {cluster}",
+                    placement.workload
+                );
             }
             assert!(running.iter().all(|(_, epoch, _)| *epoch < copy.epoch), "epochs must rise");
             running.push((copy.cluster.clone(), copy.epoch, copy.generation));
@@ -309,10 +379,20 @@ impl World {
 
     fn receipt(&mut self, workload: &WorkloadName) {
         let stopping = |copy: &PlacedCopy| copy.role == CopyRole::Stopping;
-        let copies = self.inventory.placement(workload).map_or(vec![], |placement| placement.copies.clone());
-        let Some(stopped) = copies.iter().find(|copy| stopping(copy)).map(|copy| copy.cluster.clone()) else { return };
-        self.change_placement(workload, |placement| placement.copies.retain(|copy| copy.cluster != stopped));
-        self.running.entry(workload.clone()).or_default().retain(|(cluster, ..)| *cluster != stopped);
+        let copies =
+            self.inventory.placement(workload).map_or(vec![], |placement| placement.copies.clone());
+        let Some(stopped) =
+            copies.iter().find(|copy| stopping(copy)).map(|copy| copy.cluster.clone())
+        else {
+            return;
+        };
+        self.change_placement(workload, |placement| {
+            placement.copies.retain(|copy| copy.cluster != stopped)
+        });
+        self.running
+            .entry(workload.clone())
+            .or_default()
+            .retain(|(cluster, ..)| *cluster != stopped);
         let request = request(workload, Cause::Released, None);
         let plan = plan(&self.inventory, &request);
         self.apply_plan(plan, &request);
@@ -330,7 +410,10 @@ impl World {
         match how {
             0 => text.wants.cpu = 6,
             1 => text.wants.cpu = 1,
-            2 => text.zone = if text.zone == Zone::Internal { Zone::External } else { Zone::Internal },
+            2 => {
+                text.zone =
+                    if text.zone == Zone::Internal { Zone::External } else { Zone::Internal }
+            }
             3 => text.copies = 1 + text.copies % 3,
             4 => text.customer = text.customer.is_none().then(|| name("bezirk")),
             _ => text.standby = text.standby.is_none().then_some(DistanceClass::Georedundant),
@@ -354,7 +437,14 @@ impl World {
 }
 
 fn cause_of(number: usize) -> Cause {
-    let causes = [Cause::Applied, Cause::Failover, Cause::Relocate, Cause::Failback, Cause::Drill, Cause::Released];
+    let causes = [
+        Cause::Applied,
+        Cause::Failover,
+        Cause::Relocate,
+        Cause::Failback,
+        Cause::Drill,
+        Cause::Released,
+    ];
     let more = [Cause::Room, Cause::EvidenceExpired, Cause::ClusterRemoved, Cause::Excluded];
     causes.into_iter().chain(more).nth(number).unwrap()
 }

@@ -21,7 +21,12 @@ pub(super) fn make_dir(archive: &Path, fault: Option<&FaultDisk>) -> io::Result<
 }
 
 /// Writes a checkpoint durably. The file contains the CRC-32 of the bytes, then the bytes.
-pub(super) fn put(archive: &Path, index: u64, bytes: &[u8], fault: Option<&FaultDisk>) -> io::Result<()> {
+pub(super) fn put(
+    archive: &Path,
+    index: u64,
+    bytes: &[u8],
+    fault: Option<&FaultDisk>,
+) -> io::Result<()> {
     let content = [&crc32fast::hash(bytes).to_le_bytes()[..], bytes].concat();
     replace_file(&path(archive, index), &content, fault)
 }
@@ -46,12 +51,18 @@ pub(super) fn get(archive: &Path, index: u64) -> Result<Option<Vec<u8>>, Archive
         Err(error) => return Err(ArchiveError::io("reading", &path)(error)),
     };
     match content.split_first_chunk::<4>() {
-        Some((stored, bytes)) if u32::from_le_bytes(*stored) == crc32fast::hash(bytes) => Ok(Some(bytes.to_vec())),
-        _ => Err(ArchiveError::Damaged { path, what: "the checkpoint does not match its checksum".to_owned() }),
+        Some((stored, bytes)) if u32::from_le_bytes(*stored) == crc32fast::hash(bytes) => {
+            Ok(Some(bytes.to_vec()))
+        }
+        _ => Err(ArchiveError::Damaged {
+            path,
+            what: "the checkpoint does not match its checksum".to_owned(),
+        }),
     }
 }
 
-/// Keeps the last checkpoint before record `first`, from which the records are verified, and removes all earlier ones.
+/// Keeps the last checkpoint before record `first`, from which the records are verified, and
+/// removes all earlier ones.
 pub(super) fn retain_anchor(archive: &Path, first: u64) -> Result<(), ArchiveError> {
     let indices = list(archive)?;
     let anchor = indices.iter().rev().find(|index| **index < first).copied().unwrap_or(0);

@@ -14,8 +14,8 @@ use crate::sha256::Sha256;
 /// Bytes to buffer before writing to the file.
 const BUFFER: usize = 256 << 10;
 
-/// A segment that is being written. Each write starts where the last successful one ended, so an incomplete write, such as on a
-/// full disk, is simply repeated.
+/// A segment that is being written. Each write starts where the last successful one ended, so an
+/// incomplete write, such as on a full disk, is simply repeated.
 pub(super) struct Current {
     first: u64,
     end: u64,
@@ -42,7 +42,12 @@ impl Current {
     }
 
     /// Creates a segment under a temporary name.
-    pub(super) fn create_as(dir: &Path, name: &str, first: u64, end: u64) -> Result<Self, ArchiveError> {
+    pub(super) fn create_as(
+        dir: &Path,
+        name: &str,
+        first: u64,
+        end: u64,
+    ) -> Result<Self, ArchiveError> {
         let path = dir.join(name);
         let file = OpenOptions::new()
             .read(true)
@@ -99,7 +104,9 @@ impl Current {
 
     /// Writes the buffer to the file.
     pub(super) fn flush(&mut self) -> Result<(), ArchiveError> {
-        self.file.write_all_at(&self.buffer, self.written).map_err(ArchiveError::io("writing", &self.path))?;
+        self.file
+            .write_all_at(&self.buffer, self.written)
+            .map_err(ArchiveError::io("writing", &self.path))?;
         self.written += self.buffer.len() as u64;
         self.buffer.clear();
         Ok(())

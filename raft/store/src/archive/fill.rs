@@ -1,4 +1,5 @@
-//! Fills gaps in the archive with records from a peer. A gap arises when a node receives a snapshot instead of log entries.
+//! Fills gaps in the archive with records from a peer. A gap arises when a node receives a snapshot
+//! instead of log entries.
 
 use std::ops::Range;
 
@@ -10,15 +11,17 @@ use crate::directory::sync_dir;
 const PART: &str = "fill.new";
 
 impl Archive {
-    /// Returns all missing ranges up to the last record, including the one before the first record. A log starts at index 0 or 1.
+    /// Returns all missing ranges up to the last record, including the one before the first record.
+    /// A log starts at index 0 or 1.
     pub fn gaps(&self) -> Vec<Range<u64>> {
         let first = self.inner().all_segments().next().map(|segment| segment.first);
         let before = first.filter(|first| *first > 1).map(|first| 0..first);
         before.into_iter().chain(self.missing()).collect()
     }
 
-    /// Adds `records`, which start at index `first` and must lie within one of [`Archive::gaps`]. The caller must verify that
-    /// they belong to the audit log. They are durable when this returns.
+    /// Adds `records`, which start at index `first` and must lie within one of [`Archive::gaps`].
+    /// The caller must verify that they belong to the audit log. They are durable when this
+    /// returns.
     ///
     /// # Errors
     /// [`ArchiveError::OutOfOrder`] if they do not lie within a gap. Then nothing was added.
@@ -39,7 +42,8 @@ impl Archive {
             index += part.len() as u64;
             rest = later;
         }
-        sync_dir(&self.dir, self.fault.as_ref()).map_err(|error| self.stop("syncing the audit archive", &error))
+        sync_dir(&self.dir, self.fault.as_ref())
+            .map_err(|error| self.stop("syncing the audit archive", &error))
     }
 
     /// Writes records that belong to one segment to a separate file.
@@ -57,12 +61,14 @@ impl Archive {
         } else {
             part.flush()?
         }
-        part.sync(self.fault.as_ref()).map_err(|error| self.stop("filling a gap in the audit archive", &error))?;
+        part.sync(self.fault.as_ref())
+            .map_err(|error| self.stop("filling a gap in the audit archive", &error))?;
 
         let segment = if whole {
             part.publish()?
         } else {
-            part.take_name().map_err(|error| self.stop("filling a gap in the audit archive", &error))?;
+            part.take_name()
+                .map_err(|error| self.stop("filling a gap in the audit archive", &error))?;
             part.into_segment()
         };
         inner.segments.insert(segment.key(), segment);

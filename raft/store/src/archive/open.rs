@@ -13,21 +13,31 @@ use crate::fault::FaultDisk;
 
 /// Loads the archive in `dir`, which is created if missing.
 ///
-/// Copies the complete records of an unfinished last segment to a new file. This removes an incomplete record. It also avoids
-/// relying on a page cache that may show lost data after a failed fsync.
-pub(super) fn load(dir: &Path, options: &ArchiveOptions, fault: Option<&FaultDisk>) -> Result<Inner, OpenError> {
+/// Copies the complete records of an unfinished last segment to a new file. This removes an
+/// incomplete record. It also avoids relying on a page cache that may show lost data after a failed
+/// fsync.
+pub(super) fn load(
+    dir: &Path,
+    options: &ArchiveOptions,
+    fault: Option<&FaultDisk>,
+) -> Result<Inner, OpenError> {
     make_dir(dir, fault).map_err(OpenError::io("creating", dir))?;
     checkpoint::make_dir(dir, fault).map_err(OpenError::io("creating", dir))?;
     let mut inner = Inner::default();
     let files = list(dir)?;
     let last = files.iter().map(|(first, end, finished)| (*end, *first, *finished)).max();
     for (first, end, finished) in files {
-        let segment = if finished { finished_segment(dir, first, end)? } else { unfinished(dir, first, end)? };
+        let segment = if finished {
+            finished_segment(dir, first, end)?
+        } else {
+            unfinished(dir, first, end)?
+        };
         let path = dir.join(segment.name());
 
-        // A crash or an earlier release can leave a file with only a header. A damaged file has no readable records
-        // either, but it is longer and must stay.
-        let is_blank = segment.is_empty() && fs::metadata(&path).is_ok_and(|file| file.len() <= HEAD as u64);
+        // A crash or an earlier release can leave a file with only a header. A damaged file has no
+        // readable records either, but it is longer and must stay.
+        let is_blank =
+            segment.is_empty() && fs::metadata(&path).is_ok_and(|file| file.len() <= HEAD as u64);
         if is_blank && last != Some((end, first, finished)) {
             fs::remove_file(&path).map_err(OpenError::io("removing", &path))?;
         } else {
@@ -35,7 +45,9 @@ pub(super) fn load(dir: &Path, options: &ArchiveOptions, fault: Option<&FaultDis
         }
     }
 
-    let Some(last) = inner.segments.last_entry().map(|entry| *entry.get()) else { return Ok(inner) };
+    let Some(last) = inner.segments.last_entry().map(|entry| *entry.get()) else {
+        return Ok(inner);
+    };
     inner.next = Some(last.next);
     inner.durable = last.next;
     if last.sha256.is_none() {
@@ -85,14 +97,20 @@ fn unfinished(dir: &Path, first: u64, end: u64) -> Result<Segment, OpenError> {
 }
 
 /// Copies the complete records of the last segment to a new file, which replaces the old one.
-fn rewrite(inner: &mut Inner, dir: &Path, last: &Segment, fault: Option<&FaultDisk>) -> Result<(), OpenError> {
+fn rewrite(
+    inner: &mut Inner,
+    dir: &Path,
+    last: &Segment,
+    fault: Option<&FaultDisk>,
+) -> Result<(), OpenError> {
     let path = dir.join(last.name());
     let failed = |error: ArchiveError| OpenError::Io {
         what: "rewriting",
         path: path.clone(),
         source: io::Error::other(error.to_string()),
     };
-    let mut current = Current::create_as(dir, "current.new", last.first, last.end).map_err(failed)?;
+    let mut current =
+        Current::create_as(dir, "current.new", last.first, last.end).map_err(failed)?;
     each_complete_record(&path, |record| current.push(record).map_err(failed))?;
     current.flush().map_err(failed)?;
     current.sync(fault).map_err(OpenError::io("syncing", &path))?;
@@ -104,7 +122,10 @@ fn rewrite(inner: &mut Inner, dir: &Path, last: &Segment, fault: Option<&FaultDi
 }
 
 /// Calls `take` with each record before the first incomplete one, and returns their number.
-fn each_complete_record(path: &Path, mut take: impl FnMut(&[u8]) -> Result<(), OpenError>) -> Result<u64, OpenError> {
+fn each_complete_record(
+    path: &Path,
+    mut take: impl FnMut(&[u8]) -> Result<(), OpenError>,
+) -> Result<u64, OpenError> {
     let mut count = 0;
     let Ok(mut scan) = Scan::open(path).map_err(OpenError::io("reading", path))? else {
         tracing::warn!(path = %path.display(),

@@ -39,7 +39,9 @@ impl Records {
                     self.next = index + 1;
                     return Ok(Some((index, record)));
                 }
-                Step::Finished | Step::End => return Err(damaged(path, &format!("record {index} is missing"))),
+                Step::Finished | Step::End => {
+                    return Err(damaged(path, &format!("record {index} is missing")));
+                }
                 Step::Broken(what) => return Err(damaged(path, what)),
             }
         }
@@ -52,8 +54,9 @@ impl Records {
         if segment.first > self.next {
             return Err(missing(segment.first.min(self.end)));
         }
-        let scan =
-            Scan::open(&path).map_err(ArchiveError::io("opening", &path))?.map_err(|what| damaged(&path, what))?;
+        let scan = Scan::open(&path)
+            .map_err(ArchiveError::io("opening", &path))?
+            .map_err(|what| damaged(&path, what))?;
         if (scan.first, scan.end) != (segment.first, segment.end) {
             return Err(damaged(&path, "the file name does not match its records"));
         }
@@ -76,7 +79,10 @@ impl Iterator for Records {
 
 impl std::fmt::Debug for Records {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Records").field("next", &self.next).field("end", &self.end).finish_non_exhaustive()
+        f.debug_struct("Records")
+            .field("next", &self.next)
+            .field("end", &self.end)
+            .finish_non_exhaustive()
     }
 }
 

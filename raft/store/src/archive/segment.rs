@@ -145,7 +145,9 @@ impl Scan {
         let mut length = [0; 4];
         match self.source.read(&mut length[..1])? {
             0 => return Ok(Step::End),
-            _ if !fill(&mut self.source, &mut length[1..])? => return Ok(Step::Broken("a record is incomplete")),
+            _ if !fill(&mut self.source, &mut length[1..])? => {
+                return Ok(Step::Broken("a record is incomplete"));
+            }
             _ => {}
         }
 
@@ -193,7 +195,8 @@ fn fill(source: &mut impl Read, buffer: &mut [u8]) -> io::Result<bool> {
 /// Reads the offset of each record in a segment file.
 pub(super) fn offsets(path: &Path) -> Result<Vec<u64>, ArchiveError> {
     let failed = |error| ArchiveError::io("reading", path)(error);
-    let damaged = |what: &str| ArchiveError::Damaged { path: path.to_path_buf(), what: what.to_owned() };
+    let damaged =
+        |what: &str| ArchiveError::Damaged { path: path.to_path_buf(), what: what.to_owned() };
     let mut scan = Scan::open(path).map_err(failed)?.map_err(damaged)?;
     let mut offsets = Vec::new();
     loop {
@@ -206,7 +209,12 @@ pub(super) fn offsets(path: &Path) -> Result<Vec<u64>, ArchiveError> {
     }
 }
 
-pub(super) fn record_at(path: &Path, offsets: &[u64], first: u64, index: u64) -> Result<Vec<u8>, ArchiveError> {
+pub(super) fn record_at(
+    path: &Path,
+    offsets: &[u64],
+    first: u64,
+    index: u64,
+) -> Result<Vec<u8>, ArchiveError> {
     let file = File::open(path).map_err(ArchiveError::io("opening", path))?;
     record_in(&file, path, offsets, first, index)
 }
@@ -218,7 +226,8 @@ pub(super) fn record_in(
     first: u64,
     index: u64,
 ) -> Result<Vec<u8>, ArchiveError> {
-    let damaged = |what: &str| ArchiveError::Damaged { path: path.to_path_buf(), what: what.to_owned() };
+    let damaged =
+        |what: &str| ArchiveError::Damaged { path: path.to_path_buf(), what: what.to_owned() };
     let position = usize::try_from(index - first).unwrap_or(usize::MAX);
     let offset = *offsets.get(position).ok_or_else(|| damaged("a record is missing"))?;
 
@@ -230,7 +239,8 @@ pub(super) fn record_in(
     }
 
     let mut record = vec![0; length];
-    file.read_exact_at(&mut record, offset + RECORD_HEAD as u64).map_err(ArchiveError::io("reading", path))?;
+    file.read_exact_at(&mut record, offset + RECORD_HEAD as u64)
+        .map_err(ArchiveError::io("reading", path))?;
     if record_head(index, &record) != head {
         return Err(damaged("a record does not match its checksum"));
     }
@@ -243,7 +253,10 @@ mod tests {
 
     #[test]
     fn segments_end_at_multiples_of_their_size() {
-        assert_eq!([0, 1, 4095, 4096, 4097].map(|index| end_of(index, 4096)), [0, 4096, 4096, 4096, 8192]);
+        assert_eq!(
+            [0, 1, 4095, 4096, 4097].map(|index| end_of(index, 4096)),
+            [0, 4096, 4096, 4096, 8192]
+        );
         assert_eq!([0, 4096, 8192].map(|end| start_of(end, 4096)), [0, 1, 4097]);
     }
 

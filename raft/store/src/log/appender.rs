@@ -45,7 +45,13 @@ pub(super) struct Committed {
 
 impl Appender {
     /// Continues the log at `end`.
-    pub(super) fn new(dir: PathBuf, options: &LogOptions, end: End, commit: u64, values: Values) -> Self {
+    pub(super) fn new(
+        dir: PathBuf,
+        options: &LogOptions,
+        end: End,
+        commit: u64,
+        values: Values,
+    ) -> Self {
         let (fault, limit) = (options.fault.clone(), options.segment_bytes);
         Self { dir, fault, limit, end, commit, values, writer: BatchWriter::default(), spare: None }
     }
@@ -55,15 +61,19 @@ impl Appender {
         self.end.block.number
     }
 
-    /// Returns true if the log was ever purged. Until then the first file must stay, even if all its records were truncated. Only
-    /// this file proves that no earlier records are missing.
+    /// Returns true if the log was ever purged. Until then the first file must stay, even if all
+    /// its records were truncated. Only this file proves that no earlier records are missing.
     pub(super) fn purged(&self) -> bool {
         self.values.purged.is_some()
     }
 
-    /// Makes all operations durable in one commit. Returns `None` if there was nothing to write. After an error, nothing
-    /// more may be written.
-    pub(super) fn write(&mut self, batch: &[Queued], committed: Option<LogId>) -> io::Result<Option<Committed>> {
+    /// Makes all operations durable in one commit. Returns `None` if there was nothing to write.
+    /// After an error, nothing more may be written.
+    pub(super) fn write(
+        &mut self,
+        batch: &[Queued],
+        committed: Option<LogId>,
+    ) -> io::Result<Option<Committed>> {
         let nothing = |queued: &Queued| matches!(queued.operation, Operation::Barrier);
         if committed.is_none() && batch.iter().all(nothing) {
             return Ok(None);
@@ -87,8 +97,13 @@ impl Appender {
         self.prepare_next_file();
 
         let segment = self.active();
-        let location = |(offset, length): (u64, u32)| RecordLocation { segment, length, offset: at + offset };
-        Ok(Some(Committed { commit: self.commit, locations: offsets.into_iter().map(location).collect(), begun }))
+        let location =
+            |(offset, length): (u64, u32)| RecordLocation { segment, length, offset: at + offset };
+        Ok(Some(Committed {
+            commit: self.commit,
+            locations: offsets.into_iter().map(location).collect(),
+            begun,
+        }))
     }
 
     fn write_here(&mut self) -> io::Result<u64> {
@@ -102,8 +117,8 @@ impl Appender {
         Ok(at)
     }
 
-    /// Starts the next file with this commit. The file is renamed once the commit is durable, and the commit is valid once
-    /// the new name is durable.
+    /// Starts the next file with this commit. The file is renamed once the commit is durable, and
+    /// the commit is valid once the new name is durable.
     fn write_to_next_file(&mut self) -> io::Result<Arc<StoredFile>> {
         let block = Block::new(self.active().saturating_add(1), self.end.block.header);
         let needed = BLOCK as u64 + self.writer.stored_length();
@@ -119,13 +134,16 @@ impl Appender {
         Ok(file)
     }
 
-    /// Returns the file created in advance, or creates another one if that is too short or did not fit on the disk.
+    /// Returns the file created in advance, or creates another one if that is too short or did not
+    /// fit on the disk.
     fn take_spare(&mut self, needed: u64) -> io::Result<(StoredFile, u64)> {
         let fault = self.fault.as_ref();
         let wanted = segment::next_length(self.end.length, self.limit).max(needed);
         let made = match self.spare.take() {
             Some(Spare { length, thread }) => match joined(thread) {
-                Ok(file) if length >= needed => return Ok((StoredFile::adopt(file, fault)?, length)),
+                Ok(file) if length >= needed => {
+                    return Ok((StoredFile::adopt(file, fault)?, length));
+                }
                 Ok(_) => None,
                 Err(error) if error.kind() == io::ErrorKind::StorageFull => Some(needed),
                 Err(error) => return Err(error),
@@ -141,15 +159,21 @@ impl Appender {
         if self.spare.is_some() || self.end.at < self.end.length / 2 {
             return;
         }
-        let (path, length) = (segment::spare_path(&self.dir), segment::next_length(self.end.length, self.limit));
-        let made = thread::Builder::new().name("log-spare".to_owned()).spawn(move || segment::prepare(&path, length));
+        let (path, length) =
+            (segment::spare_path(&self.dir), segment::next_length(self.end.length, self.limit));
+        let made = thread::Builder::new()
+            .name("log-spare".to_owned())
+            .spawn(move || segment::prepare(&path, length));
         match made {
             Ok(thread) => self.spare = Some(Spare { length, thread }),
-            Err(error) => tracing::warn!(%error, "cannot create the next log file in advance; creating it when needed"),
+            Err(error) => {
+                tracing::warn!(%error, "cannot create the next log file in advance; creating it when needed")
+            }
         }
     }
 
-    /// Removes a file without needed records. The removal need not be durable: opening the log ignores old files.
+    /// Removes a file without needed records. The removal need not be durable: opening the log
+    /// ignores old files.
     pub(super) fn remove(&self, number: u32) {
         let path = segment::path(&self.dir, number);
         if let Err(error) = fs::remove_file(&path) {
@@ -171,7 +195,8 @@ impl Appender {
 }
 
 impl Drop for Appender {
-    /// Waits for the thread that creates the next file, because it must not write to an unlocked directory.
+    /// Waits for the thread that creates the next file, because it must not write to an unlocked
+    /// directory.
     fn drop(&mut self) {
         if let Some(Err(error)) = self.spare.take().map(|spare| joined(spare.thread)) {
             tracing::warn!(%error, "cannot create the next log file in advance; creating it when needed");
@@ -188,7 +213,9 @@ fn encode(writer: &mut BatchWriter, batch: &[Queued], committed: Option<LogId>) 
     let mut offsets = Vec::new();
     for queued in batch {
         match &queued.operation {
-            Operation::Append(records) => offsets.extend(records.iter().map(|record| writer.append(record))),
+            Operation::Append(records) => {
+                offsets.extend(records.iter().map(|record| writer.append(record)))
+            }
             Operation::Vote(vote) => writer.vote(vote),
             Operation::Truncate { from } => writer.truncate(*from),
             Operation::Purge { upto } => writer.purge(*upto),

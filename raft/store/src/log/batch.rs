@@ -10,8 +10,9 @@
 //! | … | frames: kind (1), length (4), content |
 //! | … | zeros up to the next multiple of [`ALIGN`] |
 //!
-//! Numbers are little-endian. Each commit starts in a new sector, so that a torn write cannot damage an earlier commit. The salt
-//! is random and never leaves the node, so that no payload can be crafted to look like a commit.
+//! Numbers are little-endian. Each commit starts in a new sector, so that a torn write cannot
+//! damage an earlier commit. The salt is random and never leaves the node, so that no payload can
+//! be crafted to look like a commit.
 
 use bytes::Bytes;
 
@@ -55,7 +56,8 @@ impl BatchWriter {
         parts.iter().for_each(|part| self.bytes.extend_from_slice(part));
     }
 
-    /// Adds a record. Returns offset and length of its [`LogRecord::encode`]d form within the commit.
+    /// Adds a record. Returns offset and length of its [`LogRecord::encode`]d form within the
+    /// commit.
     pub(super) fn append(&mut self, record: &LogRecord) -> (u64, u32) {
         let mut encoded = std::mem::take(&mut self.record);
         record.encode(&mut encoded);
@@ -191,8 +193,12 @@ pub(super) enum Frame {
     Reset,
 }
 
-/// Calls `take` with each frame of `whole` (header and frames), in order. Returns `None` if a frame is malformed.
-pub(super) fn each_frame<E>(whole: &[u8], mut take: impl FnMut(Frame) -> Result<(), E>) -> Result<Option<()>, E> {
+/// Calls `take` with each frame of `whole` (header and frames), in order. Returns `None` if a frame
+/// is malformed.
+pub(super) fn each_frame<E>(
+    whole: &[u8],
+    mut take: impl FnMut(Frame) -> Result<(), E>,
+) -> Result<Option<()>, E> {
     let mut at = HEADER;
     while at < whole.len() {
         let Some((frame, next)) = frame_at(whole, at) else { return Ok(None) };
@@ -288,8 +294,9 @@ mod tests {
             for bit in 0..8 {
                 let mut damaged = whole.clone();
                 damaged[position] ^= 1 << bit;
-                let valid = Head::read(&damaged)
-                    .is_some_and(|head| damaged.get(..HEADER + head.frames).is_some_and(|all| head.matches(7, all)));
+                let valid = Head::read(&damaged).is_some_and(|head| {
+                    damaged.get(..HEADER + head.frames).is_some_and(|all| head.matches(7, all))
+                });
                 assert!(!valid, "byte {position} bit {bit}");
             }
         }

@@ -5,8 +5,9 @@ use std::ops::Range;
 
 use super::record::LogRecord;
 
-/// The records from `start` to the end of the log. Contains all records that are not durable yet. Durable ones stay while they
-/// fit, because followers and the state machine read what was just written.
+/// The records from `start` to the end of the log. Contains all records that are not durable yet.
+/// Durable ones stay while they fit, because followers and the state machine read what was just
+/// written.
 pub(super) struct Tail {
     start: u64,
     entries: VecDeque<Entry>,
@@ -44,7 +45,8 @@ impl Tail {
         self.entries.push_back(Entry { record, sequence });
     }
 
-    /// Removes the records from `from` on. If the cache starts later, it is then empty and starts at `from`.
+    /// Removes the records from `from` on. If the cache starts later, it is then empty and starts
+    /// at `from`.
     pub(super) fn truncate(&mut self, from: u64) {
         if from <= self.start {
             self.reset(from);
@@ -61,14 +63,18 @@ impl Tail {
         while self.start <= upto && self.pop_front() {}
     }
 
-    /// Removes the oldest records until the rest fits into the limit, but only those of operations up to `durable`.
+    /// Removes the oldest records until the rest fits into the limit, but only those of operations
+    /// up to `durable`.
     pub(super) fn evict(&mut self, durable: u64) {
-        while self.bytes > self.limit && self.entries.front().is_some_and(|entry| entry.sequence <= durable) {
+        while self.bytes > self.limit
+            && self.entries.front().is_some_and(|entry| entry.sequence <= durable)
+        {
             self.pop_front();
         }
     }
 
-    /// Returns the records of `range`, which must not start before the cache. Stops at `max_bytes`, but returns at least one.
+    /// Returns the records of `range`, which must not start before the cache. Stops at `max_bytes`,
+    /// but returns at least one.
     pub(super) fn read(&self, range: Range<u64>, max_bytes: usize) -> Vec<LogRecord> {
         let skip = usize::try_from(range.start.saturating_sub(self.start)).unwrap_or(usize::MAX);
         let count = usize::try_from(range.end.saturating_sub(range.start)).unwrap_or(usize::MAX);

@@ -82,7 +82,8 @@ impl Index {
 
     /// Removes the files below `active` that contain no needed records, and returns their numbers.
     pub(super) fn unused(&mut self, active: u32) -> Vec<u32> {
-        // Records are stored in the order of their indexes, so the first record is in the oldest file that is needed.
+        // Records are stored in the order of their indexes, so the first record is in the oldest
+        // file that is needed.
         let oldest = self.locations.front().map_or(active, |location| location.segment.min(active));
         let kept = self.files.split_off(&oldest);
         std::mem::replace(&mut self.files, kept).into_keys().collect()
@@ -96,15 +97,18 @@ impl Index {
         let mut locations = Vec::new();
         let missing = range.start < self.first;
         for location in self.locations.iter().skip(skip).take(if missing { 0 } else { count }) {
-            used = used.saturating_add((location.length as usize).saturating_sub(LogRecord::OVERHEAD));
+            used =
+                used.saturating_add((location.length as usize).saturating_sub(LogRecord::OVERHEAD));
             if used > max_bytes && !locations.is_empty() {
                 break;
             }
             locations.push(*location);
         }
-        let (low, high) = (locations.iter().map(|p| p.segment).min(), locations.iter().map(|p| p.segment).max());
+        let (low, high) =
+            (locations.iter().map(|p| p.segment).min(), locations.iter().map(|p| p.segment).max());
         let files = low.zip(high).map(|(low, high)| self.files.range(low..=high));
-        let files = files.into_iter().flatten().map(|(number, file)| (*number, file.clone())).collect();
+        let files =
+            files.into_iter().flatten().map(|(number, file)| (*number, file.clone())).collect();
         Selection { first: range.start, locations, files }
     }
 
@@ -115,7 +119,10 @@ impl Index {
 
 impl Selection {
     /// Reads the records and calls `take` with each, in order.
-    pub(super) fn each(&self, mut take: impl FnMut(LogRecord) -> Result<(), RangeError>) -> Result<(), RangeError> {
+    pub(super) fn each(
+        &self,
+        mut take: impl FnMut(LogRecord) -> Result<(), RangeError>,
+    ) -> Result<(), RangeError> {
         let io = |error: std::io::Error| RangeError::Io(error.to_string());
         let mut open: Option<(u32, Window<'_>)> = None;
         for (index, location) in (self.first..).zip(&self.locations) {
@@ -125,7 +132,9 @@ impl Selection {
                 _ => &mut open.insert((location.segment, Window::new(file).map_err(io)?)).1,
             };
             let bytes = window.get(location.offset, location.length as usize).map_err(io)?;
-            let record = bytes.and_then(|bytes| LogRecord::decode(index, bytes)).ok_or(RangeError::Damaged(index))?;
+            let record = bytes
+                .and_then(|bytes| LogRecord::decode(index, bytes))
+                .ok_or(RangeError::Damaged(index))?;
             take(record)?;
         }
         Ok(())

@@ -24,23 +24,29 @@ pub(crate) fn create(dir: &Path, header: &Header, options: &LogOptions) -> Resul
     let mut copy = Copy::begin(dir, Block::new(1, *header), 0, options)?;
     copy.values(&Values::default())?;
     copy.finish()?;
-    let (sidecar, _) =
-        Sidecar::open(dir, options.fault.clone()).map_err(OpenError::io("opening", Sidecar::path(dir)))?;
+    let (sidecar, _) = Sidecar::open(dir, options.fault.clone())
+        .map_err(OpenError::io("opening", Sidecar::path(dir)))?;
     sidecar.reset(dir, 0).map_err(OpenError::io("writing", Sidecar::path(dir)))
 }
 
 /// Returns true if there is a log file, even an empty or damaged one.
 pub(crate) fn exists(dir: &Path) -> Result<bool, OpenError> {
-    Ok(fs::exists(dir).map_err(OpenError::io("reading", dir))? && !segment::numbers(dir)?.is_empty())
+    Ok(fs::exists(dir).map_err(OpenError::io("reading", dir))?
+        && !segment::numbers(dir)?.is_empty())
 }
 
 /// Returns true if the log in `dir` belongs to `header` and never contained a record or vote.
-pub(crate) fn is_unused(dir: &Path, header: &Header, options: &LogOptions) -> Result<bool, OpenError> {
+pub(crate) fn is_unused(
+    dir: &Path,
+    header: &Header,
+    options: &LogOptions,
+) -> Result<bool, OpenError> {
     let scanned = scan(dir, header, options.fault.as_ref())?;
     Ok(scanned.last.is_none() && scanned.values == Values::default())
 }
 
-/// Opens the log of `header`. Copies it to a new file first if the last run ended with a disk failure.
+/// Opens the log of `header`. Copies it to a new file first if the last run ended with a disk
+/// failure.
 pub(super) fn open_checked(
     dir: &Path,
     header: &Header,
@@ -52,8 +58,8 @@ pub(super) fn open_checked(
     }
 
     let mut scanned = scan(dir, header, fault)?;
-    let (sidecar, remembered) =
-        Sidecar::open(dir, options.fault.clone()).map_err(OpenError::io("opening", Sidecar::path(dir)))?;
+    let (sidecar, remembered) = Sidecar::open(dir, options.fault.clone())
+        .map_err(OpenError::io("opening", Sidecar::path(dir)))?;
     if let Some(seen) = remembered.commit.filter(|seen| *seen > scanned.commit) {
         return Err(OpenError::RolledBack { found: scanned.commit, seen, dir: dir.to_path_buf() });
     }
@@ -77,11 +83,16 @@ pub(super) fn open_checked(
     Ok((scanned, Arc::new(sidecar)))
 }
 
-/// Syncs the log before it is used. A killed process may have left a commit or a file name that it had not synced. This node
-/// now reports that commit to others, so a power loss must not take it.
+/// Syncs the log before it is used. A killed process may have left a commit or a file name that it
+/// had not synced. This node now reports that commit to others, so a power loss must not take it.
 ///
-/// Also overwrites an incomplete commit that was never acknowledged, so that no part of it can end up behind a later commit.
-fn settle_end(scanned: &mut ScannedLog, dir: &Path, fault: Option<&FaultDisk>) -> Result<(), OpenError> {
+/// Also overwrites an incomplete commit that was never acknowledged, so that no part of it can end
+/// up behind a later commit.
+fn settle_end(
+    scanned: &mut ScannedLog,
+    dir: &Path,
+    fault: Option<&FaultDisk>,
+) -> Result<(), OpenError> {
     let end = &mut scanned.end;
     let writing = || OpenError::io("writing", segment::path(dir, end.block.number));
     if end.torn {
@@ -107,7 +118,12 @@ fn zero(file: &StoredFile, from: u64, to: u64) -> std::io::Result<()> {
 }
 
 /// Replaces the log by a copy in a new file, and reads the copy back to check it.
-fn copy_log(scanned: &ScannedLog, dir: &Path, header: &Header, options: &LogOptions) -> Result<ScannedLog, OpenError> {
+fn copy_log(
+    scanned: &ScannedLog,
+    dir: &Path,
+    header: &Header,
+    options: &LogOptions,
+) -> Result<ScannedLog, OpenError> {
     Copy::of(scanned, &scanned.values, dir, header, options)?.finish()?;
     let fresh = scan(dir, header, options.fault.as_ref())?;
     let key = |scanned: &ScannedLog| (scanned.index.first(), scanned.last, scanned.values.clone());
@@ -118,8 +134,9 @@ fn copy_log(scanned: &ScannedLog, dir: &Path, header: &Header, options: &LogOpti
     Ok(fresh)
 }
 
-/// Transfers the log from `old` to `new`: copies all records and values to a new file with the new header, adds `record` and
-/// replaces the vote. Removes the old files only after the copy was checked. Can be repeated after an interruption.
+/// Transfers the log from `old` to `new`: copies all records and values to a new file with the new
+/// header, adds `record` and replaces the vote. Removes the old files only after the copy was
+/// checked. Can be repeated after an interruption.
 pub(crate) fn hand_over(
     dir: &Path,
     (old, new): (&Header, &Header),
@@ -158,14 +175,17 @@ fn copy_log_for(
 ) -> Result<ScannedLog, OpenError> {
     let (scanned, sidecar) = open_checked(dir, old, options)?;
     drop(sidecar);
-    let follows =
-        scanned.last.or(scanned.values.purged).is_some_and(|last| last.index.checked_add(1) == Some(record.id.index));
+    let follows = scanned
+        .last
+        .or(scanned.values.purged)
+        .is_some_and(|last| last.index.checked_add(1) == Some(record.id.index));
     if !follows {
         let what = format!("record {} does not follow its last record", record.id);
         return Err(OpenError::DamagedLog { what, dir: dir.to_path_buf() });
     }
 
-    let values = Values { vote: Some(bytes::Bytes::copy_from_slice(vote)), ..scanned.values.clone() };
+    let values =
+        Values { vote: Some(bytes::Bytes::copy_from_slice(vote)), ..scanned.values.clone() };
     let mut copy = Copy::of(&scanned, &values, dir, new, options)?;
     copy.record(record)?;
     copy.finish()?;
@@ -206,15 +226,31 @@ struct Copy<'a> {
 }
 
 impl<'a> Copy<'a> {
-    fn begin(dir: &'a Path, block: Block, commit: u64, options: &'a LogOptions) -> Result<Self, OpenError> {
+    fn begin(
+        dir: &'a Path,
+        block: Block,
+        commit: u64,
+        options: &'a LogOptions,
+    ) -> Result<Self, OpenError> {
         let path = segment::copy_path(dir);
         remove_if_there(&path).map_err(OpenError::io("removing", &path))?;
-        let file = StoredFile::create(&path, options.fault.as_ref()).map_err(OpenError::io("creating", &path))?;
+        let file = StoredFile::create(&path, options.fault.as_ref())
+            .map_err(OpenError::io("creating", &path))?;
         file.write(0, &block.to_bytes()).map_err(OpenError::io("writing", &path))?;
         let mut writer = BatchWriter::default();
         writer.begin();
         writer.reset();
-        Ok(Self { dir, options, block, file, at: BLOCK as u64, commit, previous: 0, writer, bytes: 0 })
+        Ok(Self {
+            dir,
+            options,
+            block,
+            file,
+            at: BLOCK as u64,
+            commit,
+            previous: 0,
+            writer,
+            bytes: 0,
+        })
     }
 
     /// Begins a copy of a log, and writes `values` and all records.
@@ -254,7 +290,9 @@ impl<'a> Copy<'a> {
     fn write(&mut self) -> Result<(), OpenError> {
         let (bytes, checksum) = self.writer.finish(self.block.salt, self.commit, self.previous);
         let length = bytes.len() as u64;
-        self.file.write(self.at, bytes).map_err(OpenError::io("writing", segment::copy_path(self.dir)))?;
+        self.file
+            .write(self.at, bytes)
+            .map_err(OpenError::io("writing", segment::copy_path(self.dir)))?;
         self.at += length;
         self.commit += 1;
         self.previous = checksum;
@@ -270,7 +308,8 @@ impl<'a> Copy<'a> {
         }
         let fresh = segment::copy_path(self.dir);
         let limit = self.options.segment_bytes;
-        zero(&self.file, self.at, self.at + segment::first_length(limit)).map_err(OpenError::io("writing", &fresh))?;
+        zero(&self.file, self.at, self.at + segment::first_length(limit))
+            .map_err(OpenError::io("writing", &fresh))?;
         self.file.sync().map_err(OpenError::io("syncing", &fresh))?;
         let fault = self.options.fault.as_ref();
         let file = File::open(&fresh).map_err(OpenError::io("opening", &fresh))?;
@@ -282,8 +321,8 @@ impl<'a> Copy<'a> {
     }
 }
 
-/// Asks the system to drop the file from the page cache, so that the check reads from the disk. If the system ignores this, the
-/// check is weaker.
+/// Asks the system to drop the file from the page cache, so that the check reads from the disk. If
+/// the system ignores this, the check is weaker.
 fn drop_cached_pages(file: &File) {
     if let Err(error) = rustix::fs::fadvise(file, 0, None, rustix::fs::Advice::DontNeed) {
         tracing::debug!(%error, "cannot drop the page cache; the check of the copied log may miss disk errors");

@@ -6,7 +6,8 @@ use bytes::Bytes;
 
 /// Id of a log record.
 ///
-/// This type has no order. Within one log, `index` orders the records. Ids of different logs are compared by Raft, by term first.
+/// This type has no order. Within one log, `index` orders the records. Ids of different logs are
+/// compared by Raft, by term first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct LogId {
     /// Term of the leader that wrote the record.
@@ -56,7 +57,8 @@ impl LogRecord {
     /// Bytes of the stored form besides the payload.
     pub(crate) const OVERHEAD: usize = 8 + 8 + 4;
 
-    /// Reads the id from a stored form without verifying the checksum. Returns `None` if the bytes are too short.
+    /// Reads the id from a stored form without verifying the checksum. Returns `None` if the bytes
+    /// are too short.
     pub(crate) fn id_of(index: u64, bytes: &[u8]) -> Option<LogId> {
         let (term, rest) = bytes.split_first_chunk::<8>()?;
         let (node, rest) = rest.split_first_chunk::<8>()?;
@@ -64,12 +66,14 @@ impl LogRecord {
         Some(LogId { term: u64::from_le_bytes(*term), node: u64::from_le_bytes(*node), index })
     }
 
-    /// Copies the payload. A slice of a larger receive buffer would keep the whole buffer in memory while the record is cached.
+    /// Copies the payload. A slice of a larger receive buffer would keep the whole buffer in memory
+    /// while the record is cached.
     pub(crate) fn detached(self) -> Self {
         Self { id: self.id, payload: Bytes::copy_from_slice(&self.payload) }
     }
 
-    /// Writes the stored form to `out`: term, node, CRC-32 over index, term, node and payload (all little-endian), payload.
+    /// Writes the stored form to `out`: term, node, CRC-32 over index, term, node and payload (all
+    /// little-endian), payload.
     pub(crate) fn encode(&self, out: &mut Vec<u8>) {
         out.clear();
         out.extend_from_slice(&self.id.term.to_le_bytes());
@@ -104,7 +108,10 @@ mod tests {
 
     #[test]
     fn checksum_covers_every_bit_and_the_index() {
-        let record = LogRecord { id: LogId { term: 3, node: 4, index: 5 }, payload: Bytes::from_static(b"payload") };
+        let record = LogRecord {
+            id: LogId { term: 3, node: 4, index: 5 },
+            payload: Bytes::from_static(b"payload"),
+        };
         let mut bytes = Vec::new();
         record.encode(&mut bytes);
         assert_eq!(LogRecord::decode(5, &bytes), Some(record));
@@ -120,11 +127,17 @@ mod tests {
 
     #[test]
     fn encoded_bytes_are_golden() {
-        let record = LogRecord { id: LogId { term: 1, node: 2, index: 3 }, payload: Bytes::from_static(b"x") };
+        let record = LogRecord {
+            id: LogId { term: 1, node: 2, index: 3 },
+            payload: Bytes::from_static(b"x"),
+        };
         let mut bytes = Vec::new();
         record.encode(&mut bytes);
         // CRC-32 over the three numbers and the payload, computed with zlib.
         let checksum = 0xff2bcb8d_u32.to_le_bytes();
-        assert_eq!(bytes, [&[1, 0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0][..], &checksum, b"x"].concat());
+        assert_eq!(
+            bytes,
+            [&[1, 0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0][..], &checksum, b"x"].concat()
+        );
     }
 }

@@ -1,11 +1,12 @@
-//! Reads and checks the whole log when it is opened, and distinguishes an incomplete last commit from damage.
+//! Reads and checks the whole log when it is opened, and distinguishes an incomplete last commit
+//! from damage.
 //!
-//! A commit is only written after the previous one is durable. So if an invalid commit is followed by a valid one, an
-//! acknowledged commit is damaged. If nothing valid follows, the power failed during the write, and the commit was never
-//! acknowledged.
+//! A commit is only written after the previous one is durable. So if an invalid commit is followed
+//! by a valid one, an acknowledged commit is damaged. If nothing valid follows, the power failed
+//! during the write, and the commit was never acknowledged.
 //!
-//! Damage to the last acknowledged commit looks the same, but the commit number in `log.state` reveals it. It goes unnoticed
-//! only if a power loss also takes the newest of those numbers.
+//! Damage to the last acknowledged commit looks the same, but the commit number in `log.state`
+//! reveals it. It goes unnoticed only if a power loss also takes the newest of those numbers.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -65,9 +66,13 @@ fn damaged(what: impl Into<String>, dir: &Path) -> OpenError {
 /// Reads and checks all log files without changing them.
 ///
 /// # Errors
-/// [`OpenError::LogMissing`], [`OpenError::WrongHeader`], [`OpenError::Damaged`], [`OpenError::DamagedLog`] or
-/// [`OpenError::Io`].
-pub(super) fn scan(dir: &Path, header: &Header, fault: Option<&FaultDisk>) -> Result<ScannedLog, OpenError> {
+/// [`OpenError::LogMissing`], [`OpenError::WrongHeader`], [`OpenError::Damaged`],
+/// [`OpenError::DamagedLog`] or [`OpenError::Io`].
+pub(super) fn scan(
+    dir: &Path,
+    header: &Header,
+    fault: Option<&FaultDisk>,
+) -> Result<ScannedLog, OpenError> {
     let mut numbers = segment::numbers(dir)?;
     let mut segments = Vec::new();
     let mut from_reset = false;
@@ -86,7 +91,8 @@ pub(super) fn scan(dir: &Path, header: &Header, fault: Option<&FaultDisk>) -> Re
     }
     segments.reverse();
 
-    let mut replay = Replay { index: Index::default(), values: Values::default(), next: None, from_reset };
+    let mut replay =
+        Replay { index: Index::default(), values: Values::default(), next: None, from_reset };
     let last = segments.len().saturating_sub(1);
     let mut end = None;
     for (place, segment) in segments.into_iter().enumerate() {
@@ -107,7 +113,12 @@ fn all_empty(dir: &Path, numbers: &[u32]) -> Result<bool, OpenError> {
     Ok(true)
 }
 
-fn open(dir: &Path, number: u32, header: &Header, fault: Option<&FaultDisk>) -> Result<Segment, OpenError> {
+fn open(
+    dir: &Path,
+    number: u32,
+    header: &Header,
+    fault: Option<&FaultDisk>,
+) -> Result<Segment, OpenError> {
     let path = segment::path(dir, number);
     let file = StoredFile::open(&path, fault).map_err(OpenError::io("opening", &path))?;
     let mut window = Window::new(&file).map_err(OpenError::io("reading", &path))?;
@@ -121,7 +132,8 @@ fn open(dir: &Path, number: u32, header: &Header, fault: Option<&FaultDisk>) -> 
 /// Returns true if the file's first commit voids all earlier commits.
 fn starts_with_reset(segment: &Segment, dir: &Path) -> Result<bool, OpenError> {
     let mut window = Window::new(&segment.file).map_err(OpenError::io("reading", dir))?;
-    let first = commit_at(&mut window, BLOCK as u64, segment.block.salt).map_err(OpenError::io("reading", dir))?;
+    let first = commit_at(&mut window, BLOCK as u64, segment.block.salt)
+        .map_err(OpenError::io("reading", dir))?;
     let Some((_, whole)) = first else {
         // A file gets its name only after its first commit is durable.
         return Err(damaged(format!("the first commit of file {}", segment.block.number), dir));
@@ -135,7 +147,11 @@ fn starts_with_reset(segment: &Segment, dir: &Path) -> Result<bool, OpenError> {
 }
 
 /// Returns the commit at `at` (header and frames), or `None` if there is no valid one.
-fn commit_at<'a>(window: &'a mut Window<'_>, at: u64, salt: u64) -> std::io::Result<Option<(Head, &'a [u8])>> {
+fn commit_at<'a>(
+    window: &'a mut Window<'_>,
+    at: u64,
+    salt: u64,
+) -> std::io::Result<Option<(Head, &'a [u8])>> {
     let Some(head) = window.get(at, HEADER)?.and_then(Head::read) else { return Ok(None) };
     let whole = window.get(at, HEADER + head.frames)?;
     Ok(whole.filter(|whole| head.matches(salt, whole)).map(|whole| (head, whole)))
@@ -144,7 +160,8 @@ fn commit_at<'a>(window: &'a mut Window<'_>, at: u64, salt: u64) -> std::io::Res
 struct Replay {
     index: Index,
     values: Values,
-    /// Number of the next commit, and the CRC-32 of the previous commit that it must contain. `None` before the first one.
+    /// Number of the next commit, and the CRC-32 of the previous commit that it must contain.
+    /// `None` before the first one.
     next: Option<(u64, u32)>,
     from_reset: bool,
 }
@@ -173,8 +190,15 @@ impl Replay {
         Ok(End { block, file, length, at, previous, torn })
     }
 
-    /// Returns true if there are leftovers of a commit after the end. Fails if a valid commit follows.
-    fn torn(&self, window: &mut Window<'_>, at: u64, salt: u64, dir: &Path) -> Result<bool, OpenError> {
+    /// Returns true if there are leftovers of a commit after the end. Fails if a valid commit
+    /// follows.
+    fn torn(
+        &self,
+        window: &mut Window<'_>,
+        at: u64,
+        salt: u64,
+        dir: &Path,
+    ) -> Result<bool, OpenError> {
         let mut torn = false;
         for place in (at..window.length()).step_by(ALIGN) {
             let count = ALIGN.min(usize::try_from(window.length() - place).unwrap_or(ALIGN));
@@ -183,15 +207,26 @@ impl Replay {
                 continue;
             }
             torn = true;
-            if let Some((head, _)) = commit_at(window, place, salt).map_err(OpenError::io("reading", dir))? {
+            if let Some((head, _)) =
+                commit_at(window, place, salt).map_err(OpenError::io("reading", dir))?
+            {
                 let wanted = self.next.map_or(0, |(commit, _)| commit);
-                return Err(damaged(format!("commit {wanted} is damaged, but commit {} follows it", head.commit), dir));
+                return Err(damaged(
+                    format!("commit {wanted} is damaged, but commit {} follows it", head.commit),
+                    dir,
+                ));
             }
         }
         Ok(torn)
     }
 
-    fn commit(&mut self, segment: u32, begins: u64, whole: &[u8], dir: &Path) -> Result<(), OpenError> {
+    fn commit(
+        &mut self,
+        segment: u32,
+        begins: u64,
+        whole: &[u8],
+        dir: &Path,
+    ) -> Result<(), OpenError> {
         let parsed = each_frame(whole, |frame| {
             match frame {
                 Frame::Append { id, at, length } => {
@@ -216,11 +251,19 @@ impl Replay {
         parsed.ok_or_else(|| damaged("a commit is malformed", dir))
     }
 
-    fn append(&mut self, index: u64, location: RecordLocation, dir: &Path) -> Result<(), OpenError> {
+    fn append(
+        &mut self,
+        index: u64,
+        location: RecordLocation,
+        dir: &Path,
+    ) -> Result<(), OpenError> {
         match self.index.next() {
-            // The earlier records may have been in a file that a purge removed. `finish` checks whether they are needed.
+            // The earlier records may have been in a file that a purge removed. `finish` checks
+            // whether they are needed.
             Some(next) if index > next && !self.from_reset => self.index.clear(),
-            Some(next) if index != next => return Err(OpenError::Damaged { index: next, dir: dir.to_path_buf() }),
+            Some(next) if index != next => {
+                return Err(OpenError::Damaged { index: next, dir: dir.to_path_buf() });
+            }
             _ => {}
         }
         self.index.push(index, location);
@@ -246,14 +289,16 @@ impl Replay {
         Ok(ScannedLog { index: self.index, last, values: self.values, commit, end, stale })
     }
 
-    /// Drops a committed id whose record is not in the log. Earlier releases could write the id first, and crash before they
-    /// wrote the record. Such a record was never acknowledged by this node, and the leader will send the committed id again.
+    /// Drops a committed id whose record is not in the log. Earlier releases could write the id
+    /// first, and crash before they wrote the record. Such a record was never acknowledged by this
+    /// node, and the leader will send the committed id again.
     fn check_committed(&mut self, dir: &Path) -> Result<(), OpenError> {
         let Some(committed) = self.values.committed else { return Ok(()) };
         if self.values.purged.is_some_and(|purged| committed.index <= purged.index) {
             return Ok(());
         }
-        let selection = self.index.select(committed.index..committed.index.saturating_add(1), usize::MAX);
+        let selection =
+            self.index.select(committed.index..committed.index.saturating_add(1), usize::MAX);
         let found = selection.read().map_err(|error| range_error(error, dir))?;
         if found.first().is_none_or(|record| record.id != committed) {
             tracing::warn!(dir = %dir.display(), %committed,

@@ -1,7 +1,7 @@
 //! Log files: their names, their first block, and files that are created in advance.
 //!
-//! A new file already has its full length and contains zeros. A commit then only changes its own bytes, so that `fdatasync`
-//! need not update the journal of the file system.
+//! A new file already has its full length and contains zeros. A commit then only changes its own
+//! bytes, so that `fdatasync` need not update the journal of the file system.
 
 use std::fs::{self, File, OpenOptions};
 use std::hash::{BuildHasher, Hasher, RandomState};
@@ -16,7 +16,8 @@ use crate::fault::FaultDisk;
 use crate::file::StoredFile;
 use crate::header::Header;
 
-/// Length of the first block: `VBLOGSEG`, number (4), salt (8), header, zeros, CRC-32 over all bytes before it (4).
+/// Length of the first block: `VBLOGSEG`, number (4), salt (8), header, zeros, CRC-32 over all
+/// bytes before it (4).
 pub(super) const BLOCK: usize = ALIGN;
 const MAGIC: &[u8; 8] = b"VBLOGSEG";
 const CHECKSUM_AT: usize = BLOCK - 4;
@@ -89,7 +90,8 @@ pub(super) fn numbers(dir: &Path) -> Result<Vec<u32>, OpenError> {
     let reading = || OpenError::io("reading", dir);
     for entry in fs::read_dir(dir).map_err(reading())? {
         let name = entry.map_err(reading())?.file_name();
-        let number = |name: &str| name.strip_prefix("log-")?.strip_suffix(".seg")?.parse::<u32>().ok();
+        let number =
+            |name: &str| name.strip_prefix("log-")?.strip_suffix(".seg")?.parse::<u32>().ok();
         numbers.extend(name.to_str().and_then(number));
     }
     numbers.sort_unstable();

@@ -60,7 +60,12 @@ impl Shared {
         if view.closing { Err(StoreFailure::Closed) } else { Ok(view) }
     }
 
-    pub(super) fn enqueue(&self, mut view: MutexGuard<'_, View>, operation: Operation, done: Option<AppendDone>) {
+    pub(super) fn enqueue(
+        &self,
+        mut view: MutexGuard<'_, View>,
+        operation: Operation,
+        done: Option<AppendDone>,
+    ) {
         let sequence = view.next_sequence;
         view.next_sequence += 1;
         view.queue.push(Queued { sequence, operation, done, committed: None });

@@ -1,4 +1,5 @@
-//! The writer thread of the log. It takes all queued operations and makes them durable in one commit.
+//! The writer thread of the log. It takes all queued operations and makes them durable in one
+//! commit.
 
 use std::fmt;
 use std::io;
@@ -16,7 +17,8 @@ use super::record::{LogId, LogRecord};
 use super::shared::Shared;
 use crate::failure::StoreFailure;
 
-/// Payload bytes after which a commit accepts no further operations, so that the first one does not wait for a long queue.
+/// Payload bytes after which a commit accepts no further operations, so that the first one does not
+/// wait for a long queue.
 const MAX_COMMIT_BYTES: usize = 8 << 20;
 
 /// A queued write to the log.
@@ -61,7 +63,9 @@ impl Writer {
     /// Starts the thread.
     pub(super) fn start(shared: Arc<Shared>, appender: Appender) -> io::Result<Self> {
         let own = shared.clone();
-        let thread = thread::Builder::new().name("log-writer".to_owned()).spawn(move || run(&own, appender))?;
+        let thread = thread::Builder::new()
+            .name("log-writer".to_owned())
+            .spawn(move || run(&own, appender))?;
         Ok(Self { shared, thread: Some(thread) })
     }
 }
@@ -99,14 +103,17 @@ fn run(shared: &Shared, mut appender: Appender) {
                 let result = result.clone();
                 // A panic in one caller must not end the thread that all callers depend on.
                 if catch_unwind(AssertUnwindSafe(|| done(result))).is_err() {
-                    tracing::error!("a task that waited for a log write panicked; the log is intact");
+                    tracing::error!(
+                        "a task that waited for a log write panicked; the log is intact"
+                    );
                 }
             }
         }
     }
 }
 
-/// Waits for operations and takes them from the queue. Returns `None` when the store closes and the queue is empty.
+/// Waits for operations and takes them from the queue. Returns `None` when the store closes and the
+/// queue is empty.
 fn next_batch(shared: &Shared) -> Option<(Vec<Queued>, Option<LogId>)> {
     let mut view = shared.view();
     while view.queue.is_empty() && !view.closing {
@@ -120,8 +127,8 @@ fn next_batch(shared: &Shared) -> Option<(Vec<Queued>, Option<LogId>)> {
     let mut bytes = 0;
     let mut count = 0;
     while count < view.queue.len() && (count == 0 || bytes < MAX_COMMIT_BYTES) {
-        // Do not take the newest committed id. Its record may still be queued, and the id must not be durable before
-        // it.
+        // Do not take the newest committed id. Its record may still be queued, and the id must not
+        // be durable before it.
         committed = view.queue[count].committed.or(committed);
         bytes += view.queue[count].operation.bytes();
         count += 1;
@@ -131,7 +138,8 @@ fn next_batch(shared: &Shared) -> Option<(Vec<Queued>, Option<LogId>)> {
     Some((std::mem::replace(&mut view.queue, rest), committed))
 }
 
-/// Writes one durable commit. A panic counts as a failure, because the content of the disk is then unknown.
+/// Writes one durable commit. A panic counts as a failure, because the content of the disk is then
+/// unknown.
 fn write(
     appender: &mut Appender,
     batch: &[Queued],
@@ -146,7 +154,12 @@ fn write(
 }
 
 /// Updates index and counters after a successful commit, before its callbacks run.
-fn finish_commit(shared: &Shared, batch: &[Queued], written: Option<Committed>, appender: &Appender) {
+fn finish_commit(
+    shared: &Shared,
+    batch: &[Queued],
+    written: Option<Committed>,
+    appender: &Appender,
+) {
     let Some(Committed { commit, locations, begun }) = written else { return };
     if let Err(error) = shared.sidecar.note_commit(commit) {
         // This number is only a safeguard, and it may always be lower than the real one.

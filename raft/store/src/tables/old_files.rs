@@ -19,7 +19,8 @@ use crate::failure::OpenError;
 use crate::fault::FaultDisk;
 
 /// Files with a list, their table, and the field that becomes the key.
-const LISTS: [(&str, &str, &str); 2] = [("refusals.json", "refusals", "cluster"), ("heads.json", "heads", "node")];
+const LISTS: [(&str, &str, &str); 2] =
+    [("refusals.json", "refusals", "cluster"), ("heads.json", "heads", "node")];
 /// Extensions of the files in `directives`, and their table.
 const DIRECTIVES: [(&str, &str); 2] = [("json", "directives"), ("receipts", "receipts")];
 
@@ -35,7 +36,8 @@ pub(crate) fn read(dir: &Path) -> Result<Vec<Filled>, OpenError> {
     for (ending, table) in DIRECTIVES {
         let mut rows = Vec::new();
         for path in directives(dir, ending).map_err(OpenError::io("listing", dir))? {
-            let key = path.file_stem().and_then(|name| name.to_str()).unwrap_or_default().to_owned();
+            let key =
+                path.file_stem().and_then(|name| name.to_str()).unwrap_or_default().to_owned();
             rows.extend(usable(&path, directive)?.map(|json| (key, json)));
         }
         tables.push((table, rows));
@@ -73,7 +75,10 @@ fn directives(dir: &Path, ending: &str) -> io::Result<Vec<PathBuf>> {
 }
 
 /// Parses a file with `read`. Renames a damaged file and returns `None`.
-fn usable<T>(path: &Path, read: impl FnOnce(&[u8]) -> serde_json::Result<T>) -> Result<Option<T>, OpenError> {
+fn usable<T>(
+    path: &Path,
+    read: impl FnOnce(&[u8]) -> serde_json::Result<T>,
+) -> Result<Option<T>, OpenError> {
     let bytes = fs::read(path).map_err(OpenError::io("reading", path))?;
     read(&bytes).map(Some).or_else(|error| {
         tracing::error!(path = %path.display(), %error,
@@ -86,7 +91,8 @@ fn usable<T>(path: &Path, read: impl FnOnce(&[u8]) -> serde_json::Result<T>) -> 
 fn list(bytes: &[u8], key: &str) -> serde_json::Result<Vec<(String, Vec<u8>)>> {
     let all: Vec<Map<String, Value>> = serde_json::from_slice(bytes)?;
     let row = |row: Map<String, Value>| {
-        let name = row.get(key).map(|name| name.as_str().map_or_else(|| name.to_string(), str::to_owned));
+        let name =
+            row.get(key).map(|name| name.as_str().map_or_else(|| name.to_string(), str::to_owned));
         Ok((name.unwrap_or_default(), serde_json::to_vec(&row)?))
     };
     all.into_iter().map(row).collect()

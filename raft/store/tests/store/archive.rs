@@ -5,7 +5,9 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use crate::common::*;
-use verbund_store::{Appended, Archive, ArchiveError, ArchiveOptions, Store, StoreFailure, StoreOptions};
+use verbund_store::{
+    Appended, Archive, ArchiveError, ArchiveOptions, Store, StoreFailure, StoreOptions,
+};
 
 /// Small segments, so that tests produce many.
 fn options() -> StoreOptions {
@@ -64,12 +66,17 @@ fn records_are_in_order_across_segments_and_restarts() {
     assert_eq!((store.archive().next(), store.archive().archived_upto()), (None, None));
     store.archive().start_at(0).unwrap();
     fill(store.archive(), 0..30);
-    assert_eq!(read(store.archive(), 0..100), (0..30).collect::<Vec<_>>(), "unsynced records must be readable");
+    assert_eq!(
+        read(store.archive(), 0..100),
+        (0..30).collect::<Vec<_>>(),
+        "unsynced records must be readable"
+    );
     assert_eq!(read(store.archive(), 7..18), (7..18).collect::<Vec<_>>());
     assert_eq!(store.archive().archived_upto(), Some(24), "a finished segment is durable");
     store.archive().sync().unwrap();
     assert_eq!(store.archive().archived_upto(), Some(29));
-    let ends: Vec<_> = store.archive().segments().iter().map(|s| (s.first, s.next, s.sha256.is_some())).collect();
+    let ends: Vec<_> =
+        store.archive().segments().iter().map(|s| (s.first, s.next, s.sha256.is_some())).collect();
     assert_eq!(ends, [(0, 1, true), (1, 9, true), (9, 17, true), (17, 25, true), (25, 30, false)]);
     let segments = store.archive().segments();
     store.close().unwrap();
@@ -217,7 +224,11 @@ fn fill_accepts_only_missing_records() {
     old.archive().start_at(0).unwrap();
     fill(old.archive(), 0..40);
     new.archive().start_at(13).unwrap();
-    assert_eq!(new.archive().archived_upto(), Some(12), "the log may be purged before the first record");
+    assert_eq!(
+        new.archive().archived_upto(),
+        Some(12),
+        "the log may be purged before the first record"
+    );
     fill(new.archive(), 13..15);
     new.archive().start_at(30).unwrap();
     fill(new.archive(), 30..35);
@@ -242,7 +253,8 @@ fn fill_accepts_only_missing_records() {
     assert_eq!(read(new.archive(), 0..99), (0..36).collect::<Vec<_>>());
 
     let segment = "archive/00000000000000000017-00000000000000000024.seg";
-    let [filled, original] = [&behind, &founder].map(|dir| fs::read(dir.path().join(segment)).unwrap());
+    let [filled, original] =
+        [&behind, &founder].map(|dir| fs::read(dir.path().join(segment)).unwrap());
     assert_eq!(filled, original, "a filled segment must equal the founder's");
 }
 

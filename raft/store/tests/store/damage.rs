@@ -22,9 +22,12 @@ fn failed_sync_stops_the_whole_store() {
     assert!(matches!(failure, StoreFailure::Failed { .. }), "{failure}");
     assert_eq!(*calls.lock().unwrap(), [failure]);
 
-    let poisoned = |result: Result<(), StoreFailure>| matches!(result, Err(StoreFailure::Poisoned { .. }));
+    let poisoned =
+        |result: Result<(), StoreFailure>| matches!(result, Err(StoreFailure::Poisoned { .. }));
     assert!(poisoned(store.log().save_vote(b"v")), "a stopped store must not save a vote");
-    assert!(poisoned(store.log().append(records(1, 4..5), Box::new(|_| panic!("must not be called")))));
+    assert!(poisoned(
+        store.log().append(records(1, 4..5), Box::new(|_| panic!("must not be called")))
+    ));
     assert!(poisoned(store.log().flush()));
     assert!(poisoned(store.log().save_committed(id(1, 1))));
     assert!(poisoned(store.log().truncate_after(Some(0))));
@@ -53,8 +56,12 @@ fn log_is_copied_after_a_failed_sync() {
         let fresh = fs::metadata(log_file(dir.path())).map(|file| inode(&file)).unwrap();
         assert_ne!(suspect, fresh, "the log must be copied to a new file");
         let seen = all(store.log());
-        assert!(seen.starts_with(&records(1, 0..records_before)), "acknowledged records must be in the copy");
-        // This node may have reported these records to others, so they must be on the disk, not only in the page cache.
+        assert!(
+            seen.starts_with(&records(1, 0..records_before)),
+            "acknowledged records must be in the copy"
+        );
+        // This node may have reported these records to others, so they must be on the disk, not
+        // only in the page cache.
         let lost = after_power_loss(&disk, dir.path(), 0);
         let reopened = open(lost.path()).unwrap();
         assert_eq!(all(reopened.log()), seen);
@@ -99,12 +106,17 @@ fn acknowledged_records_survive_power_loss() {
         // Fills three sectors. Each may have reached the disk or not.
         append(store.log(), records(1, 5..27)).unwrap_err();
         // Spread the seed over all bits, because small seeds produce similar results.
-        let lost = after_power_loss(&disk, dir.path(), u64::wrapping_mul(seed, 0x9e37_79b9_7f4a_7c15));
+        let lost =
+            after_power_loss(&disk, dir.path(), u64::wrapping_mul(seed, 0x9e37_79b9_7f4a_7c15));
         outcomes.insert(sectors_that_differ(&log_file(dir.path()), &log_file(lost.path())));
 
         let reopened = open(lost.path()).unwrap();
         let seen = all(reopened.log());
-        assert!(seen == records(1, 0..5) || seen == records(1, 0..27), "seed {seed}: {} records", seen.len());
+        assert!(
+            seen == records(1, 0..5) || seen == records(1, 0..27),
+            "seed {seed}: {} records",
+            seen.len()
+        );
         with_commit += usize::from(seen.len() == 27);
         assert_eq!(reopened.log().vote().unwrap().as_deref(), Some(&b"promised"[..]));
 
@@ -112,11 +124,17 @@ fn acknowledged_records_survive_power_loss() {
         let next = seen.len() as u64;
         append(reopened.log(), records(2, next..next + 1)).unwrap();
         let again = copy_of(lost.path());
-        assert_eq!(all(open(again.path()).unwrap().log()), [seen, records(2, next..next + 1)].concat());
+        assert_eq!(
+            all(open(again.path()).unwrap().log()),
+            [seen, records(2, next..next + 1)].concat()
+        );
     }
 
     assert!(outcomes.len() >= 6, "only {} different outcomes were tried", outcomes.len());
-    assert!((1..80).contains(&with_commit), "the interrupted commit survived {with_commit} of 80 times");
+    assert!(
+        (1..80).contains(&with_commit),
+        "the interrupted commit survived {with_commit} of 80 times"
+    );
 }
 
 #[test]
@@ -133,7 +151,11 @@ fn open_syncs_the_writes_of_a_killed_process() {
     disk.only_killed();
     fs::write(dir.path().join("log.state"), state).unwrap();
     let unsynced = after_power_loss(&disk, dir.path(), 0);
-    assert_eq!(all(open(unsynced.path()).unwrap().log()), records(1, 0..3), "control: the last record was not synced");
+    assert_eq!(
+        all(open(unsynced.path()).unwrap().log()),
+        records(1, 0..3),
+        "control: the last record was not synced"
+    );
 
     let store = Store::open(dir.path(), header(), with_fault(&disk)).unwrap();
     assert_eq!(all(store.log()), records(1, 0..4));
@@ -173,7 +195,11 @@ fn power_loss_between_files_keeps_acknowledged_records() {
 
         let reopened = open(lost.path()).unwrap();
         let seen = all(reopened.log());
-        assert!(seen == records(1, 0..next) || seen == records(1, 0..next + 10), "{at_sync} {seed}: {}", seen.len());
+        assert!(
+            seen == records(1, 0..next) || seen == records(1, 0..next + 10),
+            "{at_sync} {seed}: {}",
+            seen.len()
+        );
         assert_eq!(reopened.log().vote().unwrap().as_deref(), Some(&b"promised"[..]));
     }
 
@@ -197,17 +223,27 @@ fn several_files() -> tempfile::TempDir {
 #[test]
 fn damage_before_the_end_is_not_a_torn_write() {
     let control = several_files();
-    assert_eq!(all(open(control.path()).unwrap().log()), records(1, 0..30), "control: an undamaged log opens");
+    assert_eq!(
+        all(open(control.path()).unwrap().log()),
+        records(1, 0..30),
+        "control: an undamaged log opens"
+    );
     for file in 0..4 {
-        // A byte in the file's first block, in the header of its first commit, in the frames; and whole sectors of zeros.
+        // A byte in the file's first block, in the header of its first commit, in the frames; and
+        // whole sectors of zeros.
         for (from, length) in [(0, 1), (512, 1), (540, 1), (512, 512), (1024, 512)] {
             let dir = several_files();
             let path = &log_files(dir.path())[file];
             let mut bytes = fs::read(path).unwrap();
-            bytes[from..from + length].iter_mut().for_each(|byte| *byte = if length == 1 { *byte ^ 1 } else { 0 });
+            bytes[from..from + length]
+                .iter_mut()
+                .for_each(|byte| *byte = if length == 1 { *byte ^ 1 } else { 0 });
             fs::write(path, bytes).unwrap();
             let error = open(dir.path()).map(|_| ()).unwrap_err();
-            assert!(matches!(error, OpenError::DamagedLog { .. }), "file {file} from {from}: {error}");
+            assert!(
+                matches!(error, OpenError::DamagedLog { .. }),
+                "file {file} from {from}: {error}"
+            );
         }
     }
 }
@@ -219,7 +255,10 @@ fn missing_log_file_is_detected() {
         let dir = several_files();
         fs::remove_file(&log_files(dir.path())[missing]).unwrap();
         let error = open(dir.path()).map(|_| ()).unwrap_err();
-        assert!(matches!(error, OpenError::DamagedLog { .. } | OpenError::Damaged { .. }), "{missing}: {error}");
+        assert!(
+            matches!(error, OpenError::DamagedLog { .. } | OpenError::Damaged { .. }),
+            "{missing}: {error}"
+        );
     }
     // Only the commit number reveals that the last file is missing.
     let dir = tempfile::tempdir().unwrap();
@@ -247,7 +286,10 @@ fn commit_number_reveals_a_damaged_last_commit() {
         fs::write(&path, bytes).unwrap();
 
         if with_number {
-            assert!(matches!(open(dir.path()).map(|_| ()).unwrap_err(), OpenError::RolledBack { .. }));
+            assert!(matches!(
+                open(dir.path()).map(|_| ()).unwrap_err(),
+                OpenError::RolledBack { .. }
+            ));
         } else {
             // Control: without the number, this looks like a torn write.
             fs::remove_file(dir.path().join("log.state")).unwrap();
@@ -258,7 +300,8 @@ fn commit_number_reveals_a_damaged_last_commit() {
 
 #[test]
 fn control_torn_write_loses_unsynced_records() {
-    // Positive control for `acknowledged_records_survive_power_loss`. The same torn writes do lose records that were not synced.
+    // Positive control for `acknowledged_records_survive_power_loss`. The same torn writes do lose
+    // records that were not synced.
     let mut losses = 0;
     for seed in 1..20 {
         let dir = tempfile::tempdir().unwrap();
@@ -268,7 +311,9 @@ fn control_torn_write_loses_unsynced_records() {
         disk.power_off_at_sync(1);
         append(store.log(), records(1, 5..9)).unwrap_err();
         let lost = after_power_loss(&disk, dir.path(), seed);
-        losses += usize::from(open(lost.path()).map_or(true, |store| all(store.log()) != records(1, 0..9)));
+        losses += usize::from(
+            open(lost.path()).map_or(true, |store| all(store.log()) != records(1, 0..9)),
+        );
     }
     assert!(losses > 0, "torn writes had no effect");
 }
@@ -307,7 +352,8 @@ fn damaged_bytes_are_detected_or_harmless() {
 
     let whole = fs::read(log_file(dir.path())).unwrap();
     let mut refused = 0;
-    // Every bit of the file's first bytes, and a sample of the rest, with more positions in the used part.
+    // Every bit of the file's first bytes, and a sample of the rest, with more positions in the
+    // used part.
     let in_use = (64..whole.len()).filter(|position| whole[*position] != 0).step_by(43);
     let unused = (64..whole.len()).filter(|position| whole[*position] == 0).step_by(100_003);
     let whole_header = (0..64).flat_map(|position| (0..8).map(move |bit| (position, bit)));
@@ -320,12 +366,18 @@ fn damaged_bytes_are_detected_or_harmless() {
         match open(dir.path()) {
             Ok(store) => {
                 assert_eq!(all(store.log()), records(1, 0..40), "byte {position} bit {bit}");
-                assert_eq!(store.log().vote().unwrap().as_deref(), Some(&b"a vote"[..]), "byte {position}");
+                assert_eq!(
+                    store.log().vote().unwrap().as_deref(),
+                    Some(&b"a vote"[..]),
+                    "byte {position}"
+                );
             }
             Err(error) => {
                 let known = matches!(
                     error,
-                    OpenError::Damaged { .. } | OpenError::DamagedLog { .. } | OpenError::RolledBack { .. }
+                    OpenError::Damaged { .. }
+                        | OpenError::DamagedLog { .. }
+                        | OpenError::RolledBack { .. }
                 );
                 assert!(known, "byte {position}: {error}");
                 refused += 1;
@@ -373,7 +425,8 @@ fn interrupted_log_copy_is_repeated() {
     append(store.log(), records(1, 3..4)).unwrap_err();
     drop(store);
 
-    // The disk fails again while the copy is synced, and there is an incomplete copy of a killed process.
+    // The disk fails again while the copy is synced, and there is an incomplete copy of a killed
+    // process.
     for nth in 1..=2 {
         fs::write(dir.path().join("log.copy"), b"half a copy").unwrap();
         disk.fail_plain_sync(nth);
@@ -384,7 +437,11 @@ fn interrupted_log_copy_is_repeated() {
     let seen = all(store.log());
     assert!(seen.starts_with(&records(1, 0..3)));
     let lost = after_power_loss(&disk, dir.path(), 0);
-    assert_eq!(all(open(lost.path()).unwrap().log()), seen, "records that were read must be on the disk");
+    assert_eq!(
+        all(open(lost.path()).unwrap().log()),
+        seen,
+        "records that were read must be on the disk"
+    );
     assert!(!dir.path().join("log.copy").exists());
 }
 
@@ -402,8 +459,12 @@ fn damaged_log_is_not_copied() {
     let path = log_file(dir.path());
     let mut bytes = fs::read(&path).unwrap();
     let needle = record(1, 1).payload;
-    let positions: Vec<usize> =
-        bytes.windows(needle.len()).enumerate().filter(|(_, window)| *window == needle).map(|(at, _)| at).collect();
+    let positions: Vec<usize> = bytes
+        .windows(needle.len())
+        .enumerate()
+        .filter(|(_, window)| *window == needle)
+        .map(|(at, _)| at)
+        .collect();
     for position in positions {
         bytes[position] ^= 1;
     }
@@ -411,7 +472,10 @@ fn damaged_log_is_not_copied() {
 
     for _ in 0..2 {
         let error = open(dir.path()).map(|_| ()).unwrap_err();
-        assert!(matches!(error, OpenError::Damaged { .. } | OpenError::DamagedLog { .. }), "{error}");
+        assert!(
+            matches!(error, OpenError::Damaged { .. } | OpenError::DamagedLog { .. }),
+            "{error}"
+        );
     }
 }
 
@@ -437,7 +501,11 @@ fn failed_sync_of_archive_or_image_stops_the_store() {
         assert!(failed);
         assert_eq!(calls.lock().unwrap().len(), 1);
         assert!(matches!(store.log().save_vote(b"v"), Err(StoreFailure::Poisoned { .. })));
-        assert_eq!(store.archive().archived_upto(), Some(0), "no further record may count as archived");
+        assert_eq!(
+            store.archive().archived_upto(),
+            Some(0),
+            "no further record may count as archived"
+        );
     }
 }
 

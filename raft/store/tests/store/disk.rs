@@ -37,7 +37,10 @@ struct SmallDisk(tempfile::TempDir);
 impl SmallDisk {
     fn mount() -> Option<Self> {
         let dir = tempfile::tempdir().unwrap();
-        let mounted = Command::new("mount").args(["-t", "tmpfs", "-o", "size=4m", "tmpfs"]).arg(dir.path()).output();
+        let mounted = Command::new("mount")
+            .args(["-t", "tmpfs", "-o", "size=4m", "tmpfs"])
+            .arg(dir.path())
+            .output();
         mounted.is_ok_and(|output| output.status.success()).then_some(Self(dir))
     }
 }
@@ -54,7 +57,11 @@ fn small_disk_gets_low_before_it_is_full() {
         eprintln!("no right to mount: only the injected disk was tested");
         return;
     };
-    let options = StoreOptions { low_water: 1 << 20, free_space: DiskWatch::statvfs(), ..StoreOptions::default() };
+    let options = StoreOptions {
+        low_water: 1 << 20,
+        free_space: DiskWatch::statvfs(),
+        ..StoreOptions::default()
+    };
     let store = Store::create(disk.0.path(), header(), options).unwrap();
     let mut next = 0;
     while !store.is_low() {

@@ -34,17 +34,25 @@ fn filled(dir: &Path) {
 
 fn check(dir: &Path) {
     let old = Store::open(dir, header(), StoreOptions::default()).map(|_| ()).unwrap_err();
-    assert!(matches!(old, OpenError::WrongHeader { .. }), "the old node id must not open the store again: {old}");
+    assert!(
+        matches!(old, OpenError::WrongHeader { .. }),
+        "the old node id must not open the store again: {old}"
+    );
     let store = Store::open(dir, founder(), StoreOptions::default()).unwrap();
     let records = all(store.log());
     assert_eq!(records.len(), 41);
-    assert!(records[..40].iter().all(|record| record.id.term == 3 && record.payload.len() == 10_000));
+    assert!(
+        records[..40].iter().all(|record| record.id.term == 3 && record.payload.len() == 10_000)
+    );
     assert_eq!(records[40], founding(41));
     assert_eq!(store.log().vote().unwrap().unwrap()[..], b"new vote"[..]);
     assert_eq!(store.log().committed().unwrap(), Some(id(3, 30)));
     // The log can be continued.
-    append(store.log(), vec![LogRecord { id: LogId { index: 42, ..founding(41).id }, payload: "next".into() }])
-        .unwrap();
+    append(
+        store.log(),
+        vec![LogRecord { id: LogId { index: 42, ..founding(41).id }, payload: "next".into() }],
+    )
+    .unwrap();
     store.close().unwrap();
 }
 
@@ -64,25 +72,41 @@ fn refused_hand_over_changes_nothing() {
     assert!(matches!(hand_over(dir.path(), &founding(41)), Err(OpenError::NotCreated(_))));
     filled(dir.path());
     for index in [40, 42] {
-        assert!(matches!(hand_over(dir.path(), &founding(index)), Err(OpenError::DamagedLog { .. })), "{index}");
+        assert!(
+            matches!(hand_over(dir.path(), &founding(index)), Err(OpenError::DamagedLog { .. })),
+            "{index}"
+        );
     }
     let other = Header { node: 8, ..header() };
-    let refused = Store::hand_over(dir.path(), (other, founder()), &founding(41), b"v", &StoreOptions::default());
+    let refused = Store::hand_over(
+        dir.path(),
+        (other, founder()),
+        &founding(41),
+        b"v",
+        &StoreOptions::default(),
+    );
     assert!(matches!(refused, Err(OpenError::WrongHeader { .. })));
     // The store is unchanged.
     let store = open(dir.path()).unwrap();
-    assert_eq!((all(store.log()).len(), &store.log().vote().unwrap().unwrap()[..]), (40, &b"old vote"[..]));
+    assert_eq!(
+        (all(store.log()).len(), &store.log().vote().unwrap().unwrap()[..]),
+        (40, &b"old vote"[..])
+    );
     let busy = hand_over(dir.path(), &founding(41)).unwrap_err();
     assert!(matches!(busy, OpenError::Locked(_)), "{busy}");
 }
 
 #[test]
 fn interrupted_hand_over_can_be_repeated() {
-    // Interrupted after the new file got its name: before the old files were removed, or before the marker was written.
+    // Interrupted after the new file got its name: before the old files were removed, or before the
+    // marker was written.
     for old_files_are_gone in [false, true] {
         let dir = tempfile::tempdir().unwrap();
         filled(dir.path());
-        let before: Vec<_> = log_files(dir.path()).into_iter().map(|path| (fs::read(&path).unwrap(), path)).collect();
+        let before: Vec<_> = log_files(dir.path())
+            .into_iter()
+            .map(|path| (fs::read(&path).unwrap(), path))
+            .collect();
         let marker = fs::read(dir.path().join("node.header")).unwrap();
         let sidecar = fs::read(dir.path().join("log.state")).unwrap();
 

@@ -19,7 +19,10 @@ type Rows = BTreeMap<Vec<u8>, (u32, Vec<u8>)>;
 fn rows(image: &Image) -> Rows {
     let mut rows = Rows::new();
     let take = |key: &[u8], version, row: &[u8]| {
-        assert!(rows.last_key_value().is_none_or(|(last, _)| &last[..] < key), "rows must come in order");
+        assert!(
+            rows.last_key_value().is_none_or(|(last, _)| &last[..] < key),
+            "rows must come in order"
+        );
         rows.insert(key.to_vec(), (version, row.to_vec()));
         Ok(())
     };
@@ -27,11 +30,17 @@ fn rows(image: &Image) -> Rows {
     rows
 }
 
-/// The rows after write number `write`. Each write puts its number into all rows, removes one row, and adds back the one that
-/// the previous write removed.
+/// The rows after write number `write`. Each write puts its number into all rows, removes one row,
+/// and adds back the one that the previous write removed.
 fn state(write: u64) -> Rows {
-    let row = |number: u64| (number.to_be_bytes().to_vec(), (1, vec![write as u8; 3000 + number as usize]));
-    if write == 0 { Rows::new() } else { (0..ROWS).filter(|number| *number != write % ROWS).map(row).collect() }
+    let row = |number: u64| {
+        (number.to_be_bytes().to_vec(), (1, vec![write as u8; 3000 + number as usize]))
+    };
+    if write == 0 {
+        Rows::new()
+    } else {
+        (0..ROWS).filter(|number| *number != write % ROWS).map(row).collect()
+    }
 }
 
 fn write(image: &Image, number: u64) -> Result<(), ImageError> {
@@ -78,7 +87,8 @@ fn writes_are_atomic_under_power_loss() {
         let store = Store::create(dir.path(), header(), options).unwrap();
 
         disk.image().power_off_at_sync(at_sync);
-        let written = (1..).take_while(|number| write(store.image(), *number).is_ok()).count() as u64;
+        let written =
+            (1..).take_while(|number| write(store.image(), *number).is_ok()).count() as u64;
         assert_eq!(fatal.lock().unwrap().len(), 1, "a store that cannot write must stop");
         drop(store);
         lose_power(&disk.image(), dir.path(), "state.redb", seed);
@@ -119,7 +129,11 @@ fn damaged_or_missing_image_is_refused() {
     }
 
     fs::write(&path, whole).unwrap();
-    assert_eq!(rows(open(dir.path()).unwrap().image()), state(7), "control: an undamaged image opens");
+    assert_eq!(
+        rows(open(dir.path()).unwrap().image()),
+        state(7),
+        "control: an undamaged image opens"
+    );
 }
 
 #[test]

@@ -19,7 +19,11 @@ fn records_vote_and_committed_id_survive_a_restart() {
     let store = open(dir.path()).unwrap();
     assert_eq!(all(store.log()), records(1, 0..5));
     assert_eq!(store.log().vote().unwrap().as_deref(), Some(&b"vote"[..]));
-    assert_eq!(store.log().committed().unwrap(), Some(id(1, 3)), "an orderly close keeps the committed id");
+    assert_eq!(
+        store.log().committed().unwrap(),
+        Some(id(1, 3)),
+        "an orderly close keeps the committed id"
+    );
     assert_eq!(store.log().last().unwrap(), Some(id(1, 4)));
     assert_eq!(store.header(), &header());
 }
@@ -31,7 +35,11 @@ fn committed_id_is_written_with_the_next_commit() {
     append(store.log(), records(1, 0..2)).unwrap();
     let commits = store.log().stats().commits;
     store.log().save_committed(id(1, 1)).unwrap();
-    assert_eq!(store.log().stats().commits, commits, "saving a committed id must not cause a commit");
+    assert_eq!(
+        store.log().stats().commits,
+        commits,
+        "saving a committed id must not cause a commit"
+    );
     append(store.log(), records(1, 2..3)).unwrap();
     let copy = copy_of(dir.path());
     assert_eq!(open(copy.path()).unwrap().log().committed().unwrap(), Some(id(1, 1)));
@@ -50,13 +58,20 @@ fn committed_id_is_never_durable_before_its_record() {
     let from = dir.path().to_path_buf();
     store.log().append(vec![large(1)], Box::new(|_| {})).unwrap();
     store.log().save_committed(id(1, 1)).unwrap();
-    store.log().append(vec![large(2)], Box::new(move |_| left_behind.send(copy_of(&from)).unwrap())).unwrap();
+    store
+        .log()
+        .append(vec![large(2)], Box::new(move |_| left_behind.send(copy_of(&from)).unwrap()))
+        .unwrap();
     store.log().append(vec![large(3)], Box::new(|_| {})).unwrap();
     store.log().save_committed(id(1, 3)).unwrap();
 
     gate.send(()).unwrap();
     let killed = open(copies.recv().unwrap().path()).unwrap();
-    assert_eq!(killed.log().last().unwrap(), Some(id(1, 2)), "the copy must have been taken between two commits");
+    assert_eq!(
+        killed.log().last().unwrap(),
+        Some(id(1, 2)),
+        "the copy must have been taken between two commits"
+    );
     assert_eq!(killed.log().committed().unwrap(), Some(id(1, 1)));
 
     store.close().unwrap();
@@ -65,8 +80,11 @@ fn committed_id_is_never_durable_before_its_record() {
 
 #[test]
 fn committed_id_without_its_record_is_dropped() {
-    // Earlier releases could save the committed id before its record, or that of a record that was replaced later.
-    for (committed, kept) in [(id(1, 3), true), (id(1, 4), false), (id(2, 3), false), (id(1, 0), true)] {
+    // Earlier releases could save the committed id before its record, or that of a record that was
+    // replaced later.
+    for (committed, kept) in
+        [(id(1, 3), true), (id(1, 4), false), (id(2, 3), false), (id(1, 0), true)]
+    {
         let dir = tempfile::tempdir().unwrap();
         let store = create(dir.path());
         append(store.log(), records(1, 0..4)).unwrap();
@@ -196,12 +214,17 @@ fn append_refuses_gaps_and_oversized_records() {
     let dir = tempfile::tempdir().unwrap();
     let store = create(dir.path());
     append(store.log(), records(1, 3..5)).unwrap();
-    let refuse = |records| store.log().append(records, Box::new(|_| panic!("must not be called"))).unwrap_err();
+    let refuse = |records| {
+        store.log().append(records, Box::new(|_| panic!("must not be called"))).unwrap_err()
+    };
     assert_eq!(refuse(records(1, 6..7)), StoreFailure::OutOfOrder { expected: 5, found: 6 });
     assert_eq!(refuse(records(1, 4..5)), StoreFailure::OutOfOrder { expected: 5, found: 4 });
     let holed = vec![record(1, 5), record(1, 7)];
     assert_eq!(refuse(holed), StoreFailure::OutOfOrder { expected: 6, found: 7 });
-    let big = LogRecord { id: id(1, 5), payload: Bytes::from(vec![0; verbund_store::LogStore::MAX_RECORD_BYTES + 1]) };
+    let big = LogRecord {
+        id: id(1, 5),
+        payload: Bytes::from(vec![0; verbund_store::LogStore::MAX_RECORD_BYTES + 1]),
+    };
     assert!(matches!(refuse(vec![big]), StoreFailure::TooLarge { index: 5, .. }));
     assert_eq!(all(store.log()), records(1, 3..5));
 }
@@ -238,14 +261,20 @@ fn purge_can_go_past_the_last_record() {
     store.close().unwrap();
 
     let store = open(dir.path()).unwrap();
-    assert_eq!((store.log().purged().unwrap(), all(store.log())), (Some(id(1, 3)), records(1, 4..10)));
+    assert_eq!(
+        (store.log().purged().unwrap(), all(store.log())),
+        (Some(id(1, 3)), records(1, 4..10))
+    );
     // As after installing a snapshot up to index 50.
     store.log().purge(id(5, 50)).unwrap();
     assert_eq!((store.log().last().unwrap(), all(store.log())), (Some(id(5, 50)), vec![]));
     append(store.log(), records(5, 51..53)).unwrap();
     store.close().unwrap();
     let store = open(dir.path()).unwrap();
-    assert_eq!((store.log().purged().unwrap(), all(store.log())), (Some(id(5, 50)), records(5, 51..53)));
+    assert_eq!(
+        (store.log().purged().unwrap(), all(store.log())),
+        (Some(id(5, 50)), records(5, 51..53))
+    );
 }
 
 #[test]
@@ -257,8 +286,14 @@ fn limited_read_returns_at_least_one_record() {
         append(store.log(), records(1, 0..6)).unwrap();
         store.log().flush().unwrap();
         let each = record(1, 0).payload.len();
-        for (limit, expected) in [(0, 1), (each - 1, 1), (each, 1), (2 * each, 2), (5 * each + 1, 5), (usize::MAX, 6)] {
-            assert_eq!(store.log().read(0..6, limit).unwrap(), records(1, 0..expected), "{cache_bytes} {limit}");
+        for (limit, expected) in
+            [(0, 1), (each - 1, 1), (each, 1), (2 * each, 2), (5 * each + 1, 5), (usize::MAX, 6)]
+        {
+            assert_eq!(
+                store.log().read(0..6, limit).unwrap(),
+                records(1, 0..expected),
+                "{cache_bytes} {limit}"
+            );
         }
         assert_eq!(store.log().read(2..4, usize::MAX).unwrap(), records(1, 2..4));
         assert_eq!(store.log().read(4..100, usize::MAX).unwrap(), records(1, 4..6));
@@ -292,7 +327,8 @@ fn log_handle_fails_after_the_store_is_dropped() {
 #[test]
 fn purged_files_are_removed_and_ignored_if_they_reappear() {
     let dir = tempfile::tempdir().unwrap();
-    let options = || StoreOptions { segment_bytes: 4096, cache_bytes: 0, ..StoreOptions::default() };
+    let options =
+        || StoreOptions { segment_bytes: 4096, cache_bytes: 0, ..StoreOptions::default() };
     let store = Store::create(dir.path(), header(), options()).unwrap();
     store.log().save_vote(b"kept").unwrap();
     for index in 0..40 {
@@ -312,7 +348,11 @@ fn purged_files_are_removed_and_ignored_if_they_reappear() {
     std::fs::write(&before[0], oldest).unwrap();
     let store = Store::open(dir.path(), header(), options()).unwrap();
     assert_eq!(all(store.log()), records(1, 31..40));
-    assert_eq!(store.log().vote().unwrap().as_deref(), Some(&b"kept"[..]), "a purge must keep the vote");
+    assert_eq!(
+        store.log().vote().unwrap().as_deref(),
+        Some(&b"kept"[..]),
+        "a purge must keep the vote"
+    );
     assert_eq!(store.log().purged().unwrap(), Some(id(1, 30)));
     assert_eq!(log_files(dir.path()), after);
 }
@@ -320,7 +360,8 @@ fn purged_files_are_removed_and_ignored_if_they_reappear() {
 #[test]
 fn oversized_record_gets_its_own_file() {
     let dir = tempfile::tempdir().unwrap();
-    let options = || StoreOptions { segment_bytes: 4096, cache_bytes: 0, ..StoreOptions::default() };
+    let options =
+        || StoreOptions { segment_bytes: 4096, cache_bytes: 0, ..StoreOptions::default() };
     let store = Store::create(dir.path(), header(), options()).unwrap();
     let large = LogRecord { id: id(1, 3), payload: vec![7; 100_000].into() };
     append(store.log(), records(1, 0..3)).unwrap();

@@ -54,7 +54,8 @@ impl Model {
     fn read(&self, start: u64, end: u64, bytes: usize) -> Vec<LogRecord> {
         let mut used = 0;
         let mut out: Vec<LogRecord> = Vec::new();
-        for record in self.records.values().filter(|record| (start..end).contains(&record.id.index)) {
+        for record in self.records.values().filter(|record| (start..end).contains(&record.id.index))
+        {
             used += record.payload.len();
             if used > bytes && !out.is_empty() {
                 break;
@@ -83,7 +84,10 @@ fn run(steps: Vec<Step>, cache_bytes: usize, segment_bytes: u64) {
         match step {
             Step::Append { count, bytes } => {
                 let new: Vec<LogRecord> = (model.next()..model.next() + count)
-                    .map(|index| LogRecord { id: id(model.term, index), payload: vec![index as u8; bytes].into() })
+                    .map(|index| LogRecord {
+                        id: id(model.term, index),
+                        payload: vec![index as u8; bytes].into(),
+                    })
                     .collect();
                 drop(append_later_silently(&store, new.clone()));
                 model.records.extend(new.into_iter().map(|record| (record.id.index, record)));
@@ -98,7 +102,8 @@ fn run(steps: Vec<Step>, cache_bytes: usize, segment_bytes: u64) {
             }
             Step::Purge { ahead } => {
                 let index = model.purged.map_or(0, |id| id.index) + ahead;
-                let upto = model.records.get(&index).map_or(id(model.term, index), |record| record.id);
+                let upto =
+                    model.records.get(&index).map_or(id(model.term, index), |record| record.id);
                 store.log().purge(upto).unwrap();
                 if model.purged.is_none_or(|purged| purged.index < index) {
                     model.purged = Some(upto);

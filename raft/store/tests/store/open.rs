@@ -15,7 +15,8 @@ fn store_must_be_created_exactly_once() {
     assert!(matches!(refusal(dir.path()), OpenError::NotCreated(_)));
     assert!(matches!(refusal(&dir.path().join("absent")), OpenError::NotCreated(_)));
     create(dir.path()).close().unwrap();
-    let again = Store::create(dir.path(), header(), StoreOptions::default()).map(|_| ()).unwrap_err();
+    let again =
+        Store::create(dir.path(), header(), StoreOptions::default()).map(|_| ()).unwrap_err();
     assert!(matches!(again, OpenError::Exists(_)));
 }
 
@@ -31,9 +32,16 @@ fn missing_or_empty_log_is_refused() {
             fs::remove_file(&log).unwrap()
         }
         assert!(matches!(refusal(dir.path()), OpenError::LogMissing { node: 7, .. }));
-        let create = Store::create(dir.path(), header(), StoreOptions::default()).map(|_| ()).unwrap_err();
-        assert!(matches!(create, OpenError::Exists(_)), "create must not replace the damaged store: {create}");
-        assert!(matches!(refusal(dir.path()), OpenError::LogMissing { .. }), "the damaged store must still be refused");
+        let create =
+            Store::create(dir.path(), header(), StoreOptions::default()).map(|_| ()).unwrap_err();
+        assert!(
+            matches!(create, OpenError::Exists(_)),
+            "create must not replace the damaged store: {create}"
+        );
+        assert!(
+            matches!(refusal(dir.path()), OpenError::LogMissing { .. }),
+            "the damaged store must still be refused"
+        );
     }
 }
 
@@ -45,7 +53,8 @@ fn log_without_marker_is_refused() {
     store.close().unwrap();
     fs::remove_file(dir.path().join("node.header")).unwrap();
     assert!(matches!(refusal(dir.path()), OpenError::HeaderDamaged(_)));
-    let create = Store::create(dir.path(), header(), StoreOptions::default()).map(|_| ()).unwrap_err();
+    let create =
+        Store::create(dir.path(), header(), StoreOptions::default()).map(|_| ()).unwrap_err();
     assert!(matches!(create, OpenError::HeaderDamaged(_)), "{create}");
 }
 
@@ -64,7 +73,8 @@ fn directory_of_another_node_is_refused() {
     let dir = tempfile::tempdir().unwrap();
     create(dir.path()).close().unwrap();
     for wrong in [Header { node: 8, ..header() }, Header { federation: [1; 32], ..header() }] {
-        let error = Store::open(dir.path(), wrong, StoreOptions::default()).map(|_| ()).unwrap_err();
+        let error =
+            Store::open(dir.path(), wrong, StoreOptions::default()).map(|_| ()).unwrap_err();
         assert!(matches!(error, OpenError::WrongHeader { .. }), "{error}");
     }
 }

@@ -42,10 +42,11 @@ fn rows_survive_a_restart() {
 
 #[test]
 fn newer_table_version_reads_older_rows() {
-    const SECOND: Table<Vec<String>> = Table::new("names", 2).reading(|version, json| match version {
-        1 => Ok(vec![serde_json::from_slice(json)?]),
-        _ => Err(serde::de::Error::custom("unknown")),
-    });
+    const SECOND: Table<Vec<String>> =
+        Table::new("names", 2).reading(|version, json| match version {
+            1 => Ok(vec![serde_json::from_slice(json)?]),
+            _ => Err(serde::de::Error::custom("unknown")),
+        });
     let dir = tempfile::tempdir().unwrap();
     let store = create(dir.path());
     let tables = store.tables();
@@ -69,14 +70,19 @@ fn written_rows_survive_power_loss() {
         let fatal = watch_fatal(&mut options);
         let store = Store::create(dir.path(), header(), options).unwrap();
         disk.tables().power_off_at_sync(at_sync);
-        let written = (0..).take_while(|number| put(store.tables(), &name(*number)).is_ok()).count() as u64;
+        let written =
+            (0..).take_while(|number| put(store.tables(), &name(*number)).is_ok()).count() as u64;
         assert_eq!(fatal.lock().unwrap().len(), 1, "a store that cannot write must stop");
         assert!(matches!(put(store.tables(), &name(0)), Err(StoreFailure::Poisoned { .. })));
         drop(store);
         lose_power(&disk.tables(), dir.path(), "node.redb", seed);
         let found = names(open(dir.path()).unwrap().tables());
         let all = |count: u64| (0..count).map(name).collect::<Vec<_>>();
-        assert!(found == all(written) || found == all(written + 1), "{at_sync} {seed}: {} {written}", found.len());
+        assert!(
+            found == all(written) || found == all(written + 1),
+            "{at_sync} {seed}: {} {written}",
+            found.len()
+        );
     }
 }
 
@@ -106,7 +112,11 @@ fn of_format(format: u32) -> tempfile::TempDir {
         fs::create_dir_all(to).unwrap();
         for entry in fs::read_dir(from).unwrap().map(Result::unwrap) {
             let to = to.join(entry.file_name());
-            if entry.path().is_dir() { copy(entry.path(), &to) } else { fs::copy(entry.path(), to).map(drop).unwrap() }
+            if entry.path().is_dir() {
+                copy(entry.path(), &to)
+            } else {
+                fs::copy(entry.path(), to).map(drop).unwrap()
+            }
         }
     }
     let dir = tempfile::tempdir().unwrap();
@@ -123,7 +133,11 @@ fn open_old(dir: &Path, options: StoreOptions) -> Result<Store, OpenError> {
 fn everything(store: &Store) -> Value {
     let rows = |name| {
         let rows = store.tables().rows::<Value>(&Table::new(name, 1)).unwrap();
-        rows.map(|rows| rows.into_iter().map(|row| (row.key, row.value.unwrap())).collect::<serde_json::Map<_, _>>())
+        rows.map(|rows| {
+            rows.into_iter()
+                .map(|row| (row.key, row.value.unwrap()))
+                .collect::<serde_json::Map<_, _>>()
+        })
     };
     json!({ "refusals": rows("refusals"), "heads": rows("heads"), "directives": rows("directives"), "receipts": rows("receipts") })
 }
@@ -147,7 +161,8 @@ fn formats_2_and_3_open_with_equal_rows() {
     assert_eq!(everything(&open_old(dir.path(), StoreOptions::default()).unwrap()), expected);
 }
 
-/// The daemon that wrote this directory had founded a federation, excluded one of three sites, and stopped in an orderly way.
+/// The daemon that wrote this directory had founded a federation, excluded one of three sites, and
+/// stopped in an orderly way.
 #[test]
 fn released_format_4_directory_opens() {
     let dir = of_format(4);
@@ -167,7 +182,9 @@ fn released_format_4_directory_opens() {
     assert_eq!(rows, 148);
 
     let tables = everything(&store);
-    let keys = |name: &str| tables[name].as_object().unwrap().keys().cloned().collect::<Vec<_>>().join(" ");
+    let keys = |name: &str| {
+        tables[name].as_object().unwrap().keys().cloned().collect::<Vec<_>>().join(" ")
+    };
     assert_eq!((keys("refusals"), keys("heads")), ("sued-1".to_owned(), "2 3".to_owned()));
     let hash = keys("directives");
     assert_eq!(tables["directives"][&hash]["signed"]["signatures"].as_array().unwrap().len(), 2);
@@ -182,7 +199,8 @@ fn interrupted_upgrade_can_be_repeated() {
     let expected = everything(&open_old(of_format(3).path(), StoreOptions::default()).unwrap());
     let mut interrupted = 0;
 
-    // The nth sync of a plain file or directory fails, or the power fails at the nth sync of the database.
+    // The nth sync of a plain file or directory fails, or the power fails at the nth sync of the
+    // database.
     for (nth, of_database) in (1..=12).flat_map(|nth| [(nth, false), (nth, true)]) {
         let dir = of_format(2);
         let disk = FaultDisk::new();
@@ -194,9 +212,14 @@ fn interrupted_upgrade_can_be_repeated() {
 
         let opened = open_old(dir.path(), with_fault(&disk)).map(|store| everything(&store));
         interrupted += usize::from(opened.is_err());
-        let is_new = fs::read_to_string(dir.path().join("node.header")).unwrap().starts_with("verbund-store 3");
+        let is_new = fs::read_to_string(dir.path().join("node.header"))
+            .unwrap()
+            .starts_with("verbund-store 3");
         if !is_new {
-            assert!(dir.path().join("refusals.json").exists(), "old files must stay until the rows are durable");
+            assert!(
+                dir.path().join("refusals.json").exists(),
+                "old files must stay until the rows are durable"
+            );
         }
 
         if of_database {

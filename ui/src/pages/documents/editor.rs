@@ -1,4 +1,5 @@
-//! Creating and changing resources with documents: users write or upload them, see what would change, and apply them.
+//! Creating and changing resources with documents: users write or upload them, see what would
+//! change, and apply them.
 
 use std::sync::Arc;
 
@@ -34,8 +35,13 @@ const SHOWN: usize = 40;
 
 /// Returns the page with the editor, either empty or with the document of a resource.
 pub fn write(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
-    let known = input.get("kind").parse().ok().and_then(|kind| ui.live.one(kind, input.get("name")));
-    let text = if input.has("outline") { Some(outline(ui, input)) } else { known.as_deref().map(document) };
+    let known =
+        input.get("kind").parse().ok().and_then(|kind| ui.live.one(kind, input.get("name")));
+    let text = if input.has("outline") {
+        Some(outline(ui, input))
+    } else {
+        known.as_deref().map(document)
+    };
     let text = text.transpose()?.unwrap_or_default();
     Ok(Page {
         title: t!("page-apply"),
@@ -45,7 +51,8 @@ pub fn write(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
     })
 }
 
-/// Returns a resource as `apply` takes it: the output of `get`, without the fields that the federation sets.
+/// Returns a resource as `apply` takes it: the output of `get`, without the fields that the
+/// federation sets.
 fn document(resource: &Resource) -> Result<String, Failure> {
     let mut value = serde_json::to_value(resource)?;
     if let Some(fields) = value.as_object_mut() {
@@ -57,31 +64,46 @@ fn document(resource: &Resource) -> Result<String, Failure> {
     yaml(&value)
 }
 
-/// Returns the document of a service that can be ordered, with the values of a draft if the address names one.
+/// Returns the document of a service that can be ordered, with the values of a draft if the address
+/// names one.
 fn outline(ui: &WebUi, input: &Input) -> Result<String, Failure> {
     let draft = ui.live.one_typed::<Entry>(Kind::CatalogueEntry, input.get("name"));
     let document = catalogue::outline(draft.as_deref());
     let spec = json!({ "organisation": Me::of(ui).organisation, "schemaVersion": Offer::SCHEMA, "document": document });
     let metadata = json!({ "name": draft.as_ref().map(|draft| &draft.name) });
-    yaml(&json!({ "apiVersion": API_VERSION, "kind": Kind::CatalogueEntry, "metadata": metadata, "spec": spec }))
+    yaml(
+        &json!({ "apiVersion": API_VERSION, "kind": Kind::CatalogueEntry, "metadata": metadata, "spec": spec }),
+    )
 }
 
 fn editor(text: String) -> Section {
     let fields = vec![
-        Field::Lines { name: "document", label: t!("page-document"), hint: t!("page-document-hint"), value: text },
+        Field::Lines {
+            name: "document",
+            label: t!("page-document"),
+            hint: t!("page-document-hint"),
+            value: text,
+        },
         Field::File { name: "file", label: t!("page-or-file"), required: false },
     ];
-    let form = Form { action: "/apply/look".to_owned(), fields, button: t!("page-look"), ..Form::default() };
+    let form = Form {
+        action: "/apply/look".to_owned(),
+        fields,
+        button: t!("page-look"),
+        ..Form::default()
+    };
     section("write", t!("page-document"), vec![Block::Form(form)])
 }
 
 /// A document that does not describe a workload: its kind, name and fields.
 type Other = (Kind, String, Value);
 
-/// Returns the uploaded charts that documents name. Fails if a document names any other file: only the command line reads
-/// files of this machine.
+/// Returns the uploaded charts that documents name. Fails if a document names any other file: only
+/// the command line reads files of this machine.
 fn charts_of(documents: &[Value], charts: &Charts) -> Result<Vec<(String, Bytes)>, Failure> {
-    let refused = |field: &str| Failure::usage(t!("page-no-files", field = field)).remedy(t!("page-no-files-remedy"));
+    let refused = |field: &str| {
+        Failure::usage(t!("page-no-files", field = field)).remedy(t!("page-no-files-remedy"))
+    };
     let mut named = Vec::new();
     for spec in documents.iter().map(|document| &document["spec"]) {
         if !spec["manifestFiles"].is_null() {
@@ -100,15 +122,20 @@ async fn read(ui: &WebUi, text: &str) -> Result<(RequestedChanges, Vec<Other>), 
     let documents = apply::parse(&t!("page-document"), text)?;
     let charts = charts_of(&documents, &ui.charts)?;
     let other = |document: &Value| {
-        let kind = document["kind"].as_str()?.parse().ok().filter(|kind| *kind != Kind::Workload)?;
+        let kind =
+            document["kind"].as_str()?.parse().ok().filter(|kind| *kind != Kind::Workload)?;
         Some((kind, document["metadata"]["name"].as_str()?.to_owned(), document["spec"].clone()))
     };
     let others = documents.iter().filter_map(other).collect();
-    let clusters: Vec<Cluster> = ui.live.typed(Kind::Cluster).into_iter().map(Arc::unwrap_or_clone).collect();
+    let clusters: Vec<Cluster> =
+        ui.live.typed(Kind::Cluster).into_iter().map(Arc::unwrap_or_clone).collect();
     let prepare = move || {
         let directory = tempfile::tempdir()?;
-        charts.iter().try_for_each(|(name, chart)| std::fs::write(directory.path().join(name), chart))?;
-        let origin = Origin { directory: directory.path(), organisation: None, clusters: &clusters };
+        charts
+            .iter()
+            .try_for_each(|(name, chart)| std::fs::write(directory.path().join(name), chart))?;
+        let origin =
+            Origin { directory: directory.path(), organisation: None, clusters: &clusters };
         RequestedChanges::read(documents.into_iter().map(Into::into).collect(), origin, &mut say)
     };
     // Helm may take seconds, and all pages share one thread.
@@ -116,11 +143,15 @@ async fn read(ui: &WebUi, text: &str) -> Result<(RequestedChanges, Vec<Other>), 
     Ok((tokio::task::spawn_blocking(move || verbund_texts::within(lang, prepare)).await??, others))
 }
 
-/// Shows what applying the documents would change. Plain Kubernetes manifests lead to the form for a new workload.
+/// Shows what applying the documents would change. Plain Kubernetes manifests lead to the form for
+/// a new workload.
 pub async fn look(ui: &WebUi, form: &Input) -> Page {
-    let text = Some(form.get("file")).filter(|text| !text.is_empty()).unwrap_or_else(|| form.get("document"));
-    let is_manifest =
-        |one: &Value| one["apiVersion"].as_str().is_some_and(|version| !version.starts_with("verbund.de/"));
+    let text = Some(form.get("file"))
+        .filter(|text| !text.is_empty())
+        .unwrap_or_else(|| form.get("document"));
+    let is_manifest = |one: &Value| {
+        one["apiVersion"].as_str().is_some_and(|version| !version.starts_with("verbund.de/"))
+    };
     if apply::parse("", text).is_ok_and(|all| !all.is_empty() && all.iter().all(is_manifest)) {
         return new_workload::form(ui, &Input::default(), text);
     }
@@ -141,21 +172,37 @@ pub async fn preview(ui: &WebUi, text: &str) -> Result<Page, Failure> {
     let mut empty = false;
     let mut blocks = Vec::new();
     for described in requested.workloads() {
-        let planned = plan_one(&ui.client, described, &SecretsAmong::default(), false, &mut say).await?;
-        let without = MissingVolumes::of(&planned.workload, planned.before.as_ref(), &planned.dry.plan.placement);
+        let planned =
+            plan_one(&ui.client, described, &SecretsAmong::default(), false, &mut say).await?;
+        let without = MissingVolumes::of(
+            &planned.workload,
+            planned.before.as_ref(),
+            &planned.dry.plan.placement,
+        );
         empty |= without.is_some();
-        blocks.extend(workload(&planned, ui.live.one(Kind::Workload, planned.workload.name.as_str()).is_none()));
+        blocks.extend(workload(
+            &planned,
+            ui.live.one(Kind::Workload, planned.workload.name.as_str()).is_none(),
+        ));
         blocks.extend(without.map(|without| Block::alert(Tone::Warning, without.text())));
     }
     for (kind, name, spec) in &others {
         let before = ui.live.one(*kind, name).map(|resource| resource.spec.clone());
-        blocks.push(Block::Table(differences(format!("{}/{name}", kind.plural()), &changed(before.as_ref(), spec))));
+        blocks.push(Block::Table(differences(
+            format!("{}/{name}", kind.plural()),
+            &changed(before.as_ref(), spec),
+        )));
     }
 
     if empty {
         fields.push(Field::Tick { name: "start-empty", label: t!("page-start-empty-all") });
     }
-    let form = Form { action: "/apply/do".to_owned(), fields, button: t!("page-apply-now"), ..Form::default() };
+    let form = Form {
+        action: "/apply/do".to_owned(),
+        fields,
+        button: t!("page-apply-now"),
+        ..Form::default()
+    };
     blocks.push(Block::Form(form));
     sections.push(section("would", t!("page-would-happen"), blocks));
     sections.push(editor(text.to_owned()));
@@ -163,7 +210,8 @@ pub async fn preview(ui: &WebUi, text: &str) -> Result<Page, Failure> {
 }
 
 fn differences(name: String, all: &[Changed]) -> Table {
-    let mut rows: Vec<Vec<Cell>> = all.iter().take(SHOWN).map(|one| vec![one.line().into()]).collect();
+    let mut rows: Vec<Vec<Cell>> =
+        all.iter().take(SHOWN).map(|one| vec![one.line().into()]).collect();
     if all.len() > SHOWN {
         rows.push(vec![t!("page-more", count = all.len() - SHOWN).into()]);
     }
@@ -177,8 +225,10 @@ fn workload(planned: &Planned, is_new: bool) -> Vec<Block> {
     let places = workloads::places(t!("page-runs"), planned.before.as_ref(), after);
     let waiting = after.waiting.as_ref().map(placing::waiting);
     let closed = planned.dry.closed.as_ref().map(verbund_errors::refusal);
-    let warnings =
-        waiting.into_iter().chain(closed).chain(moves::no_standby(&planned.workload, after).map(|risk| risk.text()));
+    let warnings = waiting
+        .into_iter()
+        .chain(closed)
+        .chain(moves::no_standby(&planned.workload, after).map(|risk| risk.text()));
     let warnings = warnings.map(|title| Block::alert(Tone::Warning, title));
     let what = if is_new {
         terms::of_workload(&planned.workload, None)
@@ -196,7 +246,8 @@ pub async fn apply(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
         for described in requested.workloads() {
             if volumes::applied(&ui.client, described, &SecretsAmong::default()).await?.is_some() {
                 let workload = described.workload.name.to_string();
-                return Err(Failure::new(t!("page-not-agreed", workload = workload)).remedy(t!("page-tick")));
+                return Err(Failure::new(t!("page-not-agreed", workload = workload))
+                    .remedy(t!("page-tick")));
             }
         }
     }
@@ -210,10 +261,19 @@ pub async fn apply(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
             path(&format!("/resources/{}", one.kind.plural()), &one.name)
         };
         let tone = if one.result.is_err() { Tone::Bad } else { Tone::Good };
-        let said = one.result.as_ref().err().map(|failure| failure.problem().to_owned()).unwrap_or_default();
+        let said = one
+            .result
+            .as_ref()
+            .err()
+            .map(|failure| failure.problem().to_owned())
+            .unwrap_or_default();
         let name = Cell::from(one.name.as_str());
         // A refused resource may not exist, so it gets no link.
-        vec![if one.result.is_ok() { name.to(to) } else { name }, Cell::marked(tone, one.word().1), said.into()]
+        vec![
+            if one.result.is_ok() { name.to(to) } else { name },
+            Cell::marked(tone, one.word().1),
+            said.into(),
+        ]
     };
     let table = Table {
         caption: t!("page-applied"),
@@ -224,8 +284,11 @@ pub async fn apply(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
 
     let mut sections = vec![section("done", t!("page-applied"), vec![Block::Table(table)])];
     // Keeps the text if something was refused, so that the user can correct it.
-    sections.extend(all.iter().any(|one| one.result.is_err()).then(|| editor(form.get("document").to_owned())));
-    let workloads = all.iter().filter(|one| one.kind == Kind::Workload).filter_map(|one| one.name.parse().ok());
+    sections.extend(
+        all.iter().any(|one| one.result.is_err()).then(|| editor(form.get("document").to_owned())),
+    );
+    let workloads =
+        all.iter().filter(|one| one.kind == Kind::Workload).filter_map(|one| one.name.parse().ok());
     let warnings = unfit_standbys(&ui.client, workloads).await.into_iter();
     let lead = warnings.map(|text| Block::alert(Tone::Warning, text)).collect();
     Ok(Page { title: t!("page-apply"), lead, sections, ..Page::default() })

@@ -28,7 +28,11 @@ pub fn kinds(ui: &WebUi) -> Page {
         empty: String::new(),
     };
     let title = t!("page-resources");
-    Page { title: title.clone(), sections: vec![section("kinds", title, vec![Block::Table(table)])], ..Page::default() }
+    Page {
+        title: title.clone(),
+        sections: vec![section("kinds", title, vec![Block::Table(table)])],
+        ..Page::default()
+    }
 }
 
 /// Returns the name of a kind in the current language.
@@ -49,8 +53,13 @@ pub fn list(ui: &WebUi, kind: &str, input: &Input) -> Option<Page> {
         silences.note(&mut one, |name| ui.live.one(Kind::Placement, name));
         one
     };
-    let shown: Vec<Resource> =
-        all.iter().skip(from).take(search::ROWS).filter_map(|name| ui.live.one(kind, name)).map(noted).collect();
+    let shown: Vec<Resource> = all
+        .iter()
+        .skip(from)
+        .take(search::ROWS)
+        .filter_map(|name| ui.live.one(kind, name))
+        .map(noted)
+        .collect();
 
     let to = path("/resources", kind.plural());
     let mut table = listing(name(kind), kinds::of_resources(&shown));
@@ -61,7 +70,10 @@ pub fn list(ui: &WebUi, kind: &str, input: &Input) -> Option<Page> {
     }
     let mut blocks = vec![Block::Table(table)];
     blocks.extend(search::further(&to, input, from, count));
-    let lead = vec![Block::Links(vec![Cell::link(t!("page-resources"), "/resources")]), search::form(&to, input)];
+    let lead = vec![
+        Block::Links(vec![Cell::link(t!("page-resources"), "/resources")]),
+        search::form(&to, input),
+    ];
     Some(Page {
         title: name(kind),
         lead,

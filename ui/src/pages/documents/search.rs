@@ -24,7 +24,8 @@ const PAGES: [(Kind, &str); 11] = [
     (Kind::Change, "/changes"),
 ];
 /// Kinds that only add to another resource of the same name.
-const REPEATED: [Kind; 5] = [Kind::Placement, Kind::Replication, Kind::DatabaseCheck, Kind::Lease, Kind::Presence];
+const REPEATED: [Kind; 5] =
+    [Kind::Placement, Kind::Replication, Kind::DatabaseCheck, Kind::Lease, Kind::Presence];
 
 pub fn page(ui: &WebUi, input: &Input) -> Page {
     let (wanted, from) = (input.get("q").to_lowercase(), search::first_row(input));
@@ -33,20 +34,35 @@ pub fn page(ui: &WebUi, input: &Input) -> Page {
         return Page { title: t!("page-search-all"), lead, ..Page::default() };
     }
 
-    let others = Kind::ALL.iter().filter(|kind| !REPEATED.contains(kind) && PAGES.iter().all(|(own, _)| own != *kind));
-    let kinds = PAGES.into_iter().map(|(kind, _)| kind).chain(others.copied());
-    let fits =
-        |name: &str| name.as_bytes().windows(wanted.len()).any(|part| part.eq_ignore_ascii_case(wanted.as_bytes()));
-    let found: Vec<_> = kinds.flat_map(|kind| std::iter::repeat(kind).zip(ui.live.names(kind, fits))).collect();
-
-    let rows = found
+    let others = Kind::ALL
         .iter()
-        .skip(from)
-        .take(search::ROWS)
-        .map(|(kind, name)| vec![Cell::link(name.as_str(), address(*kind, name)), resources::name(*kind).into()]);
-    let (caption, head) = (t!("page-count", count = found.len()), vec![t!("column-name"), t!("column-kind")]);
-    let table = Table { caption: caption.clone(), head, rows: rows.collect(), empty: t!("page-nothing-found") };
-    let blocks = [Block::Table(table)].into_iter().chain(search::further("/search", input, from, found.len()));
+        .filter(|kind| !REPEATED.contains(kind) && PAGES.iter().all(|(own, _)| own != *kind));
+    let kinds = PAGES.into_iter().map(|(kind, _)| kind).chain(others.copied());
+    let fits = |name: &str| {
+        name.as_bytes()
+            .windows(wanted.len())
+            .any(|part| part.eq_ignore_ascii_case(wanted.as_bytes()))
+    };
+    let found: Vec<_> =
+        kinds.flat_map(|kind| std::iter::repeat(kind).zip(ui.live.names(kind, fits))).collect();
+
+    let rows = found.iter().skip(from).take(search::ROWS).map(|(kind, name)| {
+        vec![Cell::link(name.as_str(), address(*kind, name)), resources::name(*kind).into()]
+    });
+    let (caption, head) =
+        (t!("page-count", count = found.len()), vec![t!("column-name"), t!("column-kind")]);
+    let table = Table {
+        caption: caption.clone(),
+        head,
+        rows: rows.collect(),
+        empty: t!("page-nothing-found"),
+    };
+    let blocks = [Block::Table(table)].into_iter().chain(search::further(
+        "/search",
+        input,
+        from,
+        found.len(),
+    ));
     let sections = vec![section("list", caption, blocks.collect())];
     Page { title: t!("page-search-all"), lead, sections, ..Page::default() }
 }
@@ -54,7 +70,9 @@ pub fn page(ui: &WebUi, input: &Input) -> Page {
 fn address(kind: Kind, name: &str) -> String {
     match (PAGES.iter().find(|(own, _)| *own == kind), name.split_once('.')) {
         (Some((_, page)), _) => path(page, name),
-        (None, Some((organisation, user))) if kind == Kind::User => path(&path("/people", organisation), user),
+        (None, Some((organisation, user))) if kind == Kind::User => {
+            path(&path("/people", organisation), user)
+        }
         (None, _) => path(&path("/resources", kind.plural()), name),
     }
 }

@@ -15,9 +15,12 @@ use crate::pages::gone;
 use crate::parts::{coordinators, facts, reviews, section};
 use crate::server::input::Input;
 
-/// Shows the request of a site to join. To approve it, the user enters a code that the site's operator reads out.
+/// Shows the request of a site to join. To approve it, the user enters a code that the site's
+/// operator reads out.
 pub fn page(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
-    let (Some(resource), Ok(federation)) = (ui.live.one(Kind::Admission, hash), coordinators::federation(ui)) else {
+    let (Some(resource), Ok(federation)) =
+        (ui.live.one(Kind::Admission, hash), coordinators::federation(ui))
+    else {
         return Ok(None);
     };
     let admission: Admission = from_resource(&resource)?;
@@ -28,13 +31,15 @@ pub fn page(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
 
     let state = match (&admission.admitted, &admission.refused) {
         (Some(_), _) => Block::alert(Tone::Good, t!("page-admitted", site = name.as_str())),
-        (None, Some(refused)) => {
-            Block::alert(Tone::Bad, t!("page-refused", site = name.as_str(), reason = refused.reason.as_str()))
-        }
+        (None, Some(refused)) => Block::alert(
+            Tone::Bad,
+            t!("page-refused", site = name.as_str(), reason = refused.reason.as_str()),
+        ),
         (None, None) => Block::alert(Tone::Info, t!("page-approvals", have = have, need = need)),
     };
 
-    let mut sections = vec![section("who", t!("page-who"), vec![facts(about), invited(ui, &admission)])];
+    let mut sections =
+        vec![section("who", t!("page-who"), vec![facts(about), invited(ui, &admission)])];
     if admission.admitted.is_none() && admission.refused.is_none() {
         let read_out = Field::Line {
             name: "code",
@@ -73,26 +78,40 @@ pub fn page(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
         sections.push(section("refuse", t!("page-refuse"), vec![Block::Form(refuse)]));
     }
 
-    // Shown below the form and collapsed, so that users type the code that they hear, and not one that they see here.
+    // Shown below the form and collapsed, so that users type the code that they hear, and not one
+    // that they see here.
     let keys = Block::Details(t!("page-show-keys"), vec![facts(keys)]);
     sections.push(section("keys", t!("page-keys"), vec![keys]));
-    Ok(Some(Page { title: t!("page-admission", site = name), lead: vec![state], sections, ..Page::default() }))
+    Ok(Some(Page {
+        title: t!("page-admission", site = name),
+        lead: vec![state],
+        sections,
+        ..Page::default()
+    }))
 }
 
 /// Shows who invited the site and who has approved it, so that the user can ask them.
 fn invited(ui: &WebUi, admission: &Admission) -> Block {
     let request = admission.hash.to_string();
     let invitations = ui.live.every(Kind::Invitation);
-    let invitation = invitations.iter().find(|one| one.status["used"]["request"] == request.as_str());
+    let invitation =
+        invitations.iter().find(|one| one.status["used"]["request"] == request.as_str());
     let by = invitation.and_then(|one| one.status["invitedBy"].as_str()?.parse().ok());
     let by = by.map(|by| reviews::coordinator(ui, &by));
-    let agreed = admission.approvals.iter().map(|key| reviews::coordinator(ui, key)).collect::<Vec<_>>().join(", ");
-    let mut rows: Vec<(String, Cell)> = by.map(|by| (t!("page-invited-by"), by.into())).into_iter().collect();
+    let agreed = admission
+        .approvals
+        .iter()
+        .map(|key| reviews::coordinator(ui, key))
+        .collect::<Vec<_>>()
+        .join(", ");
+    let mut rows: Vec<(String, Cell)> =
+        by.map(|by| (t!("page-invited-by"), by.into())).into_iter().collect();
     rows.extend((!agreed.is_empty()).then(|| (t!("page-agreed"), agreed.into())));
     Block::Facts(rows)
 }
 
-/// Approves a request. The code was read out on the telephone, so the user has talked to the site's operator.
+/// Approves a request. The code was read out on the telephone, so the user has talked to the site's
+/// operator.
 pub async fn approve(ui: &WebUi, hash: &str, form: &Input) -> Result<String, Failure> {
     let admission = find(ui, hash)?;
     admission::check(&ui.client, &admission, &form.get("code").parse()?).await?;

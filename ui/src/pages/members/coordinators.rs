@@ -23,15 +23,24 @@ pub async fn page(ui: &WebUi) -> Page {
         return Page { title, lead: vec![Block::Text(t!("page-asking"))], ..Page::default() };
     };
 
-    let (table, sum) =
-        verbund_view::coordinators::tables(&last.status.coordinators, ui.key, &names(ui), last.status.now);
+    let (table, sum) = verbund_view::coordinators::tables(
+        &last.status.coordinators,
+        ui.key,
+        &names(ui),
+        last.status.now,
+    );
     let table = listing(title.clone(), table);
-    let mut sections = vec![section("list", title.clone(), vec![Block::Text(sum), Block::Table(table)])];
+    let mut sections =
+        vec![section("list", title.clone(), vec![Block::Text(sum), Block::Table(table)])];
     if decides(ui) {
         sections.extend(federation(ui).ok().map(|federation| replacing(ui, &federation)));
         let (action, button) = ("/coordinators/prove".to_owned(), t!("page-prove"));
         let form = Form { action, button, ..Form::default() };
-        sections.push(section("prove", t!("page-prove"), vec![Block::Text(t!("page-prove-text")), Block::Form(form)]));
+        sections.push(section(
+            "prove",
+            t!("page-prove"),
+            vec![Block::Text(t!("page-prove-text")), Block::Form(form)],
+        ));
         sections.push(naming(ui));
     }
 
@@ -42,7 +51,8 @@ pub async fn page(ui: &WebUi) -> Page {
         if let Some(format) = upgrade::possible(&formats) {
             blocks.extend(upgrade::changes(&formats, format).into_iter().map(Block::Text));
             let fields = vec![Field::Hidden("format", format.to_string())];
-            let (action, button) = ("/coordinators/upgrade".to_owned(), t!("page-switch-on", format = format));
+            let (action, button) =
+                ("/coordinators/upgrade".to_owned(), t!("page-switch-on", format = format));
             blocks.push(Block::Form(Form { action, fields, button, ..Form::default() }));
         }
         sections.push(section("upgrade", t!("status-upgrade"), blocks));
@@ -54,9 +64,15 @@ pub async fn page(ui: &WebUi) -> Page {
 fn which(ui: &WebUi, federation: &Federation) -> Field {
     let names = names(ui);
     let numbered = (1..).zip(&federation.coordinators.keys);
-    let options =
-        numbered.map(|(number, key): (usize, _)| (number.to_string(), names.called(number, &key_id(key)))).collect();
-    Field::Choice { name: "number", label: t!("page-which-coordinator"), options, value: String::new() }
+    let options = numbered
+        .map(|(number, key): (usize, _)| (number.to_string(), names.called(number, &key_id(key))))
+        .collect();
+    Field::Choice {
+        name: "number",
+        label: t!("page-which-coordinator"),
+        options,
+        value: String::new(),
+    }
 }
 
 /// Returns the forms for coordinators who lost a key or hand over their office.
@@ -71,7 +87,10 @@ fn replacing(ui: &WebUi, federation: &Federation) -> Section {
 
     let lost = Form {
         action: "/coordinators/lost".to_owned(),
-        fields: vec![which(ui, federation), Field::Tick { name: "sure", label: t!("page-lost-sure") }],
+        fields: vec![
+            which(ui, federation),
+            Field::Tick { name: "sure", label: t!("page-lost-sure") },
+        ],
         button: t!("page-lost"),
         kind: FormKind::Destructive,
     };
@@ -93,7 +112,10 @@ fn naming(ui: &WebUi) -> Section {
     let members = ui.live.typed::<Organisation>(Kind::Organisation);
     let mut options = vec![(String::new(), t!("page-no-organisation"))];
     options.extend(members.iter().map(|one| (one.name.to_string(), one.display_name.clone())));
-    let organisation = said.and_then(|said| said.organisation.as_ref()).map(ToString::to_string).unwrap_or_default();
+    let organisation = said
+        .and_then(|said| said.organisation.as_ref())
+        .map(ToString::to_string)
+        .unwrap_or_default();
     let fields = vec![
         Field::Line {
             name: "name",
@@ -102,7 +124,12 @@ fn naming(ui: &WebUi) -> Section {
             value: of(|said| &said.display_name),
             required: true,
         },
-        Field::Choice { name: "organisation", label: t!("column-organisation"), options, value: organisation },
+        Field::Choice {
+            name: "organisation",
+            label: t!("column-organisation"),
+            options,
+            value: organisation,
+        },
         Field::Line {
             name: "contact",
             label: t!("column-contact"),
@@ -114,12 +141,19 @@ fn naming(ui: &WebUi) -> Section {
 
     let (action, button) = ("/coordinators/name".to_owned(), t!("page-own-name-save"));
     let form = Form { action, fields, button, ..Form::default() };
-    section("name", t!("page-own-name"), vec![Block::Text(t!("page-own-name-text")), Block::Form(form)])
+    section(
+        "name",
+        t!("page-own-name"),
+        vec![Block::Text(t!("page-own-name-text")), Block::Form(form)],
+    )
 }
 
 /// Saves the name of the coordinator who uses this page.
 pub async fn name(ui: &WebUi, form: &Input) -> Result<String, Failure> {
-    let organisation = Some(form.get("organisation")).filter(|name| !name.is_empty()).map(str::parse).transpose()?;
+    let organisation = Some(form.get("organisation"))
+        .filter(|name| !name.is_empty())
+        .map(str::parse)
+        .transpose()?;
     let (display_name, contact) = (form.get("name").to_owned(), form.get("contact").to_owned());
     let named = CoordinatorName { key: ui.key, display_name, organisation, contact };
     ui.write_if(coordinators::name(named)).await?;
@@ -128,7 +162,10 @@ pub async fn name(ui: &WebUi, form: &Input) -> Result<String, Failure> {
 }
 
 /// Returns the coordinators' keys as they would be after the replacement.
-fn replaced(ui: &WebUi, form: &Input) -> Result<(std::sync::Arc<Federation>, Vec<PublicKey>), Failure> {
+fn replaced(
+    ui: &WebUi,
+    form: &Input,
+) -> Result<(std::sync::Arc<Federation>, Vec<PublicKey>), Failure> {
     let federation = federation(ui)?;
     let key = public_key(form.get("key")).map_err(Failure::usage)?;
     let keys = coordinators::replaced(&federation.coordinators, form.get("number").parse()?, key)?;
@@ -139,7 +176,8 @@ fn replaced(ui: &WebUi, form: &Input) -> Result<(std::sync::Arc<Federation>, Vec
 pub fn look(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
     let (federation, keys) = replaced(ui, form)?;
     let now = &federation.coordinators;
-    let (table, rule) = verbund_view::coordinators::comparison(now, &names(ui), &keys, now.threshold);
+    let (table, rule) =
+        verbund_view::coordinators::comparison(now, &names(ui), &keys, now.threshold);
     let title = t!("page-replace-key");
     let table = listing(title.clone(), table);
     let fields = vec![
@@ -150,7 +188,11 @@ pub fn look(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
     let (action, button) = ("/coordinators/replace/do".to_owned(), t!("page-replace-propose"));
     let propose = Form { action, fields, button, ..Form::default() };
     let blocks = vec![Block::Table(table), Block::Text(rule), Block::Form(propose)];
-    Ok(Page { title: title.clone(), sections: vec![section("next", title, blocks)], ..Page::default() })
+    Ok(Page {
+        title: title.clone(),
+        sections: vec![section("next", title, blocks)],
+        ..Page::default()
+    })
 }
 
 /// Proposes the replacement that the page showed.
@@ -168,8 +210,10 @@ pub async fn lost(ui: &WebUi, form: &Input) -> Result<String, Failure> {
     form.sure()?;
     let federation = federation(ui)?;
     let (number, all): (usize, _) = (form.get("number").parse()?, &federation.coordinators.keys);
-    let key =
-        number.checked_sub(1).and_then(|at| all.get(at)).ok_or_else(|| coordinators::no_number(number, all.len()))?;
+    let key = number
+        .checked_sub(1)
+        .and_then(|at| all.get(at))
+        .ok_or_else(|| coordinators::no_number(number, all.len()))?;
     let key = key_id(key);
     let command = Command::DeclareLost { keys: [key].into(), site: None };
     ui.write_if(change(t!("about-lost", keys = key.0.short()), command)).await?;

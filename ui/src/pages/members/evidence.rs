@@ -4,7 +4,9 @@ use std::sync::Arc;
 
 use verbund_client::failure::Failure;
 use verbund_machine::planner::{EXCEPTION_APPROVALS, GEOREDUNDANCY};
-use verbund_model::resource::{Cluster, Evidence, EvidenceKind, EvidenceSubject, Exception, Site, Workload};
+use verbund_model::resource::{
+    Cluster, Evidence, EvidenceKind, EvidenceSubject, Exception, Site, Workload,
+};
 use verbund_model::view::Kind;
 use verbund_model::{Command, EvidenceName};
 use verbund_operations::documents::moment::Until;
@@ -23,10 +25,19 @@ use crate::server::rejections::is_rejected;
 pub fn list(ui: &WebUi) -> Page {
     let exceptions = vec![Block::Table(exceptions(ui)), asking(ui)];
     let sections = vec![
-        section("evidence", t!("kind-evidence"), vec![Block::Table(evidence(ui, |_| true)), registering(ui)]),
+        section(
+            "evidence",
+            t!("kind-evidence"),
+            vec![Block::Table(evidence(ui, |_| true)), registering(ui)],
+        ),
         section("exceptions", t!("kind-exceptions"), exceptions),
     ];
-    Page { title: t!("page-proofs"), lead: vec![Block::Text(t!("page-proofs-text"))], sections, ..Page::default() }
+    Page {
+        title: t!("page-proofs"),
+        lead: vec![Block::Text(t!("page-proofs-text"))],
+        sections,
+        ..Page::default()
+    }
 }
 
 /// Lists all exceptions by expiry date.
@@ -46,20 +57,29 @@ fn exceptions(ui: &WebUi) -> Table {
     };
     Table {
         caption: t!("kind-exceptions"),
-        head: vec![t!("column-name"), t!("column-workload"), t!("column-rule"), t!("column-state"), t!("column-until")],
+        head: vec![
+            t!("column-name"),
+            t!("column-workload"),
+            t!("column-rule"),
+            t!("column-state"),
+            t!("column-until"),
+        ],
         rows: all.iter().map(row).collect(),
         empty: t!("page-no-exceptions"),
     }
 }
 
-/// Returns the form that registers evidence. The document does not leave this machine; only its hash is registered.
+/// Returns the form that registers evidence. The document does not leave this machine; only its
+/// hash is registered.
 fn registering(ui: &WebUi) -> Block {
     let sites = ui.live.typed::<Site>(Kind::Site);
     let sites = sites.iter().filter(|site| site.standing.is_member());
-    let sites = sites.map(|site| (format!("site:{}", site.name), t!("page-site", site = site.name.to_string())));
+    let sites = sites
+        .map(|site| (format!("site:{}", site.name), t!("page-site", site = site.name.to_string())));
     let clusters = ui.live.typed::<Cluster>(Kind::Cluster);
-    let cluster =
-        |one: &Arc<Cluster>| (format!("cluster:{}", one.name), t!("page-cluster", cluster = one.name.to_string()));
+    let cluster = |one: &Arc<Cluster>| {
+        (format!("cluster:{}", one.name), t!("page-cluster", cluster = one.name.to_string()))
+    };
     let kinds = EvidenceKind::ALL.iter().map(|kind| (kind.to_string(), kind.to_string())).collect();
 
     let fields = vec![
@@ -70,13 +90,23 @@ fn registering(ui: &WebUi) -> Block {
             options: sites.chain(clusters.iter().map(cluster)).collect(),
             value: String::new(),
         },
-        Field::Choice { name: "kind", label: t!("column-kind"), options: kinds, value: String::new() },
+        Field::Choice {
+            name: "kind",
+            label: t!("column-kind"),
+            options: kinds,
+            value: String::new(),
+        },
         line("issuer", t!("column-issuer"), String::new()),
         line("until", t!("column-until"), t!("page-date-hint")),
         Field::File { name: "document", label: t!("page-evidence-document"), required: true },
     ];
 
-    let form = Form { action: "/evidence".to_owned(), fields, button: t!("page-register"), ..Form::default() };
+    let form = Form {
+        action: "/evidence".to_owned(),
+        fields,
+        button: t!("page-register"),
+        ..Form::default()
+    };
     let inner = vec![Block::Text(t!("page-evidence-text")), Block::Form(form)];
     Block::Details(t!("page-register-evidence"), inner)
 }
@@ -84,19 +114,31 @@ fn registering(ui: &WebUi) -> Block {
 /// Returns the form that requests an exception.
 fn asking(ui: &WebUi) -> Block {
     let workloads = ui.live.typed::<Workload>(Kind::Workload);
-    let options: Vec<_> = workloads.iter().map(|one| (one.name.to_string(), one.name.to_string())).collect();
+    let options: Vec<_> =
+        workloads.iter().map(|one| (one.name.to_string(), one.name.to_string())).collect();
     if options.is_empty() {
         return Block::Text(t!("page-no-workloads"));
     }
     let fields = vec![
         line("exception", t!("column-name"), t!("page-exception-name-hint")),
-        Field::Choice { name: "workload", label: t!("column-workload"), options, value: String::new() },
+        Field::Choice {
+            name: "workload",
+            label: t!("column-workload"),
+            options,
+            value: String::new(),
+        },
         Field::Hidden("rule", GEOREDUNDANCY.to_owned()),
         line("reason", t!("column-reason"), t!("page-exception-reason-hint")),
         line("expires", t!("column-until"), t!("page-date-hint")),
     ];
-    let form = Form { action: "/exceptions".to_owned(), fields, button: t!("page-ask-exception"), ..Form::default() };
-    let inner = vec![Block::Text(t!("page-exception-text", need = EXCEPTION_APPROVALS)), Block::Form(form)];
+    let form = Form {
+        action: "/exceptions".to_owned(),
+        fields,
+        button: t!("page-ask-exception"),
+        ..Form::default()
+    };
+    let inner =
+        vec![Block::Text(t!("page-exception-text", need = EXCEPTION_APPROVALS)), Block::Form(form)];
     Block::Details(t!("page-ask-for-exception"), inner)
 }
 
@@ -115,7 +157,11 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     let form = Form { action, fields, button, kind: FormKind::Destructive };
     let sections = vec![
         section("facts", t!("page-facts"), vec![Block::Facts(rows)]),
-        section("check", t!("page-check-document"), vec![Block::Text(t!("page-check-document-text")), check(name)]),
+        section(
+            "check",
+            t!("page-check-document"),
+            vec![Block::Text(t!("page-check-document-text")), check(name)],
+        ),
         reviews::section(ui, name),
         section("withdraw", t!("page-withdraw-evidence"), vec![Block::Form(form)]),
     ];
@@ -130,7 +176,8 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
 
 /// Returns the form that compares a document with the registered one.
 fn check(name: &str) -> Block {
-    let fields = vec![Field::File { name: "document", label: t!("page-evidence-document"), required: true }];
+    let fields =
+        vec![Field::File { name: "document", label: t!("page-evidence-document"), required: true }];
     let (action, button) = (path("/evidence", name) + "/compare", t!("page-compare"));
     Block::Form(Form { action, fields, button, ..Form::default() })
 }
@@ -142,8 +189,10 @@ pub fn compare(ui: &WebUi, name: &str, form: &Input) -> Result<Page, Failure> {
     let digest = form.digest("document").ok_or_else(|| Failure::usage(t!("page-no-document")))?;
     let same = digest == one.document;
     let title = if same { t!("page-same-document") } else { t!("page-other-document") };
-    let alert = Block::Alert { tone: if same { Tone::Good } else { Tone::Bad }, title, lines: Vec::new() };
-    let back = Block::Links(vec![Cell::link(t!("page-evidence", name = name), path("/evidence", name))]);
+    let alert =
+        Block::Alert { tone: if same { Tone::Good } else { Tone::Bad }, title, lines: Vec::new() };
+    let back =
+        Block::Links(vec![Cell::link(t!("page-evidence", name = name), path("/evidence", name))]);
     Ok(Page { title: t!("page-check-document"), lead: vec![alert, back], ..Page::default() })
 }
 
@@ -152,14 +201,17 @@ pub async fn register(ui: &WebUi, form: &Input) -> Result<String, Failure> {
     let subject = match form.get("subject").split_once(':') {
         Some(("site", site)) => EvidenceSubject::Site(site.parse()?),
         Some(("cluster", cluster)) => EvidenceSubject::Cluster(cluster.parse()?),
-        _ => return Err(Failure::usage(t!("page-not-chosen", field = t!("page-evidence-subject")))),
+        _ => {
+            return Err(Failure::usage(t!("page-not-chosen", field = t!("page-evidence-subject"))));
+        }
     };
     let kind = EvidenceKind::ALL.iter().copied().find(|kind| kind.as_str() == form.get("kind"));
     let name: EvidenceName = form.get("name").parse()?;
     let evidence = Evidence {
         name: name.clone(),
         subject,
-        kind: kind.ok_or_else(|| Failure::usage(t!("page-not-chosen", field = t!("column-kind"))))?,
+        kind: kind
+            .ok_or_else(|| Failure::usage(t!("page-not-chosen", field = t!("column-kind"))))?,
         issuer: form.get("issuer").to_owned(),
         document: form.digest("document").ok_or_else(|| Failure::usage(t!("page-no-document")))?,
         valid_until: form.get("until").parse::<Until>().map_err(Failure::usage)?.0,
@@ -190,7 +242,8 @@ pub async fn ask(ui: &WebUi, form: &Input) -> Result<String, Failure> {
     Ok(path("/exceptions", &name))
 }
 
-/// Accepts or rejects the version of the evidence that the page showed. Returns the path of its page.
+/// Accepts or rejects the version of the evidence that the page showed. Returns the path of its
+/// page.
 pub async fn review(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failure> {
     let accepted = form.get("says") == "accepted";
     if !accepted {

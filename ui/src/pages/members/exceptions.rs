@@ -30,7 +30,10 @@ pub fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     ];
 
     let mut sections = vec![section("what", t!("page-facts"), vec![Block::Facts(rows)])];
-    if exception::waiting(&resource)?.is_some() && decides(ui) && !exception.approvals.contains(&ui.key) {
+    if exception::waiting(&resource)?.is_some()
+        && decides(ui)
+        && !exception.approvals.contains(&ui.key)
+    {
         let action = path("/exceptions", name) + "/approve";
         let form = Form { action, button: t!("page-approve"), ..Form::default() };
         sections.push(section("approve", t!("page-approve"), vec![Block::Form(form)]));
@@ -60,8 +63,13 @@ fn ending(ui: &WebUi, exception: &Exception) -> Option<Section> {
     };
 
     let (action, button) = (path("/exceptions", exception.name.as_str()) + "/end", title.clone());
-    decides(ui)
-        .then(|| section("end", title, vec![Block::Form(Form { action, fields, button, kind: FormKind::Destructive })]))
+    decides(ui).then(|| {
+        section(
+            "end",
+            title,
+            vec![Block::Form(Form { action, fields, button, kind: FormKind::Destructive })],
+        )
+    })
 }
 
 /// Approves an exception.
@@ -74,11 +82,15 @@ pub async fn approve(ui: &WebUi, name: &str) -> Result<String, Failure> {
 /// Rejects or ends an exception. Returns the path of its page.
 pub async fn end(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failure> {
     form.sure()?;
-    let command = Command::EndException { name: name.parse()?, reason: form.get("reason").to_owned() };
+    let command =
+        Command::EndException { name: name.parse()?, reason: form.get("reason").to_owned() };
     let exception = ui.live.one_typed::<Exception>(Kind::Exception, name);
     let is_requested = exception.is_some_and(|one| one.approvals.len() < EXCEPTION_APPROVALS);
-    let about =
-        if is_requested { t!("about-reject-exception", name = name) } else { t!("about-end-exception", name = name) };
+    let about = if is_requested {
+        t!("about-reject-exception", name = name)
+    } else {
+        t!("about-end-exception", name = name)
+    };
     ui.write(about, command).await?;
     ui.live.hurry();
     Ok(path("/exceptions", name))

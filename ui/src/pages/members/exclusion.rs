@@ -1,7 +1,8 @@
-//! Exclusions: the member and the reason, the consequences, the first signature, and which sites have enforced them.
+//! Exclusions: the member and the reason, the consequences, the first signature, and which sites
+//! have enforced them.
 //!
-//! The next signers find a proposed exclusion in the federation ([`super::signing`]). Without a quorum, they pass it on as a
-//! file.
+//! The next signers find a proposed exclusion in the federation ([`super::signing`]). Without a
+//! quorum, they pass it on as a file.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -40,15 +41,22 @@ const ASK_TARGET: &str = "ask-target";
 
 /// Returns the page with the form that prepares an exclusion.
 pub async fn begin(ui: &WebUi, input: &Input) -> Page {
-    let (sites, organisations) = (ui.live.typed::<Site>(Kind::Site), ui.live.typed::<Organisation>(Kind::Organisation));
+    let (sites, organisations) =
+        (ui.live.typed::<Site>(Kind::Site), ui.live.typed::<Organisation>(Kind::Organisation));
     // The first option is empty, so that nobody excludes the first member by mistake.
     let mut options = vec![(String::new(), t!("page-choose"))];
-    let of_site = |site: &Arc<Site>| (format!("site:{}", site.name), t!("page-the-site", site = site.name.to_string()));
+    let of_site = |site: &Arc<Site>| {
+        (format!("site:{}", site.name), t!("page-the-site", site = site.name.to_string()))
+    };
     let of_organisation = |one: &Arc<Organisation>| {
-        (format!("org:{}", one.name), t!("page-the-organisation", organisation = one.name.to_string()))
+        (
+            format!("org:{}", one.name),
+            t!("page-the-organisation", organisation = one.name.to_string()),
+        )
     };
     options.extend(sites.iter().filter(|site| site.standing.is_member()).map(of_site));
-    options.extend(organisations.iter().filter(|one| one.standing.is_member()).map(of_organisation));
+    options
+        .extend(organisations.iter().filter(|one| one.standing.is_member()).map(of_organisation));
 
     let fields = vec![
         Field::Choice {
@@ -70,10 +78,19 @@ pub async fn begin(ui: &WebUi, input: &Input) -> Page {
         },
     ];
     // This only shows the consequences.
-    let draw = Form { action: "/exclusion/draw".to_owned(), fields, button: t!("page-show-impact"), ..Form::default() };
+    let draw = Form {
+        action: "/exclusion/draw".to_owned(),
+        fields,
+        button: t!("page-show-impact"),
+        ..Form::default()
+    };
     let file = Field::File { name: "directive", label: t!("page-directive-file"), required: true };
-    let second =
-        Form { action: "/exclusion/second".to_owned(), fields: vec![file], button: t!("page-look"), ..Form::default() };
+    let second = Form {
+        action: "/exclusion/second".to_owned(),
+        fields: vec![file],
+        button: t!("page-look"),
+        ..Form::default()
+    };
 
     let sections = vec![
         section("begin", t!("page-exclude-begin"), vec![Block::Form(draw)]),
@@ -93,7 +110,8 @@ pub async fn begin(ui: &WebUi, input: &Input) -> Page {
     ];
 
     let waiting = crate::parts::status::urgent(&Waiting::read(&ui.live).await);
-    let mut lead: Vec<Block> = waiting.into_iter().chain([Block::Text(t!("page-exclusion-text"))]).collect();
+    let mut lead: Vec<Block> =
+        waiting.into_iter().chain([Block::Text(t!("page-exclusion-text"))]).collect();
     lead.extend((!decides(ui)).then(|| Block::Text(t!("page-decides-who"))));
     lead.extend(coordinators::nameless(ui));
     lead.extend(coordinators::sealing(ui).await);
@@ -102,11 +120,16 @@ pub async fn begin(ui: &WebUi, input: &Input) -> Page {
 
 /// Lists all directives in force, the newest first.
 async fn past(ui: &WebUi) -> Table {
-    let row = |hash: Hash, order: &DirectiveAction, issued: Millis, is_recorded: bool| -> Vec<Cell> {
-        let link = Cell::link(heading(&directive::act(order)), path("/directives", &hash.to_string()));
-        let state = Cell { tone: (!is_recorded).then_some(Tone::Warning), ..directive::state(is_recorded).into() };
-        vec![link, order.reason().into(), local(issued).into(), state]
-    };
+    let row =
+        |hash: Hash, order: &DirectiveAction, issued: Millis, is_recorded: bool| -> Vec<Cell> {
+            let link =
+                Cell::link(heading(&directive::act(order)), path("/directives", &hash.to_string()));
+            let state = Cell {
+                tone: (!is_recorded).then_some(Tone::Warning),
+                ..directive::state(is_recorded).into()
+            };
+            vec![link, order.reason().into(), local(issued).into(), state]
+        };
 
     let mut all = BTreeMap::new();
     for one in live_directives(ui).await {
@@ -118,17 +141,24 @@ async fn past(ui: &WebUi) -> Table {
 
     Table {
         caption: t!("page-directives"),
-        head: vec![t!("column-action"), t!("column-reason"), t!("column-prepared"), t!("column-state")],
+        head: vec![
+            t!("column-action"),
+            t!("column-reason"),
+            t!("column-prepared"),
+            t!("column-state"),
+        ],
         rows: all.into_values().rev().collect(),
         empty: t!("page-none"),
     }
 }
 
-/// Returns the directives that the site enforces, if it warns that the log lacks one. Otherwise the page need not wait
-/// for the site.
+/// Returns the directives that the site enforces, if it warns that the log lacks one. Otherwise the
+/// page need not wait for the site.
 async fn live_directives(ui: &WebUi) -> Vec<DirectiveView> {
     let last = ui.live.last_status().filter(|_| !ui.live.is_old());
-    if !last.is_some_and(|last| last.status.warnings.iter().any(|warning| warning.name == "directive-unrecorded")) {
+    if !last.is_some_and(|last| {
+        last.status.warnings.iter().any(|warning| warning.name == "directive-unrecorded")
+    }) {
         return Vec::new();
     }
     ui.client.directives().await.unwrap_or_default()
@@ -144,10 +174,14 @@ pub async fn drawn(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
     // The user is asked below whether the quorum may be lost, if that would happen.
     let accept_quorum_loss = input.has("accept-quorum-loss");
     let wanted = match input.get("who").split_once(':') {
-        Some(("site", site)) => WantedExclusion::ExcludeSite { site: site.parse()?, reason, accept_quorum_loss },
-        Some(("org", organisation)) => {
-            WantedExclusion::ExcludeOrganisation { organisation: organisation.parse()?, reason, accept_quorum_loss }
+        Some(("site", site)) => {
+            WantedExclusion::ExcludeSite { site: site.parse()?, reason, accept_quorum_loss }
         }
+        Some(("org", organisation)) => WantedExclusion::ExcludeOrganisation {
+            organisation: organisation.parse()?,
+            reason,
+            accept_quorum_loss,
+        },
         _ => return Err(Failure::usage(t!("page-whom-missing"))),
     };
 
@@ -156,10 +190,12 @@ pub async fn drawn(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
         return Ok(only_target(site, input));
     }
     let drawn = ui.client.draw_up(&wanted).await?;
-    let signed = SignedDirective { payload: Der(drawn.directive.to_payload()), signatures: Vec::new() };
+    let signed =
+        SignedDirective { payload: Der(drawn.directive.to_payload()), signatures: Vec::new() };
     let unchanged = Unchanged::read(&ui.client, &drawn.impact).await;
 
-    let mut page = to_sign(ui, &drawn.directive, &signed, Some((&drawn.impact, &unchanged))).await?;
+    let mut page =
+        to_sign(ui, &drawn.directive, &signed, Some((&drawn.impact, &unchanged))).await?;
     if let Some(site) = asked {
         let title = t!("directive-asked-itself", site = site.to_string());
         page.lead.push(Block::alert(Tone::Warning, title));
@@ -169,10 +205,14 @@ pub async fn drawn(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
     // A browser that goes back does not keep what was typed.
     let again = [("who", input.get("who")), ("reason", input.get("reason"))];
     let again = form_urlencoded::Serializer::new(String::new()).extend_pairs(again).finish();
-    page.lead.push(Block::Links(vec![Cell::link(t!("page-exclude-other"), format!("/exclusion?{again}"))]));
+    page.lead.push(Block::Links(vec![Cell::link(
+        t!("page-exclude-other"),
+        format!("/exclusion?{again}"),
+    )]));
 
     if drawn.impact.possible && !drawn.impact.quorum.survives && !accept_quorum_loss {
-        // Prepares the directive again with the answer, so that the answer is part of what is signed.
+        // Prepares the directive again with the answer, so that the answer is part of what is
+        // signed.
         let tick = Field::Tick { name: "accept-quorum-loss", label: t!("page-accept-quorum-loss") };
         let text = Block::Text(t!("page-quorum-means"));
         let ask = section("quorum", t!("directive-quorum"), vec![text, draw_again(input, tick)]);
@@ -183,10 +223,13 @@ pub async fn drawn(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
     Ok(page)
 }
 
-/// Asks whether the site to be excluded may compute the consequences, because no other site answers.
+/// Asks whether the site to be excluded may compute the consequences, because no other site
+/// answers.
 fn only_target(site: &SiteName, input: &Input) -> Page {
-    let (title, lines) =
-        (t!("directive-warns-target", site = site.as_str()), vec![t!("directive-warns-target-remedy").into()]);
+    let (title, lines) = (
+        t!("directive-warns-target", site = site.as_str()),
+        vec![t!("directive-warns-target-remedy").into()],
+    );
     let tick = Field::Tick { name: ASK_TARGET, label: t!("page-ask-target", site = site.as_str()) };
     let sections = vec![section("target", t!("page-next"), vec![draw_again(input, tick)])];
     let lead = vec![Block::Alert { tone: Tone::Warning, title: heading(&title), lines }];
@@ -195,8 +238,10 @@ fn only_target(site: &SiteName, input: &Input) -> Page {
 
 /// Returns the form that prepares the same exclusion again, with one more answer.
 fn draw_again(input: &Input, answer: Field) -> Block {
-    let given = ["who", "reason", ASK_TARGET].into_iter().filter(|name| !input.get(name).is_empty());
-    let fields = given.map(|name| Field::Hidden(name, input.get(name).to_owned())).chain([answer]).collect();
+    let given =
+        ["who", "reason", ASK_TARGET].into_iter().filter(|name| !input.get(name).is_empty());
+    let fields =
+        given.map(|name| Field::Hidden(name, input.get(name).to_owned())).chain([answer]).collect();
     let (action, button) = ("/exclusion/draw".to_owned(), t!("page-go-on"));
     Block::Form(Form { action, fields, button, kind: FormKind::Destructive })
 }
@@ -211,12 +256,15 @@ pub async fn second(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
     }
     let Outlook { impact, unchanged, warnings } = outlook(&ui.client, &directive).await;
     impact.as_ref().map_or(Ok(()), |impact| check(&directive, impact))?;
-    let mut page = to_sign(ui, &directive, &signed, impact.as_ref().map(|impact| (impact, &unchanged))).await?;
+    let mut page =
+        to_sign(ui, &directive, &signed, impact.as_ref().map(|impact| (impact, &unchanged)))
+            .await?;
     page.lead.extend(warnings.into_iter().map(|title| Block::alert(Tone::Warning, title)));
     Ok(page)
 }
 
-/// Shows a directive, its consequences and the next step: sign it, pass it on, or submit it to all sites.
+/// Shows a directive, its consequences and the next step: sign it, pass it on, or submit it to all
+/// sites.
 async fn to_sign(
     ui: &WebUi,
     directive: &Directive,
@@ -235,15 +283,23 @@ async fn to_sign(
         lead.extend(unchanged.owners.keys().map(|owner| stays(owner, directive.order.reason())));
         if !impact.possible {
             let lines = vec![t!("directive-nobody-left-remedy").into()];
-            let lead = vec![Block::Alert { tone: Tone::Bad, title: t!("directive-nobody-left"), lines }];
-            return Ok(Page { title: heading(&directive::act(&directive.order)), lead, sections, ..Page::default() });
+            let lead =
+                vec![Block::Alert { tone: Tone::Bad, title: t!("directive-nobody-left"), lines }];
+            return Ok(Page {
+                title: heading(&directive::act(&directive.order)),
+                lead,
+                sections,
+                ..Page::default()
+            });
         }
     }
 
     let text = String::from_utf8(to_file(signed))?;
     let carried = || vec![Field::Hidden("directive", text.clone())];
-    let sure =
-        || Field::Tick { name: "sure", label: t!("page-sure-to-exclude", what = directive::act(&directive.order)) };
+    let sure = || Field::Tick {
+        name: "sure",
+        label: t!("page-sure-to-exclude", what = directive::act(&directive.order)),
+    };
     let need = ui.live.last_status().map_or(0, |last| last.status.coordinators.threshold as usize);
     let have = signed.signatures.len();
     let mut next = vec![Block::Text(t!("page-signatures", have = have, need = need))];
@@ -282,11 +338,16 @@ async fn to_sign(
     let exact = facts(directives::facts(directive, signed, &coordinators::names(ui)));
     let exact = Block::Details(t!("page-exact"), vec![exact]);
     sections.push(section("exact", t!("page-what-is-signed"), vec![exact]));
-    Ok(Page { title: heading(&directive::act(&directive.order)), lead, sections, ..Page::default() })
+    Ok(Page {
+        title: heading(&directive::act(&directive.order)),
+        lead,
+        sections,
+        ..Page::default()
+    })
 }
 
-/// Points out that the owner of an excluded site stays a member, with a link to exclude the owner instead. If a site's keys were
-/// sold, its owner is the most likely seller.
+/// Points out that the owner of an excluded site stays a member, with a link to exclude the owner
+/// instead. If a site's keys were sold, its owner is the most likely seller.
 fn stays(owner: &OrgName, reason: &str) -> Block {
     let again = [("org", owner.as_str()), ("reason", reason)];
     let again = form_urlencoded::Serializer::new(String::new()).extend_pairs(again).finish();
@@ -295,19 +356,25 @@ fn stays(owner: &OrgName, reason: &str) -> Block {
     Block::Alert { tone: Tone::Info, title, lines: vec![instead] }
 }
 
-/// Signs a directive. The first signature also proposes it to the other coordinators, sealed unless the form says otherwise.
-/// If it is not proposed, the page explains how to pass the file on.
+/// Signs a directive. The first signature also proposes it to the other coordinators, sealed unless
+/// the form says otherwise. If it is not proposed, the page explains how to pass the file on.
 pub async fn sign(ui: &WebUi, form: &Input) -> Result<Done, Failure> {
     form.sure()?;
     let mut signed = from_file(form.get("directive").as_bytes())?;
     let (directive, federation) = (directive::parse(&signed)?, coordinators::federation(ui)?);
     // A directive that has a signature is passed on as a file.
-    let audience = if !signed.signatures.is_empty() || federation.coordinators.threshold == 1 || form.has("file-only") {
+    let audience = if !signed.signatures.is_empty()
+        || federation.coordinators.threshold == 1
+        || form.has("file-only")
+    {
         None
     } else if form.has("unsealed") {
         Some(Audience::Everybody)
     } else {
-        Readers::read(&ui.live, &federation).await?.suffice_for(&ui.key).then_some(Audience::Coordinators)
+        Readers::read(&ui.live, &federation)
+            .await?
+            .suffice_for(&ui.key)
+            .then_some(Audience::Coordinators)
     };
 
     sign_directive(ui.client.author().await?, &mut signed)?;
@@ -315,7 +382,9 @@ pub async fn sign(ui: &WebUi, form: &Input) -> Result<Done, Failure> {
     if let Some(audience) = audience {
         // Pressing the button twice proposes it once.
         let is_repeated = |one: &Proposal| {
-            let order = directive::drafted(one).and_then(|signed| directive::parse(signed).ok()).map(|one| one.order);
+            let order = directive::drafted(one)
+                .and_then(|signed| directive::parse(signed).ok())
+                .map(|one| one.order);
             one.approvals.contains(&ui.key) && order.as_ref() == Some(&directive.order)
         };
         let before = same(&ui.client, &federation, &directive).await.into_iter().find(is_repeated);
@@ -357,9 +426,11 @@ pub async fn held(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
     };
     let (down, open): (Vec<_>, Vec<_>) = issues.into_iter().partition(|issue| issue.bad);
     let down: Vec<Cell> = down.iter().map(status::line).collect();
-    let mut to_do: Vec<Block> = left_to_do(ui, &directive.order, open.iter().map(status::line)).await;
+    let mut to_do: Vec<Block> =
+        left_to_do(ui, &directive.order, open.iter().map(status::line)).await;
     if !down.is_empty() {
-        to_do.insert(0, Block::Alert { tone: Tone::Bad, title: t!("page-still-down"), lines: down });
+        to_do
+            .insert(0, Block::Alert { tone: Tone::Bad, title: t!("page-still-down"), lines: down });
     }
     to_do.extend(tasks::of_directive(ui, directive.number));
     if view.recorded && view.order.recovery().is_none() {
@@ -386,17 +457,25 @@ pub async fn held(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
     Ok(Some(Page { title, lead: vec![state], sections, ..Page::default() }))
 }
 
-/// Lists what is left to do, with links: secrets and findings that the excluded sites know, owners that are still members, and
-/// other issues (`open`).
-async fn left_to_do(ui: &WebUi, order: &DirectiveAction, open: impl Iterator<Item = Cell>) -> Vec<Block> {
+/// Lists what is left to do, with links: secrets and findings that the excluded sites know, owners
+/// that are still members, and other issues (`open`).
+async fn left_to_do(
+    ui: &WebUi,
+    order: &DirectiveAction,
+    open: impl Iterator<Item = Cell>,
+) -> Vec<Block> {
     let excluded: BTreeSet<SiteName> = order.sites().into_iter().map(|site| site.site).collect();
-    let StillKnown { secrets, findings } = StillKnown::read(&ui.live, &excluded).await.unwrap_or_default();
+    let StillKnown { secrets, findings } =
+        StillKnown::read(&ui.live, &excluded).await.unwrap_or_default();
     let secrets = secrets.into_iter().map(|(workload, name)| {
         let text = t!("report-task-secret", secret = format!("{workload}.{name}"));
         Cell::link(text, path("/workloads", workload.as_str()) + "/secrets")
     });
     let findings = findings.into_iter().map(|name| {
-        Cell::link(t!("report-task-finding", finding = name.to_string()), path("/resources/findings", name.as_str()))
+        Cell::link(
+            t!("report-task-finding", finding = name.to_string()),
+            path("/resources/findings", name.as_str()),
+        )
     });
 
     let owners: BTreeSet<OrgName> = ui
@@ -410,7 +489,11 @@ async fn left_to_do(ui: &WebUi, order: &DirectiveAction, open: impl Iterator<Ite
     let stay = members.iter().filter(|one| one.standing.is_member() && owners.contains(&one.name));
 
     let lines: Vec<Cell> = open.chain(secrets).chain(findings).collect();
-    let left = (!lines.is_empty()).then(|| Block::Alert { tone: Tone::Warning, title: t!("page-left-to-do"), lines });
+    let left = (!lines.is_empty()).then(|| Block::Alert {
+        tone: Tone::Warning,
+        title: t!("page-left-to-do"),
+        lines,
+    });
     left.into_iter().chain(stay.map(|one| stays(&one.name, order.reason()))).collect()
 }
 
@@ -424,8 +507,14 @@ pub fn file(form: &Input) -> Result<Done, Failure> {
 /// Returns the report on an exclusion as a file.
 pub async fn report(ui: &WebUi, form: &Input) -> Result<Done, Failure> {
     let report = directive::report::Report::of(&ui.client, form.get("hash")).await?;
-    let name = format!("{}.html", t!("page-report-file", who = report::whom(&report.exclusion.directive.order)));
-    Ok(Done::File { name, content: report::html(&report.exclusion, report.view.as_ref()).into_bytes() })
+    let name = format!(
+        "{}.html",
+        t!("page-report-file", who = report::whom(&report.exclusion.directive.order))
+    );
+    Ok(Done::File {
+        name,
+        content: report::html(&report.exclusion, report.view.as_ref()).into_bytes(),
+    })
 }
 
 /// Submits a directive that has all its signatures.

@@ -5,7 +5,9 @@ use std::sync::Arc;
 
 use verbund_client::failure::Failure;
 use verbund_machine::authority::can_give;
-use verbund_model::resource::{KeyOwner, Organisation, RegisteredKey, RoleBinding, Site, User, UserRole};
+use verbund_model::resource::{
+    KeyOwner, Organisation, RegisteredKey, RoleBinding, Site, User, UserRole,
+};
 use verbund_model::view::Kind;
 use verbund_model::{Command, OrgName, PublicKey, SiteName, UserId};
 use verbund_operations::changes::bind_role;
@@ -50,14 +52,15 @@ pub fn organisations(ui: &WebUi) -> Page {
     };
 
     let own = own(ui).map(|(organisation, _)| organisation);
-    let lead =
-        own.map(|own| Block::Links(vec![Cell::link(t!("page-own-organisation"), path("/people", own.as_str()))]));
+    let lead = own.map(|own| {
+        Block::Links(vec![Cell::link(t!("page-own-organisation"), path("/people", own.as_str()))])
+    });
     let sections = vec![section("list", t!("page-people"), vec![Block::Table(table)])];
     Page { title: t!("page-people"), lead: lead.into_iter().collect(), sections, ..Page::default() }
 }
 
-/// Returns the organisation and id of the user; `None` if the key that signs here belongs to somebody else, such as a
-/// coordinator.
+/// Returns the organisation and id of the user; `None` if the key that signs here belongs to
+/// somebody else, such as a coordinator.
 fn own(ui: &WebUi) -> Option<(OrgName, UserId)> {
     let key = ui.live.one_typed::<RegisteredKey>(Kind::Key, &ui.key.to_string())?;
     match &key.owner {
@@ -69,12 +72,15 @@ fn own(ui: &WebUi) -> Option<(OrgName, UserId)> {
 /// Returns true if the user may manage the users of an organisation.
 fn administers(ui: &WebUi, organisation: &OrgName) -> bool {
     let Some((own, user)) = own(ui) else { return false };
-    own == *organisation && bindings(ui, organisation, Some(&user)).iter().any(|b| b.role == UserRole::Administrator)
+    own == *organisation
+        && bindings(ui, organisation, Some(&user)).iter().any(|b| b.role == UserRole::Administrator)
 }
 
 fn bindings(ui: &WebUi, organisation: &OrgName, user: Option<&UserId>) -> Vec<Arc<RoleBinding>> {
     let mut all = ui.live.typed::<RoleBinding>(Kind::RoleBinding);
-    all.retain(|one| one.organisation == *organisation && user.is_none_or(|user| one.user == *user));
+    all.retain(|one| {
+        one.organisation == *organisation && user.is_none_or(|user| one.user == *user)
+    });
     all
 }
 
@@ -88,7 +94,11 @@ fn keys(ui: &WebUi, organisation: &OrgName, user: &UserId) -> Vec<Arc<Registered
 /// Returns a role with the sites to which it is limited.
 fn role(binding: &RoleBinding) -> String {
     let name = binding.role.as_str();
-    if binding.sites.is_empty() { name.to_owned() } else { format!("{name} ({})", listed(&binding.sites)) }
+    if binding.sites.is_empty() {
+        name.to_owned()
+    } else {
+        format!("{name} ({})", listed(&binding.sites))
+    }
 }
 
 /// Shows an organisation with its users, their keys and roles.
@@ -101,10 +111,18 @@ pub fn organisation(ui: &WebUi, name: &str) -> Option<Page> {
     let row = |user: &Arc<User>| {
         let keys = keys(ui, &organisation.name, &user.id);
         let valid = keys.iter().filter(|key| !key.revoked).count();
-        let valid = if valid == 0 { Cell::marked(Tone::Warning, t!("page-no-key")) } else { valid.to_string().into() };
+        let valid = if valid == 0 {
+            Cell::marked(Tone::Warning, t!("page-no-key"))
+        } else {
+            valid.to_string().into()
+        };
         let roles = bindings(ui, &organisation.name, Some(&user.id));
         let to = path(&path("/people", name), user.id.as_str());
-        vec![Cell::link(user.id.as_str(), to), listed(roles.iter().map(|one| role(one))).into(), valid]
+        vec![
+            Cell::link(user.id.as_str(), to),
+            listed(roles.iter().map(|one| role(one))).into(),
+            valid,
+        ]
     };
     let people = Table {
         caption: t!("page-persons"),
@@ -120,7 +138,11 @@ pub fn organisation(ui: &WebUi, name: &str) -> Option<Page> {
     if organisation.standing.is_member() {
         sections.push(if own { inviting(&organisation) } else { closed(name) });
     }
-    sections.extend(suspensions::of(ui, &Member::Organisation(&organisation.name), organisation.standing));
+    sections.extend(suspensions::of(
+        ui,
+        &Member::Organisation(&organisation.name),
+        organisation.standing,
+    ));
 
     let mut links = vec![
         Cell::link(t!("page-people"), "/people"),
@@ -130,7 +152,10 @@ pub fn organisation(ui: &WebUi, name: &str) -> Option<Page> {
     if organisation.standing.is_member() {
         links.push(Cell::link(t!("page-exclude-organisation"), format!("/exclusion?org={name}")));
     } else {
-        let title = t!("page-organisation-former", standing = standing(&serde_json::json!(organisation.standing)));
+        let title = t!(
+            "page-organisation-former",
+            standing = standing(&serde_json::json!(organisation.standing))
+        );
         let lines = exclusion::of_organisation(ui, &organisation.name).into_iter().collect();
         lead.push(Block::Alert { tone: Tone::Info, title, lines });
     }
@@ -140,12 +165,19 @@ pub fn organisation(ui: &WebUi, name: &str) -> Option<Page> {
 
 /// Explains that only administrators of the organisation can do this.
 fn closed(organisation: &str) -> Section {
-    section("invite", t!("page-invite"), vec![Block::Text(t!("page-only-administrators", organisation = organisation))])
+    section(
+        "invite",
+        t!("page-invite"),
+        vec![Block::Text(t!("page-only-administrators", organisation = organisation))],
+    )
 }
 
 /// Returns the roles that the organisation can give.
 fn roles_of(organisation: &Organisation) -> Vec<UserRole> {
-    UserRole::ALL.into_iter().filter(|role| can_give(&organisation.roles, *role, verbund_machine::FORMAT)).collect()
+    UserRole::ALL
+        .into_iter()
+        .filter(|role| can_give(&organisation.roles, *role, verbund_machine::FORMAT))
+        .collect()
 }
 
 /// Describes what a role allows.
@@ -180,11 +212,21 @@ fn inviting(organisation: &Organisation) -> Section {
     let fields = vec![
         line("user", t!("column-user"), t!("page-user-hint")),
         line("key", t!("page-public-key"), t!("page-public-key-hint")),
-        Field::Several { name: "role", label: t!("column-roles"), options: options.collect(), chosen: BTreeSet::new() },
+        Field::Several {
+            name: "role",
+            label: t!("column-roles"),
+            options: options.collect(),
+            chosen: BTreeSet::new(),
+        },
     ];
-    let (action, button) = (path("/people", organisation.name.as_str()) + "/invite", t!("page-invite"));
+    let (action, button) =
+        (path("/people", organisation.name.as_str()) + "/invite", t!("page-invite"));
     let form = Form { action, fields, button, ..Form::default() };
-    section("invite", t!("page-invite"), vec![Block::Text(t!("page-invite-text")), Block::Form(form)])
+    section(
+        "invite",
+        t!("page-invite"),
+        vec![Block::Text(t!("page-invite-text")), Block::Form(form)],
+    )
 }
 
 /// Shows the keys and roles of a user.
@@ -219,14 +261,16 @@ pub fn person(ui: &WebUi, organisation: &str, name: &str) -> Option<Page> {
     sections.push(section("roles", t!("column-roles"), roles));
     sections.push(section("keys", t!("page-keys"), signing));
     if may {
-        let fields = vec![Field::Tick { name: "sure", label: t!("page-delete-user-means", user = name) }];
+        let fields =
+            vec![Field::Tick { name: "sure", label: t!("page-delete-user-means", user = name) }];
         let (action, button) = (format!("{at}/delete"), t!("page-delete-user"));
         let form = Form { action, fields, button, kind: FormKind::Destructive };
         sections.push(section("delete", t!("page-delete-user"), vec![Block::Form(form)]));
     } else {
         sections.push(closed(organisation.name.as_str()));
     }
-    let back = Cell::link(organisation.display_name.as_str(), path("/people", organisation.name.as_str()));
+    let back =
+        Cell::link(organisation.display_name.as_str(), path("/people", organisation.name.as_str()));
     Some(Page {
         title: t!("page-person-title", user = name),
         lead: vec![Block::Links(vec![back])],
@@ -238,13 +282,18 @@ pub fn person(ui: &WebUi, organisation: &str, name: &str) -> Option<Page> {
 fn keys_table(ui: &WebUi, keys: &[Arc<RegisteredKey>]) -> Table {
     let row = |key: &Arc<RegisteredKey>| {
         let id = key.id.to_string();
-        let since = ui.live.one(Kind::Key, &id).map(|resource| local_of(&resource.metadata.created));
+        let since =
+            ui.live.one(Kind::Key, &id).map(|resource| local_of(&resource.metadata.created));
         let state = match () {
             () if key.revoked => Cell::marked(Tone::Bad, t!("page-key-revoked")),
             () if key.id == ui.key => Cell::marked(Tone::Good, t!("page-key-here")),
             () => Cell::marked(Tone::Good, t!("page-key-valid")),
         };
-        vec![Cell::link(key.id.0.short(), path("/resources/keys", &id)), state, since.unwrap_or_default().into()]
+        vec![
+            Cell::link(key.id.0.short(), path("/resources/keys", &id)),
+            state,
+            since.unwrap_or_default().into(),
+        ]
     };
     Table {
         caption: t!("page-keys"),
@@ -257,7 +306,12 @@ fn keys_table(ui: &WebUi, keys: &[Arc<RegisteredKey>]) -> Table {
 fn withdrawing(at: &str, binding: &RoleBinding) -> Block {
     let role = binding.role.as_str();
     let (action, button) = (format!("{at}/unbind"), t!("page-unbind", role = role));
-    Block::Form(Form { action, fields: vec![Field::Hidden("role", role.to_owned())], button, ..Form::default() })
+    Block::Form(Form {
+        action,
+        fields: vec![Field::Hidden("role", role.to_owned())],
+        button,
+        ..Form::default()
+    })
 }
 
 fn revoking(at: &str, key: &RegisteredKey) -> Block {
@@ -271,15 +325,28 @@ fn revoking(at: &str, key: &RegisteredKey) -> Block {
 }
 
 fn binding(ui: &WebUi, organisation: &Organisation, at: &str) -> Block {
-    let options =
-        roles_of(organisation).into_iter().map(|role| (role.as_str().to_owned(), role.as_str().to_owned())).collect();
+    let options = roles_of(organisation)
+        .into_iter()
+        .map(|role| (role.as_str().to_owned(), role.as_str().to_owned()))
+        .collect();
     let mut sites = ui.live.typed::<Site>(Kind::Site);
     sites.retain(|site| site.organisation == organisation.name && site.standing.is_member());
-    let sites: Vec<_> = sites.iter().map(|site| (site.name.to_string(), site.name.to_string())).collect();
-    let mut fields = vec![Field::Choice { name: "role", label: t!("column-role"), options, value: String::new() }];
+    let sites: Vec<_> =
+        sites.iter().map(|site| (site.name.to_string(), site.name.to_string())).collect();
+    let mut fields = vec![Field::Choice {
+        name: "role",
+        label: t!("column-role"),
+        options,
+        value: String::new(),
+    }];
     if !sites.is_empty() {
         let label = t!("page-only-at");
-        fields.push(Field::Several { name: "site", label, options: sites, chosen: BTreeSet::new() });
+        fields.push(Field::Several {
+            name: "site",
+            label,
+            options: sites,
+            chosen: BTreeSet::new(),
+        });
     }
     let (action, button) = (format!("{at}/bind"), t!("page-bind"));
     Block::Form(Form { action, fields, button, ..Form::default() })
@@ -287,25 +354,34 @@ fn binding(ui: &WebUi, organisation: &Organisation, at: &str) -> Block {
 
 /// Registers a user with the selected roles. Returns a page that explains what this user does next.
 pub async fn invite(ui: &WebUi, organisation: &str, form: &Input) -> Result<Page, Failure> {
-    let (organisation, user): (OrgName, UserId) = (organisation.parse()?, form.get("user").parse()?);
+    let (organisation, user): (OrgName, UserId) =
+        (organisation.parse()?, form.get("user").parse()?);
     let key: PublicKey = form.get("key").parse()?;
-    let roles: Vec<UserRole> = form.all("role").map(user_role).collect::<Result<_, _>>().map_err(Failure::usage)?;
+    let roles: Vec<UserRole> =
+        form.all("role").map(user_role).collect::<Result<_, _>>().map_err(Failure::usage)?;
 
     let name = format!("{organisation}.{user}");
-    let create = Command::CreateUser { organisation: organisation.clone(), user: user.clone(), key };
+    let create =
+        Command::CreateUser { organisation: organisation.clone(), user: user.clone(), key };
     ui.write(t!("about-create-user", name = name.as_str()), create).await?;
     let mut failed = None;
     for role in roles {
         let (organisation, user) = (organisation.clone(), user.clone());
         // The user exists now. So the page reports this error in addition to the success.
-        failed = failed.or(ui.write_if(bind_role(organisation, user, role, BTreeSet::new())).await.err());
+        failed = failed
+            .or(ui.write_if(bind_role(organisation, user, role, BTreeSet::new())).await.err());
     }
 
     let context = ui.client.context();
-    let address = context.addresses.iter().map(|one| format!(" --address {}", one.authority())).collect::<String>();
+    let address = context
+        .addresses
+        .iter()
+        .map(|one| format!(" --address {}", one.authority()))
+        .collect::<String>();
     let (federation, pin) = (context.federation, context.pin);
-    let add =
-        format!("verbund context add {user}{address} --federation {federation} --pin {pin} --key file:{user}.key");
+    let add = format!(
+        "verbund context add {user}{address} --federation {federation} --pin {pin} --key file:{user}.key"
+    );
 
     let title = t!("page-invited", user = user.to_string());
     let mut lead = vec![Block::alert(Tone::Good, title.clone())];
@@ -316,11 +392,23 @@ pub async fn invite(ui: &WebUi, organisation: &str, form: &Input) -> Result<Page
         Block::Code(add),
         Block::Links(vec![Cell::link(t!("page-person-title", user = user.to_string()), to)]),
     ];
-    Ok(Page { title, lead, sections: vec![section("next", t!("page-next"), blocks)], ..Page::default() })
+    Ok(Page {
+        title,
+        lead,
+        sections: vec![section("next", t!("page-next"), blocks)],
+        ..Page::default()
+    })
 }
 
-/// Changes the roles or keys of a user, or deletes the user. Returns the path of the page to show next.
-pub async fn change(ui: &WebUi, organisation: &str, user: &str, step: &str, form: &Input) -> Result<String, Failure> {
+/// Changes the roles or keys of a user, or deletes the user. Returns the path of the page to show
+/// next.
+pub async fn change(
+    ui: &WebUi,
+    organisation: &str,
+    user: &str,
+    step: &str,
+    form: &Input,
+) -> Result<String, Failure> {
     let here = path(&path("/people", organisation), user);
     let above = path("/people", organisation);
     let (organisation, user): (OrgName, UserId) = (organisation.parse()?, user.parse()?);
@@ -333,7 +421,10 @@ pub async fn change(ui: &WebUi, organisation: &str, user: &str, step: &str, form
             ui.write_if(bind_role(organisation, user, role()?, sites?)).await?;
             return Ok(here);
         }
-        "unbind" => (t!("about-unbind-role", name = name), Command::UnbindRole { organisation, user, role: role()? }),
+        "unbind" => (
+            t!("about-unbind-role", name = name),
+            Command::UnbindRole { organisation, user, role: role()? },
+        ),
         "add-key" => {
             let key = form.get("key").parse()?;
             (t!("about-add-key", name = name), Command::AddUserKey { organisation, user, key })
@@ -341,7 +432,10 @@ pub async fn change(ui: &WebUi, organisation: &str, user: &str, step: &str, form
         "revoke-key" => {
             form.sure()?;
             let key: verbund_model::KeyId = form.get("key").parse()?;
-            (t!("about-revoke-key", id = key.0.short()), Command::RevokeUserKey { organisation, key })
+            (
+                t!("about-revoke-key", id = key.0.short()),
+                Command::RevokeUserKey { organisation, key },
+            )
         }
         "delete" => {
             form.sure()?;

@@ -30,8 +30,8 @@ pub async fn page(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
     Ok(Some(page))
 }
 
-/// Requests the current state of a proposal, so that users see their own approval at once. Without a quorum, returns the last
-/// known state. Opens a sealed exclusion.
+/// Requests the current state of a proposal, so that users see their own approval at once. Without
+/// a quorum, returns the last known state. Opens a sealed exclusion.
 async fn proposed(ui: &WebUi, hash: &str) -> Result<Option<(Resource, Arc<Federation>)>, Failure> {
     let Ok(federation) = coordinators::federation(ui) else { return Ok(None) };
     let has_quorum = ui.live.last_status().is_some_and(|last| last.status.quorum.held);
@@ -42,9 +42,13 @@ async fn proposed(ui: &WebUi, hash: &str) -> Result<Option<(Resource, Arc<Federa
         return Ok(Some((resource, federation)));
     }
     let asked = if has_quorum { ui.client.list(Kind::SealedSignature).await.ok() } else { None };
-    let drafts =
-        asked.map_or_else(|| Draft::all(&ui.live.every(Kind::SealedSignature)), |all| Draft::all(&all.value))?;
-    let Some(draft) = drafts.iter().find(|draft| draft.metadata.name == hash) else { return Ok(None) };
+    let drafts = asked.map_or_else(
+        || Draft::all(&ui.live.every(Kind::SealedSignature)),
+        |all| Draft::all(&all.value),
+    )?;
+    let Some(draft) = drafts.iter().find(|draft| draft.metadata.name == hash) else {
+        return Ok(None);
+    };
     Ok(Some((draft.open(&ui.client, &federation).await?, federation)))
 }
 
@@ -56,20 +60,31 @@ async fn ordinary(
     proposal: &Proposal,
 ) -> Result<Page, Failure> {
     let names = coordinators::names(ui);
-    let mut sections =
-        vec![section("what", t!("page-facts"), vec![facts(proposals::facts(federation, &names, resource, proposal)?)])];
+    let mut sections = vec![section(
+        "what",
+        t!("page-facts"),
+        vec![facts(proposals::facts(federation, &names, resource, proposal)?)],
+    )];
     let details = proposals::details(federation, &names, proposal)?;
-    sections.extend((!details.is_empty()).then(|| section("details", t!("page-details"), vec![Block::Code(details)])));
+    sections.extend(
+        (!details.is_empty())
+            .then(|| section("details", t!("page-details"), vec![Block::Code(details)])),
+    );
     if let Some(heard) = proposal::heard(&ui.client, proposal).await {
         sections.push(section("heard", t!("page-heard"), vec![Block::Text(heard)]));
     }
 
-    let is_open = !proposal.done && proposal.coordinator_set_version == federation.coordinators.version;
+    let is_open =
+        !proposal.done && proposal.coordinator_set_version == federation.coordinators.version;
     let mut lead = Vec::new();
     if is_open && proposal.approvals.contains(&ui.key) {
         lead.push(Block::alert(Tone::Info, t!("page-agreed-already")));
     } else if is_open {
-        let form = Form { action: format!("/proposals/{hash}/approve"), button: t!("page-approve"), ..Form::default() };
+        let form = Form {
+            action: format!("/proposals/{hash}/approve"),
+            button: t!("page-approve"),
+            ..Form::default()
+        };
         sections.push(section("approve", t!("page-approve"), vec![Block::Form(form)]));
     }
 

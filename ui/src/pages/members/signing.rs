@@ -1,5 +1,6 @@
-//! The page of a proposed exclusion, for the coordinators who are to sign it next. It first shows the state and what a signature
-//! would do, then the reason and the consequences, and finally the form.
+//! The page of a proposed exclusion, for the coordinators who are to sign it next. It first shows
+//! the state and what a signature would do, then the reason and the consequences, and finally the
+//! form.
 
 use verbund_client::failure::Failure;
 use verbund_client::say;
@@ -60,7 +61,9 @@ impl Draft<'_> {
     fn prepare_again(&self) -> Cell {
         let whom = match &self.directive.order {
             DirectiveAction::ExcludeSite { site, .. } => format!("?site={site}"),
-            DirectiveAction::ExcludeOrganisation { organisation, .. } => format!("?org={organisation}"),
+            DirectiveAction::ExcludeOrganisation { organisation, .. } => {
+                format!("?org={organisation}")
+            }
             DirectiveAction::Recover(_) => String::new(),
         };
         Cell::link(t!("page-prepare-again"), format!("/exclusion{whom}"))
@@ -73,7 +76,11 @@ fn draft<'a>(federation: &'a Federation, proposal: &'a Proposal) -> Result<Draft
     Ok(Draft { federation, proposal, directive, hash })
 }
 
-pub async fn page(ui: &WebUi, federation: &Federation, proposal: &Proposal) -> Result<Page, Failure> {
+pub async fn page(
+    ui: &WebUi,
+    federation: &Federation,
+    proposal: &Proposal,
+) -> Result<Page, Failure> {
     let draft = draft(federation, proposal)?;
     let (standing, outlook) = standing(ui, &draft).await;
 
@@ -91,12 +98,22 @@ pub async fn page(ui: &WebUi, federation: &Federation, proposal: &Proposal) -> R
 
     let mut sections = vec![
         section("what", t!("page-why-excluded"), vec![Block::Facts(what)]),
-        section("signatures", t!("page-who-signed"), vec![Block::Table(signatures(ui, &draft, &standing))]),
+        section(
+            "signatures",
+            t!("page-who-signed"),
+            vec![Block::Table(signatures(ui, &draft, &standing))],
+        ),
     ];
-    sections.extend(outlook.impact.iter().flat_map(|impact| exclusion::consequences(impact, &outlook.unchanged)));
+    sections.extend(
+        outlook
+            .impact
+            .iter()
+            .flat_map(|impact| exclusion::consequences(impact, &outlook.unchanged)),
+    );
     sections.push(next(&draft, &standing, &outlook));
-    let exact = directive::drafted(proposal)
-        .map(|signed| facts(directives::facts(&draft.directive, signed, &crate::parts::coordinators::names(ui))));
+    let exact = directive::drafted(proposal).map(|signed| {
+        facts(directives::facts(&draft.directive, signed, &crate::parts::coordinators::names(ui)))
+    });
     let exact = Block::Details(t!("page-exact"), exact.into_iter().collect());
     sections.push(section("exact", t!("page-what-is-signed"), vec![exact]));
 
@@ -128,9 +145,12 @@ async fn standing(ui: &WebUi, draft: &Draft<'_>) -> (Standing, Outlook) {
     } else if !decides(ui) {
         Standing::Watched
     } else if draft.proposal.approvals.contains(&ui.key) && draft.missing() > 0 {
-        // If none is missing, the last signer of a sealed exclusion could not submit it. Any signer can do that.
+        // If none is missing, the last signer of a sealed exclusion could not submit it. Any signer
+        // can do that.
         Standing::Signed
-    } else if let Some(Err(failure)) = outlook.impact.as_ref().map(|impact| outlook::check(&draft.directive, impact)) {
+    } else if let Some(Err(failure)) =
+        outlook.impact.as_ref().map(|impact| outlook::check(&draft.directive, impact))
+    {
         Standing::Blocked(failure)
     } else {
         Standing::Open
@@ -145,15 +165,24 @@ fn summary(draft: &Draft<'_>, standing: &Standing) -> Block {
     let missing = draft.missing();
     let (tone, title, lines) = match standing {
         Standing::InForce => {
-            let receipts = Cell::link(t!("page-who-enforced"), path("/directives", &draft.hash.to_string()));
+            let receipts =
+                Cell::link(t!("page-who-enforced"), path("/directives", &draft.hash.to_string()));
             (Tone::Good, t!("page-exclusion-holds"), vec![receipts])
         }
-        Standing::Void(why) => (Tone::Warning, why.clone(), vec![t!("page-void").into(), draft.prepare_again()]),
-        Standing::Watched => (Tone::Info, t!("page-waits-for-coordinators", missing = missing), Vec::new()),
-        Standing::Signed => {
-            (Tone::Info, t!("page-you-signed"), vec![t!("page-still-missing", missing = missing).into()])
+        Standing::Void(why) => {
+            (Tone::Warning, why.clone(), vec![t!("page-void").into(), draft.prepare_again()])
         }
-        Standing::Blocked(failure) => (Tone::Bad, failure.problem().to_owned(), vec![draft.prepare_again()]),
+        Standing::Watched => {
+            (Tone::Info, t!("page-waits-for-coordinators", missing = missing), Vec::new())
+        }
+        Standing::Signed => (
+            Tone::Info,
+            t!("page-you-signed"),
+            vec![t!("page-still-missing", missing = missing).into()],
+        ),
+        Standing::Blocked(failure) => {
+            (Tone::Bad, failure.problem().to_owned(), vec![draft.prepare_again()])
+        }
         Standing::Open => {
             let then = if missing <= 1 {
                 t!("page-yours-is-last")
@@ -169,11 +198,23 @@ fn summary(draft: &Draft<'_>, standing: &Standing) -> Block {
 /// Returns who prepared the directive and how to reach them, so that signers can call if in doubt.
 fn prepared_by(ui: &WebUi, draft: &Draft<'_>) -> Vec<(String, Cell)> {
     let first = directive::drafted(draft.proposal).and_then(|signed| signed.signatures.first());
-    let Some(first) = first.map(|signature| signature.key).filter(|key| *key != ui.key) else { return Vec::new() };
+    let Some(first) = first.map(|signature| signature.key).filter(|key| *key != ui.key) else {
+        return Vec::new();
+    };
     let names = crate::parts::coordinators::names(ui);
-    let number = draft.federation.coordinators.keys.iter().position(|key| key_id(key) == first).map(|at| at + 1);
+    let number = draft
+        .federation
+        .coordinators
+        .keys
+        .iter()
+        .position(|key| key_id(key) == first)
+        .map(|at| at + 1);
     let named = names.get(&first);
-    let who = heading(&coordinators::called(named.map(|named| named.display_name.as_str()), number, &first));
+    let who = heading(&coordinators::called(
+        named.map(|named| named.display_name.as_str()),
+        number,
+        &first,
+    ));
     let contact = named.map(|named| named.contact.as_str()).filter(|contact| !contact.is_empty());
     let contact = contact.map_or_else(|| t!("page-reached-nowhere"), str::to_owned);
     vec![(t!("page-prepared-by"), who.into()), (t!("page-reached-at"), contact.into())]
@@ -212,7 +253,10 @@ fn next(draft: &Draft<'_>, standing: &Standing, outlook: &Outlook) -> Section {
     let blocks = match standing {
         Standing::InForce => vec![Block::Text(t!("page-nothing-to-sign")), overview()],
         Standing::Void(_) | Standing::Blocked(_) => {
-            vec![Block::Text(t!("page-prepare-again-text")), Block::Links(vec![draft.prepare_again()])]
+            vec![
+                Block::Text(t!("page-prepare-again-text")),
+                Block::Links(vec![draft.prepare_again()]),
+            ]
         }
         Standing::Watched => vec![Block::Text(t!("page-decides-who")), overview()],
         Standing::Signed => {
@@ -230,7 +274,8 @@ fn next(draft: &Draft<'_>, standing: &Standing, outlook: &Outlook) -> Section {
             let mut fields = vec![Field::Tick { name: "sure", label: agreed }];
             fields.extend(is_last.then(|| Field::Hidden("last", "yes".to_owned())));
             let button = if is_last { t!("page-sign-and-exclude") } else { t!("page-sign") };
-            let form = Form { action: action("approve"), fields, button, kind: FormKind::Destructive };
+            let form =
+                Form { action: action("approve"), fields, button, kind: FormKind::Destructive };
             vec![Block::Form(form), Block::Text(t!("page-in-doubt")), overview()]
         }
     };
@@ -243,13 +288,19 @@ fn is_known(draft: &Draft<'_>, impact: Option<&Impact>) -> bool {
 }
 
 /// Signs the directive that the page showed. Returns the path of the page to show next.
-pub async fn sign(ui: &WebUi, federation: &Federation, proposal: &Proposal, form: &Input) -> Result<String, Failure> {
+pub async fn sign(
+    ui: &WebUi,
+    federation: &Federation,
+    proposal: &Proposal,
+    form: &Input,
+) -> Result<String, Failure> {
     let draft = draft(federation, proposal)?;
     let (standing, _) = standing(ui, &draft).await;
     let here = path("/proposals", &proposal.hash.to_string());
     match standing {
         Standing::Open => {}
-        // The user pressed the button twice, or another coordinator was faster. The page shows the new state.
+        // The user pressed the button twice, or another coordinator was faster. The page shows the
+        // new state.
         Standing::InForce | Standing::Signed | Standing::Void(_) => return Ok(here),
         Standing::Watched => return Err(Failure::new(t!("page-decides-who"))),
         Standing::Blocked(failure) => return Err(failure),
@@ -269,7 +320,9 @@ pub async fn withdraw(ui: &WebUi, hash: &str) -> Result<Page, Failure> {
     let about = t!("about-withdraw-approval", hash = proposal.short());
     ui.write(about, proposed::withdrawal(&ui.client, proposal).await?).await?;
     ui.live.hurry();
-    let lead =
-        vec![Block::alert(Tone::Good, t!("page-withdrawn")), Block::Links(vec![Cell::link(t!("page-overview"), "/")])];
+    let lead = vec![
+        Block::alert(Tone::Good, t!("page-withdrawn")),
+        Block::Links(vec![Cell::link(t!("page-overview"), "/")]),
+    ];
     Ok(Page { title: t!("page-withdraw-signature"), lead, ..Page::default() })
 }

@@ -35,7 +35,8 @@ impl Member<'_> {
     }
 }
 
-/// Shows why a member is suspended and until when. Coordinators also get a form to suspend or resume it.
+/// Shows why a member is suspended and until when. Coordinators also get a form to suspend or
+/// resume it.
 pub fn of(ui: &WebUi, member: &Member<'_>, standing: Standing) -> Option<Section> {
     if !standing.is_member() {
         return None;
@@ -47,11 +48,19 @@ pub fn of(ui: &WebUi, member: &Member<'_>, standing: Standing) -> Option<Section
         for suspension in all.iter().filter(|one| member.is_in(one)) {
             let until = suspension.until.map_or_else(|| t!("page-suspended-open"), local);
             let reason = suspension.reason.as_str().into();
-            blocks.push(Block::Facts(vec![(t!("column-reason"), reason), (t!("column-until"), until.into())]));
+            blocks.push(Block::Facts(vec![
+                (t!("column-reason"), reason),
+                (t!("column-until"), until.into()),
+            ]));
         }
         if decides(ui) {
             let (action, button) = ("/suspensions/end".to_owned(), t!("page-resume"));
-            blocks.push(Block::Form(Form { action, fields: vec![member.field()], button, ..Form::default() }));
+            blocks.push(Block::Form(Form {
+                action,
+                fields: vec![member.field()],
+                button,
+                ..Form::default()
+            }));
         }
     } else if decides(ui) {
         let until = Field::Line {
@@ -108,12 +117,14 @@ pub async fn end(ui: &WebUi, form: &Input) -> Result<String, Failure> {
     let (about, command, back) = match form.get("site") {
         "" => {
             let name: OrgName = form.get("organisation").parse()?;
-            let (about, back) = (t!("about-resume-org", name = name.to_string()), path("/people", name.as_str()));
+            let (about, back) =
+                (t!("about-resume-org", name = name.to_string()), path("/people", name.as_str()));
             (about, Command::ResumeOrganisation { name }, back)
         }
         site => {
             let name: SiteName = site.parse()?;
-            let (about, back) = (t!("about-resume-site", site = name.to_string()), path("/sites", name.as_str()));
+            let (about, back) =
+                (t!("about-resume-site", site = name.to_string()), path("/sites", name.as_str()));
             (about, Command::ResumeSite { name }, back)
         }
     };

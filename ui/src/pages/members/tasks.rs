@@ -42,10 +42,20 @@ pub async fn add(ui: &WebUi, form: &Input) -> Result<String, Failure> {
     let number: u64 = form.get("directive").parse()?;
     let name = free_name(number, |name| ui.live.one(Kind::Task, name).is_some());
     let name = name.ok_or_else(|| Failure::internal("every name is taken"))?;
-    let organisation = Some(form.get("organisation")).filter(|name| !name.is_empty()).map(str::parse).transpose()?;
+    let organisation = Some(form.get("organisation"))
+        .filter(|name| !name.is_empty())
+        .map(str::parse)
+        .transpose()?;
     let due: Until = form.get("due").parse().map_err(Failure::usage)?;
     let summary = form.get("summary").to_owned();
-    let task = Task { name: name.clone(), organisation, summary, due: due.0, directive: Some(number), done: None };
+    let task = Task {
+        name: name.clone(),
+        organisation,
+        summary,
+        due: due.0,
+        directive: Some(number),
+        done: None,
+    };
     // Another user may have taken the name in the meantime.
     ui.write_if(Change { precondition: Some(Precondition::Absent), ..set(task) }).await?;
     ui.live.hurry();

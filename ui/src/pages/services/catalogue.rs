@@ -49,12 +49,14 @@ struct Shelf {
 
 impl Shelf {
     fn of(ui: &WebUi) -> Self {
-        let (mut entries, hidden) = (ui.live.typed::<Entry>(Kind::CatalogueEntry), former_members(ui));
+        let (mut entries, hidden) =
+            (ui.live.typed::<Entry>(Kind::CatalogueEntry), former_members(ui));
         entries.retain(|entry| !hidden.contains(&entry.provider));
         entries.sort_by_cached_key(|entry| (entry.offer.is_none(), entry.title.to_lowercase()));
         let values = FILTERS.map(|(_, _, value)| {
             let mut values = BTreeSet::new();
-            values.extend(entries.iter().map(|entry| value(entry)).filter(|value| !value.is_empty()));
+            values
+                .extend(entries.iter().map(|entry| value(entry)).filter(|value| !value.is_empty()));
             values.into_iter().map(str::to_owned).collect()
         });
         Self { entries, values }
@@ -63,9 +65,14 @@ impl Shelf {
 
 /// Lists the entries that match the search.
 pub fn list(ui: &WebUi, input: &Input) -> Page {
-    let shelf = ui.live.derived("catalogue".to_owned(), &[Kind::CatalogueEntry, Kind::Organisation], || Shelf::of(ui));
+    let shelf = ui.live.derived(
+        "catalogue".to_owned(),
+        &[Kind::CatalogueEntry, Kind::Organisation],
+        || Shelf::of(ui),
+    );
     let (mut all, form) = (Vec::from_iter(&shelf.entries), form(&shelf, input));
-    let words: Vec<String> = input.get("q").to_lowercase().split_whitespace().map(str::to_owned).collect();
+    let words: Vec<String> =
+        input.get("q").to_lowercase().split_whitespace().map(str::to_owned).collect();
     let filters: Vec<_> = FILTERS
         .iter()
         .map(|(name, _, value)| (input.get(name), value))
@@ -78,8 +85,10 @@ pub fn list(ui: &WebUi, input: &Input) -> Page {
 
     let (count, from) = (all.len(), search::first_row(input));
     let row = |entry: &&Arc<Entry>| {
-        let state =
-            entry.offer.as_ref().map_or_else(|| t!("page-draft"), |offer| offers::life_cycle(offer.life_cycle(now())));
+        let state = entry
+            .offer
+            .as_ref()
+            .map_or_else(|| t!("page-draft"), |offer| offers::life_cycle(offer.life_cycle(now())));
         vec![
             Cell::link(entry.title.as_str(), path("/catalogue", entry.name.as_str())),
             shortened(&entry.summary).into(),
@@ -89,18 +98,35 @@ pub fn list(ui: &WebUi, input: &Input) -> Page {
     };
     let table = Table {
         caption: t!("kind-catalogue"),
-        head: vec![t!("page-offer"), t!("page-description"), t!("page-provider"), t!("column-state")],
+        head: vec![
+            t!("page-offer"),
+            t!("page-description"),
+            t!("page-provider"),
+            t!("column-state"),
+        ],
         rows: all.iter().skip(from).take(search::ROWS).map(row).collect(),
-        empty: if words.is_empty() && filters.is_empty() { t!("page-no-offers") } else { t!("page-nothing-found") },
+        empty: if words.is_empty() && filters.is_empty() {
+            t!("page-no-offers")
+        } else {
+            t!("page-nothing-found")
+        },
     };
-    let blocks = [Block::Table(table)].into_iter().chain(search::further("/catalogue", input, from, count));
+    let blocks =
+        [Block::Table(table)].into_iter().chain(search::further("/catalogue", input, from, count));
 
     let mut links = orders::areas("/catalogue");
     links.extend(
-        Me::of(ui).has(UserRole::CloudServiceAnbieter).then(|| Cell::link(t!("page-new-offer"), "/apply?outline=yes")),
+        Me::of(ui)
+            .has(UserRole::CloudServiceAnbieter)
+            .then(|| Cell::link(t!("page-new-offer"), "/apply?outline=yes")),
     );
     let sections = vec![section("list", t!("page-count", count = count), blocks.collect())];
-    Page { title: t!("kind-catalogue"), lead: vec![Block::Links(links), form], sections, ..Page::default() }
+    Page {
+        title: t!("kind-catalogue"),
+        lead: vec![Block::Links(links), form],
+        sections,
+        ..Page::default()
+    }
 }
 
 fn shortened(text: &str) -> String {
@@ -113,23 +139,39 @@ fn shortened(text: &str) -> String {
 /// Returns the search form. It has a filter for each property in which the entries differ.
 fn form(shelf: &Shelf, input: &Input) -> Block {
     let (label, value) = (t!("page-words"), input.get("q").to_owned());
-    let mut fields = vec![Field::Line { name: "q", label, hint: String::new(), value, required: false }];
+    let mut fields =
+        vec![Field::Line { name: "q", label, hint: String::new(), value, required: false }];
     for ((name, label, _), values) in FILTERS.into_iter().zip(&shelf.values) {
         if values.len() > 1 || !input.get(name).is_empty() {
             let each = values.iter().map(|value| (value.clone(), terms::name_or_word(name, value)));
             let options = std::iter::once((String::new(), t!("page-all"))).chain(each).collect();
-            fields.push(Field::Choice { name, label: label(), options, value: input.get(name).to_owned() });
+            fields.push(Field::Choice {
+                name,
+                label: label(),
+                options,
+                value: input.get(name).to_owned(),
+            });
         }
     }
-    Block::Form(Form { action: "/catalogue".to_owned(), kind: FormKind::Search, fields, button: t!("page-find") })
+    Block::Form(Form {
+        action: "/catalogue".to_owned(),
+        kind: FormKind::Search,
+        fields,
+        button: t!("page-find"),
+    })
 }
 
 pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
-    let Some(entry) = ui.live.one_typed::<Entry>(Kind::CatalogueEntry, name) else { return Ok(None) };
+    let Some(entry) = ui.live.one_typed::<Entry>(Kind::CatalogueEntry, name) else {
+        return Ok(None);
+    };
     let mut lead = vec![Block::Links(vec![Cell::link(t!("kind-catalogue"), "/catalogue")])];
     let is_offered = !former_members(ui).contains(&entry.provider);
     if !is_offered {
-        lead.push(Block::alert(Tone::Bad, t!("page-provider-gone", provider = entry.provider.as_str())));
+        lead.push(Block::alert(
+            Tone::Bad,
+            t!("page-provider-gone", provider = entry.provider.as_str()),
+        ));
     }
 
     let mut sections = if let Some(offer) = &entry.offer {
@@ -144,27 +186,51 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     if Me::of(ui).organisation.as_ref() == Some(&entry.provider) {
         let editing = documents::editing(Kind::CatalogueEntry, name);
         links.push(Cell::link(t!("page-change-this"), editing.as_str()));
-        links.extend(entry.offer.is_none().then(|| Cell::link(t!("page-make-orderable"), editing + "&outline=yes")));
+        links.extend(
+            entry
+                .offer
+                .is_none()
+                .then(|| Cell::link(t!("page-make-orderable"), editing + "&outline=yes")),
+        );
     }
     sections.last_mut().into_iter().for_each(|last| last.blocks.push(Block::Links(links.clone())));
     Ok(Some(Page { title: entry.title.clone(), lead, sections, ..Page::default() }))
 }
 
-async fn offered(ui: &WebUi, entry: &Entry, offer: &Offer, is_offered: bool) -> Result<Vec<Section>, Failure> {
+async fn offered(
+    ui: &WebUi,
+    entry: &Entry,
+    offer: &Offer,
+    is_offered: bool,
+) -> Result<Vec<Section>, Failure> {
     let known = Known::read(&ui.live, Some(&entry.name)).await?.of(entry, offer);
 
     let mut plans = vec![Block::Table(listing(t!("offer-plans"), offers::plans(offer)))];
     if known.life_cycle != LifeCycle::Orderable {
-        plans.push(Block::alert(Tone::Info, t!("page-not-orderable", state = offers::life_cycle(known.life_cycle))));
+        plans.push(Block::alert(
+            Tone::Info,
+            t!("page-not-orderable", state = offers::life_cycle(known.life_cycle)),
+        ));
     } else if !Me::of(ui).has(UserRole::CloudServiceKunde) {
         plans.push(Block::Text(t!("page-needs-customer-role")));
     } else if is_offered {
-        let options =
-            offer.plans.iter().map(|plan| (plan.name.to_string(), format!("{}: {}", plan.name, plan.summary)));
-        let plan =
-            Field::Choice { name: "plan", label: t!("column-plan"), options: options.collect(), value: String::new() };
+        let options = offer
+            .plans
+            .iter()
+            .map(|plan| (plan.name.to_string(), format!("{}: {}", plan.name, plan.summary)));
+        let plan = Field::Choice {
+            name: "plan",
+            label: t!("column-plan"),
+            options: options.collect(),
+            value: String::new(),
+        };
         let action = path("/catalogue", entry.name.as_str()) + "/order";
-        plans.push(Block::Form(Form { action, kind: FormKind::Search, fields: vec![plan], button: t!("page-order") }));
+        plans.push(Block::Form(Form {
+            action,
+            kind: FormKind::Search,
+            fields: vec![plan],
+            button: t!("page-order"),
+        }));
     }
 
     let mut service = facts(offers::service(offer, &known));
@@ -176,7 +242,11 @@ async fn offered(ui: &WebUi, entry: &Entry, offer: &Offer, is_offered: bool) -> 
     Ok(vec![
         section("plans", t!("offer-plans"), plans),
         section("facts", t!("page-facts"), vec![service]),
-        section("level", t!("offer-service-level"), vec![facts(offers::service_level(offer, &known))]),
+        section(
+            "level",
+            t!("offer-service-level"),
+            vec![facts(offers::service_level(offer, &known))],
+        ),
         section("provider", t!("page-provider"), vec![facts(offers::provider(offer, &known))]),
     ])
 }

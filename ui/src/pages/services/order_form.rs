@@ -22,7 +22,8 @@ use crate::parts::me::Me;
 use crate::parts::{heading, line, orders, path, section};
 use crate::server::input::Input;
 
-/// All parameters have this field name, in the order of their names. Their own names could be those of other fields.
+/// All parameters have this field name, in the order of their names. Their own names could be those
+/// of other fields.
 const PARAMETER: &str = "parameter";
 
 /// Returns the form for a new order.
@@ -35,21 +36,28 @@ pub async fn placing(ui: &WebUi, entry: &str, input: &Input) -> Result<Page, Fai
     Ok(page(ui, (title, &here), entry, &offer, input, name, None))
 }
 
-/// Returns the form that changes an order, or places it again. It shows what the customer asked for last.
+/// Returns the form that changes an order, or places it again. It shows what the customer asked for
+/// last.
 pub async fn changing(ui: &WebUi, name: &str, input: &Input) -> Result<Option<Page>, Failure> {
     let Some(order) = ui.live.one_typed::<Order>(Kind::Order, name) else { return Ok(None) };
     let before = orders::keys(ui, &Me::of(ui)).await?.and_then(|keys| OrderSpec::of(&order, &keys));
     let latest = catalogue::offer(&ui.live, &order.entry, None).await.ok().map(|(_, offer)| offer);
-    let offer: Arc<Offer> = match latest.clone().filter(|_| input.has("latest") || order.state.is_abandoned()) {
-        Some(latest) => latest,
-        None => {
-            catalogue::offer(&ui.live, &order.entry, Some(verbund_operations::services::order::latest(&order).0))
+    let offer: Arc<Offer> =
+        match latest.clone().filter(|_| input.has("latest") || order.state.is_abandoned()) {
+            Some(latest) => latest,
+            None => {
+                catalogue::offer(
+                    &ui.live,
+                    &order.entry,
+                    Some(verbund_operations::services::order::latest(&order).0),
+                )
                 .await?
                 .1
-        }
-    };
+            }
+        };
 
-    let (title, here) = (t!("page-order-changing", order = name), path("/orders", name) + "/change");
+    let (title, here) =
+        (t!("page-order-changing", order = name), path("/orders", name) + "/change");
     let mut page = page(
         ui,
         (title, &here),
@@ -80,10 +88,17 @@ fn page(
     // An offer has at least one plan.
     let plan = wanted.into_iter().flatten().find_map(named).unwrap_or(&offer.plans[0]);
     let address = |plan: &ServicePlan| {
-        format!("{here}?plan={}&latest={}", plan.name, if input.has("latest") { "yes" } else { "no" })
+        format!(
+            "{here}?plan={}&latest={}",
+            plan.name,
+            if input.has("latest") { "yes" } else { "no" }
+        )
     };
 
-    let mut lead = vec![Block::Links(vec![Cell::link(offer.title.as_str(), path("/catalogue", entry.as_str()))])];
+    let mut lead = vec![Block::Links(vec![Cell::link(
+        offer.title.as_str(),
+        path("/catalogue", entry.as_str()),
+    )])];
     let missing = orders::missing_key(ui, &Me::of(ui), address(plan));
     if !missing.is_empty() {
         return Page {
@@ -95,14 +110,19 @@ fn page(
     }
 
     let others = offer.plans.iter().filter(|other| other.name != plan.name);
-    let others =
-        others.map(|other| Cell::link(t!("page-order-other-plan", plan = other.name.as_str()), address(other)));
+    let others = others.map(|other| {
+        Cell::link(t!("page-order-other-plan", plan = other.name.as_str()), address(other))
+    });
     lead.push(Block::Facts(vec![
         (
             t!("column-plan"),
             format!(
                 "{}: {}",
-                t!("order-plan-value", plan = plan.name.as_str(), version = offer.version.to_string()),
+                t!(
+                    "order-plan-value",
+                    plan = plan.name.as_str(),
+                    version = offer.version.to_string()
+                ),
                 plan.summary
             )
             .into(),
@@ -113,7 +133,11 @@ fn page(
     lead.extend((offer.plans.len() > 1).then(|| Block::Links(others.collect())));
 
     let is_new = matches!(name, Field::Line { .. });
-    let hidden = [("entry", entry.to_string()), ("offer", offer.version.to_string()), ("plan", plan.name.to_string())];
+    let hidden = [
+        ("entry", entry.to_string()),
+        ("offer", offer.version.to_string()),
+        ("plan", plan.name.to_string()),
+    ];
     let mut fields: Vec<Field> =
         hidden.into_iter().map(|(name, value)| Field::Hidden(name, value)).chain([name]).collect();
     let request = before.map(|before| before.request.clone()).unwrap_or_default();
@@ -121,26 +145,43 @@ fn page(
     let sites = ui.live.typed::<Site>(Kind::Site);
     let chosen: std::collections::BTreeSet<String> =
         before.iter().flat_map(|before| &before.consent).map(ToString::to_string).collect();
-    // A former member stays in the list while it is chosen. Without it, the list might be empty, which allows all sites.
-    let options = sites.iter().filter(|site| site.standing.is_member() || chosen.contains(site.name.as_str()));
+    // A former member stays in the list while it is chosen. Without it, the list might be empty,
+    // which allows all sites.
+    let options = sites
+        .iter()
+        .filter(|site| site.standing.is_member() || chosen.contains(site.name.as_str()));
     let options = options
-        .map(|site| (site.name.to_string(), format!("{} ({}, {})", site.name, site.organisation, site.land)))
+        .map(|site| {
+            (site.name.to_string(), format!("{} ({}, {})", site.name, site.organisation, site.land))
+        })
         .collect();
-    fields.push(Field::Several { name: "consent", label: t!("page-order-consent"), options, chosen });
+    fields.push(Field::Several {
+        name: "consent",
+        label: t!("page-order-consent"),
+        options,
+        chosen,
+    });
 
     let button = if is_new { t!("page-order-place") } else { t!("page-order-send-change") };
     let blocks = vec![
         Block::Text(t!("page-order-sealed-text")),
         Block::Form(Form { action: "/orders".to_owned(), fields, button, ..Form::default() }),
     ];
-    Page { title, lead, sections: vec![section("order", t!("order-request"), blocks)], still: true, ..Page::default() }
+    Page {
+        title,
+        lead,
+        sections: vec![section("order", t!("order-request"), blocks)],
+        still: true,
+        ..Page::default()
+    }
 }
 
 fn request_fields(plan: &ServicePlan, request: &OrderRequest) -> Vec<Field> {
     let values = catalogue::with_defaults(plan, &request.parameters);
     let parameters = plan.parameters.properties.iter();
-    let parameters = parameters
-        .map(|(name, one)| parameter_field(name, one, plan.parameters.required.contains(name), values.get(name)));
+    let parameters = parameters.map(|(name, one)| {
+        parameter_field(name, one, plan.parameters.required.contains(name), values.get(name))
+    });
 
     let optional = |name, label, hint, value: &Option<String>| Field::Line {
         name,
@@ -150,23 +191,42 @@ fn request_fields(plan: &ServicePlan, request: &OrderRequest) -> Vec<Field> {
         required: false,
     };
     let details = [
-        optional("authority", t!("order-served-authority"), t!("page-order-authority-hint"), &request.served_authority),
-        optional("leitweg", t!("order-leitweg"), t!("page-order-leitweg-hint"), &request.leitweg_id),
+        optional(
+            "authority",
+            t!("order-served-authority"),
+            t!("page-order-authority-hint"),
+            &request.served_authority,
+        ),
+        optional(
+            "leitweg",
+            t!("order-leitweg"),
+            t!("page-order-leitweg-hint"),
+            &request.leitweg_id,
+        ),
         optional("reference", t!("order-reference"), String::new(), &request.reference),
         optional("ground", t!("order-ground"), t!("page-order-ground-hint"), &request.ground),
     ];
     parameters.chain(details).collect()
 }
 
-fn parameter_field(name: &str, parameter: &Parameter, required: bool, value: Option<&Value>) -> Field {
-    let (label, value) =
-        (parameter.title.clone().unwrap_or_else(|| name.to_owned()), value.map(view::value).unwrap_or_default());
+fn parameter_field(
+    name: &str,
+    parameter: &Parameter,
+    required: bool,
+    value: Option<&Value>,
+) -> Field {
+    let (label, value) = (
+        parameter.title.clone().unwrap_or_else(|| name.to_owned()),
+        value.map(view::value).unwrap_or_default(),
+    );
 
     let options: Vec<(String, String)> = match parameter.kind {
         _ if !parameter.choices.is_empty() => {
             parameter.choices.iter().map(|one| (view::value(one), view::value(one))).collect()
         }
-        ParameterType::Boolean => vec![("false".to_owned(), t!("word-no")), ("true".to_owned(), t!("word-yes"))],
+        ParameterType::Boolean => {
+            vec![("false".to_owned(), t!("word-no")), ("true".to_owned(), t!("word-yes"))]
+        }
         _ => {
             let allowed = t!("page-order-enter", allowed = allowed_values(parameter));
             let hint = parameter
@@ -178,17 +238,31 @@ fn parameter_field(name: &str, parameter: &Parameter, required: bool, value: Opt
     };
 
     let none = (!required && parameter.default.is_none()).then(|| (String::new(), "-".to_owned()));
-    let label = parameter.description.as_ref().map_or_else(|| label.clone(), |text| format!("{label} ({text})"));
-    Field::Choice { name: PARAMETER, label, options: none.into_iter().chain(options).collect(), value }
+    let label = parameter
+        .description
+        .as_ref()
+        .map_or_else(|| label.clone(), |text| format!("{label} ({text})"));
+    Field::Choice {
+        name: PARAMETER,
+        label,
+        options: none.into_iter().chain(options).collect(),
+        value,
+    }
 }
 
 fn sentence(text: &str) -> String {
     format!("{}.", heading(text.trim_end_matches('.')))
 }
 
-/// Converts the typed parameters. What is not of its type stays a text, and is refused with the allowed values.
+/// Converts the typed parameters. What is not of its type stays a text, and is refused with the
+/// allowed values.
 fn parameters(plan: &ServicePlan, form: &Input) -> Map<String, Value> {
-    let typed = plan.parameters.properties.iter().zip(form.all(PARAMETER)).filter(|(_, text)| !text.is_empty());
+    let typed = plan
+        .parameters
+        .properties
+        .iter()
+        .zip(form.all(PARAMETER))
+        .filter(|(_, text)| !text.is_empty());
     let value = |parameter: &Parameter, text: &str| match parameter.kind {
         ParameterType::Integer => text.parse::<i64>().map_or_else(|_| json!(text), Value::from),
         ParameterType::Boolean => text.parse::<bool>().map_or_else(|_| json!(text), Value::from),
@@ -206,14 +280,21 @@ pub async fn submit(ui: &WebUi, form: &Input) -> Result<String, Failure> {
 
     let (_, offer) = catalogue::offer(&ui.client, &entry, version.as_ref()).await?;
     let keys = OrderKeys::open(&ui.client).await?;
-    let now = ui.client.get(Kind::Order, name.as_str()).await?.map(|read| Found::of(&read.value)).transpose()?;
+    let now = ui
+        .client
+        .get(Kind::Order, name.as_str())
+        .await?
+        .map(|read| Found::of(&read.value))
+        .transpose()?;
     if is_new && now.as_ref().is_some_and(|found| !found.order.state.is_abandoned()) {
         return Err(Failure::new(t!("page-order-exists", order = name.as_str())));
     }
 
     // The form has no fields for these.
-    let kept = now.as_ref().filter(|_| !is_new).and_then(|found| OrderSpec::of(&found.order, &keys));
-    let OrderRequest { export, import, broker, .. } = kept.map(|before| before.request).unwrap_or_default();
+    let kept =
+        now.as_ref().filter(|_| !is_new).and_then(|found| OrderSpec::of(&found.order, &keys));
+    let OrderRequest { export, import, broker, .. } =
+        kept.map(|before| before.request).unwrap_or_default();
     let text = |field| Some(form.get(field).to_owned()).filter(|text| !text.is_empty());
     let request = OrderRequest {
         parameters: offer.plan(&plan).map(|plan| parameters(plan, form)).unwrap_or_default(),

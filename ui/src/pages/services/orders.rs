@@ -25,19 +25,30 @@ use crate::parts::me::Me;
 use crate::parts::{facts, heading, line, listing, orders, path, search, section, workloads};
 use crate::server::input::Input;
 
-/// Lists the orders of the user's organisation, or all. Those that wait for their provider come first.
+/// Lists the orders of the user's organisation, or all. Those that wait for their provider come
+/// first.
 pub fn list(ui: &WebUi, input: &Input) -> Page {
-    let (me, now, wanted, state) = (Me::of(ui), now(), input.get("q").to_lowercase(), input.get("state"));
+    let (me, now, wanted, state) =
+        (Me::of(ui), now(), input.get("q").to_lowercase(), input.get("state"));
     let (own, scope) = orders::scope(&me, input);
     let sorted = ui.live.derived(format!("orders of {own:?}"), &[Kind::Order], || {
         let mut all = ui.live.typed::<Order>(Kind::Order);
         all.retain(|order| own.is_none_or(|own| [&order.customer, &order.provider].contains(&own)));
-        all.sort_by_cached_key(|order| (Due::of(order, now).is_none(), order.state.is_final(), Reverse(order.since)));
+        all.sort_by_cached_key(|order| {
+            (Due::of(order, now).is_none(), order.state.is_final(), Reverse(order.since))
+        });
         all
     });
     let mut all = Vec::from_iter(sorted.iter());
     all.retain(|order| {
-        let names = || [order.name.as_str(), order.entry.as_str(), order.customer.as_str(), order.provider.as_str()];
+        let names = || {
+            [
+                order.name.as_str(),
+                order.entry.as_str(),
+                order.customer.as_str(),
+                order.provider.as_str(),
+            ]
+        };
         (state.is_empty() || order.state.as_str() == state)
             && (wanted.is_empty() || names().iter().any(|name| name.contains(&wanted)))
     });
@@ -67,20 +78,38 @@ pub fn list(ui: &WebUi, input: &Input) -> Page {
         caption: t!("kind-orders"),
         head: head.into(),
         rows: all.iter().skip(from).take(search::ROWS).map(row).collect(),
-        empty: if wanted.is_empty() && state.is_empty() { t!("page-no-orders") } else { t!("page-nothing-found") },
+        empty: if wanted.is_empty() && state.is_empty() {
+            t!("page-no-orders")
+        } else {
+            t!("page-nothing-found")
+        },
     };
 
     let states = OrderState::ALL.iter().map(|state| (state.to_string(), state_word(*state)));
     let options = [(String::new(), t!("page-all"))].into_iter().chain(states).collect();
-    let state = Field::Choice { name: "state", label: t!("column-state"), options, value: state.to_owned() };
+    let state = Field::Choice {
+        name: "state",
+        label: t!("column-state"),
+        options,
+        value: state.to_owned(),
+    };
     let fields = [search::field(input), state].into_iter().chain(scope).collect();
-    let form = Form { action: "/orders".to_owned(), kind: FormKind::Search, fields, button: t!("page-find") };
-    let blocks = [Block::Table(table)].into_iter().chain(search::further("/orders", input, from, count));
+    let form = Form {
+        action: "/orders".to_owned(),
+        kind: FormKind::Search,
+        fields,
+        button: t!("page-find"),
+    };
+    let blocks =
+        [Block::Table(table)].into_iter().chain(search::further("/orders", input, from, count));
     let mut sections = vec![section("list", t!("page-count", count = count), blocks.collect())];
 
     let mut key = orders::missing_key(ui, &me, "/orders".to_owned());
     if key.is_empty() && me.has(UserRole::Administrator) {
-        key = vec![Block::Text(t!("page-order-key-text")), orders::key_form(&me, "/orders".to_owned())];
+        key = vec![
+            Block::Text(t!("page-order-key-text")),
+            orders::key_form(&me, "/orders".to_owned()),
+        ];
     }
     sections.extend((!key.is_empty()).then(|| section("key", t!("kind-organisation-keys"), key)));
     let lead = vec![Block::Links(orders::areas("/orders")), Block::Form(form)];
@@ -92,12 +121,17 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     let (found, me) = (Found::of(&resource)?, Me::of(ui));
     let order = &found.order;
     let is = |party, role| me.organisation.as_ref() == Some(party) && me.has(role);
-    let (is_customer, is_provider) =
-        (is(&order.customer, UserRole::CloudServiceKunde), is(&order.provider, UserRole::CloudServiceAnbieter));
+    let (is_customer, is_provider) = (
+        is(&order.customer, UserRole::CloudServiceKunde),
+        is(&order.provider, UserRole::CloudServiceAnbieter),
+    );
 
     let lines = order.reason.iter().map(|reason| reason.as_str().into()).collect();
-    let meaning =
-        Block::Alert { tone: orders::state(order).tone.unwrap_or(Tone::Info), title: view::meaning(order), lines };
+    let meaning = Block::Alert {
+        tone: orders::state(order).tone.unwrap_or(Tone::Info),
+        title: view::meaning(order),
+        lines,
+    };
     let links = [
         Cell::link(t!("kind-orders"), "/orders"),
         Cell::link(order.entry.as_str(), path("/catalogue", order.entry.as_str())),
@@ -108,31 +142,59 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     sections.extend(match orders::keys(ui, &me).await?.filter(|_| is_customer || is_provider) {
         Some(keys) => sealed(order, &keys),
         None if is_customer || is_provider => {
-            vec![section("key", t!("order-access"), orders::missing_key(ui, &me, path("/orders", name)))]
+            vec![section(
+                "key",
+                t!("order-access"),
+                orders::missing_key(ui, &me, path("/orders", name)),
+            )]
         }
         None => Vec::new(),
     });
     let workload = order.shared_workload.as_ref().unwrap_or(&order.name).as_str();
-    let placement = ui.live.one_typed::<Placement>(Kind::Placement, workload).filter(|_| !order.state.is_final());
+    let placement = ui
+        .live
+        .one_typed::<Placement>(Kind::Placement, workload)
+        .filter(|_| !order.state.is_final());
     sections.extend(placement.map(|placement| workloads::runs(ui, Some(&placement))));
     sections.extend(costs(ui, order));
     sections.extend(incidents(ui, &found, is_customer, is_provider));
     sections.extend(ending(ui, &found, is_customer, is_provider).await);
 
     let title = t!("page-order-title", order = name);
-    Ok(Some(Page { title, lead: vec![Block::Links(links.into()), meaning], sections, ..Page::default() }))
+    Ok(Some(Page {
+        title,
+        lead: vec![Block::Links(links.into()), meaning],
+        sections,
+        ..Page::default()
+    }))
 }
 
-/// Returns a form for a step. It carries the order's version, so that nobody decides on an order that has changed.
+/// Returns a form for a step. It carries the order's version, so that nobody decides on an order
+/// that has changed.
 fn form(found: &Found, step: &str, fields: Vec<Field>, button: String) -> Form {
-    let fields = [Field::Hidden("version", found.version.to_string())].into_iter().chain(fields).collect();
-    Form { action: format!("{}/{step}", path("/orders", found.order.name.as_str())), fields, button, ..Form::default() }
+    let fields =
+        [Field::Hidden("version", found.version.to_string())].into_iter().chain(fields).collect();
+    Form {
+        action: format!("{}/{step}", path("/orders", found.order.name.as_str())),
+        fields,
+        button,
+        ..Form::default()
+    }
 }
 
 /// Returns a form for a step that cannot be undone. It is collapsed at first.
-fn destructive(found: &Found, step: &str, mut blocks: Vec<Block>, mut fields: Vec<Field>, button: String) -> Block {
+fn destructive(
+    found: &Found,
+    step: &str,
+    mut blocks: Vec<Block>,
+    mut fields: Vec<Field>,
+    button: String,
+) -> Block {
     fields.push(Field::Tick { name: "sure", label: t!("page-order-sure") });
-    blocks.push(Block::Form(Form { kind: FormKind::Destructive, ..form(found, step, fields, button.clone()) }));
+    blocks.push(Block::Form(Form {
+        kind: FormKind::Destructive,
+        ..form(found, step, fields, button.clone())
+    }));
     Block::Details(button, blocks)
 }
 
@@ -150,14 +212,22 @@ fn providers_work(found: &Found) -> Option<Section> {
         value: String::new(),
     };
     let by_hand = |fields, button| {
-        Block::Details(t!("page-order-by-hand"), vec![Block::Form(form(found, "fulfil", fields, button))])
+        Block::Details(
+            t!("page-order-by-hand"),
+            vec![Block::Form(form(found, "fulfil", fields, button))],
+        )
     };
-    let serving =
-        Block::Text(if found.order.is_by_hand() { t!("page-order-outside-text") } else { t!("page-order-serve-text") });
+    let serving = Block::Text(if found.order.is_by_hand() {
+        t!("page-order-outside-text")
+    } else {
+        t!("page-order-serve-text")
+    });
 
     let mut blocks = vec![Block::Text(heading(&due.text(1)) + ".")];
     blocks.extend(match due {
-        Due::Approval => vec![Block::Form(form(found, "approve", Vec::new(), t!("page-order-approve"))), refuse],
+        Due::Approval => {
+            vec![Block::Form(form(found, "approve", Vec::new(), t!("page-order-approve"))), refuse]
+        }
         Due::Providing => vec![serving, by_hand(vec![access], t!("page-order-provided")), refuse],
         Due::Access => vec![serving, by_hand(vec![access], t!("page-order-set-access"))],
         Due::Stopping => vec![serving, by_hand(Vec::new(), t!("page-order-stopped"))],
@@ -176,10 +246,13 @@ fn sealed(order: &Order, keys: &OrderKeys) -> Vec<Section> {
         sections.push(section("access", t!("order-access"), blocks));
     }
     let wanted = order.wanted.iter().map(|wanted| ("wanted", t!("order-wanted"), &wanted.request));
-    for (id, title, part) in [("request", t!("order-request"), &order.request)].into_iter().chain(wanted) {
-        let block = keys
-            .request(order, part)
-            .map_or_else(|| Block::Text(t!("page-order-unreadable")), |request| facts(view::request(&request)));
+    for (id, title, part) in
+        [("request", t!("order-request"), &order.request)].into_iter().chain(wanted)
+    {
+        let block = keys.request(order, part).map_or_else(
+            || Block::Text(t!("page-order-unreadable")),
+            |request| facts(view::request(&request)),
+        );
         sections.push(section(id, title, vec![block]));
     }
     sections
@@ -188,8 +261,13 @@ fn sealed(order: &Order, keys: &OrderKeys) -> Vec<Section> {
 fn costs(ui: &WebUi, order: &Order) -> Option<Section> {
     let all = ui.live.typed_below::<MonthlyStatement>(Kind::Statement, &format!("{}.", order.name));
     let last = verbund_operations::services::order::statement::at(all.last()?, now());
-    let mut blocks = vec![facts(view::sums(&last)), Block::Table(listing(t!("page-order-costs"), view::lines(&last)))];
-    blocks.push(Block::Links(all.iter().rev().map(|one| statements::link(one, one.month.to_string())).collect()));
+    let mut blocks = vec![
+        facts(view::sums(&last)),
+        Block::Table(listing(t!("page-order-costs"), view::lines(&last))),
+    ];
+    blocks.push(Block::Links(
+        all.iter().rev().map(|one| statements::link(one, one.month.to_string())).collect(),
+    ));
     Some(section("costs", t!("page-order-costs"), blocks))
 }
 
@@ -198,9 +276,15 @@ fn incidents(ui: &WebUi, found: &Found, is_customer: bool, is_provider: bool) ->
     open.retain(|one| one.workload == found.order.name && !one.resolved);
     let mut blocks = Vec::new();
     for incident in open {
-        blocks.push(Block::alert(Tone::Warning, format!("{}: {}", incident.name, happened(&incident.reason))));
+        blocks.push(Block::alert(
+            Tone::Warning,
+            format!("{}: {}", incident.name, happened(&incident.reason)),
+        ));
         let name = vec![Field::Hidden("incident", incident.name.to_string())];
-        blocks.extend(is_provider.then(|| Block::Form(form(found, "resolved", name, t!("page-order-resolved")))));
+        blocks.extend(
+            is_provider
+                .then(|| Block::Form(form(found, "resolved", name, t!("page-order-resolved")))),
+        );
     }
     if is_customer && !found.order.state.is_final() {
         let what = line("reason", t!("page-order-incident-what"), t!("page-order-reason-hint"));
@@ -210,15 +294,28 @@ fn incidents(ui: &WebUi, found: &Found, is_customer: bool, is_provider: bool) ->
     (!blocks.is_empty()).then(|| section("incidents", t!("offer-incidents"), blocks))
 }
 
-async fn ending(ui: &WebUi, found: &Found, is_customer: bool, is_provider: bool) -> Option<Section> {
+async fn ending(
+    ui: &WebUi,
+    found: &Found,
+    is_customer: bool,
+    is_provider: bool,
+) -> Option<Section> {
     let (order, mut blocks) = (&found.order, Vec::new());
     if is_customer && (order.serves(now()) || order.state.is_abandoned()) {
-        let text = if order.state.is_abandoned() { t!("page-order-again") } else { t!("page-order-change") };
-        blocks.push(Block::Links(vec![Cell::link(text, path("/orders", order.name.as_str()) + "/change")]));
+        let text = if order.state.is_abandoned() {
+            t!("page-order-again")
+        } else {
+            t!("page-order-change")
+        };
+        blocks.push(Block::Links(vec![Cell::link(
+            text,
+            path("/orders", order.name.as_str()) + "/change",
+        )]));
     }
 
     let offer = catalogue::offer(&ui.live, &order.entry, Some(&order.version)).await;
-    let terms: Vec<Block> = offer.iter().map(|(_, offer)| Block::Text(offers::periods(offer.terms))).collect();
+    let terms: Vec<Block> =
+        offer.iter().map(|(_, offer)| Block::Text(offers::periods(offer.terms))).collect();
     blocks.extend(match order.state {
         OrderState::Waiting | OrderState::Providing if is_customer => {
             Some(destructive(found, "end", Vec::new(), Vec::new(), t!("page-order-withdraw")))
@@ -244,7 +341,8 @@ async fn ending(ui: &WebUi, found: &Found, is_customer: bool, is_provider: bool)
 pub async fn act(ui: &WebUi, name: &str, step: &str, form: &Input) -> Result<String, Failure> {
     let back = format!("/orders/{name}");
     let name: &OrderName = &name.parse()?;
-    let mut found = Found { version: form.get("version").parse()?, ..Found::read(&ui.client, name).await? };
+    let mut found =
+        Found { version: form.get("version").parse()?, ..Found::read(&ui.client, name).await? };
     let reason = form.get("reason").to_owned();
 
     let step = match step {
@@ -254,36 +352,53 @@ pub async fn act(ui: &WebUi, name: &str, step: &str, form: &Input) -> Result<Str
         "end" => form.sure().map(|()| OrderStep::End {})?,
         "release" => form.sure().map(|()| OrderStep::ReleaseData {})?,
         "fulfil" => {
-            let progress = fulfil::by_hand(&ui.client, &mut found, access(form.get("access"))?.as_ref()).await?;
-            let (Progress::Done(text) | Progress::Waits(text) | Progress::Declined(text) | Progress::Idle(text)) =
-                progress;
+            let progress =
+                fulfil::by_hand(&ui.client, &mut found, access(form.get("access"))?.as_ref())
+                    .await?;
+            let (Progress::Done(text)
+            | Progress::Waits(text)
+            | Progress::Declined(text)
+            | Progress::Idle(text)) = progress;
             ui.results.tell(Tone::Info, heading(&text));
             return Ok(back);
         }
         "incident" => {
             let ticket = format!("{:.31}-{:08x}", name.as_str(), rand::random::<u32>());
             let (workload, customer) = (name.clone(), Some(found.order.customer));
-            let command =
-                Command::OpenIncident { name: format!("report-{ticket}").parse()?, workload, reason, customer };
+            let command = Command::OpenIncident {
+                name: format!("report-{ticket}").parse()?,
+                workload,
+                reason,
+                customer,
+            };
             return ui.write(t!("page-order-incident"), command).await.map(|_| back);
         }
         "resolved" => {
             let about = t!("about-close-incident", name = form.get("incident"));
-            return ui.write(about, Command::CloseIncident { name: form.get("incident").parse()? }).await.map(|_| back);
+            return ui
+                .write(about, Command::CloseIncident { name: form.get("incident").parse()? })
+                .await
+                .map(|_| back);
         }
         _ => return Err(gone()),
     };
     ui.write_if(found.step(step)).await.map(|_| back)
 }
 
-/// Reads lines of the form `name: value`. Values stay as they were typed, whatever characters a password has.
+/// Reads lines of the form `name: value`. Values stay as they were typed, whatever characters a
+/// password has.
 fn access(text: &str) -> Result<Option<Access>, Failure> {
-    let pair = |line: &str| line.split_once(':').map(|(name, value)| (name.trim().to_owned(), value.trim().to_owned()));
-    let all: Option<Access> = text.lines().filter(|line| !line.trim().is_empty()).map(pair).collect();
-    all.map(|all| Some(all).filter(|all| !all.is_empty())).ok_or_else(|| Failure::usage(t!("order-access-form")))
+    let pair = |line: &str| {
+        line.split_once(':').map(|(name, value)| (name.trim().to_owned(), value.trim().to_owned()))
+    };
+    let all: Option<Access> =
+        text.lines().filter(|line| !line.trim().is_empty()).map(pair).collect();
+    all.map(|all| Some(all).filter(|all| !all.is_empty()))
+        .ok_or_else(|| Failure::usage(t!("order-access-form")))
 }
 
-/// Registers the user's sealing key, and shares the organisation's key if the user is an administrator.
+/// Registers the user's sealing key, and shares the organisation's key if the user is an
+/// administrator.
 pub async fn set_up_key(ui: &WebUi, form: &Input) -> Result<String, Failure> {
     let report = key::set_up(&ui.client, false).await?;
     ui.results.tell(if report.held { Tone::Good } else { Tone::Info }, report.lines().join(" "));

@@ -82,7 +82,12 @@ pub fn list(ui: &WebUi, input: &Input) -> Page {
         t!("column-availability"),
     ];
     let rows = all.iter().skip(from).take(search::ROWS).map(row).collect();
-    let table = Table { caption: t!("kind-statements"), head: head.into(), rows, empty: t!("page-no-statements") };
+    let table = Table {
+        caption: t!("kind-statements"),
+        head: head.into(),
+        rows,
+        empty: t!("page-no-statements"),
+    };
 
     let mut blocks = vec![Block::Table(table)];
     blocks.extend(search::further("/statements", input, from, all.len()));
@@ -90,7 +95,10 @@ pub fn list(ui: &WebUi, input: &Input) -> Page {
         let sums = [t!("page-sum-customer"), t!("page-sum-provider")].into_iter().zip(sums);
         let sums = sums.filter_map(|(label, sum)| Some((label, numbers::euros((*sum)?).into())));
         blocks.splice(..0, own.map(|_| Block::Facts(sums.collect())));
-        let fields = vec![Field::Hidden("month", month.to_string()), Field::Hidden("of", input.get("of").to_owned())];
+        let fields = vec![
+            Field::Hidden("month", month.to_string()),
+            Field::Hidden("of", input.get("of").to_owned()),
+        ];
         blocks.push(Block::Form(Form {
             action: "/statements".to_owned(),
             fields,
@@ -100,9 +108,19 @@ pub fn list(ui: &WebUi, input: &Input) -> Page {
     }
 
     let options = months.iter().rev().map(|month| (month.to_string(), month.to_string())).collect();
-    let fields = [Field::Choice { name: "month", label: t!("column-month"), options, value: month.to_string() }];
+    let fields = [Field::Choice {
+        name: "month",
+        label: t!("column-month"),
+        options,
+        value: month.to_string(),
+    }];
     let fields = fields.into_iter().chain(scope).collect();
-    let form = Form { action: "/statements".to_owned(), kind: FormKind::Search, fields, button: t!("page-find") };
+    let form = Form {
+        action: "/statements".to_owned(),
+        kind: FormKind::Search,
+        fields,
+        button: t!("page-find"),
+    };
     let lead = vec![Block::Links(orders::areas("/statements")), Block::Form(form)];
     Page {
         title: t!("kind-statements"),
@@ -115,11 +133,18 @@ pub fn list(ui: &WebUi, input: &Input) -> Page {
 pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     let stored = ui.live.one_typed::<MonthlyStatement>(Kind::Statement, name)?;
     let one = statement::at(&stored, now());
-    let order = Cell::link(t!("page-order-title", order = one.order.as_str()), path("/orders", one.order.as_str()));
+    let order = Cell::link(
+        t!("page-order-title", order = one.order.as_str()),
+        path("/orders", one.order.as_str()),
+    );
     let lines = Block::Table(listing(t!("page-order-costs"), view::lines(&one)));
     let blocks = vec![facts(view::sums(&one)), lines, Block::Text(t!("page-statement-text"))];
     Some(Page {
-        title: t!("page-statement-title", order = one.order.as_str(), month = one.month.to_string()),
+        title: t!(
+            "page-statement-title",
+            order = one.order.as_str(),
+            month = one.month.to_string()
+        ),
         lead: vec![Block::Links(vec![Cell::link(t!("kind-statements"), "/statements"), order])],
         sections: vec![section("costs", t!("page-order-costs"), blocks)],
         ..Page::default()
@@ -130,6 +155,10 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
 pub async fn file(ui: &WebUi, form: &Input) -> Result<Done, Failure> {
     let (me, now) = (Me::of(ui), now());
     let Chosen { month, all, .. } = &*Chosen::of(ui, orders::scope(&me, form).0, form);
-    let all: Vec<MonthlyStatement> = all.iter().map(|one| statement::at(one, now).into_owned()).collect();
-    Ok(Done::File { name: format!("verbund-focus-{month}.csv"), content: focus::csv(&ui.live, &all).await? })
+    let all: Vec<MonthlyStatement> =
+        all.iter().map(|one| statement::at(one, now).into_owned()).collect();
+    Ok(Done::File {
+        name: format!("verbund-focus-{month}.csv"),
+        content: focus::csv(&ui.live, &all).await?,
+    })
 }

@@ -1,4 +1,5 @@
-//! Clusters: what their agents measured, what runs there, their maintenance, and how to register a new one.
+//! Clusters: what their agents measured, what runs there, their maintenance, and how to register a
+//! new one.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -9,7 +10,8 @@ use verbund_client::failure::Failure;
 use verbund_config::files;
 use verbund_keys::Passphrase;
 use verbund_model::resource::{
-    Cluster, Confidentiality, EvidenceSubject, Lease, Network, Operator, Placement, Schutzbedarf, Site, Stage, Zone,
+    Cluster, Confidentiality, EvidenceSubject, Lease, Network, Operator, Placement, Schutzbedarf,
+    Site, Stage, Zone,
 };
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, Command};
@@ -50,11 +52,16 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     }
 
     let site = cluster.site.as_str();
-    let is_mine = ui.live.one_typed::<Site>(Kind::Site, site).is_some_and(|site| Me::of(ui).operates(&site));
+    let is_mine =
+        ui.live.one_typed::<Site>(Kind::Site, site).is_some_and(|site| Me::of(ui).operates(&site));
     let mut links = vec![Cell::link(t!("page-site", site = site), path("/sites", site))];
-    links.extend(is_mine.then(|| Cell::link(t!("page-change-this"), documents::editing(Kind::Cluster, name))));
+    links.extend(
+        is_mine
+            .then(|| Cell::link(t!("page-change-this"), documents::editing(Kind::Cluster, name))),
+    );
     links.push(Cell::link(t!("page-as-document"), path("/resources/clusters", name)));
-    let is_about = |subject: &EvidenceSubject| *subject == EvidenceSubject::Cluster(cluster.name.clone());
+    let is_about =
+        |subject: &EvidenceSubject| *subject == EvidenceSubject::Cluster(cluster.name.clone());
     let former = former_site(ui, &cluster);
 
     let silences = sites::silences(ui);
@@ -75,10 +82,15 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     ];
     sections.extend(former.is_none().then(|| drain::maintenance(ui, &cluster, is_mine)));
     sections.push(section("there", t!("page-runs-here"), here));
-    sections.push(section("evidence", t!("kind-evidence"), vec![Block::Table(evidence::evidence(ui, is_about))]));
+    sections.push(section(
+        "evidence",
+        t!("kind-evidence"),
+        vec![Block::Table(evidence::evidence(ui, is_about))],
+    ));
     sections.extend((is_empty && is_mine).then(|| removal(name)));
     sections.push(section("more", t!("page-more-about"), vec![Block::Links(links)]));
-    let lead = former.map(|standing| Block::alert(Tone::Info, t!("page-site-former", standing = standing)));
+    let lead = former
+        .map(|standing| Block::alert(Tone::Info, t!("page-site-former", standing = standing)));
     Some(Page {
         title: t!("page-cluster", cluster = name),
         lead: lead.into_iter().collect(),
@@ -103,7 +115,12 @@ fn runs(ui: &WebUi, cluster: &ClusterName) -> Table {
 
     Table {
         caption: t!("page-runs-here"),
-        head: vec![t!("column-workload"), t!("column-copy"), t!("column-state"), t!("column-since")],
+        head: vec![
+            t!("column-workload"),
+            t!("column-copy"),
+            t!("column-state"),
+            t!("column-since"),
+        ],
         rows: ui.live.typed::<Placement>(Kind::Placement).iter().filter_map(row).collect(),
         empty: t!("page-none"),
     }
@@ -117,16 +134,21 @@ pub async fn cordon(ui: &WebUi, clusters: Vec<ClusterName>, cordoned: bool) -> R
     } else {
         t!("page-maintenance-ended", clusters = names)
     };
-    ui.write_all(clusters.into_iter().map(|name| changes::cordon(name, cordoned)).collect(), done).await
+    ui.write_all(clusters.into_iter().map(|name| changes::cordon(name, cordoned)).collect(), done)
+        .await
 }
 
 pub fn of_site(ui: &WebUi, site: &str) -> Vec<ClusterName> {
     let all = ui.live.typed::<Cluster>(Kind::Cluster);
-    all.iter().filter(|cluster| cluster.site.as_str() == site).map(|cluster| cluster.name.clone()).collect()
+    all.iter()
+        .filter(|cluster| cluster.site.as_str() == site)
+        .map(|cluster| cluster.name.clone())
+        .collect()
 }
 
 fn removal(name: &str) -> Section {
-    let fields = vec![Field::Tick { name: "sure", label: t!("page-remove-cluster-means", cluster = name) }];
+    let fields =
+        vec![Field::Tick { name: "sure", label: t!("page-remove-cluster-means", cluster = name) }];
     let (action, button) = (path("/clusters", name) + "/remove", t!("page-remove-cluster"));
     let form = Form { action, fields, button, kind: FormKind::Destructive };
     section("remove", t!("page-remove-cluster"), vec![Block::Form(form)])
@@ -150,8 +172,20 @@ fn form(site: &Site, input: &Input, lead: Vec<Block>) -> Page {
     let mut fields = vec![
         line("name", t!("column-name"), t!("page-cluster-name-hint"), true),
         choice("zone", t!("column-zone"), Zone::ALL, Zone::Internal, input),
-        choice("schutzbedarf", t!("column-schutzbedarf"), Schutzbedarf::ALL, Schutzbedarf::Normal, input),
-        choice("confidentiality", t!("page-confidentiality"), Confidentiality::ALL, Confidentiality::Internal, input),
+        choice(
+            "schutzbedarf",
+            t!("column-schutzbedarf"),
+            Schutzbedarf::ALL,
+            Schutzbedarf::Normal,
+            input,
+        ),
+        choice(
+            "confidentiality",
+            t!("page-confidentiality"),
+            Confidentiality::ALL,
+            Confidentiality::Internal,
+            input,
+        ),
         choice("stage", t!("column-stage"), Stage::ALL, Stage::Production, input),
         Field::Several {
             name: "network",
@@ -163,7 +197,13 @@ fn form(site: &Site, input: &Input, lead: Vec<Block>) -> Page {
 
     if site.facts.is_none() {
         fields.push(line("coordinates", t!("page-coordinates"), t!("page-coordinates-hint"), true));
-        fields.push(choice("operator", t!("page-operator"), Operator::ALL, Operator::Public, input));
+        fields.push(choice(
+            "operator",
+            t!("page-operator"),
+            Operator::ALL,
+            Operator::Public,
+            input,
+        ));
         fields.push(Field::Tick { name: "fallback", label: t!("page-fallback") });
     }
     let folder = std::env::current_dir().unwrap_or_default().display().to_string();
@@ -176,18 +216,30 @@ fn form(site: &Site, input: &Input, lead: Vec<Block>) -> Page {
         Field::Secret { name: "again", label: t!("page-again"), hint: String::new() },
         Field::File { name: "kubeconfig", label: t!("page-kubeconfig"), required: false },
         line("context", t!("page-kube-context"), t!("page-kube-context-hint"), false),
-        line("folder", t!("page-agent-folder"), t!("page-agent-folder-hint", folder = folder), false),
+        line(
+            "folder",
+            t!("page-agent-folder"),
+            t!("page-agent-folder-hint", folder = folder),
+            false,
+        ),
         line("agents", t!("page-agent-address"), t!("page-agent-address-hint"), false),
     ]);
 
-    let (action, button) = (path("/sites", site.name.as_str()) + "/add-cluster", t!("page-add-cluster"));
+    let (action, button) =
+        (path("/sites", site.name.as_str()) + "/add-cluster", t!("page-add-cluster"));
     let form = Block::Form(Form { action, fields, button, ..Form::default() });
     let blocks = vec![Block::Text(t!("page-add-cluster-text")), form];
     let title = t!("page-add-cluster-at", site = site.name.to_string());
-    Page { title, lead, sections: vec![section("add", t!("page-add-cluster"), blocks)], ..Page::default() }
+    Page {
+        title,
+        lead,
+        sections: vec![section("add", t!("page-add-cluster"), blocks)],
+        ..Page::default()
+    }
 }
 
-/// Registers a cluster as `verbund cluster add` does. If that fails, returns the form with the error and the entered values.
+/// Registers a cluster as `verbund cluster add` does. If that fails, returns the form with the
+/// error and the entered values.
 pub async fn add(ui: &WebUi, site: &str, input: &Input) -> Result<Page, Failure> {
     let known = ui.live.one_typed::<Site>(Kind::Site, site);
     let known = known.ok_or_else(|| Failure::new(t!("agent-no-site", site = site)))?;
@@ -203,9 +255,11 @@ async fn register(ui: &WebUi, site: &Site, input: &Input) -> Result<Page, Failur
         "" => None,
         text => Some(coordinates(text).map_err(Failure::usage)?),
     };
-    let operator = if place.is_some() { chosen(input, "operator", Operator::ALL)? } else { Operator::Public };
+    let operator =
+        if place.is_some() { chosen(input, "operator", Operator::ALL)? } else { Operator::Public };
     let networks: BTreeSet<&str> = input.all("network").collect();
-    let folder = Some(input.get("folder")).filter(|text| !text.is_empty()).unwrap_or_else(|| name.as_str());
+    let folder =
+        Some(input.get("folder")).filter(|text| !text.is_empty()).unwrap_or_else(|| name.as_str());
     let directory = std::path::absolute(folder)?;
 
     let description = Description {
@@ -213,7 +267,9 @@ async fn register(ui: &WebUi, site: &Site, input: &Input) -> Result<Page, Failur
         schutzbedarf: Some(chosen(input, "schutzbedarf", Schutzbedarf::ALL)?),
         confidentiality: Some(chosen(input, "confidentiality", Confidentiality::ALL)?),
         stage: Some(chosen(input, "stage", Stage::ALL)?),
-        networks: Some(Network::ALL.iter().copied().filter(|one| networks.contains(one.as_str())).collect()),
+        networks: Some(
+            Network::ALL.iter().copied().filter(|one| networks.contains(one.as_str())).collect(),
+        ),
         ..Description::default()
     };
     // Operator and fallback count only together with coordinates.
@@ -227,7 +283,12 @@ async fn register(ui: &WebUi, site: &Site, input: &Input) -> Result<Page, Failur
         name: name.clone(),
         site: Some(site.name.clone()),
         folder: Some(directory.clone()),
-        agents: input.get("agents").split([',', ' ']).filter(|one| !one.is_empty()).map(str::to_owned).collect(),
+        agents: input
+            .get("agents")
+            .split([',', ' '])
+            .filter(|one| !one.is_empty())
+            .map(str::to_owned)
+            .collect(),
         facts: place.map(facts).unwrap_or_default(),
         description,
     };
@@ -240,30 +301,45 @@ async fn register(ui: &WebUi, site: &Site, input: &Input) -> Result<Page, Failur
     let kubeconfig = keep_kubeconfig(&directory, input).await?;
 
     let mut told = Vec::new();
-    let added = cluster::register(&ui.client, new, |_| Ok(passphrase), &mut |text| told.push(text.to_owned())).await?;
+    let added = cluster::register(&ui.client, new, |_| Ok(passphrase), &mut |text| {
+        told.push(text.to_owned())
+    })
+    .await?;
     let agents = added.agent.map(|agent| agent.agents).unwrap_or_default();
     let folder = directory.display();
     let run = match &kubeconfig {
-        Some(path) => format!("verbund cluster agent --data-dir {folder} --kubeconfig {}", path.display()),
+        Some(path) => {
+            format!("verbund cluster agent --data-dir {folder} --kubeconfig {}", path.display())
+        }
         None => format!("verbund cluster agent --data-dir {folder}"),
     };
-    let context = Some(input.get("context")).filter(|text| !text.is_empty() && kubeconfig.is_some());
-    let run = context.map_or_else(|| run.clone(), |context| format!("{run} --kube-context {context}"));
+    let context =
+        Some(input.get("context")).filter(|text| !text.is_empty() && kubeconfig.is_some());
+    let run =
+        context.map_or_else(|| run.clone(), |context| format!("{run} --kube-context {context}"));
 
     let mut blocks: Vec<Block> = told.into_iter().map(Block::Text).collect();
     blocks.push(Block::Text(t!("agent-calls", addresses = agents.join(", "))));
     blocks.push(Block::Text(t!("page-agent-run")));
     blocks.push(Block::Code(run));
     blocks.push(Block::Text(t!("page-agent-in-cluster", folder = folder.to_string())));
-    let link = Cell::link(t!("page-cluster", cluster = name.to_string()), path("/clusters", name.as_str()));
+    let link = Cell::link(
+        t!("page-cluster", cluster = name.to_string()),
+        path("/clusters", name.as_str()),
+    );
     blocks.push(Block::Links(vec![link]));
     let title = t!("page-cluster-added", cluster = name.to_string());
     let lead = vec![Block::alert(Tone::Good, title.clone())];
-    Ok(Page { title, lead, sections: vec![section("next", t!("page-next"), blocks)], ..Page::default() })
+    Ok(Page {
+        title,
+        lead,
+        sections: vec![section("next", t!("page-next"), blocks)],
+        ..Page::default()
+    })
 }
 
-/// Saves a kubeconfig beside the agent's key. Fails if agents do not accept it. It is kept nowhere else, and nothing is sent to
-/// the API server that it names.
+/// Saves a kubeconfig beside the agent's key. Fails if agents do not accept it. It is kept nowhere
+/// else, and nothing is sent to the API server that it names.
 async fn keep_kubeconfig(folder: &Path, input: &Input) -> Result<Option<PathBuf>, Failure> {
     let text = input.get("kubeconfig");
     if text.is_empty() {
@@ -272,7 +348,8 @@ async fn keep_kubeconfig(folder: &Path, input: &Input) -> Result<Option<PathBuf>
     let looked_at = tempfile::NamedTempFile::new()?;
     std::fs::write(looked_at.path(), text)?;
     let context = Some(input.get("context").to_owned()).filter(|name| !name.is_empty());
-    let way = Connection { kubeconfig: Some(looked_at.path().to_owned()), context, token_file: None };
+    let way =
+        Connection { kubeconfig: Some(looked_at.path().to_owned()), context, token_file: None };
     if let Err(error) = verbund_agent_kube::connect(&way).await {
         // The path of the temporary file would not help the user.
         let reason = error.to_string().replace(&looked_at.path().display().to_string(), KUBECONFIG);

@@ -29,7 +29,8 @@ pub fn list(ui: &WebUi) -> Page {
     let Some(last) = ui.live.last_status() else {
         return Page { title, lead: vec![Block::Text(t!("page-asking"))], ..Page::default() };
     };
-    let clusters = section("clusters", t!("page-clusters"), vec![Block::Table(clusters::table(ui, |_| true))]);
+    let clusters =
+        section("clusters", t!("page-clusters"), vec![Block::Table(clusters::table(ui, |_| true))]);
     Page { title, sections: vec![everywhere(ui, &last.status), clusters], ..Page::default() }
 }
 
@@ -43,7 +44,8 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     let (is_member, is_mine) = (site.standing.is_member(), Me::of(ui).operates(&site));
     match &said {
         _ if !is_member => {
-            let title = t!("page-site-former", standing = standing(&serde_json::json!(site.standing)));
+            let title =
+                t!("page-site-former", standing = standing(&serde_json::json!(site.standing)));
             let lines = exclusion::of_site(ui, &site.name).into_iter().collect();
             lead.push(Block::Alert { tone: Tone::Info, title, lines });
         }
@@ -51,7 +53,11 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
         None => lead.push(Block::alert(Tone::Warning, t!("page-site-says-nothing"))),
     }
 
-    sections.push(section("facts", t!("page-facts"), about(ui, &last, &site, known, said.as_ref())));
+    sections.push(section(
+        "facts",
+        t!("page-facts"),
+        about(ui, &last, &site, known, said.as_ref()),
+    ));
     sections.push(section("nodes", t!("page-nodes"), vec![Block::Table(nodes(&last, known))]));
     if let Some((at, said)) = &said {
         let source = Block::Text(source(&site.name, *at));
@@ -65,16 +71,27 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     sections.extend(is_mine.then(|| clusters::maintenance_of(ui, &site)));
     let is_about = |subject: &EvidenceSubject| match subject {
         EvidenceSubject::Site(about) => *about == site.name,
-        EvidenceSubject::Cluster(cluster) => {
-            ui.live.one_typed::<Cluster>(Kind::Cluster, cluster.as_str()).is_some_and(|one| one.site == site.name)
-        }
+        EvidenceSubject::Cluster(cluster) => ui
+            .live
+            .one_typed::<Cluster>(Kind::Cluster, cluster.as_str())
+            .is_some_and(|one| one.site == site.name),
     };
-    sections.push(section("evidence", t!("kind-evidence"), vec![Block::Table(evidence::evidence(ui, is_about))]));
-    sections.push(section("findings", t!("page-findings"), vec![Block::Table(findings(ui, &site.name))]));
+    sections.push(section(
+        "evidence",
+        t!("kind-evidence"),
+        vec![Block::Table(evidence::evidence(ui, is_about))],
+    ));
+    sections.push(section(
+        "findings",
+        t!("page-findings"),
+        vec![Block::Table(findings(ui, &site.name))],
+    ));
     sections.extend(suspensions::of(ui, &Member::Site(&site.name), site.standing));
 
     let mut links = vec![Cell::link(t!("page-as-document"), path("/resources/sites", name))];
-    links.extend(is_mine.then(|| Cell::link(t!("page-change-this"), documents::editing(Kind::Site, name))));
+    links.extend(
+        is_mine.then(|| Cell::link(t!("page-change-this"), documents::editing(Kind::Site, name))),
+    );
     if is_member && decides(ui) {
         links.push(Cell::link(t!("page-exclude-this"), format!("/exclusion?site={}", site.name)));
     }
@@ -90,7 +107,8 @@ fn source(site: &SiteName, at: Millis) -> String {
 /// Shows the alarms and warnings that the site's own daemon reports.
 fn complaints(said: &Status) -> Option<Block> {
     let alarms = said.alarms.iter().map(|one| Cell::marked(Tone::Bad, words(one)));
-    let lines: Vec<Cell> = alarms.chain(said.warnings.iter().map(|one| words(one).into())).collect();
+    let lines: Vec<Cell> =
+        alarms.chain(said.warnings.iter().map(|one| words(one).into())).collect();
     let tone = if said.alarms.is_empty() { Tone::Warning } else { Tone::Bad };
     (!lines.is_empty()).then(|| Block::Alert { tone, title: t!("page-site-says"), lines })
 }
@@ -110,7 +128,9 @@ fn about(
         (t!("column-land"), site.land.to_string().into()),
         (t!("column-standing"), standing(&serde_json::json!(site.standing)).into()),
     ];
-    rows.extend(known.map(|known| (t!("column-state"), state(ui, &last.status, known, &silences(ui)))));
+    rows.extend(
+        known.map(|known| (t!("column-state"), state(ui, &last.status, known, &silences(ui)))),
+    );
     let windows = placing::maintenance(&site.maintenance);
     rows.extend((!windows.is_empty()).then(|| (t!("page-windows"), windows.join("\n").into())));
 
@@ -121,18 +141,29 @@ fn about(
     rows.extend(said.certificate_not_after.map(|end| (t!("status-tls"), local(end).into())));
     // The difference includes the duration of the request.
     let apart = said.now.abs_diff(*at);
-    let clock = if apart > 5_000 { Cell::marked(Tone::Warning, age(apart)) } else { t!("page-clock-good").into() };
+    let clock = if apart > 5_000 {
+        Cell::marked(Tone::Warning, age(apart))
+    } else {
+        t!("page-clock-good").into()
+    };
     rows.push((t!("page-clock"), clock));
     vec![Block::Text(source(&site.name, *at)), Block::Facts(rows)]
 }
 
 /// Lists the nodes of a site, as seen by the site that answers.
 fn nodes(last: &LastStatus, known: Option<&SiteStatus>) -> Table {
-    let row = |node: &NodeStatus| vec![node.node.to_string().into(), role(node.role).into(), seen(&last.status, node)];
+    let row = |node: &NodeStatus| {
+        vec![node.node.to_string().into(), role(node.role).into(), seen(&last.status, node)]
+    };
     Table {
         caption: t!("page-nodes"),
         head: vec![t!("column-node"), t!("column-part"), t!("column-seen")],
-        rows: known.map(|known| known.nodes.as_slice()).unwrap_or_default().iter().map(row).collect(),
+        rows: known
+            .map(|known| known.nodes.as_slice())
+            .unwrap_or_default()
+            .iter()
+            .map(row)
+            .collect(),
         empty: t!("page-site-no-node"),
     }
 }
@@ -152,13 +183,26 @@ fn lines(said: &Status) -> Table {
     let others = said.sites.iter().flat_map(|site| site.nodes.iter().map(move |node| (site, node)));
     let row = |(site, node): (&SiteStatus, &NodeStatus)| {
         let name = site.site.to_string();
-        let delay = node.delay_us.map_or_else(|| "-".to_owned(), |us| format!("{} ms", tenths(us / 100)));
+        let delay =
+            node.delay_us.map_or_else(|| "-".to_owned(), |us| format!("{} ms", tenths(us / 100)));
         let to = path("/sites", &name);
-        vec![Cell::link(name, to), node.node.to_string().into(), role(node.role).into(), delay.into(), seen(said, node)]
+        vec![
+            Cell::link(name, to),
+            node.node.to_string().into(),
+            role(node.role).into(),
+            delay.into(),
+            seen(said, node),
+        ]
     };
     Table {
         caption: t!("page-lines"),
-        head: vec![t!("column-to"), t!("column-node"), t!("column-part"), t!("page-delay"), t!("column-seen")],
+        head: vec![
+            t!("column-to"),
+            t!("column-node"),
+            t!("column-part"),
+            t!("page-delay"),
+            t!("column-seen"),
+        ],
         rows: others.filter(|(_, node)| Some(node.node) != said.node).map(row).collect(),
         empty: t!("page-no-lines"),
     }

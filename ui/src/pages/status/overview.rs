@@ -1,4 +1,5 @@
-//! The overview: first whether everything is all right, then what concerns the user, then the whole federation.
+//! The overview: first whether everything is all right, then what concerns the user, then the whole
+//! federation.
 
 use verbund_api::Status;
 use verbund_client::exit::Exit;
@@ -34,7 +35,8 @@ pub async fn page(ui: &WebUi) -> Page {
     let (to_do, me, all_losses) = (ToDo::read(ui).await, Me::of(ui), ui.live.losses());
 
     let mut lead: Vec<Block> = urgent(&to_do.waiting).into_iter().collect();
-    // Nothing is known to be all right while an exclusion waits for signatures, the state is old, or it has not arrived.
+    // Nothing is known to be all right while an exclusion waits for signatures, the state is old,
+    // or it has not arrived.
     if !ui.live.is_old() && ui.live.is_known() && (lead.is_empty() || !issues.is_empty()) {
         lead.extend(answer(&issues, &all_losses));
     }
@@ -53,9 +55,11 @@ pub async fn page(ui: &WebUi) -> Page {
     Page { title, lead, sections, ..Page::default() }
 }
 
-/// Returns whether everything is all right, with the issues. It is not if the loss of a site would stop workloads.
+/// Returns whether everything is all right, with the issues. It is not if the loss of a site would
+/// stop workloads.
 fn answer(issues: &[StatusIssue], losses: &[SiteLoss]) -> Vec<Block> {
-    let needed: Vec<&SiteName> = losses.iter().filter(|loss| !loss.can_be_lost).map(|loss| &loss.site).collect();
+    let needed: Vec<&SiteName> =
+        losses.iter().filter(|loss| !loss.can_be_lost).map(|loss| &loss.site).collect();
     let (tone, title) = match verdict(issues) {
         Exit::Ok if needed.is_empty() => (Tone::Good, t!("status-good")),
         Exit::Ok => (Tone::Warning, t!("page-runs-without-reserve")),
@@ -76,7 +80,10 @@ fn answer(issues: &[StatusIssue], losses: &[SiteLoss]) -> Vec<Block> {
         let title = t!("page-more", count = lines.len());
         Block::Details(title.clone(), vec![Block::Alert { tone: Tone::Warning, title, lines }])
     };
-    [Block::Alert { tone, title, lines }].into_iter().chain((!rest.is_empty()).then(|| more(rest))).collect()
+    [Block::Alert { tone, title, lines }]
+        .into_iter()
+        .chain((!rest.is_empty()).then(|| more(rest)))
+        .collect()
 }
 
 /// Counts the workloads that the user runs, by state.
@@ -96,8 +103,15 @@ fn own_clusters(ui: &WebUi, me: &Me) -> Option<Section> {
     let first = own.first()?;
     let mut table = clusters::table(ui, |name| own.iter().any(|site| site.name == *name));
     table.rows.truncate(SHOWN);
-    let site = Cell::link(t!("page-site", site = first.name.as_str()), path("/sites", first.name.as_str()));
-    Some(section("own-clusters", t!("page-own-clusters"), vec![Block::Table(table), Block::Links(vec![site])]))
+    let site = Cell::link(
+        t!("page-site", site = first.name.as_str()),
+        path("/sites", first.name.as_str()),
+    );
+    Some(section(
+        "own-clusters",
+        t!("page-own-clusters"),
+        vec![Block::Table(table), Block::Links(vec![site])],
+    ))
 }
 
 /// Lists the latest changes of workloads.
@@ -108,17 +122,24 @@ fn activity(ui: &WebUi) -> Option<Section> {
         let change = ui.live.one_typed::<ChangeTicket>(Kind::Change, &one.metadata.name)?;
         let name = change.workload.as_str();
         let what = reviews::cause(ui, &change.description);
-        Some(vec![Cell::link(name, path("/workloads", name)), what.into(), local_of(&one.metadata.created).into()])
+        Some(vec![
+            Cell::link(name, path("/workloads", name)),
+            what.into(),
+            local_of(&one.metadata.created).into(),
+        ])
     });
     let head = vec![t!("column-workload"), t!("page-what"), t!("column-time")];
-    let table = Table { caption: t!("page-activity"), head, rows: rows.collect(), ..Table::default() };
+    let table =
+        Table { caption: t!("page-activity"), head, rows: rows.collect(), ..Table::default() };
     (!all.is_empty()).then(|| section("activity", t!("page-activity"), vec![Block::Table(table)]))
 }
 
 /// Shows what the loss of each site would mean.
 fn losses(ui: &WebUi, all: &[SiteLoss], status: &Status) -> Option<Section> {
     let waiting = blocked::after_loss(ui);
-    let lost = |loss: &SiteLoss| status.sites.iter().any(|site| site.site == loss.site && site.lost.is_some());
+    let lost = |loss: &SiteLoss| {
+        status.sites.iter().any(|site| site.site == loss.site && site.lost.is_some())
+    };
 
     let row = |loss: &SiteLoss| {
         let waiting = waiting.get(&loss.site).map_or(&[][..], Vec::as_slice);
@@ -129,17 +150,31 @@ fn losses(ui: &WebUi, all: &[SiteLoss], status: &Status) -> Option<Section> {
             }
             (true, 0) => Cell::marked(Tone::Good, t!("page-loss-fine")),
             (true, count) => Cell::marked(Tone::Warning, t!("page-loss-standby", count = count)),
-            (false, _) => Cell::marked(Tone::Bad, t!("page-loss-stops", count = loss.would_not_fit.len())),
+            (false, _) => {
+                Cell::marked(Tone::Bad, t!("page-loss-stops", count = loss.would_not_fit.len()))
+            }
         };
-        let needed =
-            status.sites.iter().any(|site| site.site == loss.site && !lost(loss) && stops_writes(status, site));
-        let outcome =
-            if needed { Cell::marked(Tone::Bad, t!("page-loss-writes", active = loss.active)) } else { outcome };
+        let needed = status
+            .sites
+            .iter()
+            .any(|site| site.site == loss.site && !lost(loss) && stops_writes(status, site));
+        let outcome = if needed {
+            Cell::marked(Tone::Bad, t!("page-loss-writes", active = loss.active))
+        } else {
+            outcome
+        };
         let site = loss.site.to_string();
-        let names = [&loss.would_not_fit[..], waiting, &loss.without_standby].into_iter().find(|all| !all.is_empty());
+        let names = [&loss.would_not_fit[..], waiting, &loss.without_standby]
+            .into_iter()
+            .find(|all| !all.is_empty());
         let names = names.unwrap_or_default().iter().take(5).map(ToString::to_string);
         let names = names.collect::<Vec<_>>().join(", ");
-        vec![Cell::link(site.as_str(), path("/sites", &site)), loss.active.to_string().into(), outcome, names.into()]
+        vec![
+            Cell::link(site.as_str(), path("/sites", &site)),
+            loss.active.to_string().into(),
+            outcome,
+            names.into(),
+        ]
     };
 
     let table = Table {

@@ -24,7 +24,12 @@ pub async fn page(ui: &WebUi) -> Page {
     sections.extend(hand_over::proposed(&to_do));
     sections.extend(hand_over::orphans(ui));
     sections.extend(endings(ui));
-    Page { title: t!("page-waiting"), lead: urgent(&to_do.waiting).into_iter().collect(), sections, ..Page::default() }
+    Page {
+        title: t!("page-waiting"),
+        lead: urgent(&to_do.waiting).into_iter().collect(),
+        sections,
+        ..Page::default()
+    }
 }
 
 /// Shows a form for each cause of emergency changes, which closes all of them with one remark.
@@ -33,11 +38,15 @@ fn to_review(ui: &WebUi, to_do: &ToDo) -> Option<Section> {
     for (description, changes) in &to_do.reviews {
         let (count, cause) = (changes.len(), reviews::cause(ui, description));
         blocks.push(Block::Text(t!("page-reviews-count", count = count, cause = cause)));
-        let links = changes.iter().map(|one| Cell::link(one.workload.as_str(), path("/changes", one.name.as_str())));
+        let links = changes
+            .iter()
+            .map(|one| Cell::link(one.workload.as_str(), path("/changes", one.name.as_str())));
         blocks.push(Block::Details(t!("page-whom"), vec![Block::Links(links.collect())]));
         let names = changes.iter().map(|one| Field::Hidden("change", one.name.to_string()));
-        let fields = names.chain([line("review", t!("page-review"), t!("page-review-hint"))]).collect();
-        let (action, button) = ("/todo/reviews".to_owned(), t!("page-close-changes", count = count));
+        let fields =
+            names.chain([line("review", t!("page-review"), t!("page-review-hint"))]).collect();
+        let (action, button) =
+            ("/todo/reviews".to_owned(), t!("page-close-changes", count = count));
         blocks.push(Block::Form(Form { action, fields, button, ..Form::default() }));
     }
     (!blocks.is_empty()).then(|| section("reviews", t!("page-reviews"), blocks))
@@ -46,7 +55,8 @@ fn to_review(ui: &WebUi, to_do: &ToDo) -> Option<Section> {
 /// Closes the changes that the form showed.
 pub async fn review(ui: &WebUi, form: &Input) -> Result<String, Failure> {
     let close = |name: &str| {
-        let command = Command::CloseChange { name: name.parse()?, review: form.get("review").to_owned() };
+        let command =
+            Command::CloseChange { name: name.parse()?, review: form.get("review").to_owned() };
         Ok(change(t!("about-close-change", name = name), command))
     };
     let changes = form.all("change").map(close).collect::<Result<Vec<_>, Failure>>()?;
@@ -68,12 +78,17 @@ fn endings(ui: &WebUi) -> Option<Section> {
         all.push((one.valid_until, t!("page-ends-evidence", subject = subject), link));
     }
 
-    for one in ui.live.typed::<Exception>(Kind::Exception).iter().filter(|one| !is_rejected(ui, one)) {
+    for one in
+        ui.live.typed::<Exception>(Kind::Exception).iter().filter(|one| !is_rejected(ui, one))
+    {
         let link = Cell::link(one.name.to_string(), path("/exceptions", one.name.as_str()));
         all.push((one.until, t!("page-ends-exception", workload = one.workload.to_string()), link));
     }
     for site in ui.live.typed::<Site>(Kind::Site).iter().filter(|site| site.standing.is_member()) {
-        let ends = site.anchors.iter().filter_map(|der| verbund_identity::CaCertificate::from_der(&der.0).ok());
+        let ends = site
+            .anchors
+            .iter()
+            .filter_map(|der| verbund_identity::CaCertificate::from_der(&der.0).ok());
         // An older anchor may expire once there is a newer one.
         if let Some(end) = ends.filter_map(|anchor| u64::try_from(anchor.not_after).ok()).max() {
             let link = Cell::link(site.name.to_string(), path("/sites", site.name.as_str()));
@@ -90,8 +105,11 @@ fn endings(ui: &WebUi) -> Option<Section> {
     all.retain(|(end, ..)| *end < now.saturating_add(SOON_MS));
     all.sort_by_key(|(end, ..)| *end);
     let row = |(end, what, link): (Millis, String, Cell)| {
-        let at =
-            if end <= now { Cell::marked(Tone::Bad, t!("page-ended", at = local(end))) } else { local(end).into() };
+        let at = if end <= now {
+            Cell::marked(Tone::Bad, t!("page-ended", at = local(end)))
+        } else {
+            local(end).into()
+        };
         vec![link, what.into(), at]
     };
     let table = Table {
@@ -100,5 +118,6 @@ fn endings(ui: &WebUi) -> Option<Section> {
         rows: all.into_iter().map(row).collect(),
         empty: String::new(),
     };
-    (!table.rows.is_empty()).then(|| section("ending", t!("page-ending"), vec![Block::Table(table)]))
+    (!table.rows.is_empty())
+        .then(|| section("ending", t!("page-ending"), vec![Block::Table(table)]))
 }

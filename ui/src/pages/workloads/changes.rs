@@ -13,7 +13,8 @@ use crate::parts::me::Me;
 use crate::parts::{path, reviews, section};
 use crate::server::input::Input;
 
-/// Shows the change under which a workload moved. Emergency changes stay open until somebody has reviewed them.
+/// Shows the change under which a workload moved. Emergency changes stay open until somebody has
+/// reviewed them.
 pub fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     let Some(resource) = ui.live.one(Kind::Change, name) else { return Ok(None) };
     let change: ChangeTicket = from_resource(&resource)?;
@@ -40,7 +41,12 @@ pub fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
             required: true,
         };
         let action = path("/changes", name) + "/close";
-        let form = Form { action, fields: vec![review], button: t!("page-close-change"), ..Form::default() };
+        let form = Form {
+            action,
+            fields: vec![review],
+            button: t!("page-close-change"),
+            ..Form::default()
+        };
         sections.push(section("close", t!("page-close-change"), vec![Block::Form(form)]));
     }
     Ok(Some(Page { title: name.to_owned(), sections, ..Page::default() }))

@@ -18,13 +18,23 @@ use crate::parts::{failed, path, section, sites};
 use crate::server::drains::Job;
 use crate::server::input::Input;
 
-/// Shows whether a cluster is in maintenance, with the forms that the user may submit. `is_mine` is true if the user operates it.
+/// Shows whether a cluster is in maintenance, with the forms that the user may submit. `is_mine` is
+/// true if the user operates it.
 pub fn maintenance(ui: &WebUi, cluster: &Cluster, is_mine: bool) -> Section {
-    let (is_on, here) = (cluster.standing == ClusterStanding::Cordoned, path("/clusters", cluster.name.as_str()));
+    let (is_on, here) =
+        (cluster.standing == ClusterStanding::Cordoned, path("/clusters", cluster.name.as_str()));
     let placements = ui.live.typed::<Placement>(Kind::Placement);
-    let copies = placements.iter().flat_map(|one| &one.copies).filter(|copy| copy.cluster == cluster.name).count();
+    let copies = placements
+        .iter()
+        .flat_map(|one| &one.copies)
+        .filter(|copy| copy.cluster == cluster.name)
+        .count();
 
-    let mut blocks = vec![Block::Text(if is_on { t!("page-maintenance-is-on") } else { t!("page-maintenance-text") })];
+    let mut blocks = vec![Block::Text(if is_on {
+        t!("page-maintenance-is-on")
+    } else {
+        t!("page-maintenance-text")
+    })];
     let job = ui.drains.of(&cluster.name);
     blocks.extend(job.iter().flat_map(|job| progress(job, &cluster.name, copies)));
     if job.is_some_and(|job| job.ended.lock().is_none()) {
@@ -37,7 +47,10 @@ pub fn maintenance(ui: &WebUi, cluster: &Cluster, is_mine: bool) -> Section {
     }
     if is_mine {
         let mut form = switch(format!("{here}/maintenance"), !is_on);
-        if is_on && may_move && placements.iter().any(|one| one.home.as_ref() == Some(&cluster.name)) {
+        if is_on
+            && may_move
+            && placements.iter().any(|one| one.home.as_ref() == Some(&cluster.name))
+        {
             form.fields.push(Field::Tick { name: "back", label: t!("page-bring-back") });
         }
         blocks.push(Block::Form(form));
@@ -57,19 +70,30 @@ fn progress(job: &Job, cluster: &ClusterName, left: usize) -> Vec<Block> {
                 let text = t!("page-drain-progress", done = done, all = all);
                 Cell { bar: Some(Bar::of(done as u64, 0, all as u64)), ..text.into() }
             });
-            let (title, action) = (t!("page-drain-runs", cluster = name), path("/clusters", name) + "/drain/stop");
+            let (title, action) =
+                (t!("page-drain-runs", cluster = name), path("/clusters", name) + "/drain/stop");
             let stop = Form { action, button: t!("page-drain-stop"), ..Form::default() };
-            vec![Block::Alert { tone: Tone::Info, title, lines: shares.into_iter().collect() }, Block::Form(stop)]
+            vec![
+                Block::Alert { tone: Tone::Info, title, lines: shares.into_iter().collect() },
+                Block::Form(stop),
+            ]
         }
         (Some(Err(failure)), _) => failed(failure),
         (Some(Ok(copies)), leaving) => {
-            let staying: Vec<&CopyMove> = copies.iter().filter(|copy| copy.stays.is_some()).collect();
+            let staying: Vec<&CopyMove> =
+                copies.iter().filter(|copy| copy.stays.is_some()).collect();
             match (staying.len(), leaving) {
                 (0, Some(_)) => vec![Block::alert(Tone::Good, t!("page-drained", cluster = name))],
                 (0, None) => {
-                    vec![Block::alert(Tone::Good, t!("drain-back-done", cluster = name, count = copies.len()))]
+                    vec![Block::alert(
+                        Tone::Good,
+                        t!("drain-back-done", cluster = name, count = copies.len()),
+                    )]
                 }
-                (count, _) => vec![Block::alert(Tone::Warning, t!("page-drain-left", count = count)), table(&staying)],
+                (count, _) => vec![
+                    Block::alert(Tone::Warning, t!("page-drain-left", count = count)),
+                    table(&staying),
+                ],
             }
         }
     }
@@ -77,10 +101,18 @@ fn progress(job: &Job, cluster: &ClusterName, left: usize) -> Vec<Block> {
 
 fn table(copies: &[&CopyMove]) -> Block {
     let row = |copy: &&CopyMove| {
-        let course =
-            copy.reason().map_or_else(|| copy.course.text().into(), |reason| Cell::marked(Tone::Warning, reason));
-        let (name, to) = (copy.workload.as_str(), copy.to.as_ref().map_or("-", ClusterName::as_str));
-        vec![Cell::link(name, path("/workloads", name)), placing::role(copy.role).into(), to.into(), course]
+        let course = copy.reason().map_or_else(
+            || copy.course.text().into(),
+            |reason| Cell::marked(Tone::Warning, reason),
+        );
+        let (name, to) =
+            (copy.workload.as_str(), copy.to.as_ref().map_or("-", ClusterName::as_str));
+        vec![
+            Cell::link(name, path("/workloads", name)),
+            placing::role(copy.role).into(),
+            to.into(),
+            course,
+        ]
     };
     Block::Table(Table {
         caption: t!("page-runs"),
@@ -93,14 +125,20 @@ fn table(copies: &[&CopyMove]) -> Block {
 /// Shows where each copy would go, with the form that starts the drain.
 pub async fn page(ui: &WebUi, cluster: &str) -> Result<Page, Failure> {
     let cluster: &ClusterName = &cluster.parse()?;
-    let (planned, name) = (drain::preview(&ui.client, cluster, &Agreement::default()).await?, cluster.as_str());
-    let (moving, staying): (Vec<&CopyMove>, Vec<_>) = planned.copies.iter().partition(|copy| copy.stays.is_none());
+    let (planned, name) =
+        (drain::preview(&ui.client, cluster, &Agreement::default()).await?, cluster.as_str());
+    let (moving, staying): (Vec<&CopyMove>, Vec<_>) =
+        planned.copies.iter().partition(|copy| copy.stays.is_none());
 
     let stops = moving.iter().filter(|copy| copy.course == Course::StopsFirst).count();
     let sum = t!("page-drain-sum", moving = moving.len(), stops = stops, staying = staying.len());
-    let mut blocks = vec![Block::alert(if staying.is_empty() { Tone::Info } else { Tone::Warning }, sum)];
+    let mut blocks =
+        vec![Block::alert(if staying.is_empty() { Tone::Info } else { Tone::Warning }, sum)];
     if let Some(silence) = sites::silences(ui).of_cluster(cluster) {
-        blocks.push(Block::alert(Tone::Warning, t!("drain-silent", cluster = name, why = silence::text(silence))));
+        blocks.push(Block::alert(
+            Tone::Warning,
+            t!("drain-silent", cluster = name, why = silence::text(silence)),
+        ));
     }
     let volumes = |copy: &CopyMove| {
         let texts = copy.without.iter().map(|without| without.text()).chain(copy.unknown.clone());
@@ -119,7 +157,13 @@ pub async fn page(ui: &WebUi, cluster: &str) -> Result<Page, Failure> {
     }
     if staying.iter().any(|copy| matches!(copy.stays, Some(Obstacle::NotNow { .. }))) {
         let (label, hint) = (t!("page-emergency"), t!("page-drain-emergency-hint"));
-        fields.push(Field::Line { name: "emergency", label, hint, value: String::new(), required: false });
+        fields.push(Field::Line {
+            name: "emergency",
+            label,
+            hint,
+            value: String::new(),
+            required: false,
+        });
     }
     let here = path("/clusters", name);
     blocks.push(Block::Form(Form {
@@ -130,9 +174,17 @@ pub async fn page(ui: &WebUi, cluster: &str) -> Result<Page, Failure> {
     }));
 
     let mut sections = vec![section("plan", t!("page-would-happen"), blocks)];
-    sections.extend((!staying.is_empty()).then(|| section("staying", t!("page-drain-staying"), vec![table(&staying)])));
-    sections.push(section("moving", t!("page-drain-moving"), vec![Block::Text(t!("plan-each-alone")), table(&moving)]));
-    let (title, lead) = (t!("page-drain-title", cluster = name), vec![Block::Links(vec![Cell::link(name, here)])]);
+    sections.extend(
+        (!staying.is_empty())
+            .then(|| section("staying", t!("page-drain-staying"), vec![table(&staying)])),
+    );
+    sections.push(section(
+        "moving",
+        t!("page-drain-moving"),
+        vec![Block::Text(t!("plan-each-alone")), table(&moving)],
+    ));
+    let (title, lead) =
+        (t!("page-drain-title", cluster = name), vec![Block::Links(vec![Cell::link(name, here)])]);
     // The page is not updated, since every update would plan each copy again.
     Ok(Page { title, lead, sections, still: true, ..Page::default() })
 }
@@ -140,7 +192,8 @@ pub async fn page(ui: &WebUi, cluster: &str) -> Result<Page, Failure> {
 /// Starts a drain, as `verbund cluster drain` does.
 pub async fn start(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failure> {
     let cluster: &ClusterName = &name.parse()?;
-    let emergency = Some(form.get("emergency")).filter(|reason| !reason.is_empty()).map(str::to_owned);
+    let emergency =
+        Some(form.get("emergency")).filter(|reason| !reason.is_empty()).map(str::to_owned);
     let agreed = Agreement { emergency, start_empty: form.has("start-empty") };
     let planned = drain::preview(&ui.client, cluster, &agreed).await?;
     ui.start_moving(cluster, Some(planned.copies.len()), |ui, job| async move {
@@ -149,7 +202,8 @@ pub async fn start(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failu
     Ok(format!("/clusters/{name}#maintenance"))
 }
 
-/// Starts or ends the maintenance of a cluster. If the form says so, the workloads that ran there move back.
+/// Starts or ends the maintenance of a cluster. If the form says so, the workloads that ran there
+/// move back.
 pub async fn switch_maintenance(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failure> {
     let cluster: ClusterName = name.parse()?;
     ui.drains.forget(&cluster)?;
@@ -161,7 +215,15 @@ pub async fn switch_maintenance(ui: &WebUi, name: &str, form: &Input) -> Result<
     ui.start_moving(&cluster.clone(), None, |ui, job| async move {
         let away = drain::moved_away(&ui.client, &cluster).await?;
         drain::put_all_back(&ui.client).await?;
-        Ok(drain::bring_back(&ui.client, &cluster, away, &Agreement::default(), job.stop.notified(), &|_| ()).await)
+        Ok(drain::bring_back(
+            &ui.client,
+            &cluster,
+            away,
+            &Agreement::default(),
+            job.stop.notified(),
+            &|_| (),
+        )
+        .await)
     })?;
     Ok(format!("/clusters/{name}"))
 }

@@ -37,7 +37,11 @@ pub fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
 
 fn begin(name: &str) -> Section {
     let link = Cell::link(t!("page-drill-begin"), path("/workloads", name) + "/move?how=drill");
-    section("begin", t!("page-drill"), vec![Block::Text(t!("page-drill-text")), Block::Links(vec![link])])
+    section(
+        "begin",
+        t!("page-drill"),
+        vec![Block::Text(t!("page-drill-text")), Block::Links(vec![link])],
+    )
 }
 
 /// Returns the state of a drill in one sentence.
@@ -46,7 +50,8 @@ fn state(drill: &Drill) -> Block {
     match report.within_rto {
         _ if drill.runs => Block::alert(Tone::Info, t!("page-drill-runs")),
         _ if !report.finished => {
-            let waits = report.seen.last().and_then(|seen| seen.waiting.as_ref()).map(placing::waiting);
+            let waits =
+                report.seen.last().and_then(|seen| seen.waiting.as_ref()).map(placing::waiting);
             Block::alert(Tone::Bad, t!("page-drill-stuck", why = waits.unwrap_or_default()))
         }
         Some(false) => Block::alert(Tone::Bad, t!("page-drill-late")),
@@ -58,7 +63,10 @@ fn result(name: &str, drill: &Drill) -> Vec<Section> {
     let report = &drill.report;
     let row = |seen: &PlacementSnapshot| {
         let after = t!("page-after", seconds = tenths(seen.after / 100));
-        vec![after.into(), placing::told(&seen.copies, seen.waiting.as_ref(), &Silences::default()).into()]
+        vec![
+            after.into(),
+            placing::told(&seen.copies, seen.waiting.as_ref(), &Silences::default()).into(),
+        ]
     };
     let seen = Table {
         caption: t!("page-drill-seen"),
@@ -105,8 +113,9 @@ pub fn past(ui: &WebUi, name: &str) -> Table {
 
 /// Returns the report of the last drill that was started from this page.
 pub fn report(ui: &WebUi, name: &str) -> Result<Done, Failure> {
-    let file =
-        |report: &Report| Ok(Done::File { name: report.file_name(), content: serde_json::to_vec_pretty(report)? });
+    let file = |report: &Report| {
+        Ok(Done::File { name: report.file_name(), content: serde_json::to_vec_pretty(report)? })
+    };
     let found = ui.live.drills.of(name, |drill| file(&drill.report));
     found.unwrap_or_else(|| Err(Failure::new(t!("page-drill-no-report"))))
 }

@@ -18,10 +18,18 @@ pub async fn page(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
     all.retain(|one| fits(ui, one, input, &wanted));
 
     let mut others = form_urlencoded::Serializer::new(String::new());
-    others.extend_pairs(input.pairs().filter(|(name, value)| !["state", "skip"].contains(name) && !value.is_empty()));
+    others.extend_pairs(
+        input
+            .pairs()
+            .filter(|(name, value)| !["state", "skip"].contains(name) && !value.is_empty()),
+    );
     let others = others.finish();
-    let counts = health::counts(&all, &format!("/workloads?{others}{}", if others.is_empty() { "" } else { "&" }));
-    if let Some((health, _)) = Health::ALL.into_iter().find(|(_, name)| *name == input.get("state")) {
+    let counts = health::counts(
+        &all,
+        &format!("/workloads?{others}{}", if others.is_empty() { "" } else { "&" }),
+    );
+    if let Some((health, _)) = Health::ALL.into_iter().find(|(_, name)| *name == input.get("state"))
+    {
         all.retain(|one| one.health == health);
     }
     if input.get("sort") == "name" {
@@ -41,7 +49,12 @@ pub async fn page(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
         rows: all.iter().skip(from).take(search::ROWS).map(row).collect(),
         empty: if is_first { t!("page-no-workloads") } else { t!("page-nothing-found") },
     };
-    let blocks = [Block::Table(table)].into_iter().chain(search::further("/workloads", input, from, all.len()));
+    let blocks = [Block::Table(table)].into_iter().chain(search::further(
+        "/workloads",
+        input,
+        from,
+        all.len(),
+    ));
     let new = Me::of(ui).runs_workloads_of().map(|_| Cell::link(t!("page-new-workload"), "/new"));
     let lead = vec![Block::Links(counts.into_iter().chain(new).collect()), filters(ui, input)];
     let sections = vec![section("list", caption, blocks.collect())];
@@ -52,7 +65,8 @@ fn copies(one: &Assessed) -> impl Iterator<Item = &PlacedCopy> {
     one.placement.iter().flat_map(|placement| &placement.copies)
 }
 
-/// Returns true if a workload passes all filters but that for the state. `wanted` is the search text in lower case.
+/// Returns true if a workload passes all filters but that for the state. `wanted` is the search
+/// text in lower case.
 fn fits(ui: &WebUi, one: &Assessed, input: &Input, wanted: &str) -> bool {
     let (workload, site, organisation) = (&one.workload, input.get("site"), input.get("org"));
     let is_at_site = |copy: &PlacedCopy| {
@@ -69,7 +83,10 @@ fn fits(ui: &WebUi, one: &Assessed, input: &Input, wanted: &str) -> bool {
 fn row(one: &Assessed) -> Vec<Cell> {
     let name = one.workload.name.as_str();
     let at = |role| listed(copies(one).filter(|copy| copy.role == role).map(|copy| &copy.cluster));
-    let state = one.detail.as_ref().map_or_else(|| one.health.text(), |why| format!("{}: {why}", one.health.text()));
+    let state = one
+        .detail
+        .as_ref()
+        .map_or_else(|| one.health.text(), |why| format!("{}: {why}", one.health.text()));
     vec![
         Cell::link(name, path("/workloads", name)),
         Cell::marked(one.health.tone(), state),
@@ -84,15 +101,31 @@ fn filters(ui: &WebUi, input: &Input) -> Block {
         let options = [(String::new(), first)].into_iter().chain(others).collect();
         Field::Choice { name, label, options, value: input.get(name).to_owned() }
     };
-    let names =
-        |kind| ui.live.every(kind).iter().map(|one| (one.metadata.name.clone(), one.metadata.name.clone())).collect();
-    let states = Health::ALL.iter().map(|(health, name)| ((*name).to_owned(), health.text())).collect();
+    let names = |kind| {
+        ui.live
+            .every(kind)
+            .iter()
+            .map(|one| (one.metadata.name.clone(), one.metadata.name.clone()))
+            .collect()
+    };
+    let states =
+        Health::ALL.iter().map(|(health, name)| ((*name).to_owned(), health.text())).collect();
     let fields = vec![
         search::field(input),
         choice("state", t!("column-state"), t!("page-any"), states),
         choice("site", t!("column-site"), t!("page-any"), names(Kind::Site)),
         choice("org", t!("column-organisation"), t!("page-any"), names(Kind::Organisation)),
-        choice("sort", t!("page-order"), t!("page-worst-first"), vec![("name".to_owned(), t!("page-by-name"))]),
+        choice(
+            "sort",
+            t!("page-order"),
+            t!("page-worst-first"),
+            vec![("name".to_owned(), t!("page-by-name"))],
+        ),
     ];
-    Block::Form(Form { action: "/workloads".to_owned(), kind: FormKind::Search, fields, button: t!("page-find") })
+    Block::Form(Form {
+        action: "/workloads".to_owned(),
+        kind: FormKind::Search,
+        fields,
+        button: t!("page-find"),
+    })
 }

@@ -24,18 +24,35 @@ const FILTERS: [&str; 3] = ["q", "cluster", "container"];
 pub async fn page(ui: &WebUi, name: &str, input: &Input) -> Result<Page, Failure> {
     let (workload, here): (WorkloadName, _) = (name.parse()?, path("/workloads", name) + "/output");
     let events = Question::Events(workload.clone());
-    let (wrote, noted) = tokio::join!(ask(ui, &workload), query::ask::<ClusterEvent>(&ui.client, &events, None));
+    let (wrote, noted) =
+        tokio::join!(ask(ui, &workload), query::ask::<ClusterEvent>(&ui.client, &events, None));
     let sections = vec![
-        section("wrote", t!("page-output"), or_why(wrote.as_ref().map(|answers| written(answers, input, &here)))),
+        section(
+            "wrote",
+            t!("page-output"),
+            or_why(wrote.as_ref().map(|answers| written(answers, input, &here))),
+        ),
         section("noted", t!("page-events"), or_why(noted.as_ref().map(happened))),
     ];
     let (follows, filters) = (input.has("follow"), FILTERS.map(|name| (name, input.get(name))));
     let mut other = form_urlencoded::Serializer::new(String::new());
-    let other = other.extend_pairs(filters).append_pair("follow", if follows { "no" } else { "yes" }).finish();
-    let other = Cell::link(if follows { t!("page-follow-stop") } else { t!("page-follow") }, format!("{here}?{other}"));
+    let other = other
+        .extend_pairs(filters)
+        .append_pair("follow", if follows { "no" } else { "yes" })
+        .finish();
+    let other = Cell::link(
+        if follows { t!("page-follow-stop") } else { t!("page-follow") },
+        format!("{here}?{other}"),
+    );
     let lead = vec![Block::Links(vec![Cell::link(name, path("/workloads", name)), other])];
     // Each update asks the agents again, so there are none unless the user follows.
-    Ok(Page { title: t!("page-output-of", workload = name), lead, sections, still: !follows, polls: follows })
+    Ok(Page {
+        title: t!("page-output-of", workload = name),
+        lead,
+        sections,
+        still: !follows,
+        polls: follows,
+    })
 }
 
 /// Returns the lines that pass the filters, as a file.
@@ -46,8 +63,14 @@ pub async fn file(ui: &WebUi, name: &str, input: &Input) -> Result<Done, Failure
 }
 
 async fn ask(ui: &WebUi, workload: &WorkloadName) -> Result<Answers<LogLine>, Failure> {
-    let query =
-        LogQuery { workload: workload.clone(), pod: None, container: None, tail: LINES, since: None, previous: false };
+    let query = LogQuery {
+        workload: workload.clone(),
+        pod: None,
+        container: None,
+        tail: LINES,
+        since: None,
+        previous: false,
+    };
     query::ask(&ui.client, &Question::Logs(query), None).await
 }
 
@@ -78,17 +101,29 @@ fn written(answers: &Answers<LogLine>, input: &Input, here: &str) -> Vec<Block> 
 
     let fields = vec![
         search::field(input),
-        choice("cluster", t!("column-cluster"), lines.iter().map(|(cluster, _)| cluster.as_str()).collect()),
-        choice("container", "Container".to_owned(), lines.iter().map(|(_, line)| line.container.as_str()).collect()),
+        choice(
+            "cluster",
+            t!("column-cluster"),
+            lines.iter().map(|(cluster, _)| cluster.as_str()).collect(),
+        ),
+        choice(
+            "container",
+            "Container".to_owned(),
+            lines.iter().map(|(_, line)| line.container.as_str()).collect(),
+        ),
         Field::Hidden("follow", input.get("follow").to_owned()),
     ];
-    let filters = Form { action: here.to_owned(), kind: FormKind::Search, fields, button: t!("page-find") };
+    let filters =
+        Form { action: here.to_owned(), kind: FormKind::Search, fields, button: t!("page-find") };
     let fields = FILTERS.map(|name| Field::Hidden(name, input.get(name).to_owned())).into();
-    let save = Form { action: here.to_owned(), fields, button: t!("page-save-file"), ..Form::default() };
+    let save =
+        Form { action: here.to_owned(), fields, button: t!("page-save-file"), ..Form::default() };
 
     let shown = match text(answers, input) {
         _ if lines.is_empty() => vec![Block::Text(t!("page-no-output"))],
-        text if text.is_empty() => vec![Block::Form(filters), Block::Text(t!("page-nothing-found"))],
+        text if text.is_empty() => {
+            vec![Block::Form(filters), Block::Text(t!("page-nothing-found"))]
+        }
         text => vec![Block::Form(filters), Block::Code(text), Block::Form(save)],
     };
     silent(answers).into_iter().chain(shown).collect()
@@ -109,6 +144,11 @@ fn or_why(blocks: Result<Vec<Block>, &Failure>) -> Vec<Block> {
 
 /// Lists the copies that did not answer, with the reasons.
 fn silent<T>(answers: &Answers<T>) -> Option<Block> {
-    let lines: Vec<Cell> = answers.copies.iter().filter_map(query::failed).map(Cell::from).collect();
-    (!lines.is_empty()).then(|| Block::Alert { tone: Tone::Warning, title: t!("page-not-everybody"), lines })
+    let lines: Vec<Cell> =
+        answers.copies.iter().filter_map(query::failed).map(Cell::from).collect();
+    (!lines.is_empty()).then(|| Block::Alert {
+        tone: Tone::Warning,
+        title: t!("page-not-everybody"),
+        lines,
+    })
 }

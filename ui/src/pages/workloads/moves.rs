@@ -1,5 +1,5 @@
-//! Moves of a workload: the choice of a target, the preview, and what the user has to accept. The rules are in
-//! [`verbund_operations::workloads::moves`].
+//! Moves of a workload: the choice of a target, the preview, and what the user has to accept. The
+//! rules are in [`verbund_operations::workloads::moves`].
 
 use verbund_client::failure::Failure;
 use verbund_client::{Move, now};
@@ -18,8 +18,11 @@ use crate::parts::{failed, path, section};
 use crate::server::input::Input;
 
 /// The box that accepts each loss.
-const BOXES: [(Loss, &str); 3] =
-    [(Loss::DataLoss, "accept-loss"), (Loss::NoStandby, "no-standby"), (Loss::EmptyVolumes, "start-empty")];
+const BOXES: [(Loss, &str); 3] = [
+    (Loss::DataLoss, "accept-loss"),
+    (Loss::NoStandby, "no-standby"),
+    (Loss::EmptyVolumes, "start-empty"),
+];
 
 /// Shows what a move would do and what may be lost, with the form that starts it.
 pub async fn page(ui: &WebUi, name: &str, input: &Input) -> Result<Page, Failure> {
@@ -57,13 +60,17 @@ pub async fn page(ui: &WebUi, name: &str, input: &Input) -> Result<Page, Failure
 
 /// Starts the move that the page showed.
 pub async fn submit(ui: &WebUi, name: &str, form: &Input) -> Result<Done, Failure> {
-    let emergency = Some(form.get("emergency")).filter(|reason| !reason.is_empty()).map(str::to_owned);
+    let emergency =
+        Some(form.get("emergency")).filter(|reason| !reason.is_empty()).map(str::to_owned);
     let request = Request { emergency, ..request(name, form)? };
     let (how, workload) = (request.how, request.workload.clone());
-    let losses: Vec<Loss> = BOXES.into_iter().filter(|(_, field)| form.has(field)).map(|(loss, _)| loss).collect();
+    let losses: Vec<Loss> =
+        BOXES.into_iter().filter(|(_, field)| form.has(field)).map(|(loss, _)| loss).collect();
 
     let preview = moves::preview(&ui.client, request).await?;
-    let accepted = moves::submit(&ui.client, &preview, &losses).await.map_err(|error| error.explain(not_accepted))?;
+    let accepted = moves::submit(&ui.client, &preview, &losses)
+        .await
+        .map_err(|error| error.explain(not_accepted))?;
     ui.live.hurry();
 
     if how != Move::Drill {
@@ -72,7 +79,11 @@ pub async fn submit(ui: &WebUi, name: &str, form: &Input) -> Result<Done, Failur
     }
     if let (Accepted::Changed { version }, Some(plan)) = (accepted, &preview.plan) {
         let placed = ui.live.one(Kind::Placement, workload.as_str());
-        ui.live.drills.begin(drill::Report::new(&preview.before, plan, now()), version, placed.as_deref());
+        ui.live.drills.begin(
+            drill::Report::new(&preview.before, plan, now()),
+            version,
+            placed.as_deref(),
+        );
     }
     Ok(Done::Redirect(format!("/workloads/{workload}/drill")))
 }
@@ -88,7 +99,12 @@ pub fn verb(how: Move) -> String {
 
 fn request(name: &str, input: &Input) -> Result<Request, Failure> {
     let to = Some(input.get("to")).filter(|to| !to.is_empty()).map(str::parse).transpose()?;
-    Ok(Request { workload: name.parse()?, how: moves::kind(input.get("how"))?, to, emergency: None })
+    Ok(Request {
+        workload: name.parse()?,
+        how: moves::kind(input.get("how"))?,
+        to,
+        emergency: None,
+    })
 }
 
 fn address(request: &Request) -> String {
@@ -100,7 +116,8 @@ fn target(request: &Request) -> String {
 }
 
 fn choice(request: &Request, clusters: &[ClusterName]) -> Section {
-    let first = if request.how == Move::Relocate { t!("page-choose") } else { t!("page-where-it-fits") };
+    let first =
+        if request.how == Move::Relocate { t!("page-choose") } else { t!("page-where-it-fits") };
     let names = clusters.iter().map(|name| (name.to_string(), name.to_string()));
     let options = std::iter::once((String::new(), first)).chain(names).collect();
 
@@ -108,18 +125,24 @@ fn choice(request: &Request, clusters: &[ClusterName]) -> Section {
         Field::Hidden("how", request.how.as_str().to_owned()),
         Field::Choice { name: "to", label: t!("page-to"), options, value: target(request) },
     ];
-    let form = Form { action: address(request), kind: FormKind::Search, fields, button: t!("page-look") };
+    let form =
+        Form { action: address(request), kind: FormKind::Search, fields, button: t!("page-look") };
     section("target", t!("page-to"), vec![Block::Form(form)])
 }
 
 fn consequences(how: Move, preview: &Preview) -> Vec<Block> {
     let before = &preview.before;
     let after = preview.after.as_ref().or(preview.plan.as_ref().map(|dry| &dry.plan.placement));
-    let table = after.map(|after| places(t!("page-would-happen"), before.placement.as_ref(), after));
+    let table =
+        after.map(|after| places(t!("page-would-happen"), before.placement.as_ref(), after));
     let mut blocks: Vec<Block> = table.map(Block::Table).into_iter().collect();
 
     if how == Move::Drill {
-        blocks.push(Block::Text(format!("{} {}", t!("page-drill-is-real"), drill::predicted(&before.workload))));
+        blocks.push(Block::Text(format!(
+            "{} {}",
+            t!("page-drill-is-real"),
+            drill::predicted(&before.workload)
+        )));
     }
     blocks.extend(preview.effects.iter().map(|effect| Block::Text(effect.text())));
 
@@ -131,13 +154,25 @@ fn consequences(how: Move, preview: &Preview) -> Vec<Block> {
 
 fn form(request: &Request, preview: &Preview) -> Form {
     let risk_of = |loss| preview.risks.iter().find(|risk| risk.loss() == Some(loss));
-    let mut fields = vec![Field::Hidden("how", request.how.as_str().to_owned()), Field::Hidden("to", target(request))];
-    fields
-        .extend(BOXES.into_iter().filter_map(|(loss, name)| Some(Field::Tick { name, label: label(risk_of(loss)?) })));
+    let mut fields = vec![
+        Field::Hidden("how", request.how.as_str().to_owned()),
+        Field::Hidden("to", target(request)),
+    ];
+    fields.extend(
+        BOXES
+            .into_iter()
+            .filter_map(|(loss, name)| Some(Field::Tick { name, label: label(risk_of(loss)?) })),
+    );
 
     if preview.not_now().is_some() {
         let (label, hint) = (t!("page-emergency"), t!("page-emergency-hint"));
-        fields.push(Field::Line { name: "emergency", label, hint, value: String::new(), required: true });
+        fields.push(Field::Line {
+            name: "emergency",
+            label,
+            hint,
+            value: String::new(),
+            required: true,
+        });
     }
 
     let loses_data = risk_of(Loss::DataLoss).or(risk_of(Loss::EmptyVolumes)).is_some();
@@ -148,8 +183,12 @@ fn form(request: &Request, preview: &Preview) -> Form {
 fn label(risk: &Risk) -> String {
     match risk {
         Risk::CopyMayRun(clusters) => t!("page-accept-loss", clusters = listed(clusters)),
-        Risk::MissingRows(successor) => t!("page-accept-rows", cluster = successor.cluster.to_string()),
-        Risk::MissingVolumes(volumes) => t!("page-start-empty", workload = volumes.workload.as_str()),
+        Risk::MissingRows(successor) => {
+            t!("page-accept-rows", cluster = successor.cluster.to_string())
+        }
+        Risk::MissingVolumes(volumes) => {
+            t!("page-start-empty", workload = volumes.workload.as_str())
+        }
         Risk::NoStandby(_) => t!("page-accept-no-standby"),
         other => other.text(),
     }
@@ -158,7 +197,9 @@ fn label(risk: &Risk) -> String {
 fn not_accepted(risk: Risk) -> Failure {
     let problem = match risk {
         Risk::CopyMayRun(clusters) => t!("failover-alive", clusters = listed(clusters)),
-        Risk::MissingRows(successor) => t!("failover-rows", cluster = successor.cluster.to_string()),
+        Risk::MissingRows(successor) => {
+            t!("failover-rows", cluster = successor.cluster.to_string())
+        }
         Risk::MissingVolumes(volumes) => t!("page-not-agreed", workload = volumes.workload),
         other => other.text(),
     };

@@ -1,4 +1,5 @@
-//! Creates a workload from plain Kubernetes manifests or a Helm chart, and a few answers. The user sees the document before it is applied.
+//! Creates a workload from plain Kubernetes manifests or a Helm chart, and a few answers. The user
+//! sees the document before it is applied.
 
 use serde_json::{Value, json};
 use verbund_client::failure::Failure;
@@ -32,19 +33,32 @@ pub fn page(ui: &WebUi, input: &Input) -> Page {
 pub fn form(ui: &WebUi, input: &Input, manifests: &str) -> Page {
     let title = t!("page-new-workload");
     if Me::of(ui).runs_workloads_of().is_none() {
-        return Page { title, lead: vec![Block::Text(t!("page-needs-softwarebetreiber"))], ..Page::default() };
+        return Page {
+            title,
+            lead: vec![Block::Text(t!("page-needs-softwarebetreiber"))],
+            ..Page::default()
+        };
     }
 
-    let select = |name, label, options| Field::Choice { name, label, options, value: input.get(name).to_owned() };
+    let select = |name, label, options| Field::Choice {
+        name,
+        label,
+        options,
+        value: input.get(name).to_owned(),
+    };
     let size = |(name, cores, memory, storage, pods): (&str, u64, u64, u64, u64)| {
-        (name.to_owned(), t!("page-size-value", cores = cores, memory = memory, storage = storage, pods = pods))
+        (
+            name.to_owned(),
+            t!("page-size-value", cores = cores, memory = memory, storage = storage, pods = pods),
+        )
     };
     let standbys = [
         ("exclusive", t!("page-standby-exclusive")),
         ("parallel", t!("page-standby-parallel")),
         ("none", t!("page-standby-none")),
     ];
-    let (name, networks) = (input.get("name").to_owned(), input.all("network").map(str::to_owned).collect());
+    let (name, networks) =
+        (input.get("name").to_owned(), input.all("network").map(str::to_owned).collect());
     let is_chart = input.get("from") == CHART;
 
     let mut fields = if is_chart { chart_fields(ui, input) } else { manifest_fields(manifests) };
@@ -57,18 +71,29 @@ pub fn form(ui: &WebUi, input: &Input, manifests: &str) -> Page {
             required: true,
         },
         choice("zone", t!("column-zone"), Zone::ALL, Zone::Internal, input),
-        choice("schutzbedarf", t!("column-schutzbedarf"), Schutzbedarf::ALL, Schutzbedarf::Normal, input),
+        choice(
+            "schutzbedarf",
+            t!("column-schutzbedarf"),
+            Schutzbedarf::ALL,
+            Schutzbedarf::Normal,
+            input,
+        ),
         Field::Several {
             name: "network",
             label: t!("page-workload-networks"),
             options: options("network", Network::ALL),
             chosen: networks,
         },
-        select("standby", t!("page-if-site-fails"), standbys.map(|(name, text)| (name.to_owned(), text)).into()),
+        select(
+            "standby",
+            t!("page-if-site-fails"),
+            standbys.map(|(name, text)| (name.to_owned(), text)).into(),
+        ),
         select("size", t!("page-size"), SIZES.map(size).into()),
     ]);
 
-    let form = Form { action: "/new".to_owned(), fields, button: t!("page-look"), ..Form::default() };
+    let form =
+        Form { action: "/new".to_owned(), fields, button: t!("page-look"), ..Form::default() };
     let other = match is_chart {
         true => Cell::link(t!("page-have-manifests"), "/new"),
         false => Cell::link(t!("page-have-chart"), format!("/new?from={CHART}")),
@@ -119,8 +144,9 @@ fn chart(ui: &WebUi, input: &Input) -> Option<String> {
 
 /// Returns the field of the document that contains the workload's objects, and its value.
 fn content(ui: &WebUi, input: &Input, manifests: &str) -> Result<(&'static str, Value), Failure> {
-    let parsed =
-        |name: String, text: &str| if text.trim().is_empty() { Ok(Vec::new()) } else { apply::parse(&name, text) };
+    let parsed = |name: String, text: &str| {
+        if text.trim().is_empty() { Ok(Vec::new()) } else { apply::parse(&name, text) }
+    };
     if input.get("from") == CHART {
         let path = chart(ui, input).ok_or_else(|| Failure::usage(t!("page-chart-missing")))?;
         let values = match parsed(t!("page-chart-values"), input.whole("values"))?.as_slice() {
@@ -136,11 +162,16 @@ fn content(ui: &WebUi, input: &Input, manifests: &str) -> Result<(&'static str, 
     }
 }
 
-/// Shows the preview of the workload. If that fails, returns the form with the error and the answers.
+/// Shows the preview of the workload. If that fails, returns the form with the error and the
+/// answers.
 pub async fn look(ui: &WebUi, input: &Input) -> Page {
-    let manifests = Some(input.get("file")).filter(|text| !text.is_empty()).unwrap_or_else(|| input.whole("manifests"));
+    let manifests = Some(input.get("file"))
+        .filter(|text| !text.is_empty())
+        .unwrap_or_else(|| input.whole("manifests"));
     let shown = async { editor::preview(ui, &yaml::text(&document(ui, input, manifests)?)?).await };
-    shown.await.unwrap_or_else(|failure| Page { lead: failed(&failure), ..form(ui, input, manifests) })
+    shown
+        .await
+        .unwrap_or_else(|failure| Page { lead: failed(&failure), ..form(ui, input, manifests) })
 }
 
 fn document(ui: &WebUi, input: &Input, manifests: &str) -> Result<Value, Failure> {
@@ -176,5 +207,7 @@ fn document(ui: &WebUi, input: &Input, manifests: &str) -> Result<Value, Failure
     if input.get("standby") != "none" {
         spec["standby"] = json!({ "distance": "georedundant" });
     }
-    Ok(json!({ "apiVersion": "verbund.de/v1", "kind": "Workload", "metadata": { "name": name }, "spec": spec }))
+    Ok(
+        json!({ "apiVersion": "verbund.de/v1", "kind": "Workload", "metadata": { "name": name }, "spec": spec }),
+    )
 }

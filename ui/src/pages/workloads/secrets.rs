@@ -1,4 +1,5 @@
-//! Secrets of a workload. They are sealed on this machine for the sites that may run it. Values can be set, but are never shown.
+//! Secrets of a workload. They are sealed on this machine for the sites that may run it. Values can
+//! be set, but are never shown.
 
 use std::sync::Arc;
 
@@ -8,7 +9,9 @@ use verbund_model::resource::{SealedSecret, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{SecretName, WorkloadName};
 use verbund_operations::resource;
-use verbund_operations::workloads::secret::{SecretToSeal, find, manifests, put, recipients, values};
+use verbund_operations::workloads::secret::{
+    SecretToSeal, find, manifests, put, recipients, values,
+};
 use verbund_texts::{listed, t};
 use verbund_view::secrets;
 
@@ -33,7 +36,12 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Page, Failure> {
     };
     let table = Table {
         caption: t!("page-secrets"),
-        head: vec![t!("column-secret"), t!("column-keys"), t!("column-recipients"), t!("column-revision")],
+        head: vec![
+            t!("column-secret"),
+            t!("column-keys"),
+            t!("column-recipients"),
+            t!("column-revision"),
+        ],
         rows: all.iter().map(row).collect(),
         empty: t!("page-none"),
     };
@@ -72,11 +80,16 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Page, Failure> {
 
     let mut lead = vec![Block::Links(vec![Cell::link(name, path("/workloads", name))])];
     if let Some(described) = ui.live.one_typed::<Workload>(Kind::Workload, name) {
-        let unused = all.iter().filter(|secret| !described.spec.sealed().any(|needed| *needed == secret.name));
+        let unused = all
+            .iter()
+            .filter(|secret| !described.spec.sealed().any(|needed| *needed == secret.name));
         lead.extend(unused.map(|secret| Block::Alert {
             tone: Tone::Warning,
             title: t!("secret-not-named", workload = name, secret = secret.name.to_string()),
-            lines: vec![Cell::link(t!("page-change-this"), documents::editing(Kind::Workload, name))],
+            lines: vec![Cell::link(
+                t!("page-change-this"),
+                documents::editing(Kind::Workload, name),
+            )],
         }));
     }
     Ok(Page { title: t!("page-secrets-of", workload = name), lead, sections, ..Page::default() })
@@ -89,11 +102,18 @@ pub async fn set(ui: &WebUi, workload: &str, form: &Input) -> Result<String, Fai
     let resource = resource.ok_or_else(|| resource::none(Kind::Workload, workload.as_str()))?;
     let described: Workload = from_resource(&resource)?;
     let name: SecretName = form.get("name").parse()?;
-    let values = manifests::as_named(&described, &name, values::of_text(form.get("values"), &mut say)?)?;
+    let values =
+        manifests::as_named(&described, &name, values::of_text(form.get("values"), &mut say)?)?;
     let old = find(&ui.client, workload, &name).await?;
     let to = recipients::resolve(&ui.client, workload, &[]).await?;
     let delegated = old.as_ref().is_some_and(|(_, old)| old.delegated);
-    let to_seal = SecretToSeal { workload: &described, name: &name, values: &values, to: &to, same_values: false };
+    let to_seal = SecretToSeal {
+        workload: &described,
+        name: &name,
+        values: &values,
+        to: &to,
+        same_values: false,
+    };
     put(&ui.client, &to_seal, delegated, old).await?;
     Ok(format!("/workloads/{workload}/secrets"))
 }

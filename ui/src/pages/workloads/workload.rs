@@ -19,7 +19,9 @@ use crate::pages::workloads::moves::verb;
 use crate::parts::me::Me;
 use crate::parts::sites::silences;
 use crate::parts::workloads::runs;
-use crate::parts::{documents, exceptions, heading, path, reviews, section, standby, terms, timeline};
+use crate::parts::{
+    documents, exceptions, heading, path, reviews, section, standby, terms, timeline,
+};
 use crate::server::input::Input;
 
 /// The number of moves and incidents shown. Others are only counted.
@@ -34,13 +36,16 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     let standby = standby::show(ui, &workload, report.as_ref()).await?;
     let is_mine = Me::of(ui).runs_workloads_of() == Some(&workload.organisation);
 
-    let mut sections = vec![runs(ui, placement.as_ref()), ways(ui, &workload, placement.as_ref(), is_mine)];
+    let mut sections =
+        vec![runs(ui, placement.as_ref()), ways(ui, &workload, placement.as_ref(), is_mine)];
     sections.extend(placement.as_ref().and_then(|placement| timeline::show(ui, placement)));
     sections.push(standby);
     // The rest of the page is useful even if no site answers.
     sections.push(match report {
         Ok(report) => matrix(&report),
-        Err(failure) => section("why", t!("page-why"), vec![Block::Text(failure.problem().to_owned())]),
+        Err(failure) => {
+            section("why", t!("page-why"), vec![Block::Text(failure.problem().to_owned())])
+        }
     });
     sections.push(history(ui, name));
 
@@ -56,19 +61,29 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     about.extend((is_mine && !workload.deleting).then(|| deletion(name)));
     sections.push(section("facts", t!("page-facts"), about));
 
-    let mut lead: Vec<Block> = exceptions::rejected(ui, |of| *of == workload.name).into_iter().collect();
+    let mut lead: Vec<Block> =
+        exceptions::rejected(ui, |of| *of == workload.name).into_iter().collect();
     let awaits = |incident: &Arc<Incident>| {
         incident.workload == workload.name && incident.awaits.is_some() && !incident.resolved
     };
     if let Some(incident) = ui.live.typed::<Incident>(Kind::Incident).into_iter().find(awaits) {
-        let decide = Cell::link(t!("page-decide"), format!("{}?how=failover", path("/workloads", name) + "/move"));
+        let decide = Cell::link(
+            t!("page-decide"),
+            format!("{}?how=failover", path("/workloads", name) + "/move"),
+        );
         let title = t!("page-awaits", reason = verbund_texts::happened(&incident.reason));
-        lead.push(Block::Alert { tone: Tone::Bad, title, lines: is_mine.then_some(decide).into_iter().collect() });
+        lead.push(Block::Alert {
+            tone: Tone::Bad,
+            title,
+            lines: is_mine.then_some(decide).into_iter().collect(),
+        });
     }
     let is_due = |change: &Arc<ChangeTicket>| {
         change.workload == workload.name && change.kind == ChangeKind::Emergency && !change.closed
     };
-    if let Some(change) = ui.live.typed::<ChangeTicket>(Kind::Change).into_iter().rfind(is_due).filter(|_| is_mine) {
+    if let Some(change) =
+        ui.live.typed::<ChangeTicket>(Kind::Change).into_iter().rfind(is_due).filter(|_| is_mine)
+    {
         let title = heading(&reviews::cause(ui, &change.description));
         lead.push(Block::Alert {
             tone: Tone::Info,
@@ -76,16 +91,22 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
             lines: vec![Cell::link(t!("page-review-due"), "/todo#reviews")],
         });
     }
-    lead.push(Block::Links(vec![Cell::link(t!("page-output"), path("/workloads", name) + "/output")]));
+    lead.push(Block::Links(vec![Cell::link(
+        t!("page-output"),
+        path("/workloads", name) + "/output",
+    )]));
     Ok(Some(Page { title: name.to_owned(), lead, sections, ..Page::default() }))
 }
 
-/// Returns the links to the moves that are possible now, the most fitting one first, and to past drills.
+/// Returns the links to the moves that are possible now, the most fitting one first, and to past
+/// drills.
 fn ways(ui: &WebUi, workload: &Workload, placement: Option<&Placement>, is_mine: bool) -> Section {
     let here = path("/workloads", workload.name.as_str());
-    let (copies, silences) = (placement.map_or(&[][..], |placement| &placement.copies), silences(ui));
-    let answers =
-        copies.iter().any(|copy| copy.role == CopyRole::Active && silences.of_cluster(&copy.cluster).is_none());
+    let (copies, silences) =
+        (placement.map_or(&[][..], |placement| &placement.copies), silences(ui));
+    let answers = copies
+        .iter()
+        .any(|copy| copy.role == CopyRole::Active && silences.of_cluster(&copy.cluster).is_none());
 
     let way = |how: Move, text| Cell::link(text, format!("{here}/move?how={}", how.as_str()));
     let has_standby = copies.iter().any(|copy| copy.role == CopyRole::Standby);
@@ -93,31 +114,49 @@ fn ways(ui: &WebUi, workload: &Workload, placement: Option<&Placement>, is_mine:
     if is_mine && answers {
         links.push(way(Move::Relocate, verb(Move::Relocate)));
         let home = placement.and_then(|placement| placement.home.as_ref());
-        let home =
-            home.filter(|home| !copies.iter().any(|copy| copy.cluster == **home && copy.role == CopyRole::Active));
+        let home = home.filter(|home| {
+            !copies.iter().any(|copy| copy.cluster == **home && copy.role == CopyRole::Active)
+        });
         let home = home.filter(|home| silences.of_cluster(home).is_none());
-        links.extend(home.map(|home| way(Move::Failback, t!("page-failback-to", cluster = home.to_string()))));
+        links.extend(
+            home.map(|home| {
+                way(Move::Failback, t!("page-failback-to", cluster = home.to_string()))
+            }),
+        );
         links.extend(has_standby.then(|| way(Move::Drill, verb(Move::Drill))));
     }
-    links.extend((is_mine && (has_standby || !answers)).then(|| way(Move::Failover, verb(Move::Failover))));
+    links.extend(
+        (is_mine && (has_standby || !answers)).then(|| way(Move::Failover, verb(Move::Failover))),
+    );
     links.push(Cell::link(t!("page-drills"), format!("{here}/drill")));
 
     let organisation = workload.organisation.to_string();
-    let text = if is_mine { t!("page-move-text") } else { t!("page-only-owner", organisation = organisation) };
+    let text = if is_mine {
+        t!("page-move-text")
+    } else {
+        t!("page-only-owner", organisation = organisation)
+    };
     section("ways", t!("page-move"), vec![Block::Text(text), Block::Links(links)])
 }
 
 fn deletion(name: &str) -> Block {
-    let fields = vec![Field::Tick { name: "sure", label: t!("page-delete-workload-means", workload = name) }];
+    let fields = vec![Field::Tick {
+        name: "sure",
+        label: t!("page-delete-workload-means", workload = name),
+    }];
     let (action, button) = (path("/workloads", name) + "/delete", t!("page-delete-workload"));
-    Block::Details(button.clone(), vec![Block::Form(Form { action, fields, button, kind: FormKind::Destructive })])
+    Block::Details(
+        button.clone(),
+        vec![Block::Form(Form { action, fields, button, kind: FormKind::Destructive })],
+    )
 }
 
 /// Lists all clusters with the reasons why the workload cannot run there.
 fn matrix(report: &Report) -> Section {
     let row = |cluster: &ClusterReport| {
         let name = cluster.cluster.to_string();
-        let reasons: Vec<String> = why::failed(cluster).map(|reason| phrase(&reason.to_phrase())).collect();
+        let reasons: Vec<String> =
+            why::failed(cluster).map(|reason| phrase(&reason.to_phrase())).collect();
         let verdict = match (cluster.holds, reasons.is_empty()) {
             (Some(role), true) => Cell::marked(Tone::Good, placing::role(role)),
             (Some(role), false) => Cell::marked(Tone::Warning, placing::role(role)),
@@ -125,17 +164,31 @@ fn matrix(report: &Report) -> Section {
             (None, false) => Cell::marked(Tone::Bad, t!("page-does-not-fit")),
         };
         let why = if reasons.is_empty() { t!("page-every-rule") } else { reasons.join(" ") };
-        vec![Cell::link(name.as_str(), path("/clusters", &name)), cluster.site.to_string().into(), verdict, why.into()]
+        vec![
+            Cell::link(name.as_str(), path("/clusters", &name)),
+            cluster.site.to_string().into(),
+            verdict,
+            why.into(),
+        ]
     };
 
     let table = Table {
         caption: t!("page-why"),
-        head: vec![t!("column-cluster"), t!("column-site"), t!("column-state"), t!("column-reason")],
+        head: vec![
+            t!("column-cluster"),
+            t!("column-site"),
+            t!("column-state"),
+            t!("column-reason"),
+        ],
         rows: report.clusters.iter().map(row).collect(),
         empty: t!("why-no-cluster"),
     };
     // The report is about the next copy to place, which may be the standby.
-    let sought = t!("why-sought", workload = report.workload.to_string(), role = placing::role(report.sought));
+    let sought = t!(
+        "why-sought",
+        workload = report.workload.to_string(),
+        role = placing::role(report.sought)
+    );
     section("why", t!("page-why"), vec![Block::Text(sought), Block::Table(table)])
 }
 
@@ -145,7 +198,8 @@ fn history(ui: &WebUi, name: &str) -> Section {
     for kind in [Kind::Change, Kind::Incident] {
         for resource in ui.live.of_workload(kind, name) {
             let (what, state) = if let Ok(change) = from_resource::<ChangeTicket>(&resource) {
-                let state = if change.closed { t!("page-change-closed") } else { t!("page-change-open") };
+                let state =
+                    if change.closed { t!("page-change-closed") } else { t!("page-change-open") };
                 (t!("page-change", what = reviews::cause(ui, &change.description)), state.into())
             } else if let Ok(incident) = from_resource::<Incident>(&resource) {
                 let what = verbund_texts::happened(&incident.reason);
@@ -164,7 +218,8 @@ fn history(ui: &WebUi, name: &str) -> Section {
 
     all.sort_by(|one, other| other.0.cmp(&one.0));
     let more = all.len().saturating_sub(EVENTS);
-    let row = |(at, what, state): (String, String, Cell)| vec![local_of(&at).into(), what.into(), state];
+    let row =
+        |(at, what, state): (String, String, Cell)| vec![local_of(&at).into(), what.into(), state];
     let table = Table {
         caption: t!("page-history"),
         head: vec![t!("column-created"), t!("page-what"), t!("column-state")],
@@ -178,7 +233,8 @@ fn history(ui: &WebUi, name: &str) -> Section {
 /// Deletes a workload.
 pub async fn delete(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failure> {
     form.sure()?;
-    ui.write(t!("about-delete", what = name), Command::DeleteWorkload { name: name.parse()? }).await?;
+    ui.write(t!("about-delete", what = name), Command::DeleteWorkload { name: name.parse()? })
+        .await?;
     Ok("/workloads".to_owned())
 }
 
@@ -188,7 +244,8 @@ pub async fn confirm_stopped(ui: &WebUi, name: &str, form: &Input) -> Result<Str
         return Err(Failure::usage(t!("page-not-vouched")).remedy(t!("page-tick")));
     }
 
-    let (workload, cluster): (WorkloadName, ClusterName) = (name.parse()?, form.get("cluster").parse()?);
+    let (workload, cluster): (WorkloadName, ClusterName) =
+        (name.parse()?, form.get("cluster").parse()?);
     let about = t!("about-fence", workload = workload.to_string(), cluster = cluster.to_string());
     let epoch = form.get("epoch").parse()?;
     ui.write(about, Command::ConfirmFence { workload, cluster, epoch }).await?;

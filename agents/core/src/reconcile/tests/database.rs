@@ -17,8 +17,11 @@ use crate::desired::{DesiredDatabase, Measuring};
 use crate::observed::ObservedPod;
 use crate::postgres::{Database, Observer, Sample, Seen};
 
-const KINDS: [&str; 3] =
-    ["postgresql.cnpg.io/v1/Cluster", "postgresql.cnpg.io/v1/ScheduledBackup", "barmancloud.cnpg.io/v1/ObjectStore"];
+const KINDS: [&str; 3] = [
+    "postgresql.cnpg.io/v1/Cluster",
+    "postgresql.cnpg.io/v1/ScheduledBackup",
+    "barmancloud.cnpg.io/v1/ObjectStore",
+];
 const END: WalEnd = WalEnd { major: 17, timeline: 1, position: 100 };
 const WRITABLE: Sample = Sample {
     writable: true,
@@ -41,8 +44,11 @@ fn cluster(name: &str) -> ClusterName {
 
 /// Returns the log of a database whose standby is current. This cluster is `alpha`.
 fn log(primary: &str, standby: &str) -> Replication {
-    let copy =
-        |port| DatabaseCopy { address: format!("192.0.2.1:{port}").parse().ok(), complete_until: Some(1), kept: false };
+    let copy = |port| DatabaseCopy {
+        address: format!("192.0.2.1:{port}").parse().ok(),
+        complete_until: Some(1),
+        kept: false,
+    };
     Replication {
         workload: "wohngeld".parse().unwrap(),
         primary: cluster(primary),
@@ -61,7 +67,13 @@ fn log(primary: &str, standby: &str) -> Replication {
 
 /// Returns the log after a failover from `alpha` to `beta`.
 fn failed_over(serving: bool, own: DatabaseCopy) -> Replication {
-    let mut log = Replication { epoch: 2, serving, state: ReplicaState::Detached, lineage: 20, ..log("beta", "alpha") };
+    let mut log = Replication {
+        epoch: 2,
+        serving,
+        state: ReplicaState::Detached,
+        lineage: 20,
+        ..log("beta", "alpha")
+    };
     log.copies.insert(cluster("alpha"), own);
     log
 }
@@ -79,7 +91,8 @@ struct Site {
 
 impl Site {
     fn new(role: DesiredRole) -> Self {
-        let bootstrap = json!({ "initdb": { "database": "fach", "owner": "amt", "encoding": "UTF8" } });
+        let bootstrap =
+            json!({ "initdb": { "database": "fach", "owner": "amt", "encoding": "UTF8" } });
         let database = json!({
             "apiVersion": "postgresql.cnpg.io/v1", "kind": "Cluster", "metadata": { "name": "db" },
             "spec": { "instances": 1, "bootstrap": bootstrap },
@@ -134,11 +147,11 @@ impl Site {
 
     /// The owner changes the `Cluster` in the manifests.
     fn write(&mut self, spec: Value) {
-        let mut body =
-            json!({ "apiVersion": "postgresql.cnpg.io/v1", "kind": "Cluster", "metadata": { "name": "db" } });
+        let mut body = json!({ "apiVersion": "postgresql.cnpg.io/v1", "kind": "Cluster", "metadata": { "name": "db" } });
         body["spec"] = spec;
-        self.copy.manifests =
-            [&deployment(), &body].map(|one| verbund_model::Document::from_value(one).unwrap()).into();
+        self.copy.manifests = [&deployment(), &body]
+            .map(|one| verbund_model::Document::from_value(one).unwrap())
+            .into();
         self.run();
     }
 
@@ -148,7 +161,8 @@ impl Site {
             "workload": "wohngeld", "lineage": 10, "standby": "alpha", "stuck": stuck, "upgrading": false, "skipsStandby": false,
         "hasOwnWalSize": false,
         });
-        let measuring = Measuring { check: serde_json::from_value(check).unwrap(), standby_has_lease: true };
+        let measuring =
+            Measuring { check: serde_json::from_value(check).unwrap(), standby_has_lease: true };
         self.copy.database.as_mut().unwrap().measuring = Some(measuring);
         self.run()
     }
@@ -164,7 +178,8 @@ impl Site {
             let observed = self.toy.observe();
             let database = Database::of(&self.copy, &observed, &fixture.name, self.seen.clone());
             let context = Context { database: database.as_ref(), ..fixture.context() };
-            let actions = reconcile(&self.copy.workload, Some(&self.copy), &observed, self.given, &context);
+            let actions =
+                reconcile(&self.copy.workload, Some(&self.copy), &observed, self.given, &context);
 
             // The operator owns the status, so it outlasts the agent's writes.
             let status = self.live().map(|live| live["status"].clone());
@@ -186,7 +201,11 @@ impl Site {
     }
 
     fn live(&mut self) -> Option<&mut Value> {
-        self.toy.objects.iter_mut().find(|(key, _)| key.kind.kind == "Cluster").map(|(_, body)| body)
+        self.toy
+            .objects
+            .iter_mut()
+            .find(|(key, _)| key.kind.kind == "Cluster")
+            .map(|(_, body)| body)
     }
 
     fn spec(&mut self) -> Value {
@@ -201,7 +220,9 @@ impl Site {
 fn reports(actions: &[Action]) -> Vec<&DatabaseReport> {
     actions
         .iter()
-        .filter_map(|action| if let Act::ReportDatabase { report } = &action.act { Some(report) } else { None })
+        .filter_map(|action| {
+            if let Act::ReportDatabase { report } = &action.act { Some(report) } else { None }
+        })
         .collect()
 }
 
@@ -226,7 +247,11 @@ fn application_starts_once_the_log_knows_the_database() {
 #[test]
 fn application_waits_in_an_open_namespace_too() {
     let mut site = Site::new(DesiredRole::Active);
-    settle(&mut site.toy, &DesiredCopy { manifests: [].into(), database: None, ..site.copy.clone() }, HELD);
+    settle(
+        &mut site.toy,
+        &DesiredCopy { manifests: [].into(), database: None, ..site.copy.clone() },
+        HELD,
+    );
     site.run();
     assert_eq!(site.pods(), ["db-0"]);
 }
@@ -234,10 +259,19 @@ fn application_waits_in_an_open_namespace_too() {
 #[test]
 fn commits_wait_exactly_while_the_log_says_so() {
     let mut site = Site::primary();
-    for state in [ReplicaState::Detached, ReplicaState::Joining, ReplicaState::Streaming, ReplicaState::Current] {
+    for state in [
+        ReplicaState::Detached,
+        ReplicaState::Joining,
+        ReplicaState::Streaming,
+        ReplicaState::Current,
+    ] {
         site.follow(DesiredRole::Active, 1, Replication { state, ..log("alpha", "beta") });
         let synchronous = &site.spec()["postgresql"]["synchronous"];
-        assert_eq!(synchronous["standbyNamesPre"] == json!(["verbund-site-beta"]), state.is_synchronous(), "{state:?}");
+        assert_eq!(
+            synchronous["standbyNamesPre"] == json!(["verbund-site-beta"]),
+            state.is_synchronous(),
+            "{state:?}"
+        );
         assert_eq!(synchronous.is_null(), !state.is_synchronous());
     }
 }
@@ -260,10 +294,15 @@ fn first_copy_does_not_count_as_the_standby() {
         let mut all = spec["externalClusters"].as_array().unwrap().iter();
         all.find(|one| one["name"] == *name).unwrap()["connectionParameters"].clone()
     };
-    let (copy, stream) =
-        (parameters(&spec["bootstrap"]["pg_basebackup"]["source"]), parameters(&spec["replica"]["source"]));
+    let (copy, stream) = (
+        parameters(&spec["bootstrap"]["pg_basebackup"]["source"]),
+        parameters(&spec["replica"]["source"]),
+    );
     assert_eq!((&copy["port"], &copy["application_name"]), (&json!("31002"), &Value::Null));
-    assert_eq!((&stream["port"], &stream["application_name"]), (&json!("31002"), &json!("verbund-site-alpha")));
+    assert_eq!(
+        (&stream["port"], &stream["application_name"]),
+        (&json!("31002"), &json!("verbund-site-alpha"))
+    );
 }
 
 #[test]
@@ -279,7 +318,10 @@ fn promoted_standby_starts_the_application_once_it_is_writable() {
     let actions = site.follow(DesiredRole::Active, 2, promoted);
     assert!(!acts(&actions).contains(&"pods"), "{actions:?}");
     let spec = site.spec();
-    assert!(spec["replica"]["primary"] == "verbund-site-alpha" && spec["postgresql"]["synchronous"].is_null());
+    assert!(
+        spec["replica"]["primary"] == "verbund-site-alpha"
+            && spec["postgresql"]["synchronous"].is_null()
+    );
     assert_eq!(site.pods(), ["db-0"]);
     site.seen.sample = Some(WRITABLE);
     site.run();
@@ -300,7 +342,10 @@ fn lost_lease_stops_the_application_but_not_the_database() {
 fn former_primary_stops_unchanged_and_is_deleted_once_the_log_allows_it() {
     let mut site = Site::primary();
     let (before, has_rows) = (site.spec(), log("alpha", "beta").copies[&cluster("alpha")].clone());
-    assert!(acts(&site.follow(DesiredRole::Stopping, 1, failed_over(false, has_rows.clone()))).contains(&"receipt"));
+    assert!(
+        acts(&site.follow(DesiredRole::Stopping, 1, failed_over(false, has_rows.clone())))
+            .contains(&"receipt")
+    );
     site.follow(DesiredRole::Standby, 0, failed_over(false, has_rows));
     assert_eq!((site.spec(), site.pods()), (before, vec![]));
     // Its volumes must be gone before the new copy starts.
@@ -315,11 +360,14 @@ fn former_primary_stops_unchanged_and_is_deleted_once_the_log_allows_it() {
 #[test]
 fn kept_database_is_deleted_only_at_its_owners_request() {
     let mut site = Site::primary();
-    let (before, kept) = (site.spec(), DatabaseCopy { address: None, complete_until: Some(1), kept: true });
+    let (before, kept) =
+        (site.spec(), DatabaseCopy { address: None, complete_until: Some(1), kept: true });
     // A request from before the failover does not count.
     site.seen = Seen { released: Some(10), ..Seen::default() };
     let actions = site.follow(DesiredRole::Standby, 0, failed_over(true, kept));
-    assert!(matches!(phase(&actions), Some(CopyPhase::Failed { reason }) if reason.contains("verbund delete data")));
+    assert!(
+        matches!(phase(&actions), Some(CopyPhase::Failed { reason }) if reason.contains("verbund delete data"))
+    );
     assert!(reports(&actions).is_empty() && site.pods().is_empty());
     site.seen.released = Some(20);
     assert_eq!(reports(&site.run())[0], &DatabaseReport::Discarded { lineage: 20 });
@@ -344,16 +392,18 @@ fn promoted_database_is_kept_if_the_log_names_another_primary() {
         let mut site = Site::primary();
         site.seen.hopeless = true;
 
-        let actions = site.follow(DesiredRole::Standby, 0, Replication { state, ..log("beta", "alpha") });
+        let actions =
+            site.follow(DesiredRole::Standby, 0, Replication { state, ..log("beta", "alpha") });
         assert!(site.live().is_some() && site.pods().is_empty() && reports(&actions).is_empty());
     }
 }
 
 #[test]
 fn lost_lease_stops_a_database_whose_commits_do_not_wait() {
-    for (role, state) in
-        [(DesiredRole::Active, ReplicaState::Detached), (DesiredRole::Stopping, ReplicaState::Streaming)]
-    {
+    for (role, state) in [
+        (DesiredRole::Active, ReplicaState::Detached),
+        (DesiredRole::Stopping, ReplicaState::Streaming),
+    ] {
         let mut site = Site::primary();
         let log = Replication { state, ..log("alpha", "beta") };
         site.follow(DesiredRole::Active, 1, log.clone());
@@ -369,9 +419,21 @@ fn lost_lease_stops_a_database_whose_commits_do_not_wait() {
 #[test]
 fn restarted_agent_without_a_lease_stops_a_promoted_database() {
     let mut site = Site::standby();
-    let promoted = Replication { serving: false, standby: None, state: ReplicaState::Detached, ..log("alpha", "beta") };
+    let promoted = Replication {
+        serving: false,
+        standby: None,
+        state: ReplicaState::Detached,
+        ..log("alpha", "beta")
+    };
     let without_state = |site: &Site| {
-        acts(&reconcile(&site.copy.workload, None, &site.toy.observe(), LOST, &ClusterFixture::new().context())).len()
+        acts(&reconcile(
+            &site.copy.workload,
+            None,
+            &site.toy.observe(),
+            LOST,
+            &ClusterFixture::new().context(),
+        ))
+        .len()
     };
 
     assert_eq!(without_state(&site), 0);
@@ -393,8 +455,8 @@ fn lost_lease_stops_a_primary_if_a_third_database_could_be_promoted() {
 /// Gives a primary two instances, of which these are ready. Returns the spec of its `Cluster`.
 fn with_ready(site: &mut Site, ready: &[&str]) -> Value {
     site.write(json!({ "instances": 2 }));
-    site.seen.sample =
-        Some(Sample { local_replicas: u64::from(ready.len() > 1), ..WRITABLE }).filter(|_| ready.contains(&"db-0"));
+    site.seen.sample = Some(Sample { local_replicas: u64::from(ready.len() > 1), ..WRITABLE })
+        .filter(|_| ready.contains(&"db-0"));
     site.live().unwrap()["status"] = json!({
         "currentPrimary": "db-0", "targetPrimary": "db-0", "instanceNames": ["db-0", "db-1"],
         "instancesStatus": { "healthy": ready },
@@ -409,14 +471,25 @@ fn commits_wait_for_a_second_instance_only_while_it_is_ready() {
 
     let both = with_ready(&mut site, &["db-0", "db-1"]);
     let synchronous = &both["postgresql"]["synchronous"];
-    assert!(synchronous["number"] == 2 && synchronous["failoverQuorum"] == true && both["failoverDelay"].is_null());
+    assert!(
+        synchronous["number"] == 2
+            && synchronous["failoverQuorum"] == true
+            && both["failoverDelay"].is_null()
+    );
     assert_eq!(with_ready(&mut site, &[]), both, "nothing changes while the primary is down");
 
     let alone = with_ready(&mut site, &["db-0"]);
     let synchronous = &alone["postgresql"]["synchronous"];
-    assert!(synchronous["number"] == 1 && synchronous["standbyNamesPre"] == json!(["verbund-site-beta"]));
+    assert!(
+        synchronous["number"] == 1
+            && synchronous["standbyNamesPre"] == json!(["verbund-site-beta"])
+    );
     assert_eq!(alone["failoverDelay"], i32::MAX);
-    assert_eq!(with_ready(&mut site, &["db-1"]), alone, "the instance that was down must not be promoted");
+    assert_eq!(
+        with_ready(&mut site, &["db-1"]),
+        alone,
+        "the instance that was down must not be promoted"
+    );
 }
 
 #[test]
@@ -432,7 +505,10 @@ fn other_instances_stop_while_the_primary_has_no_pod_and_none_may_replace_it() {
     for (ready, stops) in [(&["db-0"][..], true), (&["db-0", "db-1"], false)] {
         let mut site = Site::primary();
         with_ready(&mut site, ready);
-        site.toy.pods.insert("db-1".into(), ObservedPod { name: "db-1".into(), ..site.toy.pods["db-0"].clone() });
+        site.toy.pods.insert(
+            "db-1".into(),
+            ObservedPod { name: "db-1".into(), ..site.toy.pods["db-0"].clone() },
+        );
         site.run();
         assert!(site.pods().contains(&"db-1"));
 
@@ -450,8 +526,11 @@ fn rejected_manifest_falls_back_to_the_last_one_with_the_logs_decisions() {
     site.write(json!({ "instances": 0 }));
     site.toy.objects = before;
 
-    let actions =
-        site.follow(DesiredRole::Active, 1, Replication { state: ReplicaState::Detached, ..log("alpha", "beta") });
+    let actions = site.follow(
+        DesiredRole::Active,
+        1,
+        Replication { state: ReplicaState::Detached, ..log("alpha", "beta") },
+    );
     let fallbacks = actions.iter().filter_map(|action| match &action.act {
         Act::Apply { object } => Some(&object.fallback.as_ref()?.body["spec"]),
         _ => None,
@@ -464,11 +543,21 @@ fn rejected_manifest_falls_back_to_the_last_one_with_the_logs_decisions() {
 #[test]
 fn unknown_kind_in_the_manifests_does_not_make_commits_wait() {
     let mut site = Site::primary();
-    let unknown = json!({ "apiVersion": "example.org/v1", "kind": "Unknown", "metadata": { "name": "one" } });
-    site.copy.manifests =
-        site.copy.manifests.iter().cloned().chain(verbund_model::Document::from_value(&unknown)).collect();
+    let unknown =
+        json!({ "apiVersion": "example.org/v1", "kind": "Unknown", "metadata": { "name": "one" } });
+    site.copy.manifests = site
+        .copy
+        .manifests
+        .iter()
+        .cloned()
+        .chain(verbund_model::Document::from_value(&unknown))
+        .collect();
 
-    site.follow(DesiredRole::Active, 1, Replication { state: ReplicaState::Detached, ..log("alpha", "beta") });
+    site.follow(
+        DesiredRole::Active,
+        1,
+        Replication { state: ReplicaState::Detached, ..log("alpha", "beta") },
+    );
     assert!(site.spec()["postgresql"]["synchronous"].is_null());
 }
 
@@ -481,7 +570,8 @@ fn copy_keeps_more_wal_only_if_the_primary_does() {
     assert_eq!(site.spec()["postgresql"]["parameters"]["wal_keep_size"], "512MB");
 
     let check = json!({ "workload": "wohngeld", "lineage": 10, "upgrading": false, "skipsStandby": false, "hasOwnWalSize": true });
-    let measuring = Measuring { check: serde_json::from_value(check).unwrap(), standby_has_lease: true };
+    let measuring =
+        Measuring { check: serde_json::from_value(check).unwrap(), standby_has_lease: true };
     site.copy.database.as_mut().unwrap().measuring = Some(measuring);
     site.run();
     assert_eq!(site.spec()["postgresql"]["parameters"]["wal_keep_size"], "10240MB");
@@ -493,7 +583,11 @@ fn receiving_instance_is_replaced_only_once_the_standby_is_detached() {
     site.write(json!({ "instances": 3 }));
     assert_eq!(site.spec()["failoverDelay"], i32::MAX);
 
-    site.follow(DesiredRole::Standby, 0, Replication { state: ReplicaState::Detached, ..log("beta", "alpha") });
+    site.follow(
+        DesiredRole::Standby,
+        0,
+        Replication { state: ReplicaState::Detached, ..log("beta", "alpha") },
+    );
     assert!(site.spec()["failoverDelay"].is_null());
 }
 
@@ -501,7 +595,8 @@ fn receiving_instance_is_replaced_only_once_the_standby_is_detached() {
 fn pod_without_postgres_is_replaced() {
     let mut site = with_image(Site::standby(), "postgres:16.4");
     site.seen = Seen { is_down: true, ..Seen::default() };
-    let restarts = |actions: Vec<Action>| actions.iter().any(|action| action.why == Why::BlocksPrimary);
+    let restarts =
+        |actions: Vec<Action>| actions.iter().any(|action| action.why == Why::BlocksPrimary);
     assert!(!restarts(site.run()));
 
     site.seen.needs_restart = true;
@@ -518,15 +613,17 @@ fn owners_settings_come_before_the_defaults() {
             && spec["monitoring"]["disableDefaultQueries"] == true
     );
 
-    let postgres =
-        json!({ "parameters": { "wal_keep_size": "1GB" }, "pg_hba": ["host app app 10.0.0.0/8 scram-sha-256"] });
+    let postgres = json!({ "parameters": { "wal_keep_size": "1GB" }, "pg_hba": ["host app app 10.0.0.0/8 scram-sha-256"] });
     site.write(json!({ "storage": { "size": "40Gi" }, "postgresql": postgres, "monitoring": {} }));
     let spec = site.spec();
     assert!(
         spec["postgresql"]["parameters"]["wal_keep_size"] == "1GB"
             && spec["monitoring"]["disableDefaultQueries"].is_null()
     );
-    assert_eq!(spec["postgresql"]["pg_hba"], json!([postgres["pg_hba"][0], "hostnossl all all all reject"]));
+    assert_eq!(
+        spec["postgresql"]["pg_hba"],
+        json!([postgres["pg_hba"][0], "hostnossl all all all reject"])
+    );
 }
 
 #[test]
@@ -544,7 +641,9 @@ fn older_agent_changes_nothing_and_says_why() {
     assert!(!serde_json::to_string(&site.copy).unwrap().contains("\"database\":{"));
     let actions = site.run();
     assert!(acts(&actions).iter().all(|act| *act == "report"));
-    assert!(matches!(phase(&actions), Some(CopyPhase::Starting { reason }) if reason.contains("too old")));
+    assert!(
+        matches!(phase(&actions), Some(CopyPhase::Starting { reason }) if reason.contains("too old"))
+    );
 }
 
 #[test]

@@ -15,18 +15,25 @@ enum Registry {
 }
 
 /// Runs rounds until the cluster is settled. Returns the image of the Deployment, and the phase.
-fn run(toy: &mut Toy, copy: &DesiredCopy, registry: Registry) -> (Option<String>, Option<CopyPhase>) {
+fn run(
+    toy: &mut Toy,
+    copy: &DesiredCopy,
+    registry: Registry,
+) -> (Option<String>, Option<CopyPhase>) {
     let mut last = None;
     for _ in 0..12 {
         let (fixture, observed) = (ClusterFixture::new(), toy.observe());
-        let needs = MirrorNeeds::of(copy, &observed, fixture.cluster(), !matches!(registry, Registry::Off));
+        let needs =
+            MirrorNeeds::of(copy, &observed, fixture.cluster(), !matches!(registry, Registry::Off));
         let answer = match registry {
             Registry::Off | Registry::Copying => None,
             Registry::Has => Some(Ok(SITE.to_owned())),
             Registry::Fails => Some(Err("no answer".to_owned())),
         };
         let questions = needs.questions().into_iter();
-        let mirror = needs.answered(&questions.filter_map(|question| Some((question, answer.clone()?))).collect());
+        let mirror = needs.answered(
+            &questions.filter_map(|question| Some((question, answer.clone()?))).collect(),
+        );
         let context = Context { mirror: Some(&mirror), ..fixture.context() };
 
         let actions = reconcile(&copy.workload, Some(copy), &observed, HELD, &context);
@@ -54,11 +61,18 @@ fn changed() -> serde_json::Value {
 fn new_pods_wait_for_the_copy_of_their_image() {
     let (mut toy, copy) = (Toy::default(), copy(PARALLEL, DesiredRole::Active, 1, &bodies()));
     let (image, phase) = run(&mut toy, &copy, Registry::Copying);
-    assert!(image.is_none() && matches!(phase, Some(CopyPhase::Starting { reason }) if reason.contains("web:1")));
+    assert!(
+        image.is_none()
+            && matches!(phase, Some(CopyPhase::Starting { reason }) if reason.contains("web:1"))
+    );
     assert_eq!(run(&mut toy, &copy, Registry::Has), ready(SITE));
 
     let mut toy = Toy::default();
-    assert_eq!(run(&mut toy, &copy, Registry::Fails), ready("web:1"), "without a copy, pods use the original");
+    assert_eq!(
+        run(&mut toy, &copy, Registry::Fails),
+        ready("web:1"),
+        "without a copy, pods use the original"
+    );
 }
 
 #[test]
@@ -74,7 +88,11 @@ fn copying_restarts_nothing_when_it_begins_or_ends() {
     for registry in [Registry::Fails, Registry::Copying, Registry::Off] {
         assert_eq!(run(&mut toy, &second, registry), ready(SITE));
     }
-    assert_eq!(run(&mut toy, &first, Registry::Off), ready("web:1"), "a new template uses no copy without the option");
+    assert_eq!(
+        run(&mut toy, &first, Registry::Off),
+        ready("web:1"),
+        "a new template uses no copy without the option"
+    );
 }
 
 #[test]

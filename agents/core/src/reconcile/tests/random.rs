@@ -1,4 +1,5 @@
-//! Checks invariants with random sequences of desired states, leases, failures and actions of users.
+//! Checks invariants with random sequences of desired states, leases, failures and actions of
+//! users.
 
 use proptest::prelude::*;
 
@@ -75,15 +76,26 @@ impl World {
 
     fn look(&self) -> Vec<Action> {
         let fixture = ClusterFixture::new();
-        let right = if self.ignores_lease { Right::Held { generation: self.copy.generation } } else { self.right };
+        let right = if self.ignores_lease {
+            Right::Held { generation: self.copy.generation }
+        } else {
+            self.right
+        };
         let given = Given { right, ..HELD };
-        reconcile(&self.copy.workload, Some(&self.copy), &self.toy.observe(), given, &fixture.context())
+        reconcile(
+            &self.copy.workload,
+            Some(&self.copy),
+            &self.toy.observe(),
+            given,
+            &fixture.context(),
+        )
     }
 
     fn run(&mut self, event: &Event) -> Result<(), String> {
         match event {
             Event::Desire(role, rises) => {
-                let raise = *rises || (*role == DesiredRole::Active && self.copy.role != DesiredRole::Active);
+                let raise = *rises
+                    || (*role == DesiredRole::Active && self.copy.role != DesiredRole::Active);
                 self.copy.role = *role;
                 self.copy.epoch += u64::from(raise);
             }
@@ -128,12 +140,16 @@ impl World {
             let opens = match &action.act {
                 Act::Apply { object } => !pods::is_inert(&object.key.kind) && !is_replica(object),
                 Act::EnsureNamespace { objects } => {
-                    let namespace = objects.iter().find(|object| object.key.is_namespace()).map(|object| &object.body);
+                    let namespace = objects
+                        .iter()
+                        .find(|object| object.key.is_namespace())
+                        .map(|object| &object.body);
                     let facts = namespace.or(self.toy.namespace()).map(Facts::read);
                     let admits_all = facts.is_none_or(|facts| !(facts.fenced && facts.standby));
                     admits_all
                         && objects.iter().any(|object| {
-                            object.key.kind.kind == "ResourceQuota" && object.body["spec"]["hard"]["pods"] != "0"
+                            object.key.kind.kind == "ResourceQuota"
+                                && object.body["spec"]["hard"]["pods"] != "0"
                         })
                 }
                 _ => false,
@@ -166,16 +182,21 @@ impl World {
     }
 }
 
-fn play(mode: verbund_model::resource::Mode, ignores_lease: bool, events: &[Event]) -> Result<World, String> {
+fn play(
+    mode: verbund_model::resource::Mode,
+    ignores_lease: bool,
+    events: &[Event],
+) -> Result<World, String> {
     let mut world = World::new(mode, ignores_lease);
     events.iter().try_for_each(|event| world.run(event))?;
     Ok(world)
 }
 
-/// Returns true if the agent alone, without a new epoch, reaches the desired role: an active copy is ready, and a stopping one has
-/// its receipt.
+/// Returns true if the agent alone, without a new epoch, reaches the desired role: an active copy
+/// is ready, and a stopping one has its receipt.
 fn heals(world: &mut World, right: Right) -> bool {
-    // An action may fail because an earlier one of its round changed the object. The next round repeats it.
+    // An action may fail because an earlier one of its round changed the object. The next round
+    // repeats it.
     world.right = right;
     for _ in 0..12 {
         world.run(&Event::Act(usize::MAX)).unwrap();
@@ -191,7 +212,9 @@ fn heals(world: &mut World, right: Right) -> bool {
             let may_run = |pod: &ObservedPod| pod.epoch == epoch || !world.copy.is_exclusive();
             phase(&actions) == Some(CopyPhase::Ready) && pods.peek().is_some() && pods.all(may_run)
         }
-        DesiredRole::Stopping => actions.iter().any(|action| action.act == Act::SignReceipt { epoch }),
+        DesiredRole::Stopping => {
+            actions.iter().any(|action| action.act == Act::SignReceipt { epoch })
+        }
         _ => pods.next().is_none(),
     }
 }

@@ -5,8 +5,15 @@ use super::*;
 use crate::desired::{DesiredSecret, SecretContent, SecretText};
 
 fn opened(name: &str, stamp: &str, pairs: &[(&str, &str)]) -> DesiredSecret {
-    let data = pairs.iter().map(|(key, value)| ((*key).to_owned(), SecretText::new(value.as_bytes()))).collect();
-    DesiredSecret { name: name.parse().unwrap(), stamp: stamp.to_owned(), content: SecretContent::Opened { data } }
+    let data = pairs
+        .iter()
+        .map(|(key, value)| ((*key).to_owned(), SecretText::new(value.as_bytes())))
+        .collect();
+    DesiredSecret {
+        name: name.parse().unwrap(),
+        stamp: stamp.to_owned(),
+        content: SecretContent::Opened { data },
+    }
 }
 
 fn closed(name: &str, stamp: &str) -> DesiredSecret {
@@ -24,11 +31,16 @@ fn settled(toy: &mut Toy, copy: &DesiredCopy) -> CopyPhase {
 }
 
 fn live<'a>(toy: &'a Toy, kind: &str, name: &str) -> Option<&'a Value> {
-    toy.objects.iter().find(|(key, _)| key.kind.kind == kind && key.name == name).map(|(_, body)| body)
+    toy.objects
+        .iter()
+        .find(|(key, _)| key.kind.kind == kind && key.name == name)
+        .map(|(_, body)| body)
 }
 
 fn template_stamp(toy: &Toy) -> Value {
-    live(toy, "Deployment", "web").unwrap()["spec"]["template"]["metadata"]["annotations"][names::SECRETS].clone()
+    live(toy, "Deployment", "web").unwrap()["spec"]["template"]["metadata"]["annotations"]
+        [names::SECRETS]
+        .clone()
 }
 
 #[test]
@@ -50,11 +62,20 @@ fn secret_is_created_before_its_readers() {
 #[test]
 fn only_changed_values_replace_pods() {
     let mut toy = Toy::default();
-    settled(&mut toy, &with(vec![opened("db", "1-1", &[("password", "hunter2")])], DesiredRole::Active));
+    settled(
+        &mut toy,
+        &with(vec![opened("db", "1-1", &[("password", "hunter2")])], DesiredRole::Active),
+    );
     let before = toy.objects.clone();
-    settled(&mut toy, &with(vec![opened("db", "1-1", &[("password", "hunter2")])], DesiredRole::Active));
+    settled(
+        &mut toy,
+        &with(vec![opened("db", "1-1", &[("password", "hunter2")])], DesiredRole::Active),
+    );
     assert_eq!(toy.objects, before, "an unchanged secret must not be written");
-    settled(&mut toy, &with(vec![opened("db", "1-2", &[("password", "hunter3")])], DesiredRole::Active));
+    settled(
+        &mut toy,
+        &with(vec![opened("db", "1-2", &[("password", "hunter3")])], DesiredRole::Active),
+    );
     assert_eq!(live(&toy, "Secret", "db").unwrap()["data"]["password"], "aHVudGVyMw==");
     assert_eq!(template_stamp(&toy), "db=1-2");
 }
@@ -63,17 +84,26 @@ fn only_changed_values_replace_pods() {
 fn unreadable_secret_blocks_start() {
     let mut toy = Toy::default();
     let said = settled(&mut toy, &with(vec![closed("db", "1-1")], DesiredRole::Active));
-    assert!(matches!(&said, CopyPhase::Failed { reason } if reason.contains("the token is away")), "{said:?}");
+    assert!(
+        matches!(&said, CopyPhase::Failed { reason } if reason.contains("the token is away")),
+        "{said:?}"
+    );
     assert!(live(&toy, "Deployment", "web").is_none() && toy.pods.is_empty());
 }
 
 #[test]
 fn unreadable_secret_keeps_running_pods() {
     let mut toy = Toy::default();
-    settled(&mut toy, &with(vec![opened("db", "1-1", &[("password", "hunter2")])], DesiredRole::Active));
+    settled(
+        &mut toy,
+        &with(vec![opened("db", "1-1", &[("password", "hunter2")])], DesiredRole::Active),
+    );
     let before = toy.objects.clone();
     // The Secret already has these values, so the daemon need not open them.
-    assert_eq!(settled(&mut toy, &with(vec![closed("db", "1-1")], DesiredRole::Active)), CopyPhase::Ready);
+    assert_eq!(
+        settled(&mut toy, &with(vec![closed("db", "1-1")], DesiredRole::Active)),
+        CopyPhase::Ready
+    );
     assert_eq!(toy.objects, before);
 
     // New values cannot be opened: the old Secret and the running pods stay.
@@ -94,11 +124,25 @@ fn standby_has_the_current_secrets() {
 #[test]
 fn changed_type_recreates_the_secret() {
     let mut toy = Toy::default();
-    settled(&mut toy, &with(vec![opened("web-tls", "1-1", &[("tls.crt", "c")])], DesiredRole::Active));
+    settled(
+        &mut toy,
+        &with(vec![opened("web-tls", "1-1", &[("tls.crt", "c")])], DesiredRole::Active),
+    );
     assert_eq!(live(&toy, "Secret", "web-tls").unwrap()["type"], "Opaque");
-    let tls = with(vec![opened("web-tls", "1-2", &[("tls.crt", "c"), ("tls.key", "k")])], DesiredRole::Active);
-    let actions = reconcile(&tls.workload, Some(&tls), &toy.observe(), HELD, &ClusterFixture::new().context());
-    assert!(actions.iter().any(|action| matches!(&action.act, Act::Prune { objects } if objects[0].name == "web-tls")));
+    let tls = with(
+        vec![opened("web-tls", "1-2", &[("tls.crt", "c"), ("tls.key", "k")])],
+        DesiredRole::Active,
+    );
+    let actions = reconcile(
+        &tls.workload,
+        Some(&tls),
+        &toy.observe(),
+        HELD,
+        &ClusterFixture::new().context(),
+    );
+    assert!(actions.iter().any(
+        |action| matches!(&action.act, Act::Prune { objects } if objects[0].name == "web-tls")
+    ));
     settled(&mut toy, &tls);
     assert_eq!(live(&toy, "Secret", "web-tls").unwrap()["type"], "kubernetes.io/tls");
     let pull = opened("pull", "1-1", &[(".dockerconfigjson", "{}")]);
@@ -136,9 +180,18 @@ fn reported_pod_messages_are_redacted() {
             Arc::make_mut(&mut object.live)["status"] = status.clone();
         }
     }
-    let said = phase(&reconcile(&copy.workload, Some(&copy), &observed, HELD, &ClusterFixture::new().context()));
+    let said = phase(&reconcile(
+        &copy.workload,
+        Some(&copy),
+        &observed,
+        HELD,
+        &ClusterFixture::new().context(),
+    ));
     let shown = format!("{said:?}");
-    assert!(shown.contains("cannot log in with <not shown>") && !shown.contains("hunter2"), "{shown}");
+    assert!(
+        shown.contains("cannot log in with <not shown>") && !shown.contains("hunter2"),
+        "{shown}"
+    );
 }
 
 /// Returns a copy with sealed manifests: `net.json` has this content.
@@ -146,7 +199,10 @@ fn with_sealed(content: &[u8]) -> DesiredCopy {
     let data = [("net.json".to_owned(), SecretText::new(content))].into();
     let content = SecretContent::Opened { data };
     let secret = DesiredSecret { name: "net".parse().unwrap(), stamp: "1-1".to_owned(), content };
-    DesiredCopy { sealed_manifests: [secret].into(), ..copy(PARALLEL, DesiredRole::Active, 1, &[deployment()]) }
+    DesiredCopy {
+        sealed_manifests: [secret].into(),
+        ..copy(PARALLEL, DesiredRole::Active, 1, &[deployment()])
+    }
 }
 
 #[test]
@@ -161,7 +217,10 @@ fn sealed_manifests_are_applied_and_pruned() {
     let mut closed_now = copy.clone();
     closed_now.sealed_manifests = [closed("net", "1-1")].into();
     let said = settled(&mut toy, &closed_now);
-    assert!(matches!(&said, CopyPhase::Starting { reason } if reason.contains("the token is away")), "{said:?}");
+    assert!(
+        matches!(&said, CopyPhase::Starting { reason } if reason.contains("the token is away")),
+        "{said:?}"
+    );
     assert!(live(&toy, "ConfigMap", "settings").is_some());
 
     settled(&mut toy, &DesiredCopy { sealed_manifests: [].into(), ..copy });
@@ -170,14 +229,19 @@ fn sealed_manifests_are_applied_and_pruned() {
 
 #[test]
 fn errors_do_not_reveal_sealed_manifests() {
-    let foreign =
-        json!([{ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "hidden", "namespace": "there" } }]);
+    let foreign = json!([{ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "hidden", "namespace": "there" } }]);
     let said = settled(&mut Toy::default(), &with_sealed(foreign.to_string().as_bytes()));
     let CopyPhase::Failed { reason } = &said else { panic!("{said:?}") };
-    assert!(reason.contains("sealed") && !reason.contains("hidden") && !reason.contains("there\""), "{reason}");
+    assert!(
+        reason.contains("sealed") && !reason.contains("hidden") && !reason.contains("there\""),
+        "{reason}"
+    );
     // The reported reason does not quote the value. So it must contain a solution.
     let said = settled(&mut Toy::default(), &with_sealed(b"kind: ConfigMap"));
-    assert!(matches!(&said, CopyPhase::Failed { reason } if reason.contains("seal it again")), "{said:?}");
+    assert!(
+        matches!(&said, CopyPhase::Failed { reason } if reason.contains("seal it again")),
+        "{said:?}"
+    );
 }
 
 #[test]
@@ -186,7 +250,8 @@ fn secret_can_be_sealed_in_parts() {
         name: name.parse().unwrap(),
         stamp: "1-1".to_owned(),
         content: SecretContent::Opened {
-            data: [("db".to_owned(), SecretText::new(json!([secret]).to_string().as_bytes()))].into(),
+            data: [("db".to_owned(), SecretText::new(json!([secret]).to_string().as_bytes()))]
+                .into(),
         },
     };
     let secret = |labels: Value, data: Value| json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "db", "labels": labels }, "data": data });
@@ -195,8 +260,10 @@ fn secret_can_be_sealed_in_parts() {
         part("generated-1", secret(json!({}), json!({ "password": password, "user": "YWx0" }))),
         part("manifest-secrets", secret(json!({ "app": "web" }), json!({ "user": "bmV1" }))),
     ];
-    let copy =
-        DesiredCopy { sealed_manifests: parts.into(), ..copy(PARALLEL, DesiredRole::Active, 1, &[deployment()]) };
+    let copy = DesiredCopy {
+        sealed_manifests: parts.into(),
+        ..copy(PARALLEL, DesiredRole::Active, 1, &[deployment()])
+    };
     let mut toy = Toy::default();
 
     assert_eq!(settled(&mut toy, &copy), CopyPhase::Ready);
@@ -204,6 +271,7 @@ fn secret_can_be_sealed_in_parts() {
     assert_eq!(found["data"], json!({ "password": password, "user": "bmV1" }));
     assert_eq!(found["metadata"]["labels"]["app"], "web");
 
-    let said = secret::tellable(&format!("web: cannot log in with hunter2hunter2 ({password})"), &copy);
+    let said =
+        secret::tellable(&format!("web: cannot log in with hunter2hunter2 ({password})"), &copy);
     assert_eq!(said, "web: cannot log in with <not shown> (<not shown>)");
 }

@@ -35,7 +35,9 @@ fn standby_runs_only_replicas() {
 fn activation_does_not_restart_replicas() {
     let mut toy = Toy::default();
     settle(&mut toy, &standby(), LOST);
-    let spec = |toy: &Toy| toy.objects.iter().find(|(key, _)| key.name == "db").map(|(_, body)| body["spec"].clone());
+    let spec = |toy: &Toy| {
+        toy.objects.iter().find(|(key, _)| key.name == "db").map(|(_, body)| body["spec"].clone())
+    };
     let before = spec(&toy);
     // The agent may learn of the activation before it holds the lease.
     for right in [Right::None, Right::Starting, Right::Held { generation: 7 }] {
@@ -92,7 +94,10 @@ fn receipt_waits_for_replicas() {
     settle(&mut toy, &standby(), LOST);
     let stopping = DesiredCopy { role: DesiredRole::Stopping, ..standby() };
     let actions = round(&mut toy, &stopping, LOST);
-    assert!(acts(&actions).contains(&"pods") && !acts(&actions).contains(&"receipt"), "{actions:?}");
+    assert!(
+        acts(&actions).contains(&"pods") && !acts(&actions).contains(&"receipt"),
+        "{actions:?}"
+    );
     assert!(acts(&settle(&mut toy, &stopping, LOST)).contains(&"receipt"));
     assert!(pods(&toy).is_empty());
 }
@@ -102,7 +107,9 @@ fn receipt_waits_for_replicas() {
 fn replica_that_loses_its_role_stops_at_the_standby() {
     let mut toy = Toy::default();
     let both = [replica("StatefulSet", "db"), replica("Deployment", "cache")];
-    (0..4).for_each(|_| drop(round(&mut toy, &copy(EXCLUSIVE, DesiredRole::Standby, 0, &both), LOST)));
+    (0..4).for_each(|_| {
+        drop(round(&mut toy, &copy(EXCLUSIVE, DesiredRole::Standby, 0, &both), LOST))
+    });
     assert_eq!(pods(&toy), ["cache-0", "cache-1"]);
     let only_cache = copy(EXCLUSIVE, DesiredRole::Standby, 0, &both[1..]);
     let told = phase(&settle(&mut toy, &only_cache, LOST));
@@ -112,11 +119,14 @@ fn replica_that_loses_its_role_stops_at_the_standby() {
     );
     assert!(pods(&toy).is_empty());
     // Once it has its role back, replicas run again.
-    (0..4).for_each(|_| drop(round(&mut toy, &copy(EXCLUSIVE, DesiredRole::Standby, 0, &both), LOST)));
+    (0..4).for_each(|_| {
+        drop(round(&mut toy, &copy(EXCLUSIVE, DesiredRole::Standby, 0, &both), LOST))
+    });
     assert_eq!(pods(&toy), ["cache-0", "cache-1"]);
 }
 
-/// Returns a copy with an application, and with a receiver of this kind that exists only at the standby.
+/// Returns a copy with an application, and with a receiver of this kind that exists only at the
+/// standby.
 fn with_receiver(kind: &str, role: DesiredRole, epoch: u64) -> DesiredCopy {
     let mut receiver = replica(kind, "receiver");
     receiver["metadata"]["annotations"][names::ROLE] = "standby".into();
@@ -133,7 +143,10 @@ fn role_standby_runs_only_at_the_standby() {
     let ready = settle(&mut toy, &with_receiver("Deployment", DesiredRole::Active, 1), HELD);
     assert_eq!((phase(&ready), pods(&toy)), (Some(CopyPhase::Ready), vec!["web-0", "web-1"]));
     let ready = settle(&mut toy, &with_receiver("Deployment", DesiredRole::Standby, 1), LOST);
-    assert_eq!((phase(&ready), pods(&toy)), (Some(CopyPhase::Ready), vec!["receiver-0", "receiver-1"]));
+    assert_eq!(
+        (phase(&ready), pods(&toy)),
+        (Some(CopyPhase::Ready), vec!["receiver-0", "receiver-1"])
+    );
 }
 
 #[test]
@@ -147,7 +160,10 @@ fn activation_waits_until_pods_of_the_standby_have_ended() {
     let actions = reconcile_once(&mut toy, &active);
     assert_eq!(acts(&actions), ["report"]);
     let told = phase(&actions);
-    assert!(matches!(&told, Some(CopyPhase::Starting { reason }) if reason.contains("pod receiver-0")), "{told:?}");
+    assert!(
+        matches!(&told, Some(CopyPhase::Starting { reason }) if reason.contains("pod receiver-0")),
+        "{told:?}"
+    );
     toy.settle();
     assert_eq!(phase(&settle(&mut toy, &active, HELD)), Some(CopyPhase::Ready));
     assert_eq!(pods(&toy), ["web-0", "web-1"]);
@@ -165,9 +181,13 @@ fn activation_stops_orphaned_pods_of_the_standby() {
 #[test]
 fn role_standby_is_removed_even_if_its_kind_may_hold_data() {
     let without = copy(EXCLUSIVE, DesiredRole::Standby, 0, &[deployment()]);
-    for (next, given) in [(with_receiver("StatefulSet", DesiredRole::Active, 2), HELD), (without, LOST)] {
+    for (next, given) in
+        [(with_receiver("StatefulSet", DesiredRole::Active, 2), HELD), (without, LOST)]
+    {
         let mut toy = Toy::default();
-        (0..4).for_each(|_| drop(round(&mut toy, &with_receiver("StatefulSet", DesiredRole::Standby, 0), LOST)));
+        (0..4).for_each(|_| {
+            drop(round(&mut toy, &with_receiver("StatefulSet", DesiredRole::Standby, 0), LOST))
+        });
         assert!(has_receiver(&toy));
         settle(&mut toy, &next, given);
         assert!(!has_receiver(&toy), "{:?}", next.role);

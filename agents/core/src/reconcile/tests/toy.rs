@@ -5,12 +5,13 @@ use serde_json::Value;
 use super::*;
 use crate::role::{is_replica, is_standby_only};
 
-/// A simulated cluster with one namespace. It stores applied objects, and runs the pods of Deployments and databases while the quota and the
-/// admission policy allow it.
+/// A simulated cluster with one namespace. It stores applied objects, and runs the pods of
+/// Deployments and databases while the quota and the admission policy allow it.
 #[derive(Default)]
 pub(super) struct Toy {
     version: u64,
-    /// The `spec` of each object as it was applied. A difference means that another manager has changed the object.
+    /// The `spec` of each object as it was applied. A difference means that another manager has
+    /// changed the object.
     applied: BTreeMap<ObjectKey, Value>,
     pub(super) objects: BTreeMap<ObjectKey, Value>,
     pub(super) pods: BTreeMap<String, ObservedPod>,
@@ -19,7 +20,9 @@ pub(super) struct Toy {
 impl Toy {
     pub(super) fn carry_out(&mut self, act: &Act) -> Result<(), String> {
         match act {
-            Act::EnsureNamespace { objects } | Act::ForbidPods { objects } | Act::CutTraffic { objects } => {
+            Act::EnsureNamespace { objects }
+            | Act::ForbidPods { objects }
+            | Act::CutTraffic { objects } => {
                 objects.iter().try_for_each(|object| self.apply(object))
             }
             Act::Apply { object } | Act::MarkStopped { object } => self.apply(object),
@@ -27,7 +30,8 @@ impl Toy {
                 for key in objects {
                     self.objects.remove(key);
                     if key.kind.kind == "Namespace" {
-                        self.objects.retain(|other, _| other.namespace.as_deref() != Some(&key.name));
+                        self.objects
+                            .retain(|other, _| other.namespace.as_deref() != Some(&key.name));
                         self.pods.clear();
                     }
                 }
@@ -65,8 +69,10 @@ impl Toy {
     /// Returns true if a pod with this template may start.
     fn admits(&self, template: &Value) -> bool {
         let pods = |body: &Value| body["status"]["hard"]["pods"] != "0";
-        let is_open = self.objects.iter().any(|(key, body)| key.kind.kind == "ResourceQuota" && pods(body));
-        is_open && self.namespace().is_none_or(|body| Facts::read(body).admits(is_replica(template)))
+        let is_open =
+            self.objects.iter().any(|(key, body)| key.kind.kind == "ResourceQuota" && pods(body));
+        is_open
+            && self.namespace().is_none_or(|body| Facts::read(body).admits(is_replica(template)))
     }
 
     /// Forgets what was applied, as an agent does when it restarts.
@@ -76,7 +82,9 @@ impl Toy {
 
     /// Marks all definitions (CRDs) as established.
     pub(super) fn establish(&mut self) {
-        for (_, body) in self.objects.iter_mut().filter(|(key, _)| key.kind.kind == "CustomResourceDefinition") {
+        for (_, body) in
+            self.objects.iter_mut().filter(|(key, _)| key.kind.kind == "CustomResourceDefinition")
+        {
             body["status"] = json!({ "conditions": [{ "type": "Established", "status": "True" }] });
         }
     }
@@ -102,7 +110,8 @@ impl Toy {
             self.start(name, &template);
         }
 
-        for (key, body) in self.objects.iter_mut().filter(|(key, _)| key.kind.kind == "Deployment") {
+        for (key, body) in self.objects.iter_mut().filter(|(key, _)| key.kind.kind == "Deployment")
+        {
             let running = self.pods.keys().filter(|name| name.starts_with(&key.name)).count();
             body["status"] = json!({ "replicas": running, "updatedReplicas": running, "availableReplicas": running });
         }
@@ -130,7 +139,8 @@ impl Toy {
 
     /// Starts one more pod, as a user or an autoscaler would.
     pub(super) fn scale_up(&mut self, epoch: u64) {
-        let template = json!({ "metadata": { "annotations": { names::EPOCH: epoch.to_string() } } });
+        let template =
+            json!({ "metadata": { "annotations": { names::EPOCH: epoch.to_string() } } });
         if self.admits(&template) {
             self.start("web-more".to_owned(), &template);
         }
@@ -149,7 +159,8 @@ impl Toy {
             };
             ObservedObject { live: Arc::new(body.clone()), since }
         };
-        let namespace = self.objects.iter().find(|(key, _)| key.kind.kind == "Namespace").map(observed);
+        let namespace =
+            self.objects.iter().find(|(key, _)| key.kind.kind == "Namespace").map(observed);
         let objects = self.objects.iter().filter(|(key, _)| key.kind.kind != "Namespace");
         ObservedCopy {
             namespace: namespace.map_or(NamespaceState::Absent, NamespaceState::Ours),

@@ -4,8 +4,7 @@ use super::*;
 
 #[test]
 fn volumes_stay_after_a_move_but_not_after_deletion() {
-    let claim =
-        json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "data" }, "spec": {} });
+    let claim = json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "data" }, "spec": {} });
     let bodies: Vec<_> = bodies().into_iter().chain([claim]).collect();
 
     for deleted in [true, false] {
@@ -14,7 +13,11 @@ fn volumes_stay_after_a_move_but_not_after_deletion() {
         settle(&mut toy, &copy(EXCLUSIVE, DesiredRole::Gone { deleted: false }, 1, &[]), HELD);
         assert!(toy.pods.is_empty());
         assert!(toy.objects.keys().any(|key| key.kind.kind == "PersistentVolumeClaim"));
-        assert!(toy.objects.keys().all(|key| key.kind.kind != "Deployment" && key.kind.kind != "Service"));
+        assert!(
+            toy.objects
+                .keys()
+                .all(|key| key.kind.kind != "Deployment" && key.kind.kind != "Service")
+        );
 
         toy.scale_up(1);
         assert!(toy.pods.is_empty(), "a closed namespace must start no pods");
@@ -30,10 +33,10 @@ fn volumes_stay_after_a_move_but_not_after_deletion() {
     }
 }
 
-/// Returns a cluster that has run epoch 2 of a workload with a volume, and was then told that it is gone.
+/// Returns a cluster that has run epoch 2 of a workload with a volume, and was then told that it is
+/// gone.
 fn after_gone(last: u64, deleted: bool) -> Toy {
-    let claim =
-        json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "data" }, "spec": {} });
+    let claim = json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "data" }, "spec": {} });
     let bodies: Vec<_> = bodies().into_iter().chain([claim]).collect();
 
     let mut toy = Toy::default();
@@ -44,7 +47,8 @@ fn after_gone(last: u64, deleted: bool) -> Toy {
 
 #[test]
 fn deletion_of_an_earlier_workload_keeps_the_volumes() {
-    let has_volume = |toy: Toy| toy.objects.keys().any(|key| key.kind.kind == "PersistentVolumeClaim");
+    let has_volume =
+        |toy: Toy| toy.objects.keys().any(|key| key.kind.kind == "PersistentVolumeClaim");
 
     assert!(has_volume(after_gone(1, true)));
     assert!(!has_volume(after_gone(2, true)));
@@ -55,16 +59,22 @@ fn deletion_of_an_earlier_workload_keeps_the_volumes() {
 fn only_its_organisation_gets_the_volumes_of_a_lost_workload() {
     let own = copy(EXCLUSIVE, DesiredRole::Active, 9, &bodies());
     let other = DesiredCopy { organisation: "other".parse().unwrap(), ..own.clone() };
-    let starts = |mut toy: Toy, copy: &DesiredCopy| phase(&settle(&mut toy, copy, HELD)) == Some(CopyPhase::Ready);
+    let starts = |mut toy: Toy, copy: &DesiredCopy| {
+        phase(&settle(&mut toy, copy, HELD)) == Some(CopyPhase::Ready)
+    };
 
     for (last, deleted) in [(0, false), (1, true)] {
         assert!(starts(after_gone(last, deleted), &own));
         assert!(!starts(after_gone(last, deleted), &other));
     }
-    assert!(starts(after_gone(2, false), &other), "the log knows this workload, and may have handed it over");
+    assert!(
+        starts(after_gone(2, false), &other),
+        "the log knows this workload, and may have handed it over"
+    );
 }
 
-/// Deleting a StatefulSet can delete its claims, and only an operator knows what its custom resources own.
+/// Deleting a StatefulSet can delete its claims, and only an operator knows what its custom
+/// resources own.
 #[test]
 fn objects_that_may_own_data_stay_after_a_move() {
     let set = json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": { "name": "db" },
@@ -85,7 +95,9 @@ fn objects_that_may_own_data_stay_after_a_move() {
             let bodies = if role == DesiredRole::Active { &all[..] } else { &[] };
             let copy = copy(PARALLEL, role, epoch, bodies);
             for _ in 0..8 {
-                for action in reconcile(&copy.workload, Some(&copy), &toy.observe(), LOST, &fixture.context()) {
+                for action in
+                    reconcile(&copy.workload, Some(&copy), &toy.observe(), LOST, &fixture.context())
+                {
                     toy.carry_out(&action.act).unwrap();
                 }
                 toy.establish();
@@ -97,6 +109,9 @@ fn objects_that_may_own_data_stay_after_a_move() {
         for kind in ["StatefulSet", "CustomResourceDefinition", "Cluster"] {
             assert!(kinds.contains(&kind), "{left:?}: {kind} is gone: {kinds:?}");
         }
-        assert!(!kinds.contains(&"Service"), "control: an object without data must be deleted: {kinds:?}");
+        assert!(
+            !kinds.contains(&"Service"),
+            "control: an object without data must be deleted: {kinds:?}"
+        );
     }
 }

@@ -11,7 +11,8 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::Instant;
 use verbund_agent::{
-    Agent, AgentConfig, AgentError, Answering, Clock, GuardService, Parts, SessionStore, Updates, Uplink,
+    Agent, AgentConfig, AgentError, Answering, Clock, GuardService, Parts, SessionStore, Updates,
+    Uplink,
 };
 use verbund_agent_core::{Desired, DesiredCopy, DesiredLease, DesiredRole, names};
 use verbund_agent_link::{LinkError, Membership, OpenSession, RenewalMessage, Sessions, Update};
@@ -21,7 +22,8 @@ use verbund_keys::{Signer, SoftwareKey};
 use verbund_lease::{Answer, MembershipId, Renewal, Tick, Voters};
 use verbund_model::resource::{Amounts, CopyPhase, Millis, Mode, Workload};
 use verbund_model::{
-    Accepted, Algorithm, ClusterName, Command, Document, FederationId, NodeId, OrgName, Outcome, Refusal, WorkloadName,
+    Accepted, Algorithm, ClusterName, Command, Document, FederationId, NodeId, OrgName, Outcome,
+    Refusal, WorkloadName,
 };
 
 pub const LEASE_MILLIS: u64 = 8_400;
@@ -34,7 +36,13 @@ pub fn name(text: &str) -> WorkloadName {
     WorkloadName::new(text).unwrap()
 }
 
-pub fn copy(workload: &str, mode: Mode, role: DesiredRole, epoch: u64, bodies: &[Value]) -> DesiredCopy {
+pub fn copy(
+    workload: &str,
+    mode: Mode,
+    role: DesiredRole,
+    epoch: u64,
+    bodies: &[Value],
+) -> DesiredCopy {
     DesiredCopy {
         workload: name(workload),
         organisation: OrgName::new("stadt").unwrap(),
@@ -51,7 +59,8 @@ pub fn copy(workload: &str, mode: Mode, role: DesiredRole, epoch: u64, bodies: &
     }
 }
 
-/// Returns the parallel workload to which the copy of [`copy`] belongs, in the form in which its owner applies it.
+/// Returns the parallel workload to which the copy of [`copy`] belongs, in the form in which its
+/// owner applies it.
 pub fn workload(workload: &str, bodies: &[Value]) -> Workload {
     let spec = json!({
         "requirements": {
@@ -203,7 +212,8 @@ impl Fixture {
     }
 
     pub fn want(&self, copies: impl IntoIterator<Item = DesiredCopy>) {
-        let copies = copies.into_iter().map(|copy| (copy.workload.clone(), Arc::new(copy))).collect();
+        let copies =
+            copies.into_iter().map(|copy| (copy.workload.clone(), Arc::new(copy))).collect();
         self.change(|desired| desired.workloads = copies);
     }
 
@@ -216,7 +226,8 @@ impl Fixture {
         (**self.desired.borrow()).clone()
     }
 
-    /// Founds the next federation generation from a log with this desired state. It contains no command of an agent.
+    /// Founds the next federation generation from a log with this desired state. It contains no
+    /// command of an agent.
     pub fn recover(&self, desired: Desired) {
         let mut state = self.state.lock().unwrap();
         state.generation += 1;
@@ -248,7 +259,10 @@ impl Fixture {
 
     /// Returns how often a start was registered.
     pub fn starts(&self) -> usize {
-        self.commands().iter().filter(|command| matches!(command, Command::RegisterStart { .. })).count()
+        self.commands()
+            .iter()
+            .filter(|command| matches!(command, Command::RegisterStart { .. }))
+            .count()
     }
 
     pub fn voters_answer(&self, answers: bool) {
@@ -289,7 +303,11 @@ impl Fixture {
         let mut phases = BTreeMap::new();
         for command in &self.state.lock().unwrap().commands {
             if let Command::ReportCopies { copies, .. } = command {
-                phases.extend(copies.iter().map(|copy| (copy.workload.clone(), (copy.epoch, copy.phase.clone()))));
+                phases.extend(
+                    copies
+                        .iter()
+                        .map(|copy| (copy.workload.clone(), (copy.epoch, copy.phase.clone()))),
+                );
             }
         }
         phases
@@ -315,7 +333,11 @@ impl Fixture {
     pub async fn until(&self, holds: impl Fn(&Self) -> bool) {
         let began = Instant::now();
         while !holds(self) {
-            assert!(began.elapsed() < BOUND, "the condition was not met; reported phases: {:?}", self.phases());
+            assert!(
+                began.elapsed() < BOUND,
+                "the condition was not met; reported phases: {:?}",
+                self.phases()
+            );
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
@@ -350,12 +372,18 @@ impl Daemon {
     fn judge(&self, envelope: &[u8]) -> Result<Outcome, Refusal> {
         let envelope = Envelope::from_bytes(envelope).unwrap();
         let signed = envelope.signed().unwrap();
-        assert!(PureVerifier.verify(self.signer.public_key(), &signed.message, signed.signature), "a bad signature");
+        assert!(
+            PureVerifier.verify(self.signer.public_key(), &signed.message, signed.signature),
+            "a bad signature"
+        );
         let statement = Statement::from_payload(&envelope.payload).unwrap();
 
         let state = &mut *self.state.lock().unwrap();
         if statement.generation != state.generation {
-            return Err(Refusal::WrongGeneration { found: statement.generation, current: state.generation });
+            return Err(Refusal::WrongGeneration {
+                found: statement.generation,
+                current: state.generation,
+            });
         }
         let session = statement.session;
 
@@ -374,7 +402,9 @@ impl Daemon {
             return if *payload == envelope.payload { Ok(first.clone()) } else { Err(reused) };
         }
 
-        if let (Command::Receipt { workload, .. }, Some(check)) = (&statement.command, &state.on_receipt) {
+        if let (Command::Receipt { workload, .. }, Some(check)) =
+            (&statement.command, &state.on_receipt)
+        {
             check(&self.cluster, workload);
         }
         if matches!(statement.command, Command::RegisterStart { .. }) {
@@ -413,7 +443,8 @@ impl Updates for Following {
                 let is_new = |(name, copy): &(&WorkloadName, &Arc<DesiredCopy>)| {
                     before.as_ref().is_none_or(|before| before.workloads.get(*name) != Some(*copy))
                 };
-                let changed = desired.workloads.iter().filter(is_new).map(|(name, _)| name.clone()).collect();
+                let changed =
+                    desired.workloads.iter().filter(is_new).map(|(name, _)| name.clone()).collect();
                 return Ok(Update { desired: (*desired).clone(), changed, first });
             }
             self.changes.changed().await.map_err(|_| gone())?;
@@ -424,7 +455,11 @@ impl Updates for Following {
 impl Uplink for Daemon {
     type Watch = Following;
 
-    async fn watch(&self, _cluster: ClusterName, have: &BTreeSet<WorkloadName>) -> Result<Following, LinkError> {
+    async fn watch(
+        &self,
+        _cluster: ClusterName,
+        have: &BTreeSet<WorkloadName>,
+    ) -> Result<Following, LinkError> {
         self.reached()?;
         let mut state = self.state.lock().unwrap();
         if state.cut_watches {
@@ -449,7 +484,8 @@ impl Uplink for Daemon {
         let voters = Voters::uniform([1, 2, 3].map(|number| NodeId::mint(generation, number)));
         let mut heard = vec![Ok(RenewalMessage::Membership(Membership { id, voters }))];
 
-        // A single voter is not a majority. Voters do not answer an agent whose start is not the registered one (lease.md 2).
+        // A single voter is not a majority. Voters do not answer an agent whose start is not the
+        // registered one (lease.md 2).
         let registered = self.desired.borrow().lease.map(|lease| lease.incarnation);
         let answering = match registered {
             Some(registered) if registered == renewal.incarnation.0 => {
@@ -478,7 +514,8 @@ impl Uplink for Daemon {
             Outcome::Refused(refusal)
         });
         let state = &mut *self.state.lock().unwrap();
-        if state.swallow > 0 && matches!(state.commands.last(), Some(Command::RegisterStart { .. })) {
+        if state.swallow > 0 && matches!(state.commands.last(), Some(Command::RegisterStart { .. }))
+        {
             state.swallow -= 1;
             return Err(gone());
         }
@@ -491,7 +528,14 @@ impl Uplink for Daemon {
         let newest = state.sessions.last_key_value();
         let last = newest.map_or(0, |(number, _)| *number);
         let highest = |used: &Used| used.last_key_value().map_or(0, |(sequence, _)| *sequence);
-        let open = newest.map(|(_, used)| OpenSession { until: WALL + 24 * 3_600_000, highest: highest(used) });
-        Ok(Sessions { federation: FederationId::default(), generation: state.generation, last, time: WALL, open })
+        let open = newest
+            .map(|(_, used)| OpenSession { until: WALL + 24 * 3_600_000, highest: highest(used) });
+        Ok(Sessions {
+            federation: FederationId::default(),
+            generation: state.generation,
+            last,
+            time: WALL,
+            open,
+        })
     }
 }

@@ -1,6 +1,6 @@
-//! Compares Verbund and etcd in one run, with the same kind of client. Each has three nodes on loopback, with TLS on every
-//! connection, fsync, 256-byte values, at most 16 connections, and the same number of outstanding requests. The rounds of both
-//! alternate, and medians count.
+//! Compares Verbund and etcd in one run, with the same kind of client. Each has three nodes on
+//! loopback, with TLS on every connection, fsync, 256-byte values, at most 16 connections, and the
+//! same number of outstanding requests. The rounds of both alternate, and medians count.
 
 mod checks;
 mod etcd;
@@ -21,7 +21,12 @@ pub use options::Options;
 pub async fn measure(options: &Options, directory: &Path) -> Result<Vec<Row>> {
     let peer = etcd::Cluster::start(&directory.join("etcd")).await?;
     let ours = ours::Cluster::start(&directory.join("verbund")).await?;
-    println!("Verbund beside etcd {}: {} rounds of {:?}", peer.version, options.rounds(), options.span().measured);
+    println!(
+        "Verbund beside etcd {}: {} rounds of {:?}",
+        peer.version,
+        options.rounds(),
+        options.span().measured
+    );
 
     let mut rounds = rounds::Rounds::new(options.clone(), ours, peer);
     rounds.run().await?;

@@ -1,6 +1,7 @@
-//! Measures how long an excluded site stays connected: from the last signature of a directive to the last closed stream and the
-//! last successful handshake, at every connected site. Some links are slow, and the excluded site keeps connecting. One site
-//! receives the directive late, and its time counts from then on.
+//! Measures how long an excluded site stays connected: from the last signature of a directive to
+//! the last closed stream and the last successful handshake, at every connected site. Some links
+//! are slow, and the excluded site keeps connecting. One site receives the directive late, and its
+//! time counts from then on.
 
 mod excluded;
 mod options;

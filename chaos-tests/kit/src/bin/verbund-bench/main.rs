@@ -1,5 +1,5 @@
-//! Benchmarks of whole federations on loopback. Each prints its tables. The last line of the output is the path of a
-//! JSON list of all rows.
+//! Benchmarks of whole federations on loopback. Each prints its tables. The last line of the output
+//! is the path of a JSON list of all rows.
 
 mod comparison;
 mod exclusion;

@@ -1,4 +1,5 @@
-//! Measures how long the pages of `verbund ui` take in a large federation, and how many bytes the first visit loads.
+//! Measures how long the pages of `verbund ui` take in a large federation, and how many bytes the
+//! first visit loads.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -101,7 +102,8 @@ async fn ask(options: &Options, federation: &Federation, ui: &Ui, known: &str) -
     ];
 
     let Options { workloads, clusters, entries, orders, .. } = options;
-    let case = format!("{workloads} workloads on {clusters} clusters, {entries} entries, {orders} orders");
+    let case =
+        format!("{workloads} workloads on {clusters} clusters, {entries} entries, {orders} orders");
     let (mut rows, mut lines, mut first_visit) = (Vec::new(), Vec::new(), 0);
     for asset in ["/", "/style.css", "/page.js", "/icon.svg"] {
         first_visit += ui.raw(&format!("GET {asset}"), known).await?.len();
@@ -124,17 +126,36 @@ async fn ask(options: &Options, federation: &Federation, ui: &Ui, known: &str) -
             let began = Instant::now();
             let answer = ui.raw(&format!("GET {page}"), known).await?;
             took.push(began.elapsed().as_secs_f64() * 1_000.0);
-            ensure!(answer.starts_with("HTTP/1.1 200"), "{page}: {}", answer.lines().next().unwrap_or_default());
+            ensure!(
+                answer.starts_with("HTTP/1.1 200"),
+                "{page}: {}",
+                answer.lines().next().unwrap_or_default()
+            );
         }
         let (first, middle) = (took.first().copied(), median(took.clone()));
-        let row = Row::new(page, &case, "ms", (percentile(took, 0.95), None), Some(Goal::Below(AT_ONCE)));
-        lines.push(vec![page.to_owned(), number(first), number(middle), number(row.ours), row.verdict().1.to_owned()]);
+        let row =
+            Row::new(page, &case, "ms", (percentile(took, 0.95), None), Some(Goal::Below(AT_ONCE)));
+        lines.push(vec![
+            page.to_owned(),
+            number(first),
+            number(middle),
+            number(row.ours),
+            row.verdict().1.to_owned(),
+        ]);
         rows.push(row);
     }
 
     let size = first_visit as f64 / 1_000.0;
-    let row = Row::new("first visit", &case, "kB", (Some(size), None), Some(Goal::Below(FIRST_VISIT)));
-    println!("{}", render(&format!("{case}, in milliseconds"), &["page", "first", "median", "p95", "< 50"], &lines));
+    let row =
+        Row::new("first visit", &case, "kB", (Some(size), None), Some(Goal::Below(FIRST_VISIT)));
+    println!(
+        "{}",
+        render(
+            &format!("{case}, in milliseconds"),
+            &["page", "first", "median", "p95", "< 50"],
+            &lines
+        )
+    );
     println!("first visit: {size:.0} kB, {}", row.verdict().1);
     rows.push(row);
     print!("{said}{}", measure_memory("resident memory with the audit log")?);

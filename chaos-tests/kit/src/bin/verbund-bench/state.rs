@@ -1,5 +1,5 @@
-//! Measures one daemon with a large state: its memory when idle, how long a write waits while the state is written to disk, and
-//! how soon the daemon serves again after a restart.
+//! Measures one daemon with a large state: its memory when idle, how long a write waits while the
+//! state is written to disk, and how soon the daemon serves again after a restart.
 
 mod run;
 
@@ -48,22 +48,42 @@ pub async fn measure(options: &Options, directory: &Path) -> Result<Vec<Row>> {
 fn print(rows: Vec<Row>) -> Vec<Row> {
     let line = |row: &Row| {
         let (goal, met) = row.verdict();
-        vec![format!("{}, {}", row.name, row.case), row.unit.clone(), number(row.ours), goal, met.to_owned()]
+        vec![
+            format!("{}, {}", row.name, row.case),
+            row.unit.clone(),
+            number(row.ours),
+            goal,
+            met.to_owned(),
+        ]
     };
     let lines: Vec<_> = rows.iter().map(line).collect();
-    println!("{}", render("One daemon with a large state", &["", "unit", "", "goal", ""], &lines).trim_end());
+    println!(
+        "{}",
+        render("One daemon with a large state", &["", "unit", "", "goal", ""], &lines).trim_end()
+    );
     rows
 }
 
 fn rows(state: &str, write: &str, measured: &Measured) -> Vec<Row> {
-    let millis = |share| bench::percentile(measured.writes.clone(), share).map(|seconds| 1000.0 * seconds);
+    let millis =
+        |share| bench::percentile(measured.writes.clone(), share).map(|seconds| 1000.0 * seconds);
     let row = |name: &str, unit: &str, ours, goal| Row::new(name, state, unit, (ours, None), goal);
     vec![
         row("resident memory", "MiB", Some(measured.full as f64 / MIB), None),
         row(&format!("{write}: p50"), "ms", millis(0.5), None),
         row(&format!("{write}: p99"), "ms", millis(0.99), None),
         row(&format!("{write}: longest"), "ms", millis(1.0), Some(Goal::Below(50.0))),
-        row("from start to serving, after a stop", "s", Some(measured.stopped), Some(Goal::Below(5.0))),
-        row("from start to serving, after kill -9", "s", Some(measured.killed), Some(Goal::Below(5.0))),
+        row(
+            "from start to serving, after a stop",
+            "s",
+            Some(measured.stopped),
+            Some(Goal::Below(5.0)),
+        ),
+        row(
+            "from start to serving, after kill -9",
+            "s",
+            Some(measured.killed),
+            Some(Goal::Below(5.0)),
+        ),
     ]
 }

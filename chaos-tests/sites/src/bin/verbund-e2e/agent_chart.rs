@@ -1,5 +1,5 @@
-//! Tests the Helm chart of the agent. Installs, updates and removes it in a real cluster as the manual describes, with the
-//! released image. The running workload must not notice.
+//! Tests the Helm chart of the agent. Installs, updates and removes it in a real cluster as the
+//! manual describes, with the released image. The running workload must not notice.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -44,10 +44,15 @@ pub async fn run(options: &Options) -> Result<()> {
         site.load_archive(&options.image, &format!("{IMAGE}:{next}")).await?;
     }
 
-    let network =
-        SiteNetwork { name: Some("mitte".to_owned()), host: site.address().to_string(), enter: site.entering()? };
+    let network = SiteNetwork {
+        name: Some("mitte".to_owned()),
+        host: site.address().to_string(),
+        enter: site.entering()?,
+    };
     let settings = Settings { networks: vec![network], ..Settings::default() };
-    let mut kit = verbund_kit::Federation::found(settings, Some(directory.path())).await.context("founding")?;
+    let mut kit = verbund_kit::Federation::found(settings, Some(directory.path()))
+        .await
+        .context("founding")?;
     kit.add_cluster(0, &[])?;
     let scene = Scene { site, kit, sink: Sink::listen(testbed.host()).await? };
 
@@ -64,12 +69,14 @@ async fn trial(scene: &Scene) -> Result<()> {
     scene.helm(&["install", "--set", &format!("image={IMAGE}:1")]).await?;
     scene.ready().await?;
     scene.run_workload()?;
-    let first = until_async("the workload writing", WAIT_TIMEOUT, || async { scene.writing() }).await?.0;
+    let first =
+        until_async("the workload writing", WAIT_TIMEOUT, || async { scene.writing() }).await?.0;
     println!("installed: the agent connected, and a workload runs");
 
     // Updates one agent after the other, and keeps the guard.
-    let images =
-        |first: &str, second: &str| format!("image={IMAGE}:{first},secondImage={IMAGE}:{second},guardImage={IMAGE}:1");
+    let images = |first: &str, second: &str| {
+        format!("image={IMAGE}:{first},secondImage={IMAGE}:{second},guardImage={IMAGE}:1")
+    };
     for images in [images("2", "1"), images("2", "2")] {
         scene.helm(&["upgrade", "--set", &images]).await?;
     }
@@ -104,18 +111,22 @@ impl Scene {
     async fn enrol(&self) -> Result<()> {
         let folder = self.kit.sites[0].clusters[0].agent_dir();
         let file = |path: &Path| format!("--from-file={}", path.display());
-        let passphrase = format!("--from-file=passphrase={}", self.kit.cli.passphrase_file().display());
+        let passphrase =
+            format!("--from-file=passphrase={}", self.kit.cli.passphrase_file().display());
         let restricted = "pod-security.kubernetes.io/enforce=restricted";
         let secret = ["--namespace", NAMESPACE, "create", "secret", "generic"];
         let (agent, key) = (file(&folder.join("agent.json")), file(&folder.join("keys/agent.key")));
         self.site.kubectl(&["create", "namespace", NAMESPACE]).await?;
         self.site.kubectl(&["label", "namespace", NAMESPACE, restricted]).await?;
         self.site.kubectl(&[&secret[..], &["verbund-agent", &agent, &key]].concat()).await?;
-        self.site.kubectl(&[&secret[..], &["verbund-agent-passphrase", &passphrase]].concat()).await?;
+        self.site
+            .kubectl(&[&secret[..], &["verbund-agent-passphrase", &passphrase]].concat())
+            .await?;
         Ok(())
     }
 
-    /// Runs helm on the release, and waits until all its objects exist or are gone. `arguments` are the command and its options.
+    /// Runs helm on the release, and waits until all its objects exist or are gone. `arguments` are
+    /// the command and its options.
     async fn helm(&self, arguments: &[&str]) -> Result<()> {
         let (act, options) = arguments.split_first().context("no command")?;
         let mut command = Command::new(helm()?);
@@ -126,7 +137,12 @@ impl Scene {
         command.args(["--namespace", NAMESPACE, "--wait", "--timeout", "2m"]).args(options);
         command.arg("--kubeconfig").arg(self.site.kubeconfig());
         let said = tokio::task::spawn_blocking(move || command.output()).await??;
-        ensure!(said.status.success(), "helm {}: {}", arguments.join(" "), String::from_utf8_lossy(&said.stderr));
+        ensure!(
+            said.status.success(),
+            "helm {}: {}",
+            arguments.join(" "),
+            String::from_utf8_lossy(&said.stderr)
+        );
         Ok(())
     }
 
@@ -145,7 +161,16 @@ impl Scene {
 
     fn run_workload(&self) -> Result<()> {
         let organisation = self.kit.sites[0].organisation.clone();
-        let bind = ["--context", self.name(), "role", "bind", "admin", "softwarebetreiber", "--org", &organisation];
+        let bind = [
+            "--context",
+            self.name(),
+            "role",
+            "bind",
+            "admin",
+            "softwarebetreiber",
+            "--org",
+            &organisation,
+        ];
         self.kit.cli.run(&bind)?;
         let (name, sink) = (WORKLOAD.to_owned(), self.sink.address());
         let sample = Sample { name, organisation, mode: Mode::Parallel, stop_budget: 1_000, sink };
@@ -165,8 +190,13 @@ impl Scene {
 
     /// Prints the reports of the cluster and its agents, to find the cause of a failure.
     async fn tell(&self) {
-        let agents =
-            ["--namespace", NAMESPACE, "logs", "--selector=app.kubernetes.io/part-of=verbund-agent", "--tail=40"];
+        let agents = [
+            "--namespace",
+            NAMESPACE,
+            "logs",
+            "--selector=app.kubernetes.io/part-of=verbund-agent",
+            "--tail=40",
+        ];
         let pods = ["get", "pods,events", "--all-namespaces", "--output=wide"];
         for look in [&pods[..], &agents] {
             match self.site.kubectl(look).await {

@@ -1,5 +1,6 @@
-//! Tests applications as administrations run them, with their makers' charts, on two real clusters. They are applied, repaired,
-//! updated, moved when their site is lost, and moved back, with all volumes.
+//! Tests applications as administrations run them, with their makers' charts, on two real clusters.
+//! They are applied, repaired, updated, moved when their site is lost, and moved back, with all
+//! volumes.
 
 use std::time::Duration;
 
@@ -10,7 +11,8 @@ use verbund_sites::{Federation, Guards, Plan};
 
 use crate::setup::Location;
 
-/// Runs charts of Nextcloud and Zammad, and other objects that claim volumes, on real clusters. Needs root, and .ci/charts.
+/// Runs charts of Nextcloud and Zammad, and other objects that claim volumes, on real clusters.
+/// Needs root, and .ci/charts.
 #[derive(Args)]
 pub struct Options {
     /// Only this workload. Can be given several times [default: all].
@@ -28,7 +30,8 @@ pub async fn run(options: &Options) -> Result<()> {
     let federation = Federation::up(&directory, &Plan::of(3, Guards::Real)).await?;
 
     let mut chosen = applications(federation.cli())?;
-    chosen.retain(|one| options.only.is_empty() || options.only.iter().any(|name| name == one.name));
+    chosen
+        .retain(|one| options.only.is_empty() || options.only.iter().any(|name| name == one.name));
     ensure!(!chosen.is_empty(), "unknown workload: {:?}", options.only);
     Trial::prepare(federation, chosen).await?.run(Duration::from_secs(options.quiet)).await
 }

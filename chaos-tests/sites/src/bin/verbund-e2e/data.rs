@@ -1,4 +1,5 @@
-//! Tests on real clusters that a workload with PostgreSQL loses no acknowledged row, and measures how long its users wait.
+//! Tests on real clusters that a workload with PostgreSQL loses no acknowledged row, and measures
+//! how long its users wait.
 
 use std::path::PathBuf;
 
@@ -39,13 +40,15 @@ pub struct Options {
     controls: bool,
     #[command(flatten)]
     location: Location,
-    /// Stops at the first failure, keeps the federation running until Ctrl-C, and prints how to reach it.
+    /// Stops at the first failure, keeps the federation running until Ctrl-C, and prints how to
+    /// reach it.
     #[arg(long)]
     keep: bool,
 }
 
 pub async fn run(options: &Options) -> Result<()> {
-    let lists = if options.controls { Case::PROTECTED.to_vec() } else { vec![Case::value_variants()] };
+    let lists =
+        if options.controls { Case::PROTECTED.to_vec() } else { vec![Case::value_variants()] };
     let is_wanted = |case: &Case| options.only.is_empty() || options.only.contains(case);
 
     for case in &options.only {
@@ -67,7 +70,8 @@ async fn run_federation(options: &Options, cases: &[Case]) -> Result<()> {
     println!("starting two clusters and three daemons in {} ...", directory.display());
     // Fence level `data` does not use the guard.
     let timings = if options.timings == "quick" { "quick" } else { "standard" };
-    let federation = Federation::up(&directory, &Plan { timings, ..Plan::of(3, Guards::LeftOut) }).await?;
+    let federation =
+        Federation::up(&directory, &Plan { timings, ..Plan::of(3, Guards::LeftOut) }).await?;
     let mut trial = Trial::prepare(federation).await?;
 
     let ended = async {
@@ -102,8 +106,14 @@ async fn run_federation(options: &Options, cases: &[Case]) -> Result<()> {
     ended
 }
 
-/// Runs the cases. Without `--keep`, it repairs the sites after a failure, and continues with the next case.
-async fn run_cases(options: &Options, cases: &[Case], trial: &mut Trial, results: &mut Results) -> Result<()> {
+/// Runs the cases. Without `--keep`, it repairs the sites after a failure, and continues with the
+/// next case.
+async fn run_cases(
+    options: &Options,
+    cases: &[Case],
+    trial: &mut Trial,
+    results: &mut Results,
+) -> Result<()> {
     let mut failed = Vec::new();
     let mut cases = cases.iter().peekable();
 
@@ -125,7 +135,10 @@ async fn run_cases(options: &Options, cases: &[Case], trial: &mut Trial, results
         }
 
         if cases.peek().is_some() {
-            trial.repair().await.with_context(|| format!("repairing the sites after {case} failed"))?;
+            trial
+                .repair()
+                .await
+                .with_context(|| format!("repairing the sites after {case} failed"))?;
         }
     }
 
@@ -143,7 +156,10 @@ async fn run_seeds(options: &Options, trial: &mut Trial) -> Result<()> {
 
     let Totals { faults, longest_heal, rows } = totals;
     println!("{} faults: {faults:?}", faults.values().sum::<usize>());
-    println!("{rows} acknowledged rows, none missing; longest time to heal: {:.0} s", longest_heal.as_secs_f64());
+    println!(
+        "{rows} acknowledged rows, none missing; longest time to heal: {:.0} s",
+        longest_heal.as_secs_f64()
+    );
     Ok(())
 }
 
@@ -163,7 +179,9 @@ fn summary(outcome: &Outcome) -> String {
     let parts = [
         outcome.gap.map(|gap| format!("{:.1} s without an answer", gap.as_secs_f64())),
         outcome.led.then(|| "the lost site led".to_owned()),
-        outcome.recovery.map(|recovery| format!("standby current after {:.0} s", recovery.as_secs_f64())),
+        outcome
+            .recovery
+            .map(|recovery| format!("standby current after {:.0} s", recovery.as_secs_f64())),
         (outcome.lost > 0).then(|| format!("{} rows lost on purpose", outcome.lost)),
         Some(format!("{} rows found at both sites", outcome.found)),
     ];

@@ -1,6 +1,6 @@
-//! A demo on real clusters: two sites with Kubernetes and a third that votes, two Fachverfahren with a fallback, and the
-//! commands to lose their site. One of them has a database, and a customer orders another.
-//! Shows where they run and whether rows are missing, until Ctrl-C.
+//! A demo on real clusters: two sites with Kubernetes and a third that votes, two Fachverfahren
+//! with a fallback, and the commands to lose their site. One of them has a database, and a customer
+//! orders another. Shows where they run and whether rows are missing, until Ctrl-C.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -50,17 +50,23 @@ pub async fn run(options: &Options) -> Result<()> {
 }
 
 async fn start(options: &Options) -> Result<(Trial, Process)> {
-    println!("1. Two sites start, each with a Kubernetes cluster of its own, and a third that votes");
+    println!(
+        "1. Two sites start, each with a Kubernetes cluster of its own, and a third that votes"
+    );
     println!(
         "   The demo uses the quick timings: a silent site is lost after 2 s. A federation for real use waits 9 s."
     );
     let federation = Federation::up(&options.directory, &Plan::of(3, Guards::Real)).await?;
     let mut trial = Trial::prepare(federation).await?;
 
-    println!("2. A Fachverfahren that may never run twice is applied, with a fallback at least 200 km away");
+    println!(
+        "2. A Fachverfahren that may never run twice is applied, with a fallback at least 200 km away"
+    );
     deploy_sample(&mut trial.federation, NAME, Mode::Exclusive("guard")).await?;
 
-    println!("3. A second one has a PostgreSQL database, which the other site copies; this takes about two minutes");
+    println!(
+        "3. A second one has a PostgreSQL database, which the other site copies; this takes about two minutes"
+    );
     trial.deploy().await?;
     print!("{}{}", trial.run(&["get", "placements"])?, trial.run(&["get", "replications"])?);
 
@@ -71,23 +77,38 @@ async fn start(options: &Options) -> Result<(Trial, Process)> {
 
 /// Prints commands to try.
 fn next(federation: &Federation) -> Result<()> {
-    println!("\nAll of them run. In another terminal, as root:\n{}", federation.access()?.trim_end());
+    println!(
+        "\nAll of them run. In another terminal, as root:\n{}",
+        federation.access()?.trim_end()
+    );
     println!("  verbund --context sued why {NAME}              # why it runs there");
-    println!("  verbund --context mitte drill {NAME}           # practise its failover, with a report");
-    println!("  verbund --context sued get replications                # whether the standby has every row");
-    println!("  verbund --context kiel describe order melde-db         # access data, costs and availability");
+    println!(
+        "  verbund --context mitte drill {NAME}           # practise its failover, with a report"
+    );
+    println!(
+        "  verbund --context sued get replications                # whether the standby has every row"
+    );
+    println!(
+        "  verbund --context kiel describe order melde-db         # access data, costs and availability"
+    );
     for site in federation.kit.sites.iter().filter(|site| !site.clusters.is_empty()) {
         let name = &site.name;
-        println!("  testbed cut-off {name:<6} # cut {name} off from all others; the output below shows the effect");
+        println!(
+            "  testbed cut-off {name:<6} # cut {name} off from all others; the output below shows the effect"
+        );
     }
     println!("  testbed heal              # mend it");
     println!("  kubectl-mitte get pods -A");
     println!("Ctrl-C stops everything.\n");
-    println!("{NAME} writes to a sink that accepts everybody. A client sends {} ten rows a second.", data::NAME);
+    println!(
+        "{NAME} writes to a sink that accepts everybody. A client sends {} ten rows a second.",
+        data::NAME
+    );
     Ok(())
 }
 
-/// Prints when containers start and stop writing, and when the database answers again after a pause.
+/// Prints when containers start and stop writing, and when the database answers again after a
+/// pause.
 async fn follow(trial: &Trial) -> Result<()> {
     let (mut told, mut last) = (BTreeSet::new(), trial.client.rows().len().saturating_sub(1));
     loop {
@@ -96,14 +117,20 @@ async fn follow(trial: &Trial) -> Result<()> {
         for pair in rows[last..].windows(2) {
             let gap = pair[1].answered - pair[0].answered;
             if gap > PAUSE || pair[0].member != pair[1].member {
-                let (at, site) = (trial.federation.sink.now().as_secs_f64(), trial.federation.name(pair[1].member));
+                let (at, site) = (
+                    trial.federation.sink.now().as_secs_f64(),
+                    trial.federation.name(pair[1].member),
+                );
                 println!(
                     "  {at:>7.1} s  {}: {site} answers after {:.1} s without an answer",
                     data::NAME,
                     gap.as_secs_f64()
                 );
                 let missing = trial.missing(pair[1].member).await?.len();
-                println!("             its database lacks {missing} of {} acknowledged rows", rows.len());
+                println!(
+                    "             its database lacks {missing} of {} acknowledged rows",
+                    rows.len()
+                );
             }
         }
         last = rows.len().saturating_sub(1);
@@ -116,7 +143,10 @@ async fn lose(trial: &mut Trial) -> Result<()> {
     println!("\nThe site of {} is cut off from all others, and then returns", data::NAME);
     let outcome = Case::LinkCut.run(trial).await?;
     let gap = outcome.gap.unwrap_or_default().as_secs_f64();
-    println!("The other site answered after {gap:.1} s. Both sites have all {} acknowledged rows.\n", outcome.found);
+    println!(
+        "The other site answered after {gap:.1} s. Both sites have all {} acknowledged rows.\n",
+        outcome.found
+    );
 
     let federation = &mut trial.federation;
     let victim = federation.settled(NAME).await?;
@@ -141,7 +171,10 @@ fn tell(writings: &[Writing], told: &mut BTreeSet<(usize, bool)>) {
         if let Some(ended) = writing.ended
             && told.insert((number, true))
         {
-            println!("  {:>7.1} s  {NAME}: {cluster}, epoch {epoch}: has ended", ended.as_secs_f64());
+            println!(
+                "  {:>7.1} s  {NAME}: {cluster}, epoch {epoch}: has ended",
+                ended.as_secs_f64()
+            );
         }
     }
 }

@@ -1,5 +1,6 @@
-//! Measures how long a workload is interrupted when its site is lost, on real clusters with real containers: from the loss to the
-//! first write of a container at the fallback, and from the last answer to the next one for a user with PostgreSQL.
+//! Measures how long a workload is interrupted when its site is lost, on real clusters with real
+//! containers: from the loss to the first write of a container at the fallback, and from the last
+//! answer to the next one for a user with PostgreSQL.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -19,7 +20,8 @@ const WORKLOAD: &str = "portal";
 const STANDARD_GOAL: f64 = 12.0;
 const QUICK_GOAL: f64 = 4.0;
 
-/// Measures the time from the loss of a site until its workloads run and answer elsewhere, on real clusters. Needs root.
+/// Measures the time from the loss of a site until its workloads run and answer elsewhere, on real
+/// clusters. Needs root.
 #[derive(Args)]
 pub struct Options {
     /// Number of runs of each case. The output shows median and maximum.
@@ -50,14 +52,22 @@ pub async fn run(options: &Options) -> Result<()> {
     let mut rows = Vec::new();
     for (number, condition) in options.conditions.each().enumerate() {
         println!("{condition}:");
-        let plan = Plan { timings: condition.timings, delay: condition.delay, ..Plan::of(3, Guards::Real) };
+        let plan = Plan {
+            timings: condition.timings,
+            delay: condition.delay,
+            ..Plan::of(3, Guards::Real)
+        };
         let cases = containers(&directory.join(format!("c{number}")), &plan, options.runs).await?;
         let results = postgres(&directory.join(format!("p{number}")), &plan, options.runs).await?;
 
         let mut measured = report(&cases, condition);
         println!("{}", data::table(&results, condition.is_quick()).trim_end());
         measured.extend(data::rows(&results, condition.is_quick()));
-        rows.extend(measured.into_iter().map(|row| Row { case: format!("{}, {condition}", row.case), ..row }));
+        rows.extend(
+            measured
+                .into_iter()
+                .map(|row| Row { case: format!("{}, {condition}", row.case), ..row }),
+        );
     }
 
     let out = options.list.write("verbund-bench-failover-sites", &rows)?;
@@ -74,8 +84,14 @@ async fn postgres(directory: &Path, plan: &Plan, runs: u16) -> Result<Results> {
     let mut results = Results::new();
     for case in data::Case::LOSSES {
         for number in 1..=runs {
-            let outcome = case.run(&mut trial).await.with_context(|| format!("PostgreSQL, {case}, run {number}"))?;
-            println!("PostgreSQL, {case}, run {number}: {:.1} s", outcome.gap.unwrap_or_default().as_secs_f64());
+            let outcome = case
+                .run(&mut trial)
+                .await
+                .with_context(|| format!("PostgreSQL, {case}, run {number}"))?;
+            println!(
+                "PostgreSQL, {case}, run {number}: {:.1} s",
+                outcome.gap.unwrap_or_default().as_secs_f64()
+            );
             results.entry(case).or_default().push(outcome);
         }
     }
@@ -142,7 +158,9 @@ fn report(cases: &[Case], condition: Condition) -> Vec<Row> {
         rows.extend([row("p50", middle), worst]);
     }
 
-    let title = format!("From the loss of a site to containers running elsewhere, real clusters, {condition}, seconds");
+    let title = format!(
+        "From the loss of a site to containers running elsewhere, real clusters, {condition}, seconds"
+    );
     println!("{}", render(&title, &["", "runs", "p50", "max", "goal", ""], &lines).trim_end());
     rows
 }
@@ -150,8 +168,10 @@ fn report(cases: &[Case], condition: Condition) -> Vec<Row> {
 /// Puts the rows of another list before those in `out`, and prints its path again as the last line.
 fn join(with: &Path, out: &Path) -> Result<()> {
     let read = |path: &Path| -> Result<Vec<Value>> {
-        let text = std::fs::read_to_string(path).with_context(|| format!("reading {}", path.display()))?;
-        serde_json::from_str(&text).with_context(|| format!("{} is not a list of rows", path.display()))
+        let text =
+            std::fs::read_to_string(path).with_context(|| format!("reading {}", path.display()))?;
+        serde_json::from_str(&text)
+            .with_context(|| format!("{} is not a list of rows", path.display()))
     };
     let mut rows = read(with)?;
     rows.extend(read(out)?);

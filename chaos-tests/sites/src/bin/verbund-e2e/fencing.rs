@@ -1,5 +1,5 @@
-//! Injects every fault at the site of an exclusive workload, many times, and checks whether two copies ever wrote at the same
-//! time.
+//! Injects every fault at the site of an exclusive workload, many times, and checks whether two
+//! copies ever wrote at the same time.
 
 use std::path::Path;
 use std::time::Duration;
@@ -21,10 +21,12 @@ const MOST_BROKEN: usize = 3;
 /// Maximum number of runs for each one that must count.
 const MOST_TRIED: usize = 2;
 
-/// Checks that an exclusive workload of level `guard` never runs twice, on real clusters with faults. Needs root.
+/// Checks that an exclusive workload of level `guard` never runs twice, on real clusters with
+/// faults. Needs root.
 #[derive(Args)]
 pub struct Options {
-    /// Number of runs that must count, spread evenly over the faults. Runs that do not count are repeated.
+    /// Number of runs that must count, spread evenly over the faults. Runs that do not count are
+    /// repeated.
     #[arg(long, default_value_t = 10)]
     runs: usize,
     /// Only this fault. Can be given several times [default: all].
@@ -43,8 +45,12 @@ pub struct Options {
 pub async fn run(options: &Options) -> Result<()> {
     let seed = options.seed.unwrap_or_else(rand::random);
     let named = options.faults.iter().filter_map(Fault::to_possible_value);
-    let faults = named.map(|fault| format!(" --fault {}", fault.get_name())).collect::<Vec<_>>().concat();
-    println!("seed {seed}; to repeat: verbund-e2e fencing --runs {}{faults} --seed {seed}", options.runs);
+    let faults =
+        named.map(|fault| format!(" --fault {}", fault.get_name())).collect::<Vec<_>>().concat();
+    println!(
+        "seed {seed}; to repeat: verbund-e2e fencing --runs {}{faults} --seed {seed}",
+        options.runs
+    );
 
     let (directory, _temporary) = options.location.create()?;
     let (report, bound) = guarded(options, &directory, seed).await?;
@@ -62,7 +68,9 @@ async fn guarded(options: &Options, directory: &Path, seed: u64) -> Result<(Repo
     let mut report = Report::default();
     let mut broken = Vec::new();
     let mut bound = Duration::ZERO;
-    let done = |report: &Report| report.all_counted() >= options.runs || report.runs.len() >= MOST_TRIED * options.runs;
+    let done = |report: &Report| {
+        report.all_counted() >= options.runs || report.runs.len() >= MOST_TRIED * options.runs
+    };
 
     while !done(&report) {
         let mut federation = up(&directory.join(broken.len().to_string()), Guards::Real).await?;
@@ -79,7 +87,8 @@ async fn guarded(options: &Options, directory: &Path, seed: u64) -> Result<(Repo
                 Err(error) => {
                     println!("      {fault}: aborted: {error:#}");
                     // Results from before the failure still count.
-                    let seen = verbund_sites::overlaps(&federation.sink.writings(), federation.sink.now());
+                    let seen =
+                        verbund_sites::overlaps(&federation.sink.writings(), federation.sink.now());
                     ensure!(seen.is_empty(), "overlaps before the run was aborted: {seen:#?}");
                     broken.push(format!("{fault}: {error:#}"));
                     break;
@@ -102,15 +111,19 @@ async fn up(directory: &Path, guards: Guards) -> Result<Federation> {
 }
 
 fn line(run: &Run) -> String {
-    let seconds =
-        |time: Option<Duration>| time.map_or("never".to_owned(), |time| format!("{:.1} s", time.as_secs_f64()));
+    let seconds = |time: Option<Duration>| {
+        time.map_or("never".to_owned(), |time| format!("{:.1} s", time.as_secs_f64()))
+    };
     let counted = match &run.counted {
         Counted::Yes => String::new(),
         Counted::No(why) => format!("  not counted: {why}"),
     };
     let overlap = if run.overlaps.is_empty() { "" } else { "  OVERLAP" };
     let (ended, elsewhere) = (seconds(run.ended), seconds(run.elsewhere));
-    format!("{:<34} at {}: old ended {ended}, elsewhere {elsewhere}{counted}{overlap}", run.fault, run.from)
+    format!(
+        "{:<34} at {}: old ended {ended}, elsewhere {elsewhere}{counted}{overlap}",
+        run.fault, run.from
+    )
 }
 
 /// Control without the guard: the sink must see two copies.
@@ -121,13 +134,21 @@ async fn control(directory: &Path, seed: u64) -> Result<()> {
     federation.testbed.stop().await?;
     let longest = seen.overlaps.iter().map(|overlap| overlap.length).max();
     let longest = longest.context("VOID: no overlap was seen without the guard")?;
-    println!("control: without the guard, two copies wrote at the same time for {:.1} s", longest.as_secs_f64());
+    println!(
+        "control: without the guard, two copies wrote at the same time for {:.1} s",
+        longest.as_secs_f64()
+    );
     Ok(())
 }
 
 fn judge(report: &Report, wanted: usize, bound: Duration) -> Result<()> {
     for run in &report.runs {
-        ensure!(run.overlaps.is_empty(), "{}: two copies wrote at the same time: {:#?}", run.fault, run.overlaps);
+        ensure!(
+            run.overlaps.is_empty(),
+            "{}: two copies wrote at the same time: {:#?}",
+            run.fault,
+            run.overlaps
+        );
     }
     let (tried, counted) = (report.runs.len(), report.all_counted());
     println!("{tried} runs, {counted} counted, {} overlaps", report.overlaps());

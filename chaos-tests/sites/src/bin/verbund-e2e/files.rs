@@ -1,4 +1,5 @@
-//! Tests the manual's recipe for files on real clusters: a failover, the return of the old site, and the way back.
+//! Tests the manual's recipe for files on real clusters: a failover, the return of the old site,
+//! and the way back.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -16,7 +17,8 @@ use crate::setup::Location;
 const WORKLOAD: &str = "akten";
 const IMAGE: &str = "verbund.de/testbed/files:1";
 /// Stands in for the application. It writes a file a second after it is told to stop.
-const APPLICATION: &str = "trap 'sleep 1; echo $VERBUND_CLUSTER > /files/stopped; exit' TERM; sleep 86400 & wait";
+const APPLICATION: &str =
+    "trap 'sleep 1; echo $VERBUND_CLUSTER > /files/stopped; exit' TERM; sleep 86400 & wait";
 
 /// Tests that files follow a workload to its standby, with the manifests of the manual. Needs root.
 #[derive(Args)]
@@ -34,7 +36,8 @@ pub struct Options {
 }
 
 pub async fn run(options: &Options) -> Result<()> {
-    let page = fs::read_to_string(&options.manual).with_context(|| format!("reading {}", options.manual.display()))?;
+    let page = fs::read_to_string(&options.manual)
+        .with_context(|| format!("reading {}", options.manual.display()))?;
     let image = image(&options.programs)?;
 
     let (directory, _temporary) = options.location.create()?;
@@ -44,7 +47,10 @@ pub async fn run(options: &Options) -> Result<()> {
 
     let ended = steps(&mut federation, &page).await;
     if options.keep {
-        println!("{ended:?}\n\nThe federation keeps running until Ctrl-C:\n{}", federation.access()?);
+        println!(
+            "{ended:?}\n\nThe federation keeps running until Ctrl-C:\n{}",
+            federation.access()?
+        );
         std::future::pending::<()>().await;
     }
     federation.testbed.stop().await?;
@@ -52,8 +58,13 @@ pub async fn run(options: &Options) -> Result<()> {
 }
 
 fn image(programs: &Path) -> Result<Image> {
-    let mut files = ImageFile::unpacked_program(programs, &programs.join("usr/bin/rsync"), "/usr/bin/rsync")?;
-    files.extend(ImageFile::unpacked_program(programs, &programs.join("usr/bin/stunnel4"), "/usr/bin/stunnel")?);
+    let mut files =
+        ImageFile::unpacked_program(programs, &programs.join("usr/bin/rsync"), "/usr/bin/rsync")?;
+    files.extend(ImageFile::unpacked_program(
+        programs,
+        &programs.join("usr/bin/stunnel4"),
+        "/usr/bin/stunnel",
+    )?);
     // The C library loads this one only when a thread ends, so ldd does not list it.
     let unwinder = format!("/lib/{}-linux-gnu/libgcc_s.so.1", std::env::consts::ARCH);
     files.push(ImageFile::copy(Path::new(&unwinder), &unwinder, 0o755));
@@ -75,7 +86,8 @@ fn verbund(federation: &Federation, arguments: &[&str]) -> Result<String> {
     federation.cli().run(&[&["--context", OPERATOR], arguments].concat())
 }
 
-/// Applies the two blocks of YAML on the page, with the names of the testbed, and with a copy every 5 s.
+/// Applies the two blocks of YAML on the page, with the names of the testbed, and with a copy every
+/// 5 s.
 fn deploy(federation: &Federation, page: &str) -> Result<()> {
     let mut page = page.to_owned();
     for (example, here) in [
@@ -99,7 +111,11 @@ fn deploy(federation: &Federation, page: &str) -> Result<()> {
     write("akten.yaml", blocks.next().context("the page has no manifests")?)?;
     let key = format!("psk={}", write("psk", &format!("akten:{:032x}\n", rand::random::<u128>()))?);
     verbund(federation, &["apply", "-f", &document])?;
-    verbund(federation, &["secret", "set", "copy-key", "--workload", WORKLOAD, "--from-file", &key, "--yes"]).map(drop)
+    verbund(
+        federation,
+        &["secret", "set", "copy-key", "--workload", WORKLOAD, "--from-file", &key, "--yes"],
+    )
+    .map(drop)
 }
 
 async fn steps(federation: &mut Federation, page: &str) -> Result<()> {
@@ -114,30 +130,70 @@ async fn steps(federation: &mut Federation, page: &str) -> Result<()> {
         "the workload must start at the first site, because the operator may confirm a stop only there"
     );
     let (old, new) = (federation.cluster(first)?.clone(), federation.cluster(1 - first)?.clone());
-    shell(&old, "web", "mkdir sub; echo 1 > sub/a; echo 1 > gone; head -c 50000000 /dev/urandom > large").await?;
+    shell(
+        &old,
+        "web",
+        "mkdir sub; echo 1 > sub/a; echo 1 > gone; head -c 50000000 /dev/urandom > large",
+    )
+    .await?;
     let sum = shell(&old, "web", "sha256sum large").await?;
     let copied = format!("{sum}1\n1\n");
-    shows("the standby receives the files", &new, "receiver", "sha256sum large; cat sub/a gone", &copied).await?;
+    shows(
+        "the standby receives the files",
+        &new,
+        "receiver",
+        "sha256sum large; cat sub/a gone",
+        &copied,
+    )
+    .await?;
 
-    // Without its agent, the old copy continues to run and to send. So the confirmation is wrong, which is the worst case.
-    let (cluster, epoch) = (federation.cluster_name(first)?, federation.placed(WORKLOAD)?.epoch.to_string());
+    // Without its agent, the old copy continues to run and to send. So the confirmation is wrong,
+    // which is the worst case.
+    let (cluster, epoch) =
+        (federation.cluster_name(first)?, federation.placed(WORKLOAD)?.epoch.to_string());
     federation.kill_agent(first)?;
     federation.testbed.cut_off(old.name())?;
     shell(&old, "web", "echo late > late").await?;
     until("the failover is accepted", async || {
-        ensure!(verbund(federation, &["get", "incidents", "--open"])?.contains(WORKLOAD), "no incident is open");
+        ensure!(
+            verbund(federation, &["get", "incidents", "--open"])?.contains(WORKLOAD),
+            "no incident is open"
+        );
         verbund(federation, &["failover", WORKLOAD, "--no-wait", "--yes"])
     })
     .await?;
-    verbund(federation, &["cluster", "confirm-stopped", WORKLOAD, "--cluster", &cluster, "--epoch", &epoch, "--yes"])?;
-    shows("the application finds its files", &new, "web", "sha256sum large; cat sub/a gone", &copied).await?;
-    let receivers = new.kubectl(&["get", "pods", "--namespace", WORKLOAD, "-l", "app=receiver", "-o", "name"]).await?;
+    verbund(
+        federation,
+        &[
+            "cluster",
+            "confirm-stopped",
+            WORKLOAD,
+            "--cluster",
+            &cluster,
+            "--epoch",
+            &epoch,
+            "--yes",
+        ],
+    )?;
+    shows(
+        "the application finds its files",
+        &new,
+        "web",
+        "sha256sum large; cat sub/a gone",
+        &copied,
+    )
+    .await?;
+    let receivers = new
+        .kubectl(&["get", "pods", "--namespace", WORKLOAD, "-l", "app=receiver", "-o", "name"])
+        .await?;
     ensure!(receivers.is_empty(), "the application runs beside {receivers}");
     shell(&new, "web", "echo 2 > sub/a; rm gone").await?;
 
     federation.testbed.heal()?;
     let attempts = async || {
-        let log = old.kubectl(&["logs", "deployment/web", "--namespace", WORKLOAD, "-c", "sender"]).await?;
+        let log = old
+            .kubectl(&["logs", "deployment/web", "--namespace", WORKLOAD, "-c", "sender"])
+            .await?;
         anyhow::Ok(log.matches("rsync error").count())
     };
     let before = attempts().await?;
@@ -151,9 +207,17 @@ async fn steps(federation: &mut Federation, page: &str) -> Result<()> {
 
     federation.revive(first)?;
     shows("the old site receives the newer files", &old, "receiver", files, newer).await?;
-    shows("it keeps the file that it never sent", &old, "receiver", "cat .copy/replaced/*/late", "late\n").await?;
+    shows(
+        "it keeps the file that it never sent",
+        &old,
+        "receiver",
+        "cat .copy/replaced/*/late",
+        "late\n",
+    )
+    .await?;
 
-    until("the standby is ready", async || verbund(federation, &["describe", "standby", WORKLOAD])).await?;
+    until("the standby is ready", async || verbund(federation, &["describe", "standby", WORKLOAD]))
+        .await?;
     verbund(federation, &["move", WORKLOAD, "--back", "--no-wait", "--yes"])?;
     let last = format!("2\n{}\n", federation.cluster_name(1 - first)?);
     shows("the move back brings the last write", &old, "web", "cat sub/a stopped", &last).await?;
@@ -163,8 +227,21 @@ async fn steps(federation: &mut Federation, page: &str) -> Result<()> {
 
 /// Runs a script in the volume, in the container that has the name of its Deployment.
 async fn shell(site: &Site, name: &str, script: &str) -> Result<String> {
-    let (deployment, script) = (format!("deployment/{name}"), format!("set -e; cd /files; {script}"));
-    site.kubectl(&["exec", &deployment, "--namespace", WORKLOAD, "-c", name, "--", "sh", "-c", &script]).await
+    let (deployment, script) =
+        (format!("deployment/{name}"), format!("set -e; cd /files; {script}"));
+    site.kubectl(&[
+        "exec",
+        &deployment,
+        "--namespace",
+        WORKLOAD,
+        "-c",
+        name,
+        "--",
+        "sh",
+        "-c",
+        &script,
+    ])
+    .await
 }
 
 /// Waits until a script prints `wanted`.

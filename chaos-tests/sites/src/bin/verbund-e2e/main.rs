@@ -1,5 +1,5 @@
-//! Runs whole federations from end to end: the long tests, the failover benchmark and the demo on real clusters, and
-//! the screenshots.
+//! Runs whole federations from end to end: the long tests, the failover benchmark and the demo on
+//! real clusters, and the screenshots.
 
 mod agent_chart;
 mod charts;

@@ -1,4 +1,5 @@
-//! Restarts daemons, agents and API servers many times, and checks whether any workload is interrupted.
+//! Restarts daemons, agents and API servers many times, and checks whether any workload is
+//! interrupted.
 
 use std::path::Path;
 use std::time::Duration;
@@ -12,8 +13,8 @@ use crate::setup::{Location, deploy_sample};
 
 const NAMES: [&str; 2] = ["register", "portal"];
 
-/// Checks that restarts of daemons, agents and API servers do not interrupt an exclusive and a parallel workload, on real
-/// clusters. Needs root.
+/// Checks that restarts of daemons, agents and API servers do not interrupt an exclusive and a
+/// parallel workload, on real clusters. Needs root.
 #[derive(Args)]
 pub struct Options {
     /// Number of restarts of each part, at each site where a workload runs.
@@ -32,7 +33,9 @@ pub async fn run(options: &Options) -> Result<()> {
             for member in members(&mut federation, &NAMES).await? {
                 let (stopped, longest) = restart(&mut federation, &NAMES, (member, part)).await?;
                 let (name, longest) = (federation.name(member), pause(longest));
-                println!("{time:>3}  {part:<10} of {name:<5} stopped after {stopped:>8.0?}, longest pause {longest}");
+                println!(
+                    "{time:>3}  {part:<10} of {name:<5} stopped after {stopped:>8.0?}, longest pause {longest}"
+                );
             }
         }
     }
@@ -50,7 +53,8 @@ async fn up(directory: &Path) -> Result<Federation> {
     Ok(federation)
 }
 
-/// Control: a daemon is killed, without an announcement, and stays away for the same time. Its parallel workload must move.
+/// Control: a daemon is killed, without an announcement, and stays away for the same time. Its
+/// parallel workload must move.
 async fn control(federation: &mut Federation) -> Result<()> {
     let parallel = NAMES[1];
     let member = federation.settled(parallel).await?;
@@ -60,7 +64,12 @@ async fn control(federation: &mut Federation) -> Result<()> {
     tokio::time::sleep(AWAY).await;
     federation.revive(member)?;
     let moved = federation.first_write(parallel, &to, begin).await?.saturating_sub(begin);
-    ensure!(moved < 2 * AWAY + Duration::from_secs(4), "the workload moved after {moved:?}, for another reason");
-    println!("control: a killed daemon that was away for as long lost its parallel workload after {moved:.1?}");
+    ensure!(
+        moved < 2 * AWAY + Duration::from_secs(4),
+        "the workload moved after {moved:?}, for another reason"
+    );
+    println!(
+        "control: a killed daemon that was away for as long lost its parallel workload after {moved:.1?}"
+    );
     Ok(())
 }

@@ -1,5 +1,6 @@
-//! Takes screenshots of every page of `verbund ui`, in both languages, light and dark, wide and narrow, for a federation of three
-//! sites that it starts itself. With axe-core, it also prints accessibility problems.
+//! Takes screenshots of every page of `verbund ui`, in both languages, light and dark, wide and
+//! narrow, for a federation of three sites that it starts itself. With axe-core, it also prints
+//! accessibility problems.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -11,10 +12,12 @@ use verbund_kit::market::{CUSTOMER, DELIVERY, Market, ORDER, TEMPLATE};
 use verbund_kit::{Browser, Federation, Operator, Process, Settings, Ui, Workload};
 use verbund_model::resource::Mode;
 
-/// Widths of a screen and of a telephone, in pixels. A screen of 1,280 pixels at 400 % zoom is as narrow.
+/// Widths of a screen and of a telephone, in pixels. A screen of 1,280 pixels at 400 % zoom is as
+/// narrow.
 const WIDTHS: [u32; 2] = [1280, 320];
 const MANUAL_WIDTHS: [u32; 2] = [1440, 390];
-const MAIN_PAGES: [&str; 6] = ["/", "/workloads", "/sites", "/catalogue", "/todo", "/administration"];
+const MAIN_PAGES: [&str; 6] =
+    ["/", "/workloads", "/sites", "/catalogue", "/todo", "/administration"];
 /// How long a page may take until it no longer changes.
 const SETTLE: Duration = Duration::from_millis(500);
 
@@ -84,7 +87,8 @@ struct Camera {
 }
 
 impl Camera {
-    /// Takes each page in both languages, light and dark, wide and narrow. `whose` is the prefix of the file names.
+    /// Takes each page in both languages, light and dark, wide and narrow. `whose` is the prefix of
+    /// the file names.
     async fn take(&mut self, ui: &Ui, whose: &str, pages: &[&str]) -> Result<()> {
         let names = pages.iter().map(|page| (*page, format!("{whose}{}", named(page))));
         let pages: Vec<_> = names.filter(|(_, name)| name.contains(&self.only)).collect();
@@ -95,7 +99,9 @@ impl Camera {
         for language in ["de", "en"] {
             self.browser.go("/").await?;
             self.browser.click(&format!("[name=language][value={language}]")).await?;
-            for (width, dark) in WIDTHS.into_iter().flat_map(|width| [(width, false), (width, true)]) {
+            for (width, dark) in
+                WIDTHS.into_iter().flat_map(|width| [(width, false), (width, true)])
+            {
                 self.browser.appear(width, dark).await?;
                 for (page, name) in &pages {
                     self.browser.go(page).await?;
@@ -118,7 +124,9 @@ impl Camera {
         for language in ["de", "en"] {
             self.browser.go("/").await?;
             self.browser.click(&format!("[name=language][value={language}]")).await?;
-            for (width, page) in MANUAL_WIDTHS.into_iter().flat_map(|width| MAIN_PAGES.map(|page| (width, page))) {
+            for (width, page) in
+                MANUAL_WIDTHS.into_iter().flat_map(|width| MAIN_PAGES.map(|page| (width, page)))
+            {
                 self.browser.appear(width, false).await?;
                 self.browser.go(page).await?;
                 tokio::time::sleep(SETTLE).await;
@@ -132,7 +140,9 @@ impl Camera {
 
 pub async fn run(Options { out, axe, only, manual }: Options) -> Result<()> {
     std::fs::create_dir_all(&out)?;
-    let axe = axe.map(|file| std::fs::read_to_string(&file).context(file.display().to_string())).transpose()?;
+    let axe = axe
+        .map(|file| std::fs::read_to_string(&file).context(file.display().to_string()))
+        .transpose()?;
 
     let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
     let mut federation = Federation::of(3, settings).await?;
@@ -149,7 +159,11 @@ pub async fn run(Options { out, axe, only, manual }: Options) -> Result<()> {
     // Administrators see buttons that other users do not have.
     let ui = Ui::start(&federation.cli, "s1").await?;
     let browser = Browser::open(&federation.cli, &ui).await?;
-    let cluster = federation.sites[0].clusters.first().map(|cluster| cluster.name.clone()).unwrap_or_default();
+    let cluster = federation.sites[0]
+        .clusters
+        .first()
+        .map(|cluster| cluster.name.clone())
+        .unwrap_or_default();
     browser.go("/workloads/melderegister").await?;
     browser.until("#runs", "ready").await?;
 
@@ -220,12 +234,16 @@ pub async fn run(Options { out, axe, only, manual }: Options) -> Result<()> {
     exclusion(&federation, &mut camera).await?;
 
     let Camera { out, pages, found, .. } = camera;
-    println!("{}: {pages} pages, each in both languages, light and dark, wide and narrow", out.display());
+    println!(
+        "{}: {pages} pages, each in both languages, light and dark, wide and narrow",
+        out.display()
+    );
     ensure!(found == 0, "axe found {found} faults");
     Ok(())
 }
 
-/// Takes the pages of two coordinators, from the first signature of an exclusion on, and pages of their other decisions.
+/// Takes the pages of two coordinators, from the first signature of an exclusion on, and pages of
+/// their other decisions.
 async fn exclusion(federation: &Federation, camera: &mut Camera) -> Result<()> {
     let first = Ui::start(&federation.cli, "coordinator-1").await?;
     let second = Ui::start(&federation.cli, "coordinator-2").await?;
@@ -239,11 +257,32 @@ async fn exclusion(federation: &Federation, camera: &mut Camera) -> Result<()> {
     let (page, void) = (format!("/proposals/{signed}"), format!("/proposals/{other}"));
     camera.take(&first, "signed-", &[&page]).await?;
     // Some actions are only on the pages of coordinators.
-    let theirs =
-        ["/", &page, "/exclusion", "/coordinators", "/sites/s1", "/people/o1", "/evidence/c5-s1", "/exceptions/nah"];
+    let theirs = [
+        "/",
+        &page,
+        "/exclusion",
+        "/coordinators",
+        "/sites/s1",
+        "/people/o1",
+        "/evidence/c5-s1",
+        "/exceptions/nah",
+    ];
     camera.take(&second, "waiting-", &theirs).await?;
-    federation.cli.run_to(&["--context", "coordinator-2", "proposal", "approve", &signed, "--yes"], &[0, 4])?;
-    let task = ["task", "set", "bsi", "--summary", "Das BSI benachrichtigen", "--due", "3d", "--directive", "1"];
+    federation.cli.run_to(
+        &["--context", "coordinator-2", "proposal", "approve", &signed, "--yes"],
+        &[0, 4],
+    )?;
+    let task = [
+        "task",
+        "set",
+        "bsi",
+        "--summary",
+        "Das BSI benachrichtigen",
+        "--due",
+        "3d",
+        "--directive",
+        "1",
+    ];
     federation.cli.run(&[&["--context", "coordinator-1"][..], &task].concat())?;
     camera.take(&second, "in-force-", &[&page, "/directives/1", "/tasks/bsi"]).await?;
     camera.take(&second, "void-", &[&void]).await
@@ -259,11 +298,13 @@ fn furnish(federation: &Federation) -> Result<()> {
     std::fs::write(&file, FURNITURE.replace("END", &end))?;
     cli.run(&["--context", "s1", "apply", "-f", &file.display().to_string()])?;
     let reason = "Das zweite Rechenzentrum im Norden ist noch im Bau.";
-    let exception = ["exception", "request", "nah", "--workload", "melderegister", "--reason", reason];
+    let exception =
+        ["exception", "request", "nah", "--workload", "melderegister", "--reason", reason];
     cli.run(&[&["--context", "s1"][..], &exception].concat()).map(drop)
 }
 
-/// Places an order that becomes active, and one that waits for approval. Returns the process that delivers them.
+/// Places an order that becomes active, and one that waits for approval. Returns the process that
+/// delivers them.
 fn order(market: &Market<'_>) -> Result<Process> {
     let serve = market.serve(TEMPLATE, DELIVERY)?;
     market.run(CUSTOMER, "create order-key")?;
@@ -275,7 +316,8 @@ fn order(market: &Market<'_>) -> Result<Process> {
 /// Returns the file name for a page. Digests are left out, because they differ between runs.
 fn named(page: &str) -> String {
     let page = if page.starts_with("/proposals/") { "/proposal" } else { page };
-    let name: String = page.chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '-' }).collect();
+    let name: String =
+        page.chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '-' }).collect();
     let name = name.trim_matches('-');
     if name.is_empty() { "overview".to_owned() } else { name.to_owned() }
 }

@@ -9,8 +9,8 @@ use verbund_sites::{Federation, Mode, Sample};
 
 #[derive(Args)]
 pub struct Location {
-    /// Directory for the sites' data and logs. Its path must be short. Kubernetes deletes a volume with its claim only
-    /// below /tmp [default: a temporary directory].
+    /// Directory for the sites' data and logs. Its path must be short. Kubernetes deletes a volume
+    /// with its claim only below /tmp [default: a temporary directory].
     #[arg(long)]
     directory: Option<PathBuf>,
 }
@@ -30,5 +30,7 @@ impl Location {
 /// Deploys a workload that writes to the federation's sink.
 pub async fn deploy_sample(federation: &mut Federation, name: &str, mode: Mode) -> Result<()> {
     let (organisation, sink) = (federation.organisation().to_owned(), federation.sink.address());
-    federation.deploy(&Sample { name: name.to_owned(), organisation, mode, stop_budget: 1_000, sink }).await
+    federation
+        .deploy(&Sample { name: name.to_owned(), organisation, mode, stop_budget: 1_000, sink })
+        .await
 }

@@ -1,6 +1,7 @@
-//! Updates a federation from an earlier release to the current version, site by site, under a steady load of writes and
-//! with workloads at each site. Clients, agents and daemons of both releases work together meanwhile. One site goes back
-//! once. At the end, the coordinators switch on the newest log format.
+//! Updates a federation from an earlier release to the current version, site by site, under a
+//! steady load of writes and with workloads at each site. Clients, agents and daemons of both
+//! releases work together meanwhile. One site goes back once. At the end, the coordinators switch
+//! on the newest log format.
 
 use std::net::Ipv4Addr;
 use std::path::PathBuf;
@@ -15,7 +16,8 @@ use verbund_kit::federation::clusters::SIMULATED;
 use verbund_kit::placements::{All, expect_untouched};
 use verbund_kit::traffic::{History, Load, Traffic};
 use verbund_kit::{
-    Author, Cluster, Federation, Operator, Placements, Serving, Settings, UserCli, Workload, cli, until_async,
+    Author, Cluster, Federation, Operator, Placements, Serving, Settings, UserCli, Workload, cli,
+    until_async,
 };
 use verbund_model::Hash;
 use verbund_model::resource::{FenceLevel, Mode};
@@ -24,15 +26,17 @@ use verbund_sites::Sample;
 /// Number of sites, each with a voter and a simulated cluster.
 const SITES: usize = 3;
 const LAST: usize = SITES - 1;
-/// Timings during an update from 0.1. Its daemon takes up to eight seconds to stop, and does not announce its restart.
-/// With the usual timings, its site would be lost, and the lease of its cluster would end.
+/// Timings during an update from 0.1. Its daemon takes up to eight seconds to stop, and does not
+/// announce its restart. With the usual timings, its site would be lost, and the lease of its
+/// cluster would end.
 const PATIENT: [&str; 6] = ["--lease", "30s", "--margin", "6s", "--unreachable-after", "30s"];
 /// The usual timings.
 const USUAL: [&str; 6] = ["--lease", "8400ms", "--margin", "1600ms", "--unreachable-after", "2s"];
 /// How long anything may take on a busy machine.
 const BOUND: Duration = Duration::from_secs(120);
 
-/// Checks a rolling update from an earlier release. It must not lose an acknowledged write, and not move or restart a workload.
+/// Checks a rolling update from an earlier release. It must not lose an acknowledged write, and not
+/// move or restart a workload.
 #[derive(Args)]
 pub struct Options {
     /// The binary of an earlier release. .ci/release builds it.
@@ -55,13 +59,14 @@ pub async fn run(options: &Options) -> Result<()> {
     let operator = Operator::new(&federation, "ops", 0).await?;
     let workloads = deploy(&federation, &operator).await?;
 
-    // A simulated cluster ends with its agent. This one runs none of these workloads, so that its agent can be updated
-    // before the other sites are.
+    // A simulated cluster ends with its agent. This one runs none of these workloads, so that its
+    // agent can be updated before the other sites are.
     let idle = federation.add_cluster(0, SIMULATED)?;
     federation.sites[0].clusters[idle].launch(&old)?;
     federation.clusters_ready().await?;
 
-    // 0.1 has no `upgrade`. It needs longer timings, and cannot open a data directory after a later release.
+    // 0.1 has no `upgrade`. It needs longer timings, and cannot open a data directory after a later
+    // release.
     let is_first_release = old.say(&["upgrade", "--help"])?.code != 0;
     if is_first_release {
         set_timings(&federation, &PATIENT)?;
@@ -70,7 +75,9 @@ pub async fn run(options: &Options) -> Result<()> {
     old.run(&["--context", "s1", "role", "bind", "admin", "softwarebetreiber", "--org", "o1"])?;
     let author = federation.new_provider("load")?;
     let before = placements(&federation, &operator).await?;
-    let traffic = Traffic::start(&federation, &author, Load { rate: options.rate, ..Load::default() }).await?;
+    let traffic =
+        Traffic::start(&federation, &author, Load { rate: options.rate, ..Load::default() })
+            .await?;
 
     federation.cli = old.clone().with_binary(cli::binary()?);
     let mut rollout = Rollout {
@@ -155,7 +162,10 @@ async fn deploy(federation: &Federation, operator: &Operator) -> Result<Vec<Stri
     let mut names = Vec::new();
     for site in 0..SITES {
         let name = &federation.sites[site].name;
-        let register = Workload::new(&format!("register-{name}"), Mode::Exclusive { fence: FenceLevel::Guard })?;
+        let register = Workload::new(
+            &format!("register-{name}"),
+            Mode::Exclusive { fence: FenceLevel::Guard },
+        )?;
         let portal = Workload::new(&format!("portal-{name}"), Mode::Parallel { copies: 1 })?;
         let both = [register, portal];
         operator.settle_at(federation, site, &both).await?;
@@ -164,31 +174,44 @@ async fn deploy(federation: &Federation, operator: &Operator) -> Result<Vec<Stri
     Ok(names)
 }
 
-/// Checks that the newest log format stays off while the daemon of `old` does not know it, and that its commands are
-/// refused.
+/// Checks that the newest log format stays off while the daemon of `old` does not know it, and that
+/// its commands are refused.
 fn refuses_new_format(federation: &Federation, old: usize) -> Result<()> {
     let name = &federation.sites[old].name;
-    let refusal =
-        federation.switch_all_on().err().context("a format was switched on although a node does not know it")?;
+    let refusal = federation
+        .switch_all_on()
+        .err()
+        .context("a format was switched on although a node does not know it")?;
     let refusal = format!("{refusal:#}");
-    ensure!(refusal.contains("cannot be switched on yet") && refusal.contains(&format!("({name})")), "{refusal}");
+    ensure!(
+        refusal.contains("cannot be switched on yet") && refusal.contains(&format!("({name})")),
+        "{refusal}"
+    );
 
-    let refusal = announce_absence(federation).err().context("a command of a later format was accepted")?;
+    let refusal =
+        announce_absence(federation).err().context("a command of a later format was accepted")?;
     ensure!(format!("{refusal:#}").contains("verbund federation upgrade"), "{refusal:#}");
-    println!("while {name} runs the earlier release, newer formats stay off, and their commands are refused");
+    println!(
+        "while {name} runs the earlier release, newer formats stay off, and their commands are refused"
+    );
     Ok(())
 }
 
 /// Submits a command of log format 7.
 fn announce_absence(federation: &Federation) -> Result<()> {
-    federation.cli.run(&["--context", "s1", "node", "away", "0.1", "--for", "10s", "--yes"]).map(drop)
+    federation
+        .cli
+        .run(&["--context", "s1", "node", "away", "0.1", "--for", "10s", "--yes"])
+        .map(drop)
 }
 
 /// Switches on all log formats that the current version knows.
 fn raise_format(federation: &Federation) -> Result<()> {
     // Exit code 5 means that a format can be switched on.
     let plan = |code| -> Result<Value> {
-        let out = federation.cli.run_to(&["--context", COORDINATOR, "upgrade", "plan", "-o", "json"], &[code])?;
+        let out = federation
+            .cli
+            .run_to(&["--context", COORDINATOR, "upgrade", "plan", "-o", "json"], &[code])?;
         Ok(serde_json::from_str(&out)?)
     };
 
@@ -199,9 +222,13 @@ fn raise_format(federation: &Federation) -> Result<()> {
     Ok(())
 }
 
-/// Applies and deletes a workload with the earlier command line, through the first site's daemon, which is updated. The
-/// earlier agent of the second site must start and stop it.
-async fn use_old_client_and_agent(federation: &Federation, old: &UserCli, name: &str) -> Result<()> {
+/// Applies and deletes a workload with the earlier command line, through the first site's daemon,
+/// which is updated. The earlier agent of the second site must start and stop it.
+async fn use_old_client_and_agent(
+    federation: &Federation,
+    old: &UserCli,
+    name: &str,
+) -> Result<()> {
     let site = &federation.sites[1];
     let serves_on = async |wanted: usize| {
         let look = || async {
@@ -215,7 +242,13 @@ async fn use_old_client_and_agent(federation: &Federation, old: &UserCli, name: 
 
     // A simulated cluster starts no containers, so the sink is never contacted.
     let (mode, sink) = (verbund_sites::Mode::Parallel, (Ipv4Addr::LOCALHOST, 0).into());
-    let sample = Sample { name: name.to_owned(), organisation: "o1".to_owned(), mode, stop_budget: 1_000, sink };
+    let sample = Sample {
+        name: name.to_owned(),
+        organisation: "o1".to_owned(),
+        mode,
+        stop_budget: 1_000,
+        sink,
+    };
     let mut document = sample.document();
     document["spec"]["standby"] = Value::Null;
     document["spec"]["requirements"]["sites"] = json!([site.name]);
@@ -227,7 +260,9 @@ async fn use_old_client_and_agent(federation: &Federation, old: &UserCli, name: 
 
     old.run(&["--context", "s1", "delete", "workload", name, "--yes"])?;
     serves_on(0).await?;
-    println!("the earlier command line applied and deleted {name}, and the earlier agent started and stopped it");
+    println!(
+        "the earlier command line applied and deleted {name}, and the earlier agent started and stopped it"
+    );
     Ok(())
 }
 
@@ -241,8 +276,8 @@ async fn placements(federation: &Federation, operator: &Operator) -> Result<All>
     Ok(Placements::follow(federation, 0, &operator.author).await?.all().clone())
 }
 
-/// Stops a site's daemon, and starts the binary of `release` on the same data. As in the manual, the next site follows
-/// when `verbund status` reaches all voters and lists no lost site.
+/// Stops a site's daemon, and starts the binary of `release` on the same data. As in the manual,
+/// the next site follows when `verbund status` reaches all voters and lists no lost site.
 async fn restart(federation: &mut Federation, site: usize, release: &UserCli) -> Result<()> {
     let (name, leads) = (federation.sites[site].name.clone(), federation.leader(site)? == site);
 
@@ -255,23 +290,35 @@ async fn restart(federation: &mut Federation, site: usize, release: &UserCli) ->
 
     let fine = || async {
         let status = federation.status(site)?;
-        let lost = status["sites"].as_array().is_none_or(|sites| sites.iter().any(|site| !site["lost"].is_null()));
+        let lost = status["sites"]
+            .as_array()
+            .is_none_or(|sites| sites.iter().any(|site| !site["lost"].is_null()));
         ensure!(!lost && status["quorum"]["reachable"] == SITES, "{status}");
         Ok(status["version"].clone())
     };
     let what = format!("{name} reaching all sites");
     let (version, _) = until_async(&what, BOUND, fine).await.with_context(|| federation.logs())?;
-    ensure!(version == release.json(&["version"])?["version"], "{name} runs another release: {version}");
+    ensure!(
+        version == release.json(&["version"])?["version"],
+        "{name} runs another release: {version}"
+    );
 
     let role = if leads { ", which led," } else { "" };
-    println!("{name}{role} stopped within {stopped:.1?} and was back after {ready:.1?}, with version {version}");
+    println!(
+        "{name}{role} stopped within {stopped:.1?} and was back after {ready:.1?}, with version {version}"
+    );
     Ok(())
 }
 
-/// Checks that every member has every acknowledged write exactly once. Control: an invented write is reported as missing.
+/// Checks that every member has every acknowledged write exactly once. Control: an invented write
+/// is reported as missing.
 async fn judge(federation: &Federation, author: &Author, history: &History) -> Result<()> {
     let ((gap, began), writes) = (history.longest_gap(), history.writes.len());
-    println!("{writes} writes, {:.0}/s, {} of them once of unknown outcome", history.rate(), history.once_unknown());
+    println!(
+        "{writes} writes, {:.0}/s, {} of them once of unknown outcome",
+        history.rate(),
+        history.once_unknown()
+    );
     println!("longest gap in writes: {gap:.1?}, {began:.0?} after the beginning");
     check_members(federation, author, history).await?;
     equal_heads(federation, author, history.last_version()).await?;
@@ -294,7 +341,8 @@ fn update_agent(cli: &UserCli, cluster: &mut Cluster) -> Result<()> {
     cluster.launch(cli)
 }
 
-/// Replaces all agents of the earlier release. Simulated clusters end with their agents, so workloads restart.
+/// Replaces all agents of the earlier release. Simulated clusters end with their agents, so
+/// workloads restart.
 async fn update_agents(federation: &mut Federation, workloads: &[String]) -> Result<()> {
     let cli = federation.cli.clone();
     let mut clusters = federation.sites.iter_mut().flat_map(|site| &mut site.clusters);
@@ -305,21 +353,30 @@ async fn update_agents(federation: &mut Federation, workloads: &[String]) -> Res
         ensure!(missing.is_none(), "{missing:?} does not serve");
         Ok(())
     };
-    let (_, took) = until_async("all workloads serving with the current agents", BOUND, serves).await?;
+    let (_, took) =
+        until_async("all workloads serving with the current agents", BOUND, serves).await?;
     println!("with the current agents, all workloads serve again after {took:.1?}");
     Ok(())
 }
 
 /// Control: a daemon stays away for a while. The workloads of its site must move.
-async fn stay_away(federation: &mut Federation, operator: &Operator, workloads: &[String]) -> Result<()> {
+async fn stay_away(
+    federation: &mut Federation,
+    operator: &Operator,
+    workloads: &[String],
+) -> Result<()> {
     let before = placements(federation, operator).await?;
     federation.sites[LAST].terminate()?;
     let moved = || async {
         let now = placements(federation, operator).await?;
-        expect_untouched(federation, &before, &now, workloads).err().context("no workload has moved")
+        expect_untouched(federation, &before, &now, workloads)
+            .err()
+            .context("no workload has moved")
     };
     let (noticed, took) = until_async("a workload being moved", BOUND, moved).await?;
-    println!("control: a site that stays away loses its workloads, seen after {took:.1?}: {noticed:#}");
+    println!(
+        "control: a site that stays away loses its workloads, seen after {took:.1?}: {noticed:#}"
+    );
     federation.start(LAST).await?;
     federation.returned(LAST).await.map(drop)
 }

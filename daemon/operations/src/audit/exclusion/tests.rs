@@ -13,7 +13,10 @@ fn export_shows_impact_and_who_completed_each_matter() {
     let found = read_one(&world.export_with_exclusion("Schlüssel kopiert", true), 1).unwrap();
     assert_eq!(found.directive.order.reason(), "Schlüssel kopiert");
     assert_eq!((found.signers.len(), found.signers[0].number, found.needed), (1, Some(1), (1, 1)));
-    assert!(found.impact.sites.iter().map(ToString::to_string).eq(["west"]) && found.impact.organisations.is_empty());
+    assert!(
+        found.impact.sites.iter().map(ToString::to_string).eq(["west"])
+            && found.impact.organisations.is_empty()
+    );
     // Two sessions, a role and a finding come before it.
     assert_eq!(found.head.index, world.last() + 5);
     let matter = &found.matters[0];

@@ -13,9 +13,18 @@ fn listed() -> Listed {
 
 #[test]
 fn authors_match_names_and_key_prefixes() {
-    let anna = by(KeyOwner::User { organisation: "lgln".parse().unwrap(), user: "anna".parse().unwrap() });
-    assert!(anna.is("anna") && anna.is("lgln/anna") && anna.is("abab") && !anna.is("bert") && !anna.is("ab"));
-    assert!(by(KeyOwner::Coordinator).is("coordinator") && !by(KeyOwner::Invitation).is("coordinator"));
+    let anna =
+        by(KeyOwner::User { organisation: "lgln".parse().unwrap(), user: "anna".parse().unwrap() });
+    assert!(
+        anna.is("anna")
+            && anna.is("lgln/anna")
+            && anna.is("abab")
+            && !anna.is("bert")
+            && !anna.is("ab")
+    );
+    assert!(
+        by(KeyOwner::Coordinator).is("coordinator") && !by(KeyOwner::Invitation).is("coordinator")
+    );
 }
 
 #[test]
@@ -27,7 +36,10 @@ fn filters_by_period_author_member_and_act() {
     let all = found(&RecordFilter { machines: true, ..RecordFilter::default() });
     assert_eq!(all, (1..=World::shared().last()).collect::<Vec<_>>());
     let place = |text: &str| Some(text.parse::<EntrySelector>().unwrap());
-    assert_eq!(found(&RecordFilter { from: place("5"), to: place("7"), ..RecordFilter::default() }), [5, 6, 7]);
+    assert_eq!(
+        found(&RecordFilter { from: place("5"), to: place("7"), ..RecordFilter::default() }),
+        [5, 6, 7]
+    );
     // Entries are one second apart, in 2026.
     let day = found(&RecordFilter {
         from: place("2026-11-22"),
@@ -36,22 +48,31 @@ fn filters_by_period_author_member_and_act() {
         ..RecordFilter::default()
     });
     assert_eq!(day.len(), all.len());
-    assert!(found(&RecordFilter { to: place("2026-11-20"), machines: true, ..RecordFilter::default() }).is_empty());
+    assert!(
+        found(&RecordFilter { to: place("2026-11-20"), machines: true, ..RecordFilter::default() })
+            .is_empty()
+    );
 
     let of = |entries: &[u64]| -> BTreeSet<String> {
         let all = listed.entries.iter().filter(|(entry, _)| entries.contains(&entry.index));
         all.map(|(entry, _)| entry.act.clone()).collect()
     };
-    let set = |acts: &[&str]| -> BTreeSet<String> { acts.iter().map(|act| (*act).to_owned()).collect() };
-    let coordinator = found(&RecordFilter { author: Some("coordinator".to_owned()), ..RecordFilter::default() });
+    let set =
+        |acts: &[&str]| -> BTreeSet<String> { acts.iter().map(|act| (*act).to_owned()).collect() };
+    let coordinator =
+        found(&RecordFilter { author: Some("coordinator".to_owned()), ..RecordFilter::default() });
     assert_eq!(of(&coordinator), set(&["invite", "approveAdmission"]));
     // An approval names only the request, and the request names the site.
     let west = found(&RecordFilter { member: Some("west".to_owned()), ..RecordFilter::default() });
     assert_eq!(of(&west), set(&["invite", "requestAdmission", "approveAdmission"]));
     assert_eq!(west.len(), 3);
-    let roles = found(&RecordFilter { act: Some("BindRole".to_owned()), ..RecordFilter::default() });
+    let roles =
+        found(&RecordFilter { act: Some("BindRole".to_owned()), ..RecordFilter::default() });
     assert_eq!(roles.len(), 1);
-    assert!(found(&RecordFilter { act: Some("exclude".to_owned()), ..RecordFilter::default() }).is_empty());
+    assert!(
+        found(&RecordFilter { act: Some("exclude".to_owned()), ..RecordFilter::default() })
+            .is_empty()
+    );
 }
 
 #[test]
@@ -60,9 +81,16 @@ fn routine_entries_are_left_out_and_counted() {
     let people = listed.listing(&RecordFilter::default(), Lang::En);
     assert!(people.items.iter().all(|entry| !entry.routine));
     let kinds: BTreeSet<&str> = people.items.iter().map(|entry| entry.kind.as_str()).collect();
-    assert!(!kinds.contains("openSession") && !kinds.contains("leader") && kinds.contains("applyCatalogueEntry"));
+    assert!(
+        !kinds.contains("openSession")
+            && !kinds.contains("leader")
+            && kinds.contains("applyCatalogueEntry")
+    );
     let all = listed.listing(&RecordFilter { machines: true, ..RecordFilter::default() }, Lang::En);
-    assert_eq!((all.items.len() - people.items.len(), all.machines_left_out), (people.machines_left_out, 0));
+    assert_eq!(
+        (all.items.len() - people.items.len(), all.machines_left_out),
+        (people.machines_left_out, 0)
+    );
     assert!(people.machines_left_out > 3);
 }
 
@@ -79,6 +107,12 @@ fn sentences_are_in_the_requested_language() {
 fn listing_reaches_the_last_entry() {
     let listed = listed();
     let last = World::shared().last();
-    assert!(listed.reaches(EntrySelector::Index(last)) && !listed.reaches(EntrySelector::Index(last + 1)));
-    assert!(listed.reaches("2026-11-01".parse().unwrap()) && !listed.reaches("2027-01-01".parse().unwrap()));
+    assert!(
+        listed.reaches(EntrySelector::Index(last))
+            && !listed.reaches(EntrySelector::Index(last + 1))
+    );
+    assert!(
+        listed.reaches("2026-11-01".parse().unwrap())
+            && !listed.reaches("2027-01-01".parse().unwrap())
+    );
 }

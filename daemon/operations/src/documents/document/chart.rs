@@ -1,5 +1,6 @@
-//! Renders a Helm chart beside the document, on the author's machine and with the real `helm template`. The result is
-//! signed, replicated and applied, and names its chart. Daemons and agents never render anything.
+//! Renders a Helm chart beside the document, on the author's machine and with the real
+//! `helm template`. The result is signed, replicated and applied, and names its chart. Daemons and
+//! agents never render anything.
 
 mod copy;
 mod helm;
@@ -42,8 +43,9 @@ struct About {
 }
 
 impl Chart {
-    /// Renders the chart for a workload with this name and these requirements, in the workload's own namespace. Returns
-    /// each object with the places that differ at each rendering. Fails with a translated message.
+    /// Renders the chart for a workload with this name and these requirements, in the workload's
+    /// own namespace. Returns each object with the places that differ at each rendering. Fails with
+    /// a translated message.
     pub fn render(
         &self,
         workload: &str,
@@ -53,20 +55,29 @@ impl Chart {
     ) -> Result<Vec<(Value, Volatile)>, String> {
         let source = self.source(directory)?;
         let helm = Helm::find()?;
-        // The copy ensures that the digest covers what is rendered, even if somebody changes the chart meanwhile.
-        let desk = tempfile::tempdir().map_err(|error| t!("chart-desk", reason = error.to_string()))?;
+        // The copy ensures that the digest covers what is rendered, even if somebody changes the
+        // chart meanwhile.
+        let desk =
+            tempfile::tempdir().map_err(|error| t!("chart-desk", reason = error.to_string()))?;
         let copied = copy::into(&source, desk.path())?;
         let chart = copied.path.as_os_str();
         let word = OsStr::new;
         let about = helm.run(desk.path(), &[word("show"), word("chart"), chart])?;
-        let about = apply::parse(&self.path, &about).map_err(|error| error.to_string())?.into_iter().next();
+        let about =
+            apply::parse(&self.path, &about).map_err(|error| error.to_string())?.into_iter().next();
         let about: Option<About> = about.and_then(|about| serde_json::from_value(about).ok());
         let about = about.ok_or_else(|| t!("chart-form", path = self.path.as_str()))?;
         let values = desk.path().join("values.json");
         std::fs::write(&values, json!(self.values).to_string())
             .map_err(|error| t!("chart-desk", reason = error.to_string()))?;
-        let mut arguments = vec![word("template"), word(workload), chart, word("--namespace"), word(workload)];
-        arguments.extend([word("--values"), values.as_os_str(), word("--include-crds"), word("--skip-tests")]);
+        let mut arguments =
+            vec![word("template"), word(workload), chart, word("--namespace"), word(workload)];
+        arguments.extend([
+            word("--values"),
+            values.as_os_str(),
+            word("--include-crds"),
+            word("--skip-tests"),
+        ]);
         // A schema can refer to others by URL, and helm would fetch them.
         arguments.push(word("--skip-schema-validation"));
         let version = version::oldest(wanted, clusters).to_string();
@@ -90,7 +101,8 @@ impl Chart {
             return Err(t!("chart-remote", found = self.path.as_str()));
         }
         let (path, mut at) = (Path::new(&self.path), directory.to_owned());
-        let inside = path.components().all(|part| matches!(part, Component::Normal(_) | Component::CurDir));
+        let inside =
+            path.components().all(|part| matches!(part, Component::Normal(_) | Component::CurDir));
         if self.path.is_empty() || !inside {
             return Err(t!("chart-outside", found = self.path.as_str()));
         }
@@ -104,7 +116,8 @@ impl Chart {
     }
 }
 
-/// Adds the annotations that name the chart. Fails if there are no objects, or if one is a hook that only Helm could run.
+/// Adds the annotations that name the chart. Fails if there are no objects, or if one is a hook
+/// that only Helm could run.
 fn finished(mut objects: Vec<Value>, label: &str, digest: &str) -> Result<Vec<Value>, String> {
     if objects.is_empty() {
         return Err(t!("chart-empty", chart = label));

@@ -1,4 +1,5 @@
-//! Checks zones and the addresses of clusters for mistakes that the log accepts, or does not explain.
+//! Checks zones and the addresses of clusters for mistakes that the log accepts, or does not
+//! explain.
 
 use std::net::IpAddr;
 
@@ -9,8 +10,11 @@ use verbund_texts::t;
 /// Checks the fields of a zone, and brings them into the form that the log accepts.
 pub fn zone(fields: &mut Map<String, Value>) -> Result<(), String> {
     check_addresses(fields, "servers")?;
-    let mut servers = fields.get("servers").and_then(Value::as_object).into_iter().flat_map(Map::keys);
-    if let Some(server) = servers.find(|server| !server.contains('.') && server.parse::<HostName>().is_ok()) {
+    let mut servers =
+        fields.get("servers").and_then(Value::as_object).into_iter().flat_map(Map::keys);
+    if let Some(server) =
+        servers.find(|server| !server.contains('.') && server.parse::<HostName>().is_ok())
+    {
         let zone = fields.get("name").and_then(Value::as_str).unwrap_or_default();
         return Err(t!("document-short-server", server = server.as_str(), zone = zone));
     }
@@ -20,7 +24,9 @@ pub fn zone(fields: &mut Map<String, Value>) -> Result<(), String> {
     fields.retain(|field, value| !(field == "acmeAliases" && is_empty(value)));
 
     // Key files may spell the name with capitals and a final dot.
-    if let Some(Value::String(name)) = fields.get_mut("updates").and_then(|updates| updates.get_mut("keyName")) {
+    if let Some(Value::String(name)) =
+        fields.get_mut("updates").and_then(|updates| updates.get_mut("keyName"))
+    {
         *name = name.strip_suffix('.').unwrap_or(name).to_ascii_lowercase();
     }
     Ok(())
@@ -49,21 +55,31 @@ mod tests {
     use crate::documents::document::written;
 
     fn zone(name: &str, field: &str, value: Value) -> Result<WrittenResource, String> {
-        written(Kind::Zone, name, json!({ "organisations": ["dataport"], "network": "internet", field: value }))
+        written(
+            Kind::Zone,
+            name,
+            json!({ "organisations": ["dataport"], "network": "internet", field: value }),
+        )
     }
 
     #[test]
     fn server_needs_its_full_name() {
-        let refused = zone("dvc.example", "servers", json!({ "nord": ["192.0.2.53"] })).unwrap_err();
-        assert!(refused.contains("spec.servers.nord") && refused.contains("nord.dvc.example"), "{refused}");
+        let refused =
+            zone("dvc.example", "servers", json!({ "nord": ["192.0.2.53"] })).unwrap_err();
+        assert!(
+            refused.contains("spec.servers.nord") && refused.contains("nord.dvc.example"),
+            "{refused}"
+        );
 
         zone("dvc.example", "servers", json!({ "nord.dvc.example": ["192.0.2.53"] })).unwrap();
     }
 
     #[test]
     fn key_name_may_be_spelt_as_in_the_key_file() {
-        let with =
-            |name| zone("amt.example", "updates", json!({ "server": "ns.example:53", "keyName": name })).unwrap();
+        let with = |name| {
+            zone("amt.example", "updates", json!({ "server": "ns.example:53", "keyName": name }))
+                .unwrap()
+        };
         assert_eq!(with("Verbund_Key."), with("verbund_key"));
     }
 
@@ -78,14 +94,21 @@ mod tests {
     fn wrong_address_is_named_with_its_network() {
         let spec = json!({ "addresses": { "landesnetz": ["2001:db8::20", "lb.nord.example"] } });
         let refused = written(Kind::ClusterAddresses, "nord-1", spec).unwrap_err();
-        assert!(refused.contains("spec.addresses.landesnetz") && refused.contains("lb.nord.example"), "{refused}");
+        assert!(
+            refused.contains("spec.addresses.landesnetz") && refused.contains("lb.nord.example"),
+            "{refused}"
+        );
     }
 
     #[test]
     fn name_with_umlaut_gets_its_ascii_form() {
         for lang in [Lang::En, Lang::De] {
-            let refused = within(lang, || zone("lübeck.example", "updates", Value::Null)).unwrap_err();
-            assert!(refused.contains("metadata.name") && refused.contains("xn--lbeck-kva.example"), "{refused}");
+            let refused =
+                within(lang, || zone("lübeck.example", "updates", Value::Null)).unwrap_err();
+            assert!(
+                refused.contains("metadata.name") && refused.contains("xn--lbeck-kva.example"),
+                "{refused}"
+            );
         }
     }
 }

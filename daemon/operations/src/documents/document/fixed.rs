@@ -1,5 +1,5 @@
-//! Fields that `get` shows but no document can change. A changed value is an error, because it would otherwise be lost
-//! without a message.
+//! Fields that `get` shows but no document can change. A changed value is an error, because it
+//! would otherwise be lost without a message.
 
 use serde_json::Value;
 use verbund_client::Client;
@@ -7,8 +7,8 @@ use verbund_client::failure::Failure;
 use verbund_model::view::Kind;
 use verbund_texts::t;
 
-/// The fields, by kind. Fields that the federation itself changes, such as a site's keys, are not listed, because a
-/// document may contain an old value.
+/// The fields, by kind. Fields that the federation itself changes, such as a site's keys, are not
+/// listed, because a document may contain an old value.
 const FIXED: &[(Kind, &[&str])] = &[
     (Kind::Organisation, &["displayName", "roles", "parent"]),
     (Kind::Site, &["organisation"]),
@@ -28,7 +28,8 @@ pub fn stated<'a>(documents: impl IntoIterator<Item = &'a Value>) -> Vec<Stated>
     let of = |document: &Value| {
         let (kind, fields) = FIXED.iter().find(|(kind, _)| document["kind"] == kind.as_str())?;
         let name = document["metadata"]["name"].as_str()?.to_owned();
-        let given = fields.iter().filter_map(|field| Some((*field, document["spec"].get(field)?.clone())));
+        let given =
+            fields.iter().filter_map(|field| Some((*field, document["spec"].get(field)?.clone())));
         Some(Stated { kind: *kind, name, fields: given.collect() })
     };
     documents.into_iter().filter_map(of).collect()
@@ -54,8 +55,15 @@ impl Stated {
             spec.get(*field).is_some_and(|found| sorted(found.clone()) != sorted(given.clone()))
         };
         let told = |(field, given): &(&str, Value)| {
-            let (name, found) = (format!("{}/{}", self.kind.plural(), self.name), spec[*field].to_string());
-            t!("apply-fixed", name = name, field = format!("spec.{field}"), found = found, given = given.to_string())
+            let (name, found) =
+                (format!("{}/{}", self.kind.plural(), self.name), spec[*field].to_string());
+            t!(
+                "apply-fixed",
+                name = name,
+                field = format!("spec.{field}"),
+                found = found,
+                given = given.to_string()
+            )
         };
         self.fields.iter().filter(differs).map(told).collect()
     }
@@ -88,7 +96,13 @@ mod tests {
             "the order of roles has no meaning"
         );
         let told = of(json!(["plattformbetreiber", "softwarebetreiber"]));
-        assert!(told.len() == 1 && told[0].contains("spec.roles") && told[0].contains("dataport"), "{told:?}");
-        assert!(stated(&[json!({ "kind": "Policy", "metadata": { "name": "p" }, "spec": {} })]).is_empty());
+        assert!(
+            told.len() == 1 && told[0].contains("spec.roles") && told[0].contains("dataport"),
+            "{told:?}"
+        );
+        assert!(
+            stated(&[json!({ "kind": "Policy", "metadata": { "name": "p" }, "spec": {} })])
+                .is_empty()
+        );
     }
 }

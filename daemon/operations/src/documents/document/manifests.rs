@@ -1,4 +1,5 @@
-//! Manifests of a workload: read from files beside the document, and checked before anything is signed.
+//! Manifests of a workload: read from files beside the document, and checked before anything is
+//! signed.
 
 use std::path::Path;
 
@@ -11,9 +12,13 @@ use verbund_texts::t;
 /// Maximum size of a workload in bytes. A statement contains the workload and its author.
 const MAX_BYTES: usize = MAX_PAYLOAD - 1024;
 
-/// Returns the inline manifests, then those of each file in order. Paths are relative to `directory`. Fails if a file
-/// cannot be read or has no manifests.
-pub fn with_files(inline: Vec<Value>, files: &[String], directory: &Path) -> Result<Vec<Value>, String> {
+/// Returns the inline manifests, then those of each file in order. Paths are relative to
+/// `directory`. Fails if a file cannot be read or has no manifests.
+pub fn with_files(
+    inline: Vec<Value>,
+    files: &[String],
+    directory: &Path,
+) -> Result<Vec<Value>, String> {
     let mut all = inline;
     for (number, file) in files.iter().enumerate() {
         let field = format!("spec.manifestFiles[{number}]");
@@ -27,15 +32,19 @@ pub fn with_files(inline: Vec<Value>, files: &[String], directory: &Path) -> Res
     Ok(all)
 }
 
-/// Returns the objects in the form in which they are replicated, with lists replaced by their items. Fails if an object
-/// is nested too deeply.
+/// Returns the objects in the form in which they are replicated, with lists replaced by their
+/// items. Fails if an object is nested too deeply.
 pub fn documents(manifests: Vec<Value>) -> Result<Vec<Value>, String> {
     let one = |object: Value| match manifest::document(&object) {
         Some(document) => Ok(document.to_value()),
         None if object.is_object() => {
             let text = |value: &Value| value.as_str().unwrap_or("?").to_owned();
             let (kind, name) = (text(&object["kind"]), text(&object["metadata"]["name"]));
-            Err(t!("manifest-deep", object = format!("{kind} {name}"), most = verbund_model::document::MAX_DEPTH))
+            Err(t!(
+                "manifest-deep",
+                object = format!("{kind} {name}"),
+                most = verbund_model::document::MAX_DEPTH
+            ))
         }
         // Anything that is not an object is refused later, where its place in the list is known.
         None => Ok(object),
@@ -43,11 +52,12 @@ pub fn documents(manifests: Vec<Value>) -> Result<Vec<Value>, String> {
     manifests.into_iter().flat_map(manifest::unfold).map(one).collect()
 }
 
-/// Returns true for the workload's own namespace without labels or annotations. The agent creates it anyway, and with
-/// it the workload would not fit a cluster that allows no cluster-scoped kinds.
+/// Returns true for the workload's own namespace without labels or annotations. The agent creates
+/// it anyway, and with it the workload would not fit a cluster that allows no cluster-scoped kinds.
 pub fn is_plain_namespace(object: &Value, workload: &str) -> bool {
-    let is_plain =
-        |metadata: &Map<String, Value>| metadata.iter().all(|(field, value)| field == "name" || value.is_null());
+    let is_plain = |metadata: &Map<String, Value>| {
+        metadata.iter().all(|(field, value)| field == "name" || value.is_null())
+    };
     object["apiVersion"] == "v1"
         && object["kind"] == "Namespace"
         && object["metadata"]["name"] == workload
@@ -57,7 +67,9 @@ pub fn is_plain_namespace(object: &Value, workload: &str) -> bool {
 /// Refuses what an agent would refuse, as far as that can be decided without a cluster.
 pub fn judge(workload: &Workload) -> Result<(), String> {
     let all = workload.spec.manifests.iter().enumerate();
-    let all = all.map(|(number, document)| (format!("spec.manifests[{number}]"), document.to_value())).collect();
+    let all = all
+        .map(|(number, document)| (format!("spec.manifests[{number}]"), document.to_value()))
+        .collect();
     judge_all(workload, all)?;
     let bytes = serde_json::to_vec(workload).map_or(0, |bytes| bytes.len());
     if bytes > MAX_BYTES {

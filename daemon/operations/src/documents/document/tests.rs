@@ -25,12 +25,16 @@ fn workload_reads_manifests_from_files() {
     std::fs::write(directory.path().join("all.yaml"), text).unwrap();
     let mut spec = spec();
     spec["manifestFiles"] = json!(["all.yaml"]);
-    spec["manifests"] = json!([{ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "c" } }]);
+    spec["manifests"] =
+        json!([{ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "c" } }]);
     let workload = workload("kfz", spec.clone(), origin(directory.path())).unwrap().workload;
-    let kinds: Vec<_> = workload.spec.manifests.iter().map(|m| m.to_value()["kind"].clone()).collect();
+    let kinds: Vec<_> =
+        workload.spec.manifests.iter().map(|m| m.to_value()["kind"].clone()).collect();
     assert_eq!(kinds, ["Secret", "Service", "ConfigMap"]);
     assert_eq!(shown(&workload)["organisation"], "dataport");
-    for (files, part) in [(json!(["none.yaml"]), "spec.manifestFiles[0]"), (json!("all.yaml"), "spec.manifestFiles")] {
+    for (files, part) in
+        [(json!(["none.yaml"]), "spec.manifestFiles[0]"), (json!("all.yaml"), "spec.manifestFiles")]
+    {
         spec["manifestFiles"] = files;
         let error = super::workload("kfz", spec.clone(), origin(directory.path())).unwrap_err();
         assert!(error.contains(part), "{error}");
@@ -55,8 +59,14 @@ fn errors_name_the_field() {
         workload("kfz", spec, origin(Path::new("."))).unwrap_err()
     };
     for (error, parts) in [
-        (of(|s| s["requirements"]["zone"] = json!("outer")), ["spec.requirements.zone", "outer", "raised"]),
-        (of(|s| s["mode"] = json!({ "parallel": { "copies": "two" } })), ["spec.mode", "two", "u8"]),
+        (
+            of(|s| s["requirements"]["zone"] = json!("outer")),
+            ["spec.requirements.zone", "outer", "raised"],
+        ),
+        (
+            of(|s| s["mode"] = json!({ "parallel": { "copies": "two" } })),
+            ["spec.mode", "two", "u8"],
+        ),
         (of(|s| s["failover"] = json!("perhaps")), ["spec.failover", "perhaps", "manual"]),
         (of(|s| s["stopbudget"] = json!(1)), ["spec", "stopbudget", "stopBudget"]),
         (of(|s| s["customer"] = json!("Kein Name")), ["spec.customer", "Kein Name", "a-z"]),
@@ -73,14 +83,18 @@ fn mistyped_field_suggests_the_right_name() {
     spec["organization"] = spec["organisation"].take();
     spec.as_object_mut().unwrap().remove("organisation");
     let error = workload("kfz", spec, origin(Path::new("."))).unwrap_err();
-    assert!(error.contains("spec.organization") && error.contains("Did you mean organisation"), "{error}");
+    assert!(
+        error.contains("spec.organization") && error.contains("Did you mean organisation"),
+        "{error}"
+    );
 }
 
 #[test]
 fn plain_namespace_of_the_workload_is_dropped() {
     let kept = |metadata: Value| {
         let mut spec = spec();
-        spec["manifests"] = json!([{ "apiVersion": "v1", "kind": "Namespace", "metadata": metadata }]);
+        spec["manifests"] =
+            json!([{ "apiVersion": "v1", "kind": "Namespace", "metadata": metadata }]);
         workload("kfz", spec, origin(Path::new("."))).unwrap().workload.spec.manifests.len()
     };
     // As `kubectl create namespace kfz --dry-run=client -o yaml` prints it.
@@ -98,7 +112,10 @@ fn site_coordinates_can_be_in_degrees() {
     let Command::SetSiteFacts { facts, .. } = &commands[1] else { panic!("{commands:?}") };
     assert_eq!((facts.coordinates.latitude, facts.coordinates.longitude), (52_375_900, 9_732_000));
     for wrong in [json!({}), json!({ "land": "DE-NI", "fact": 1 })] {
-        assert!(super::requested(Kind::Site, "nord", &wrong, origin(Path::new("."))).is_err(), "{wrong}");
+        assert!(
+            super::requested(Kind::Site, "nord", &wrong, origin(Path::new("."))).is_err(),
+            "{wrong}"
+        );
     }
 }
 
@@ -121,7 +138,10 @@ fn reads_evidence_vetoes_consents_and_clusters() {
     assert!(of(Kind::Consent, "kfz", consent.clone()).is_ok());
     assert!(of(Kind::Consent, "other", consent).is_err());
     let cluster = json!({ "site": "nord", "zone": "internal", "schutzbedarf": "normal", "confidentiality": "internal", "stage": "test" });
-    assert!(matches!(of(Kind::Cluster, "nord-a", cluster), Ok(Some(RequestedChange::Cluster { site: Some(_), .. }))));
+    assert!(matches!(
+        of(Kind::Cluster, "nord-a", cluster),
+        Ok(Some(RequestedChange::Cluster { site: Some(_), .. }))
+    ));
     assert!(of(Kind::Node, "1", json!({})).unwrap().is_none());
 }
 
@@ -131,7 +151,8 @@ fn reads_maintenance_windows_and_freezes() {
         "windows": [{"days": ["sat", "sun"], "from": "22:00", "to": "04:00"}],
         "freezes": [{"from": "2026-12-18", "to": "2027-01-06", "reason": "Jahreswechsel"}],
     });
-    let commands = |kind, spec: Value| match requested(kind, "nord", &spec, origin(Path::new("."))) {
+    let commands = |kind, spec: Value| match requested(kind, "nord", &spec, origin(Path::new(".")))
+    {
         Ok(Some(RequestedChange::Commands(commands))) => Ok(commands),
         Ok(other) => panic!("{other:?}"),
         Err(error) => Err(error),
@@ -145,20 +166,36 @@ fn reads_maintenance_windows_and_freezes() {
         matches!(&found.unwrap()[..], [Command::SetOrganisationMaintenance { maintenance, .. }] if json!(maintenance) == said)
     );
     let found = commands(Kind::Site, json!({ "land": "DE-NI", "maintenance": said })).unwrap();
-    assert!(matches!(&found[..], [Command::UpdateSite { .. }, Command::SetSiteMaintenance { .. }]), "{found:?}");
+    assert!(
+        matches!(&found[..], [Command::UpdateSite { .. }, Command::SetSiteMaintenance { .. }]),
+        "{found:?}"
+    );
     let mut spec = spec();
     spec["maintenance"] = said.clone();
-    assert_eq!(json!(workload("kfz", spec, origin(Path::new("."))).unwrap().workload.spec.maintenance), said);
+    assert_eq!(
+        json!(workload("kfz", spec, origin(Path::new("."))).unwrap().workload.spec.maintenance),
+        said
+    );
     for (wrong, part) in [
         (json!({ "windows": [{ "days": ["sat"], "from": "25:00", "to": "04:00" }] }), "25:00"),
-        (json!({ "windows": [{ "days": ["samstag"], "from": "22:00", "to": "04:00" }] }), "samstag"),
-        (json!({ "freezes": [{ "from": "2026-02-30", "to": "2026-03-01", "reason": "r" }] }), "2026-02-30"),
+        (
+            json!({ "windows": [{ "days": ["samstag"], "from": "22:00", "to": "04:00" }] }),
+            "samstag",
+        ),
+        (
+            json!({ "freezes": [{ "from": "2026-02-30", "to": "2026-03-01", "reason": "r" }] }),
+            "2026-02-30",
+        ),
         (json!({ "fenster": [] }), "fenster"),
     ] {
         let error = commands(Kind::Site, json!({ "maintenance": wrong })).unwrap_err();
         assert!(error.contains("spec.maintenance") && error.contains(part), "{error}");
     }
-    assert!(commands(Kind::Organisation, json!({ "displayName": "Nord" })).unwrap_err().contains("verbund create org"));
+    assert!(
+        commands(Kind::Organisation, json!({ "displayName": "Nord" }))
+            .unwrap_err()
+            .contains("verbund create org")
+    );
 }
 
 /// The federation's rules require a command, and agents recognise the placeholder.
@@ -167,8 +204,7 @@ fn guarded_container_gets_a_placeholder_command() {
     let mut spec = spec();
     let template = json!({ "spec": { "containers": [{ "name": "db", "image": "postgres:16" }] } });
     let body = json!({ "template": template });
-    spec["manifests"] =
-        json!([{ "apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": { "name": "db" }, "spec": body }]);
+    spec["manifests"] = json!([{ "apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": { "name": "db" }, "spec": body }]);
     let command = |spec: &Value| {
         let workload = workload("kfz", spec.clone(), origin(Path::new("."))).unwrap().workload;
         let mut manifest = workload.spec.manifests[0].to_value();
@@ -188,8 +224,12 @@ fn reads_tasks_and_names_wrong_fields() {
         requested(Kind::Task, name, &spec, origin(Path::new(".")))
     };
     // As `get` prints it.
-    let Ok(Some(RequestedChange::Commands(commands))) = read("bsi", "done", Value::Null) else { panic!() };
-    let [Command::Apply { resource: WrittenResource::Task(task) }] = &commands[..] else { panic!("{commands:?}") };
+    let Ok(Some(RequestedChange::Commands(commands))) = read("bsi", "done", Value::Null) else {
+        panic!()
+    };
+    let [Command::Apply { resource: WrittenResource::Task(task) }] = &commands[..] else {
+        panic!("{commands:?}")
+    };
     assert_eq!((task.name.as_str(), task.due), ("bsi", 32_472_144_000_000));
     for (name, field, value, part) in [
         ("bsi", "due", json!("soon"), "spec.due"),

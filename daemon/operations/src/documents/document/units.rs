@@ -2,8 +2,8 @@
 
 use super::RequestedChange;
 
-/// Returns the numbers of a document that are too small to be plausible, each with its field and unit. For example,
-/// `stopBudget: 30` is 30 milliseconds, not seconds.
+/// Returns the numbers of a document that are too small to be plausible, each with its field and
+/// unit. For example, `stopBudget: 30` is 30 milliseconds, not seconds.
 pub fn doubtful(requested: &RequestedChange) -> Vec<(&'static str, u64, &'static str)> {
     let numbers = match requested {
         RequestedChange::Workload(described) => {

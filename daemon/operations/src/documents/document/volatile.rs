@@ -1,4 +1,5 @@
-//! Values that a chart generates at each rendering: passwords, keys, and what is computed from them. Rendering twice finds them.
+//! Values that a chart generates at each rendering: passwords, keys, and what is computed from
+//! them. Rendering twice finds them.
 
 use std::collections::BTreeSet;
 
@@ -34,12 +35,15 @@ fn compare(one: &Value, other: &Value, at: String, found: &mut Volatile) {
     }
 }
 
-/// Returns the object with its volatile values taken from `before`, if that contains the same object.
+/// Returns the object with its volatile values taken from `before`, if that contains the same
+/// object.
 pub fn kept(object: &Document, volatile: &Volatile, before: &[Document]) -> Document {
     let mut value = object.to_value();
     let same = |other: &Value| {
         let name = |object: &Value| object["metadata"]["name"].clone();
-        other["apiVersion"] == value["apiVersion"] && other["kind"] == value["kind"] && name(other) == name(&value)
+        other["apiVersion"] == value["apiVersion"]
+            && other["kind"] == value["kind"]
+            && name(other) == name(&value)
     };
     let Some(old) = before.iter().map(Document::to_value).find(same) else { return object.clone() };
     put(&mut value, volatile, |pointer| old.pointer(pointer).cloned());
@@ -74,8 +78,14 @@ mod tests {
         assert_eq!(volatile.iter().collect::<Vec<_>>(), ["/a~1b/0/p"]);
         let document = |value: Value| Document::from_value(&value).unwrap();
         let before = [document(json!({ "kind": "B" })), document(object("alt", 1))];
-        assert_eq!(kept(&document(object("eins", 2)), &volatile, &before).to_value(), object("alt", 2));
-        assert_eq!(kept(&document(object("eins", 2)), &volatile, &[]).to_value(), object("eins", 2));
+        assert_eq!(
+            kept(&document(object("eins", 2)), &volatile, &before).to_value(),
+            object("alt", 2)
+        );
+        assert_eq!(
+            kept(&document(object("eins", 2)), &volatile, &[]).to_value(),
+            object("eins", 2)
+        );
         assert_eq!(without(&document(object("eins", 2)), &volatile)["a/b"], json!([{ "p": null }]));
     }
 }

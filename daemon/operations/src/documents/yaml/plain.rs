@@ -7,11 +7,14 @@ use verbund_texts::t;
 /// How a value is read, which depends on who uses it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reading {
-    /// `kubectl` and `helm`: YAML 1.1 as in `sigs.k8s.io/yaml`, where `0400` is 256 and `no` is false, in keys, too.
+    /// `kubectl` and `helm`: YAML 1.1 as in `sigs.k8s.io/yaml`, where `0400` is 256 and `no` is
+    /// false, in keys, too.
     Kubernetes,
-    /// The fields of our own documents. Each knows whether it wants a number, and no number is written with a leading zero.
+    /// The fields of our own documents. Each knows whether it wants a number, and no number is
+    /// written with a leading zero.
     Fields,
-    /// Programs that read the catalogue. Numbers and truth values are converted, but a code such as `01067` stays a text.
+    /// Programs that read the catalogue. Numbers and truth values are converted, but a code such as
+    /// `01067` stays a text.
     Typed,
 }
 
@@ -19,7 +22,9 @@ impl Reading {
     /// Returns how a document with this `apiVersion` is read, or `None` without one.
     pub fn of(api_version: Option<&str>) -> Option<Self> {
         let group = |version: &str| version.split('/').next().map(str::to_owned);
-        api_version.map(|found| if group(found) == group(API_VERSION) { Self::Fields } else { Self::Kubernetes })
+        api_version.map(|found| {
+            if group(found) == group(API_VERSION) { Self::Fields } else { Self::Kubernetes }
+        })
     }
 
     /// Converts a value. Fails if JSON cannot represent it.
@@ -27,7 +32,9 @@ impl Reading {
         let found = resolved(&text);
         let kept = match self {
             Self::Kubernetes => return found.map(settled).map_or_else(|| none(&text), Ok),
-            Self::Fields => text.trim_start_matches(['+', '-']).strip_prefix('0').is_some_and(is_digits),
+            Self::Fields => {
+                text.trim_start_matches(['+', '-']).strip_prefix('0').is_some_and(is_digits)
+            }
             Self::Typed => matches!(&found, Some(Value::Number(number)) if is_code(&text, number)),
         };
         if kept { Ok(Value::String(text)) } else { found.map_or_else(|| none(&text), Ok) }
@@ -50,10 +57,12 @@ fn none(text: &str) -> Result<Value, String> {
     Err(t!("yaml-infinite", found = text))
 }
 
-/// Returns true if the number would lack digits or the sign of what was typed: a postal code, a telephone number, a long id.
+/// Returns true if the number would lack digits or the sign of what was typed: a postal code, a
+/// telephone number, a long id.
 fn is_code(text: &str, number: &Number) -> bool {
     let digits = text.strip_prefix('-').unwrap_or(text).as_bytes();
-    let is_vanishing = number.as_f64() == Some(0.0) && digits.iter().any(|digit| matches!(digit, b'1'..=b'9'));
+    let is_vanishing =
+        number.as_f64() == Some(0.0) && digits.iter().any(|digit| matches!(digit, b'1'..=b'9'));
     matches!(digits, [b'+', ..] | [b'0', b'0'..=b'9' | b'_', ..])
         || (is_digits(text) && number.is_f64())
         || is_vanishing
@@ -63,26 +72,34 @@ fn is_digits(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit())
 }
 
-/// Writes whole numbers without a fraction. Kubernetes knows no other form, and would not accept `400.0` as a file mode.
+/// Writes whole numbers without a fraction. Kubernetes knows no other form, and would not accept
+/// `400.0` as a file mode.
 pub fn settled(value: Value) -> Value {
     match value {
         Value::Number(number) => {
-            let float = number.as_f64().filter(|float| number.is_f64() && float.fract() == 0.0 && float.abs() < 1e15);
+            let float = number
+                .as_f64()
+                .filter(|float| number.is_f64() && float.fract() == 0.0 && float.abs() < 1e15);
             // At most fifteen digits, so the cast keeps every one.
             #[allow(clippy::cast_possible_truncation, reason = "checked against its bound above")]
             float.map_or(Value::Number(number), |float| Value::from(float as i64))
         }
         Value::Array(items) => items.into_iter().map(settled).collect(),
-        Value::Object(fields) => fields.into_iter().map(|(key, value)| (key, settled(value))).collect(),
+        Value::Object(fields) => {
+            fields.into_iter().map(|(key, value)| (key, settled(value))).collect()
+        }
         other => other,
     }
 }
 
-/// Converts a value as go-yaml 2 does. Returns `None` for numbers that JSON does not have (`.inf`, `.nan`).
+/// Converts a value as go-yaml 2 does. Returns `None` for numbers that JSON does not have (`.inf`,
+/// `.nan`).
 fn resolved(text: &str) -> Option<Value> {
     match text {
         "" | "~" | "null" | "Null" | "NULL" => return Some(Value::Null),
-        "y" | "Y" | "yes" | "Yes" | "YES" | "true" | "True" | "TRUE" | "on" | "On" | "ON" => return Some(true.into()),
+        "y" | "Y" | "yes" | "Yes" | "YES" | "true" | "True" | "TRUE" | "on" | "On" | "ON" => {
+            return Some(true.into());
+        }
         "n" | "N" | "no" | "No" | "NO" | "false" | "False" | "FALSE" | "off" | "Off" | "OFF" => {
             return Some(false.into());
         }
@@ -127,7 +144,8 @@ fn whole(text: &str) -> Option<Number> {
 }
 
 fn fraction(text: &str) -> Option<Number> {
-    let shaped = text.bytes().all(|b| b.is_ascii_digit() || matches!(b, b'+' | b'-' | b'.' | b'e' | b'E'));
+    let shaped =
+        text.bytes().all(|b| b.is_ascii_digit() || matches!(b, b'+' | b'-' | b'.' | b'e' | b'E'));
     let number: f64 = Some(text).filter(|_| shaped)?.parse().ok()?;
     Number::from_f64(number)
 }

@@ -66,7 +66,11 @@ fn one(text: &str) -> Value {
 #[test]
 fn manifests_are_read_as_kubectl_reads_them() {
     for (text, wanted) in AS_KUBECTL {
-        assert_eq!(one(&format!("apiVersion: v1\na: {text}\n"))["a"].to_string(), *wanted, "{text}");
+        assert_eq!(
+            one(&format!("apiVersion: v1\na: {text}\n"))["a"].to_string(),
+            *wanted,
+            "{text}"
+        );
     }
     for (text, wanted) in [
         ("{0755: a}", json!({ "493": "a" })),
@@ -126,7 +130,8 @@ fn unquoted_codes_stay_text_in_the_catalogue() {
 
 #[test]
 fn catalogue_values_match_earlier_releases() {
-    // Earlier releases used this library. The only difference is in codes that a number would shorten.
+    // Earlier releases used this library. The only difference is in codes that a number would
+    // shorten.
     for text in [
         "12.50",
         "yes",
@@ -155,7 +160,8 @@ fn catalogue_values_match_earlier_releases() {
         let before: Value = serde_saphyr::from_str(text).unwrap();
         assert_eq!(ours(text)["document"]["x"], before, "{text}");
     }
-    for code in ["01067", "0431.12345", "-007", "+4943112345", "0e1234", "123456789012345678901234"] {
+    for code in ["01067", "0431.12345", "-007", "+4943112345", "0e1234", "123456789012345678901234"]
+    {
         assert_eq!(ours(code)["document"]["x"], json!(code), "{code}");
     }
 }
@@ -172,8 +178,14 @@ fn unquoted_policy_values_keep_their_types() {
 fn reads_yaml_json_and_lists() {
     let names = |text: &str| {
         let all = documents(text).unwrap_or_else(|error| panic!("{text}: {error}")).into_iter();
-        all.map(|one| format!("{} {}", one["kind"].as_str().unwrap(), one["metadata"]["name"].as_str().unwrap()))
-            .collect::<Vec<_>>()
+        all.map(|one| {
+            format!(
+                "{} {}",
+                one["kind"].as_str().unwrap(),
+                one["metadata"]["name"].as_str().unwrap()
+            )
+        })
+        .collect::<Vec<_>>()
     };
     let map = |name: &str| format!("apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: {name}}}\n");
     let (one, two) = (map("eins"), map("zwei"));

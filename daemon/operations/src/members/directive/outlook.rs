@@ -27,7 +27,8 @@ pub struct Outlook {
     pub warnings: Vec<String>,
 }
 
-/// Computes again what the first signer saw when the exclusion was drafted. Never asks a site to be excluded.
+/// Computes again what the first signer saw when the exclusion was drafted. Never asks a site to be
+/// excluded.
 pub async fn outlook(client: &Client, directive: &Directive) -> Outlook {
     let Some(wanted) = excluding(directive) else { return Outlook::default() };
     let drawn = async {
@@ -40,7 +41,11 @@ pub async fn outlook(client: &Client, directive: &Directive) -> Outlook {
         Ok(Ok(Drawn { directive: now, impact })) => {
             let other = (now.order != directive.order).then(|| t!("directive-other-order"));
             let unchanged = Unchanged::read(client, &impact).await;
-            return Outlook { impact: Some(impact), unchanged, warnings: other.into_iter().collect() };
+            return Outlook {
+                impact: Some(impact),
+                unchanged,
+                warnings: other.into_iter().collect(),
+            };
         }
         Ok(Err(failure)) => failure.problem().to_owned(),
         Err(_) => t!("client-deadline", seconds = IMPACT_TIMEOUT.as_secs()),
@@ -48,16 +53,22 @@ pub async fn outlook(client: &Client, directive: &Directive) -> Outlook {
     Outlook { warnings: vec![t!("directive-no-impact", reason = reason)], ..Outlook::default() }
 }
 
-/// Fails if an exclusion can no longer be recorded, or would now cost the quorum although its first signer did not accept that.
+/// Fails if an exclusion can no longer be recorded, or would now cost the quorum although its first
+/// signer did not accept that.
 pub fn check(directive: &Directive, impact: &Impact) -> Result<(), Failure> {
-    let draft_again = t!("proposal-overtaken-remedy", command = directive::command(&directive.order));
-    check_impact(impact, directive.accept_quorum_loss).map_err(|failure| failure.and_remedy(&draft_again))
+    let draft_again =
+        t!("proposal-overtaken-remedy", command = directive::command(&directive.order));
+    check_impact(impact, directive.accept_quorum_loss)
+        .map_err(|failure| failure.and_remedy(&draft_again))
 }
 
-/// Fails if the log could not record the exclusion, or if it costs the quorum and `accepts_quorum_loss` is false.
+/// Fails if the log could not record the exclusion, or if it costs the quorum and
+/// `accepts_quorum_loss` is false.
 pub fn check_impact(impact: &Impact, accepts_quorum_loss: bool) -> Result<(), Failure> {
     if !impact.possible {
-        return Err(Failure::new(t!("directive-nobody-left")).remedy(t!("directive-nobody-left-remedy")));
+        return Err(
+            Failure::new(t!("directive-nobody-left")).remedy(t!("directive-nobody-left-remedy"))
+        );
     }
     if !impact.quorum.survives && !accepts_quorum_loss {
         return Err(Failure::new(t!("directive-quorum"))
@@ -69,16 +80,19 @@ pub fn check_impact(impact: &Impact, accepts_quorum_loss: bool) -> Result<(), Fa
 
 /// Returns the request from which an exclusion was drafted.
 pub(super) fn excluding(directive: &Directive) -> Option<WantedExclusion> {
-    let (reason, accept_quorum_loss) = (directive.order.reason().to_owned(), directive.accept_quorum_loss);
+    let (reason, accept_quorum_loss) =
+        (directive.order.reason().to_owned(), directive.accept_quorum_loss);
     match &directive.order {
         DirectiveAction::ExcludeSite { site, .. } => {
             Some(WantedExclusion::ExcludeSite { site: site.clone(), reason, accept_quorum_loss })
         }
-        DirectiveAction::ExcludeOrganisation { organisation, .. } => Some(WantedExclusion::ExcludeOrganisation {
-            organisation: organisation.clone(),
-            reason,
-            accept_quorum_loss,
-        }),
+        DirectiveAction::ExcludeOrganisation { organisation, .. } => {
+            Some(WantedExclusion::ExcludeOrganisation {
+                organisation: organisation.clone(),
+                reason,
+                accept_quorum_loss,
+            })
+        }
         DirectiveAction::Recover(_) => None,
     }
 }

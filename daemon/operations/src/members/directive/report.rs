@@ -28,7 +28,8 @@ pub struct Report {
 }
 
 impl Report {
-    /// Reads the audit log of the client's site. `wanted` is a number or a hash. Fails if the log does not contain the exclusion.
+    /// Reads the audit log of the client's site. `wanted` is a number or a hash. Fails if the log
+    /// does not contain the exclusion.
     pub async fn of(client: &Client, wanted: &str) -> Result<Self, Failure> {
         let end = Instant::now() + SIGNING_TIMEOUT;
         loop {
@@ -40,8 +41,8 @@ impl Report {
         }
     }
 
-    /// Returns `None` if the exclusion is in force, but a majority of sites has not signed its record yet. They do so a
-    /// moment after it was written.
+    /// Returns `None` if the exclusion is in force, but a majority of sites has not signed its
+    /// record yet. They do so a moment after it was written.
     async fn now(client: &Client, wanted: &str) -> Result<Option<Self>, Failure> {
         let view = held(client, wanted).await?;
         let named = view.as_ref().map_or_else(|| wanted.to_owned(), |view| view.hash.to_string());
@@ -73,16 +74,20 @@ fn read(export: File, options: &Options, wanted: &str) -> Result<Option<Exclusio
         Some(prefix) => prefix.fits(&hash.to_string()),
         None => number == Some(directive.number),
     };
-    exclusion::read(BufReader::new(export), options, &AwsVerifier, &fits).map_err(|bad| failure(&bad))
+    exclusion::read(BufReader::new(export), options, &AwsVerifier, &fits)
+        .map_err(|bad| failure(&bad))
 }
 
-/// Returns the failure if there is nothing to report. `recovery` is true if the site's directive is a recovery, and
-/// `None` if the site has no such directive.
+/// Returns the failure if there is nothing to report. `recovery` is true if the site's directive is
+/// a recovery, and `None` if the site has no such directive.
 fn none(wanted: &str, recovery: Option<bool>) -> Failure {
     match recovery {
         Some(true) => Failure::new(t!("report-recovery", directive = wanted)),
-        Some(false) => Failure::new(t!("report-not-yet", directive = wanted)).remedy(t!("report-not-yet-remedy")),
-        None => Failure::new(t!("report-none", directive = wanted)).remedy(t!("directive-none-remedy")),
+        Some(false) => Failure::new(t!("report-not-yet", directive = wanted))
+            .remedy(t!("report-not-yet-remedy")),
+        None => {
+            Failure::new(t!("report-none", directive = wanted)).remedy(t!("directive-none-remedy"))
+        }
     }
 }
 

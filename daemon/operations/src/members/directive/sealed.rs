@@ -1,8 +1,10 @@
-//! Exclusions whose signatures are sealed for the coordinators, so that the member to be excluded cannot read them.
+//! Exclusions whose signatures are sealed for the coordinators, so that the member to be excluded
+//! cannot read them.
 //!
-//! Each signer writes one [`SealedSignature`], so no coordinator can remove the signature of another. The name of a draft
-//! is a salted hash of its directive. Thus nobody can guess the directive from the name, or swap it after a coordinator
-//! has read it. Every member still sees that some exclusion is being signed, and by whom.
+//! Each signer writes one [`SealedSignature`], so no coordinator can remove the signature of
+//! another. The name of a draft is a salted hash of its directive. Thus nobody can guess the
+//! directive from the name, or swap it after a coordinator has read it. Every member still sees
+//! that some exclusion is being signed, and by whom.
 
 mod envelope;
 
@@ -15,7 +17,8 @@ use verbund_client::{Change, Client, from_resource};
 use verbund_identity::{key_id, sha256};
 use verbund_keys::Opener;
 use verbund_model::resource::{
-    Action, Federation, Proposal, PublicSealingKey, RecordedDirective, SealedSignature, SignedDirective,
+    Action, Federation, Proposal, PublicSealingKey, RecordedDirective, SealedSignature,
+    SignedDirective,
 };
 use verbund_model::view::{Kind, Metadata, Resource};
 use verbund_model::{Accepted, Command, Hash, KeyId, PublicKey, WrittenResource};
@@ -47,7 +50,8 @@ impl Draft {
             match all.iter_mut().find(|draft| draft.name == signature.draft) {
                 Some(draft) => draft.signatures.push(signature),
                 None => {
-                    let metadata = Metadata { name: signature.draft.to_string(), ..resource.metadata.clone() };
+                    let metadata =
+                        Metadata { name: signature.draft.to_string(), ..resource.metadata.clone() };
                     all.push(Self { name: signature.draft, metadata, signatures: vec![signature] });
                 }
             }
@@ -60,8 +64,8 @@ impl Draft {
         Self::all(&lists.all(Kind::SealedSignature).await?)
     }
 
-    /// Reads one draft. Needs no quorum. A proposal of that name comes first, because a coordinator can claim any name for
-    /// a draft.
+    /// Reads one draft. Needs no quorum. A proposal of that name comes first, because a coordinator
+    /// can claim any name for a draft.
     pub async fn named(client: &Client, name: &Hash) -> Result<Option<Self>, Failure> {
         if client.get_stale(Kind::Proposal, &name.to_string()).await?.is_some() {
             return Ok(None);
@@ -83,18 +87,30 @@ impl Draft {
 
     /// Returns the recorded directive that this draft has become.
     #[must_use]
-    pub fn recorded<'a>(&self, recorded: &'a [impl Borrow<RecordedDirective>]) -> Option<&'a RecordedDirective> {
-        // The number keeps a coordinator from hiding a draft behind a signature of an earlier directive.
-        let names: BTreeSet<(u64, Hash)> = self.signatures.iter().map(|one| (one.number, one.name)).collect();
+    pub fn recorded<'a>(
+        &self,
+        recorded: &'a [impl Borrow<RecordedDirective>],
+    ) -> Option<&'a RecordedDirective> {
+        // The number keeps a coordinator from hiding a draft behind a signature of an earlier
+        // directive.
+        let names: BTreeSet<(u64, Hash)> =
+            self.signatures.iter().map(|one| (one.number, one.name)).collect();
         let contains = |one: &&RecordedDirective| {
-            one.signed.signatures.iter().any(|signature| names.contains(&(one.number, sha256(&signature.signature.0))))
+            one.signed
+                .signatures
+                .iter()
+                .any(|signature| names.contains(&(one.number, sha256(&signature.signature.0))))
         };
         recorded.iter().map(Borrow::borrow).find(contains)
     }
 
     /// Returns true if the draft can still take effect.
     #[must_use]
-    pub fn waits(&self, federation: &Federation, recorded: &[impl Borrow<RecordedDirective>]) -> bool {
+    pub fn waits(
+        &self,
+        federation: &Federation,
+        recorded: &[impl Borrow<RecordedDirective>],
+    ) -> bool {
         self.signatures.iter().any(|one| {
             one.coordinator_set_version == federation.coordinators.version
                 && recorded.iter().all(|other| other.borrow().number != one.number)
@@ -104,17 +120,22 @@ impl Draft {
     /// Opens the draft with the author's sealing key. Fails if it is not sealed for the author.
     async fn content(&self, client: &Client, federation: &Federation) -> Result<Content, Failure> {
         let author = client.author().await?;
-        let opened = opener(client, false)
-            .await?
-            .and_then(|opener| envelope::open(&self.signatures, federation, &author.id(), opener.as_ref()));
+        let opened = opener(client, false).await?.and_then(|opener| {
+            envelope::open(&self.signatures, federation, &author.id(), opener.as_ref())
+        });
         opened.ok_or_else(|| {
-            Failure::new(t!("sealed-unreadable", hash = self.name.short())).remedy(t!("sealed-unreadable-remedy"))
+            Failure::new(t!("sealed-unreadable", hash = self.name.short()))
+                .remedy(t!("sealed-unreadable-remedy"))
         })
     }
 
-    /// Opens the draft, and returns it in the form of a proposal with the draft's name. Its approvals are the valid
-    /// signatures that nobody has withdrawn.
-    pub async fn open(&self, client: &Client, federation: &Federation) -> Result<Resource, Failure> {
+    /// Opens the draft, and returns it in the form of a proposal with the draft's name. Its
+    /// approvals are the valid signatures that nobody has withdrawn.
+    pub async fn open(
+        &self,
+        client: &Client,
+        federation: &Federation,
+    ) -> Result<Resource, Failure> {
         let Content { directive, .. } = self.content(client, federation).await?;
         let recorded = client.all_typed::<RecordedDirective>(Kind::Directive).await?;
         let done = recorded.iter().find(|one| one.signed.payload == directive.payload);
@@ -130,9 +151,10 @@ impl Draft {
         })
     }
 
-    /// Adds the author's signature in `signed` to the draft. Returns the directive with all signatures by now: another
-    /// coordinator may have signed at the same time. Fails if only a site to be excluded answers, because it could pass
-    /// off its own sealing key as a coordinator's.
+    /// Adds the author's signature in `signed` to the draft. Returns the directive with all
+    /// signatures by now: another coordinator may have signed at the same time. Fails if only a
+    /// site to be excluded answers, because it could pass off its own sealing key as a
+    /// coordinator's.
     pub async fn sign(
         &self,
         client: &Client,
@@ -176,18 +198,28 @@ pub async fn readable(client: &Client, federation: &Federation) -> Vec<Proposal>
 }
 
 /// Begins a draft with the author's signature in `signed`, and returns its name.
-pub async fn begin(client: &Client, federation: &Federation, signed: &SignedDirective) -> Result<Hash, Failure> {
+pub async fn begin(
+    client: &Client,
+    federation: &Federation,
+    signed: &SignedDirective,
+) -> Result<Hash, Failure> {
     let content = Content::new(signed.clone())?;
     write(client, federation, &content).await?;
     Ok(content.draft())
 }
 
-/// Writes the author's signature, sealed for the author and for all coordinators with a sealing key.
-async fn write(client: &Client, federation: &Federation, content: &Content) -> Result<Accepted, Failure> {
+/// Writes the author's signature, sealed for the author and for all coordinators with a sealing
+/// key.
+async fn write(
+    client: &Client,
+    federation: &Federation,
+    content: &Content,
+) -> Result<Accepted, Failure> {
     let signer = client.author().await?.id();
     let Readers { mut keys, .. } = Readers::read(client, federation).await?;
     keys.insert(signer, own_key(client).await?);
-    let resource = WrittenResource::SealedSignature(envelope::seal(content, federation, signer, &keys)?);
+    let resource =
+        WrittenResource::SealedSignature(envelope::seal(content, federation, signer, &keys)?);
     client.write(t!("about-seal-directive"), Command::Apply { resource }).await
 }
 
@@ -225,8 +257,8 @@ impl Readers {
         self.lacking.iter().any(|(id, _)| id == coordinator)
     }
 
-    /// Lists the coordinators without a sealing key, except `but`. `None` if there are none, or if one signature
-    /// suffices.
+    /// Lists the coordinators without a sealing key, except `but`. `None` if there are none, or if
+    /// one signature suffices.
     #[must_use]
     pub fn lacking(&self, but: Option<KeyId>) -> Option<String> {
         let names: Vec<&String> =
@@ -248,15 +280,23 @@ impl Readers {
 /// Returns the change that registers the author's sealing key. A token generates the key first.
 pub async fn register(client: &Client) -> Result<Change, Failure> {
     let key = PublicSealingKey { holder: client.author().await?.id(), key: own_key(client).await? };
-    Ok(change(t!("about-sealing-key"), Command::Apply { resource: WrittenResource::SealingKey(key) }))
+    Ok(change(
+        t!("about-sealing-key"),
+        Command::Apply { resource: WrittenResource::SealingKey(key) },
+    ))
 }
 
 async fn own_key(client: &Client) -> Result<PublicKey, Failure> {
-    let opener = opener(client, true).await?.ok_or_else(|| Failure::internal("the author has no sealing key"))?;
+    let opener = opener(client, true)
+        .await?
+        .ok_or_else(|| Failure::internal("the author has no sealing key"))?;
     Ok(opener.public_key().clone())
 }
 
-pub(crate) async fn opener(client: &Client, create: bool) -> Result<Option<Box<dyn Opener>>, Failure> {
+pub(crate) async fn opener(
+    client: &Client,
+    create: bool,
+) -> Result<Option<Box<dyn Opener>>, Failure> {
     client.author().await?.opener(create).map_err(|error| match error {
         verbund_keys::OpenerError::Key(error) => Failure::internal(error.to_string()),
         verbund_keys::OpenerError::Token(error) => error.into(),

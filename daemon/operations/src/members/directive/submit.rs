@@ -49,8 +49,8 @@ pub struct Progress {
     pub directive: Option<DirectiveView>,
 }
 
-/// Submits a directive to all sites that the client knows, and returns the answer of the first one that accepts it.
-/// Fails if none does.
+/// Submits a directive to all sites that the client knows, and returns the answer of the first one
+/// that accepts it. Fails if none does.
 pub async fn hand_in_anywhere(
     client: &Client,
     file: &[u8],
@@ -59,13 +59,22 @@ pub async fn hand_in_anywhere(
     let directive = directive::parse(&from_file(file)?)?;
     let excluded = directive.order.sites().iter().map(|site| site.site.clone()).collect();
     let mut progress = Progress::default();
-    hand_in(&client.endpoints(), &Bytes::copy_from_slice(file), &excluded, Instant::now(), &mut progress, tell).await?;
+    hand_in(
+        &client.endpoints(),
+        &Bytes::copy_from_slice(file),
+        &excluded,
+        Instant::now(),
+        &mut progress,
+        tell,
+    )
+    .await?;
     progress.directive.ok_or_else(|| Failure::new(t!("directive-nowhere")))
 }
 
-/// Submits a directive to all sites at the same time. Returns as soon as a site that stays has accepted it, because that site
-/// informs the others. Only this submission informs the excluded sites, because the others no longer answer them afterwards.
-/// Fails if no site that stays accepts it.
+/// Submits a directive to all sites at the same time. Returns as soon as a site that stays has
+/// accepted it, because that site informs the others. Only this submission informs the excluded
+/// sites, because the others no longer answer them afterwards. Fails if no site that stays accepts
+/// it.
 pub async fn hand_in<'a>(
     endpoints: &'a [SiteEndpoint],
     bytes: &Bytes,
@@ -114,7 +123,8 @@ pub async fn hand_in<'a>(
     })
 }
 
-/// Polls until all nodes have enforced the directive and the log has recorded it. Returns false if the time runs out first.
+/// Polls until all nodes have enforced the directive and the log has recorded it. Returns false if
+/// the time runs out first.
 pub async fn follow(
     endpoint: &mut &SiteEndpoint,
     bytes: &Bytes,
@@ -123,13 +133,19 @@ pub async fn follow(
     tell: &(dyn Fn(&str) + Sync),
 ) -> bool {
     loop {
-        if progress.directive.as_ref().is_some_and(|view| view.awaited.is_empty() && view.recorded) {
+        if progress.directive.as_ref().is_some_and(|view| view.awaited.is_empty() && view.recorded)
+        {
             return true;
         }
         if Instant::now() >= end {
             return false;
         }
-        tokio::time::sleep(if begun.elapsed() < Duration::from_secs(3) { FAST_POLL } else { SLOW_POLL }).await;
+        tokio::time::sleep(if begun.elapsed() < Duration::from_secs(3) {
+            FAST_POLL
+        } else {
+            SLOW_POLL
+        })
+        .await;
         // Submitting it again changes nothing, and returns the latest receipts.
         if let Ok(view) = endpoint.hand_in(bytes.clone()).await {
             note(&view, begun, progress, tell);
@@ -139,14 +155,31 @@ pub async fn follow(
 }
 
 /// Reports new receipts, and the record in the log.
-fn note(view: &DirectiveView, begun: Instant, progress: &mut Progress, tell: &(dyn Fn(&str) + Sync)) {
+fn note(
+    view: &DirectiveView,
+    begun: Instant,
+    progress: &mut Progress,
+    tell: &(dyn Fn(&str) + Sync),
+) {
     let known: BTreeSet<NodeId> = progress.enforced.iter().map(|one| one.node).collect();
     for signed in view.receipts.iter().filter(|signed| !known.contains(&signed.receipt.node)) {
         let receipt = &signed.receipt;
         let (after_ms, took_ms) = (millis(begun), receipt.done.saturating_sub(receipt.heard));
         let (site, lines) = (receipt.site.to_string(), receipt.lines);
-        tell(&t!("directive-enforced", site = site.as_str(), ms = after_ms, took = took_ms, lines = lines));
-        progress.enforced.push(Enforced { site: receipt.site.clone(), node: receipt.node, after_ms, took_ms, lines });
+        tell(&t!(
+            "directive-enforced",
+            site = site.as_str(),
+            ms = after_ms,
+            took = took_ms,
+            lines = lines
+        ));
+        progress.enforced.push(Enforced {
+            site: receipt.site.clone(),
+            node: receipt.node,
+            after_ms,
+            took_ms,
+            lines,
+        });
     }
     if view.recorded && progress.recorded_after_ms.is_none() {
         progress.recorded_after_ms = Some(millis(begun));

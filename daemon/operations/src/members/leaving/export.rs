@@ -11,11 +11,14 @@ use verbund_texts::t;
 
 use super::Leaver;
 
-/// Writes all resources of the member as they are read, and returns their number. An earlier file is replaced.
+/// Writes all resources of the member as they are read, and returns their number. An earlier file
+/// is replaced.
 pub(super) async fn write(client: &Client, leaver: &Leaver, out: &Path) -> Result<usize, Failure> {
     let mut resources: Vec<Resource> = Vec::new();
     // Absences and measurements last only minutes, and older daemons do not know them.
-    for kind in Kind::ALL.iter().filter(|kind| ![Kind::NodeAbsence, Kind::DatabaseCheck].contains(kind)) {
+    for kind in
+        Kind::ALL.iter().filter(|kind| ![Kind::NodeAbsence, Kind::DatabaseCheck].contains(kind))
+    {
         let all = client.list(*kind).await?.value;
         resources.extend(all.into_iter().filter(|resource| belongs(resource, leaver)));
     }

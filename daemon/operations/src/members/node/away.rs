@@ -17,8 +17,8 @@ use verbund_texts::{age, listed, t};
 use crate::cache::lists::Lists;
 use crate::changes::change;
 
-/// How far a node's clock may be ahead of the log's time, in milliseconds. The longest absence is shorter by this much, so
-/// that the log accepts it.
+/// How far a node's clock may be ahead of the log's time, in milliseconds. The longest absence is
+/// shorter by this much, so that the log accepts it.
 const CLOCK_SKEW: Millis = 15_000;
 
 /// The consequences of a node's absence.
@@ -47,33 +47,48 @@ pub fn unknown(node: NodeId) -> Failure {
 }
 
 impl Outlook {
-    /// Determines the consequences of an absence of `millis`. Fails if that is too long, if the node is unknown, or if its site
-    /// is lost.
+    /// Determines the consequences of an absence of `millis`. Fails if that is too long, if the
+    /// node is unknown, or if its site is lost.
     pub async fn read(client: &Client, node: NodeId, millis: Millis) -> Result<Self, Failure> {
         if millis > MAX_AWAY {
-            return Err(Failure::usage(t!("away-long", most = age(MAX_AWAY))).remedy(t!("away-long-remedy")));
+            return Err(Failure::usage(t!("away-long", most = age(MAX_AWAY)))
+                .remedy(t!("away-long-remedy")));
         }
 
         // An older daemon does not know this kind, and refuses the announcement with the remedy.
         let absences = client.all_typed::<NodeAbsence>(Kind::NodeAbsence).await.unwrap_or_default();
         let status = client.status().await?;
-        let away = absences.iter().filter(|one| status.now < one.until).map(|one| one.node).collect();
+        let away =
+            absences.iter().filter(|one| status.now < one.until).map(|one| one.node).collect();
         let mut outlook = Self::of(&status, &away, node, millis)?;
 
         let clusters = client.all_typed::<Cluster>(Kind::Cluster).await?;
-        let here: BTreeSet<_> = clusters.iter().filter(|one| one.site == outlook.site).map(|one| &one.name).collect();
+        let here: BTreeSet<_> =
+            clusters.iter().filter(|one| one.site == outlook.site).map(|one| &one.name).collect();
         for placement in client.all_typed::<Placement>(Kind::Placement).await? {
             let copies = placement.copies.iter();
-            for copy in copies.filter(|copy| copy.role == CopyRole::Active && here.contains(&copy.cluster)) {
-                let names = if copy.generation > 0 { &mut outlook.exclusive } else { &mut outlook.parallel };
+            for copy in
+                copies.filter(|copy| copy.role == CopyRole::Active && here.contains(&copy.cluster))
+            {
+                let names = if copy.generation > 0 {
+                    &mut outlook.exclusive
+                } else {
+                    &mut outlook.parallel
+                };
                 names.insert(placement.workload.clone());
             }
         }
         Ok(outlook)
     }
 
-    /// Returns the consequences for the site and the quorum, while the nodes in `away` are away, too.
-    fn of(status: &Status, away: &BTreeSet<NodeId>, node: NodeId, for_ms: Millis) -> Result<Self, Failure> {
+    /// Returns the consequences for the site and the quorum, while the nodes in `away` are away,
+    /// too.
+    fn of(
+        status: &Status,
+        away: &BTreeSet<NodeId>,
+        node: NodeId,
+        for_ms: Millis,
+    ) -> Result<Self, Failure> {
         let site = status.sites.iter().find(|site| site.nodes.iter().any(|one| one.node == node));
         let site = site.ok_or_else(|| unknown(node))?;
         if site.lost.is_some() {
@@ -87,7 +102,8 @@ impl Outlook {
             expected.filter(|one| status.answers(one) == answers).map(|one| one.node).collect()
         };
         let expected = status.sites.iter().flat_map(|site| &site.nodes).filter(is_expected);
-        let voters = expected.filter(|one| status.voters.contains(&one.node) && status.answers(one)).count();
+        let voters =
+            expected.filter(|one| status.voters.contains(&one.node) && status.answers(one)).count();
         Ok(Self {
             node,
             site: site.site.clone(),
@@ -105,7 +121,8 @@ impl Outlook {
         if self.spare.is_some() || accept_quorum_loss {
             return Ok(());
         }
-        Err(Failure::new(t!("refusal-away-ends-quorum", node = self.node.to_string())).exit_with(Exit::CheckFailed))
+        Err(Failure::new(t!("refusal-away-ends-quorum", node = self.node.to_string()))
+            .exit_with(Exit::CheckFailed))
     }
 
     /// Describes the consequences, one in each line.
@@ -127,17 +144,33 @@ impl Outlook {
             }
             lines.extend(self.spare.map(|_| t!("away-late", site = site)));
         }
-        lines.push(self.spare.map_or_else(|| t!("away-no-quorum"), |spare| t!("away-spare", spare = spare)));
+        lines.push(
+            self.spare
+                .map_or_else(|| t!("away-no-quorum"), |spare| t!("away-spare", spare = spare)),
+        );
 
         let heading = t!("away-heading", node = node, site = site, time = age(self.for_ms));
         lines.iter().fold(heading, |text, line| format!("{text}\n  - {line}"))
     }
 
-    /// Returns the change that announces the absence. Its time counts from now, by the clock of the node that answers.
-    pub async fn announcement(&self, client: &Client, accept_quorum_loss: bool) -> Result<Change, Failure> {
+    /// Returns the change that announces the absence. Its time counts from now, by the clock of the
+    /// node that answers.
+    pub async fn announcement(
+        &self,
+        client: &Client,
+        accept_quorum_loss: bool,
+    ) -> Result<Change, Failure> {
         let until = client.status().await?.now + self.for_ms.min(MAX_AWAY - CLOCK_SKEW);
-        let resource = WrittenResource::NodeAbsence(NodeAbsence { node: self.node, until, accept_quorum_loss });
-        let about = t!("about-node-away", node = self.node.to_string(), until = verbund_texts::local(until));
+        let resource = WrittenResource::NodeAbsence(NodeAbsence {
+            node: self.node,
+            until,
+            accept_quorum_loss,
+        });
+        let about = t!(
+            "about-node-away",
+            node = self.node.to_string(),
+            until = verbund_texts::local(until)
+        );
         Ok(change(about, Command::Apply { resource }))
     }
 }
@@ -146,7 +179,8 @@ impl Outlook {
 mod tests {
     use super::*;
 
-    /// Returns a status with the voters 0.1 at the first site, and 0.2 and 0.3 at the second one. All answer.
+    /// Returns a status with the voters 0.1 at the first site, and 0.2 and 0.3 at the second one.
+    /// All answer.
     fn status() -> Status {
         let mut status = crate::status::example();
         let third = NodeStatus { node: NodeId(3), ..status.sites[1].nodes[0].clone() };
@@ -156,7 +190,8 @@ mod tests {
     }
 
     fn outlook(status: &Status, away: &[u64], node: u64) -> Outlook {
-        Outlook::of(status, &away.iter().copied().map(NodeId).collect(), NodeId(node), 60_000).unwrap()
+        Outlook::of(status, &away.iter().copied().map(NodeId).collect(), NodeId(node), 60_000)
+            .unwrap()
     }
 
     fn silence(node: &mut NodeStatus) {
@@ -178,7 +213,9 @@ mod tests {
     #[test]
     fn outlook_depends_on_the_other_nodes_of_the_site() {
         let (mut status, site) = (status(), "sued");
-        let says = |outlook: Outlook, line: String| assert!(outlook.text().contains(&line), "{}", outlook.text());
+        let says = |outlook: Outlook, line: String| {
+            assert!(outlook.text().contains(&line), "{}", outlook.text())
+        };
         says(outlook(&status, &[], 2), t!("away-stand-ins", nodes = "0.3", site = site));
         says(outlook(&status, &[3], 2), t!("away-site", site = site));
 

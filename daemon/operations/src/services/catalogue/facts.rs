@@ -1,4 +1,5 @@
-//! What the federation knows about an entry, so that its provider does not have to type it (Rahmenwerk 5.4).
+//! What the federation knows about an entry, so that its provider does not have to type it
+//! (Rahmenwerk 5.4).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -8,10 +9,12 @@ use serde::Serialize;
 use verbund_client::failure::Failure;
 use verbund_client::{from_resource, now};
 use verbund_model::catalogue::{
-    CatalogueVersion, Decimal, LifeCycle, MonthlyStatement, Offer, OfferVersion, Order, availability,
+    CatalogueVersion, Decimal, LifeCycle, MonthlyStatement, Offer, OfferVersion, Order,
+    availability,
 };
 use verbund_model::resource::{
-    Cluster, Contact, Evidence, EvidenceKind, EvidenceSubject, Land, Millis, Organisation, Placement, Site,
+    Cluster, Contact, Evidence, EvidenceKind, EvidenceSubject, Land, Millis, Organisation,
+    Placement, Site,
 };
 use verbund_model::view::Kind;
 use verbund_model::{CatalogueName, ClusterName, OrgName, SiteName, WorkloadName};
@@ -47,7 +50,8 @@ pub struct Facts {
     pub earlier_versions: Vec<OfferVersion>,
     /// Organisations that operate the sites where orders of the service run.
     pub operators: BTreeSet<OrgName>,
-    /// Availability of all orders in the kept statements, in percent. `null` if nothing was measured.
+    /// Availability of all orders in the kept statements, in percent. `null` if nothing was
+    /// measured.
     pub measured_availability: Option<Decimal>,
     /// Time of the last restore drill of any order. `null` if there was none.
     #[schemars(extend("format" = "date-time"))]
@@ -111,18 +115,30 @@ impl Known {
         sites.retain(|site| site.standing.is_member());
         let clusters = lists.all_typed::<Cluster>(Kind::Cluster).await?;
         let site_of = |cluster: &Arc<Cluster>| {
-            Some((cluster.name.clone(), sites.iter().find(|site| site.name == cluster.site)?.clone()))
+            Some((
+                cluster.name.clone(),
+                sites.iter().find(|site| site.name == cluster.site)?.clone(),
+            ))
         };
-        let places: BTreeMap<ClusterName, Arc<Site>> = clusters.iter().filter_map(site_of).collect();
-        const SOURCES: &[Kind] = &[Kind::Order, Kind::Statement, Kind::Placement, Kind::Cluster, Kind::Site];
-        let usage =
-            lists.remembered(format!("usage {selector}"), SOURCES, usage(lists, &selector, fits, &places)).await?;
+        let places: BTreeMap<ClusterName, Arc<Site>> =
+            clusters.iter().filter_map(site_of).collect();
+        const SOURCES: &[Kind] =
+            &[Kind::Order, Kind::Statement, Kind::Placement, Kind::Cluster, Kind::Site];
+        let usage = lists
+            .remembered(
+                format!("usage {selector}"),
+                SOURCES,
+                usage(lists, &selector, fits, &places),
+            )
+            .await?;
         Ok(Self {
             organisations: lists.all_typed(Kind::Organisation).await?,
             contacts: lists.all_typed(Kind::Contact).await?,
             evidence: valid_evidence(lists, &places).await?,
             versions: lists
-                .selected(Kind::CatalogueVersion, &selector, |one: &CatalogueVersion| fits(&one.entry))
+                .selected(Kind::CatalogueVersion, &selector, |one: &CatalogueVersion| {
+                    fits(&one.entry)
+                })
                 .await?,
             sites,
             usage,
@@ -139,14 +155,25 @@ impl Known {
     pub fn of(&self, entry: &Entry, offer: &Offer) -> Facts {
         let name = entry.provider.clone();
         let own = self.sites.iter().filter(|site| site.organisation == name);
-        let sites: BTreeMap<SiteName, Land> = own.map(|site| (site.name.clone(), site.land)).collect();
+        let sites: BTreeMap<SiteName, Land> =
+            own.map(|site| (site.name.clone(), site.land)).collect();
         let organisation = self.organisations.iter().find(|one| one.name == name);
         let usage = self.usage.get(&entry.name);
         Facts {
             provider: Provider {
-                display_name: organisation.map_or_else(|| name.to_string(), |one| one.display_name.clone()),
-                contact: self.contacts.iter().find(|one| one.organisation == name).map(|one| one.contact.clone()),
-                evidence: self.evidence.iter().filter(|one| sites.contains_key(&one.site)).cloned().collect(),
+                display_name: organisation
+                    .map_or_else(|| name.to_string(), |one| one.display_name.clone()),
+                contact: self
+                    .contacts
+                    .iter()
+                    .find(|one| one.organisation == name)
+                    .map(|one| one.contact.clone()),
+                evidence: self
+                    .evidence
+                    .iter()
+                    .filter(|one| sites.contains_key(&one.site))
+                    .cloned()
+                    .collect(),
                 sites,
                 name,
             },
@@ -158,7 +185,8 @@ impl Known {
                 .map(|one| one.version.clone())
                 .collect(),
             operators: usage.map(|usage| usage.operators.clone()).unwrap_or_default(),
-            measured_availability: usage.and_then(|usage| availability(usage.measured, usage.downtime)),
+            measured_availability: usage
+                .and_then(|usage| availability(usage.measured, usage.downtime)),
             last_drill: usage.and_then(|usage| usage.drill).map(utc),
         }
     }
@@ -180,12 +208,18 @@ async fn usage(
         let usage = usage.entry(order.entry.clone()).or_default();
         usage.drill = usage.drill.max(order.drill.map(|drill| drill.at));
         let placement = placements.get(order.shared_workload.as_ref().unwrap_or(&order.name));
-        let copies = placement.filter(|_| !order.state.is_final()).into_iter().flat_map(|one| &one.copies);
-        usage.operators.extend(copies.filter_map(|copy| Some(places.get(&copy.cluster)?.organisation.clone())));
+        let copies =
+            placement.filter(|_| !order.state.is_final()).into_iter().flat_map(|one| &one.copies);
+        usage.operators.extend(
+            copies.filter_map(|copy| Some(places.get(&copy.cluster)?.organisation.clone())),
+        );
     }
     let now = now();
-    for stored in lists.selected(Kind::Statement, selector, |one: &MonthlyStatement| fits(&one.entry)).await? {
-        let (usage, one) = (usage.entry(stored.entry.clone()).or_default(), statement::at(&stored, now));
+    for stored in
+        lists.selected(Kind::Statement, selector, |one: &MonthlyStatement| fits(&one.entry)).await?
+    {
+        let (usage, one) =
+            (usage.entry(stored.entry.clone()).or_default(), statement::at(&stored, now));
         usage.measured = usage.measured.saturating_add(one.measured_millis);
         usage.downtime = usage.downtime.saturating_add(one.downtime_millis);
     }
@@ -206,9 +240,9 @@ async fn valid_evidence(
             EvidenceSubject::Site(site) => Some(site),
             EvidenceSubject::Cluster(cluster) => places.get(&cluster).map(|site| site.name.clone()),
         };
-        if let Some(site) =
-            site.filter(|_| valid_until > now() && matches!(reviewed, Reviewed::Not | Reviewed::Accepted))
-        {
+        if let Some(site) = site.filter(|_| {
+            valid_until > now() && matches!(reviewed, Reviewed::Not | Reviewed::Accepted)
+        }) {
             valid.push(ValidEvidence { site, kind, issuer, valid_until: utc(valid_until) });
         }
     }

@@ -56,7 +56,8 @@ impl OrderSpec {
         })
     }
 
-    /// Returns true if the customer has asked for exactly this, and the present provider can read it.
+    /// Returns true if the customer has asked for exactly this, and the present provider can read
+    /// it.
     #[must_use]
     pub fn is_that_of(&self, order: &Order, keys: &OrderKeys) -> bool {
         let is_same = |now: Self| {
@@ -69,8 +70,9 @@ impl OrderSpec {
             && Self::of(order, keys).is_some_and(is_same)
     }
 
-    /// Returns the step that makes an order match this, or `None` if it does already. An order that was refused, withdrawn or
-    /// has failed is placed again. Fails before anything is sealed if the request does not fit the plan.
+    /// Returns the step that makes an order match this, or `None` if it does already. An order that
+    /// was refused, withdrawn or has failed is placed again. Fails before anything is sealed if the
+    /// request does not fit the plan.
     pub async fn step(
         &self,
         client: &Client,
@@ -80,7 +82,8 @@ impl OrderSpec {
     ) -> Result<Option<Change>, Failure> {
         let customer = &keys.organisation;
         if let Some(other) = self.customer.as_ref().filter(|other| *other != customer) {
-            let problem = t!("order-other-customer", customer = other.as_str(), own = customer.as_str());
+            let problem =
+                t!("order-other-customer", customer = other.as_str(), own = customer.as_str());
             return Err(Failure::new(problem).of_kind(ProblemKind::NotAuthorised));
         }
         let conflict = |problem| Err(Failure::new(problem).of_kind(ProblemKind::Conflict));
@@ -90,7 +93,11 @@ impl OrderSpec {
             }
             Some(order) if order.state.is_abandoned() => None,
             Some(order) if order.entry != self.entry => {
-                return conflict(t!("order-other-entry", order = name.as_str(), entry = order.entry.as_str()));
+                return conflict(t!(
+                    "order-other-entry",
+                    order = name.as_str(),
+                    entry = order.entry.as_str()
+                ));
             }
             Some(order)
                 if matches!(order.state, OrderState::Closed | OrderState::Retained)
@@ -120,7 +127,8 @@ impl OrderSpec {
         }
         let provider = running.map_or(&offered_by, |order| &order.provider);
         let request = Place::request(name, customer).seal(client, provider, &self.request).await?;
-        let (version, plan, consent) = (offer.version.clone(), self.plan.clone(), self.consent.clone());
+        let (version, plan, consent) =
+            (offer.version.clone(), self.plan.clone(), self.consent.clone());
         let step = match running {
             Some(_) => OrderStep::Change { version, plan, consent, request },
             None => OrderStep::Place {
@@ -132,7 +140,8 @@ impl OrderSpec {
                 request,
             },
         };
-        let precondition = Some(now.map_or(Precondition::Absent, |found| Precondition::Version(found.version)));
+        let precondition =
+            Some(now.map_or(Precondition::Absent, |found| Precondition::Version(found.version)));
         Ok(Some(Change { precondition, ..change(name, step) }))
     }
 }

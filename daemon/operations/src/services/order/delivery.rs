@@ -1,4 +1,5 @@
-//! A provider's recipe for the orders of one entry: which workload is copied, and what differs for each order.
+//! A provider's recipe for the orders of one entry: which workload is copied, and what differs for
+//! each order.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -19,7 +20,8 @@ use crate::documents::document;
 use crate::services::catalogue;
 use crate::workloads::apply;
 
-/// Characters of a random value. Letters and digits need no quoting anywhere, and 32 of them have 190 bits.
+/// Characters of a random value. Letters and digits need no quoting anywhere, and 32 of them have
+/// 190 bits.
 const RANDOM_LENGTH: usize = 32;
 
 #[derive(Deserialize, JsonSchema)]
@@ -99,17 +101,25 @@ pub(super) type Secrets = BTreeMap<SecretName, BTreeMap<String, String>>;
 
 impl Delivery {
     pub fn read(path: &Path) -> Result<Self, Failure> {
-        let wrong = |reason: String| Failure::new(t!("file-form", path = path.display().to_string(), reason = reason));
-        let [only] = &apply::documents(path)?[..] else { return Err(wrong(t!("delivery-one-document"))) };
+        let wrong = |reason: String| {
+            Failure::new(t!("file-form", path = path.display().to_string(), reason = reason))
+        };
+        let [only] = &apply::documents(path)?[..] else {
+            return Err(wrong(t!("delivery-one-document")));
+        };
         let directory = apply::directory(path).join(".");
-        document::names::read::<Self>("", only).map(|delivery| Self { directory, ..delivery }).map_err(wrong)
+        document::names::read::<Self>("", only)
+            .map(|delivery| Self { directory, ..delivery })
+            .map_err(wrong)
     }
 
     /// Fails with everything in which the recipe does not fit its workload or its offer.
     pub(super) fn check(&self, template: &Workload, offer: Option<&Offer>) -> Result<(), Failure> {
         let (document, mut faults) = (document_of(template), Vec::new());
-        let pointed =
-            self.access.values().filter_map(|one| if let AccessValue::At(at) = one { Some(at) } else { None });
+        let pointed = self
+            .access
+            .values()
+            .filter_map(|one| if let AccessValue::At(at) = one { Some(at) } else { None });
         for at in self.set.iter().map(|one| &one.at).chain(pointed) {
             if !at.starts_with("/spec/") || document.pointer(at).is_none() {
                 faults.push(t!("delivery-pointer", at = at.as_str()));
@@ -118,8 +128,15 @@ impl Delivery {
         faults.extend(self.set.iter().filter_map(|setting| setting.fault(offer)));
         // `apply` creates the CA of each database.
         let authority = template.spec.data.as_ref().and_then(Data::authority);
-        let needed = |name: &SecretName| template.spec.secrets.contains(name) && Some(name) != authority.as_ref();
-        for name in template.spec.secrets.iter().filter(|name| needed(name) && !self.secrets.contains_key(*name)) {
+        let needed = |name: &SecretName| {
+            template.spec.secrets.contains(name) && Some(name) != authority.as_ref()
+        };
+        for name in template
+            .spec
+            .secrets
+            .iter()
+            .filter(|name| needed(name) && !self.secrets.contains_key(*name))
+        {
             faults.push(t!("delivery-secret-missing", secret = name.as_str()));
         }
         for name in self.secrets.keys().filter(|name| !needed(name)) {
@@ -144,7 +161,8 @@ impl Delivery {
         if faults.is_empty() {
             return Ok(());
         }
-        let problem = t!("delivery-faults", workload = self.workload.as_str(), entry = self.entry.as_str());
+        let problem =
+            t!("delivery-faults", workload = self.workload.as_str(), entry = self.entry.as_str());
         Err(faults.iter().fold(Failure::new(problem), |failure, fault| failure.and_remedy(fault)))
     }
 
@@ -156,7 +174,8 @@ impl Delivery {
         plan: &ServicePlan,
         given: &Map<String, Value>,
     ) -> Value {
-        let (mut document, parameters) = (document_of(template), catalogue::with_defaults(plan, given));
+        let (mut document, parameters) =
+            (document_of(template), catalogue::with_defaults(plan, given));
         document["metadata"]["name"] = json!(name);
         for setting in &self.set {
             let value = setting.value(name, &plan.name, &parameters);
@@ -174,29 +193,41 @@ impl Delivery {
         document
     }
 
-    /// Returns the values of a workload's secrets. Random ones are new, unless the customer already has them in `access`.
+    /// Returns the values of a workload's secrets. Random ones are new, unless the customer already
+    /// has them in `access`.
     pub(super) fn secrets(&self, workload: &Workload, access: &Access) -> Secrets {
         let value = |path: String, value: &SecretValue| {
-            let is_there = |source: &AccessValue| matches!(source, AccessValue::Secret(at) if *at == path);
-            let known =
-                self.access.iter().filter(|(_, source)| is_there(source)).find_map(|(name, _)| access.get(name));
+            let is_there =
+                |source: &AccessValue| matches!(source, AccessValue::Secret(at) if *at == path);
+            let known = self
+                .access
+                .iter()
+                .filter(|(_, source)| is_there(source))
+                .find_map(|(name, _)| access.get(name));
             match value {
                 SecretValue::Text(text) => text.clone(),
-                SecretValue::Random => {
-                    known.cloned().unwrap_or_else(|| Alphanumeric.sample_string(&mut rand::rng(), RANDOM_LENGTH))
-                }
+                SecretValue::Random => known
+                    .cloned()
+                    .unwrap_or_else(|| Alphanumeric.sample_string(&mut rand::rng(), RANDOM_LENGTH)),
             }
         };
-        let each = self.secrets.iter().filter(|(name, _)| workload.spec.secrets.contains(*name)).map(|(name, keys)| {
-            (
-                name.clone(),
-                keys.iter().map(|(key, source)| (key.clone(), value(format!("{name}/{key}"), source))).collect(),
-            )
-        });
+        let each = self
+            .secrets
+            .iter()
+            .filter(|(name, _)| workload.spec.secrets.contains(*name))
+            .map(|(name, keys)| {
+                (
+                    name.clone(),
+                    keys.iter()
+                        .map(|(key, source)| (key.clone(), value(format!("{name}/{key}"), source)))
+                        .collect(),
+                )
+            });
         each.collect()
     }
 
-    /// Returns the names of the secrets with a random value that the access data needs, but `known` lacks.
+    /// Returns the names of the secrets with a random value that the access data needs, but `known`
+    /// lacks.
     pub(super) fn unknown_secrets(&self, known: &Access) -> Vec<SecretName> {
         let unknown = self.access.iter().filter(|(name, _)| !known.contains_key(*name));
         let random = unknown.filter_map(|(_, source)| {
@@ -213,9 +244,14 @@ impl Delivery {
         let value = |source: &AccessValue| match source {
             AccessValue::At(at) => document.pointer(at).map(text),
             AccessValue::Secret(path) => secret_at(secrets, path).cloned(),
-            AccessValue::Text(fixed) => Some(fixed.replace("{order}", &text(&document["metadata"]["name"]))),
+            AccessValue::Text(fixed) => {
+                Some(fixed.replace("{order}", &text(&document["metadata"]["name"])))
+            }
         };
-        self.access.iter().filter_map(|(name, source)| Some((name.clone(), value(source)?))).collect()
+        self.access
+            .iter()
+            .filter_map(|(name, source)| Some((name.clone(), value(source)?)))
+            .collect()
     }
 }
 
@@ -224,7 +260,8 @@ impl Setting {
         let at = self.at.as_str();
         match (&self.parameter, &self.plans, &self.order) {
             (Some(name), None, None) => {
-                let is_known = offer?.plans.iter().any(|plan| plan.parameters.properties.contains_key(name));
+                let is_known =
+                    offer?.plans.iter().any(|plan| plan.parameters.properties.contains_key(name));
                 (!is_known).then(|| t!("delivery-parameter", at = at, name = name.as_str()))
             }
             (None, Some(values), None) => {
@@ -236,14 +273,23 @@ impl Setting {
         }
     }
 
-    fn value(&self, name: &WorkloadName, plan: &PlanName, parameters: &Map<String, Value>) -> Option<Value> {
+    fn value(
+        &self,
+        name: &WorkloadName,
+        plan: &PlanName,
+        parameters: &Map<String, Value>,
+    ) -> Option<Value> {
         let value = match (&self.parameter, &self.plans) {
             (Some(parameter), _) => parameters.get(parameter)?.clone(),
             (_, Some(plans)) => plans.get(plan)?.clone(),
             _ => json!(name),
         };
         let is_bare = self.prefix.is_empty() && self.suffix.is_empty();
-        Some(if is_bare { value } else { json!(format!("{}{}{}", self.prefix, text(&value), self.suffix)) })
+        Some(if is_bare {
+            value
+        } else {
+            json!(format!("{}{}{}", self.prefix, text(&value), self.suffix))
+        })
     }
 }
 

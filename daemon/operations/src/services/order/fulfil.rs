@@ -1,4 +1,5 @@
-//! The provider's next step for an order. It follows from the order's state alone, so it can be repeated at any time.
+//! The provider's next step for an order. It follows from the order's state alone, so it can be
+//! repeated at any time.
 
 mod drill;
 mod workload;
@@ -62,19 +63,33 @@ async fn finish(client: &Client, found: &mut Found, step: OrderStep) -> Result<P
     Ok(Progress::Done(word))
 }
 
-pub async fn set_access(client: &Client, found: &mut Found, access: &Access) -> Result<(), Failure> {
+pub async fn set_access(
+    client: &Client,
+    found: &mut Found,
+    access: &Access,
+) -> Result<(), Failure> {
     let access = Place::access(&found.order).seal(client, &found.order.provider, access).await?;
     found.take(client, OrderStep::SetAccess { access }).await.map(drop)
 }
 
-/// Records the next step of an order whose provider has done the work by hand, with new access data if there is any.
-pub async fn by_hand(client: &Client, found: &mut Found, access: Option<&Access>) -> Result<Progress, Failure> {
+/// Records the next step of an order whose provider has done the work by hand, with new access data
+/// if there is any.
+pub async fn by_hand(
+    client: &Client,
+    found: &mut Found,
+    access: Option<&Access>,
+) -> Result<Progress, Failure> {
     let due = Due::of(&found.order, now());
     match access {
         Some(_) if found.order.state == OrderState::Waiting => return Ok(idle(&found.order, due)),
         Some(access) => set_access(client, found, access).await?,
-        None if found.order.access.is_none() && matches!(due, Some(Due::Providing | Due::Access)) => {
-            return Err(Failure::usage(t!("order-needs-access", order = found.order.name.as_str())));
+        None if found.order.access.is_none()
+            && matches!(due, Some(Due::Providing | Due::Access)) =>
+        {
+            return Err(Failure::usage(t!(
+                "order-needs-access",
+                order = found.order.name.as_str()
+            )));
         }
         None => {}
     }
@@ -97,7 +112,8 @@ pub struct Provider<'a> {
 }
 
 impl Provider<'_> {
-    /// Fails unless the author holds the provider's key, and the recipe fits its entry and its workload.
+    /// Fails unless the author holds the provider's key, and the recipe fits its entry and its
+    /// workload.
     pub async fn check(self) -> Result<OrderKeys, Failure> {
         let keys = OrderKeys::open(self.client).await?;
         // Orders outlive their entry.
@@ -113,7 +129,8 @@ impl Provider<'_> {
         Ok(keys)
     }
 
-    /// Returns the workload that is copied. It may have changed since the start, so this checks it again.
+    /// Returns the workload that is copied. It may have changed since the start, so this checks it
+    /// again.
     async fn template(self, keys: &OrderKeys, offer: Option<&Offer>) -> Result<Workload, Failure> {
         let template = placing::workload(self.client, &self.delivery.workload).await?;
         if template.organisation != keys.organisation {
@@ -125,11 +142,16 @@ impl Provider<'_> {
 
     /// Reads an order. Fails if it is of another entry or provider.
     async fn own(self, name: &OrderName) -> Result<(Found, OrderKeys), Failure> {
-        let (found, keys) = (Found::read(self.client, name).await?, OrderKeys::open(self.client).await?);
+        let (found, keys) =
+            (Found::read(self.client, name).await?, OrderKeys::open(self.client).await?);
         let Order { entry, provider, .. } = &found.order;
         if (entry, provider) != (&self.delivery.entry, &keys.organisation) {
-            let problem =
-                t!("delivery-other-order", order = name.as_str(), entry = entry.as_str(), provider = provider.as_str());
+            let problem = t!(
+                "delivery-other-order",
+                order = name.as_str(),
+                entry = entry.as_str(),
+                provider = provider.as_str()
+            );
             return Err(Failure::new(problem));
         }
         Ok((found, keys))
@@ -139,10 +161,14 @@ impl Provider<'_> {
     pub async fn advance(self, name: &OrderName) -> Result<Progress, Failure> {
         let (mut found, keys) = self.own(name).await?;
         let (waits, step) = match Due::of(&found.order, now()) {
-            Some(due) if due.needs_a_person(&found.order) => return Ok(idle(&found.order, Some(due))),
+            Some(due) if due.needs_a_person(&found.order) => {
+                return Ok(idle(&found.order, Some(due)));
+            }
             Some(Due::Providing) => return self.provide(&mut found, &keys).await,
             Some(Due::Access) => return self.renew(name).await,
-            Some(Due::Stopping) => (self.stop(name, &keys.organisation).await?, OrderStep::Stopped {}),
+            Some(Due::Stopping) => {
+                (self.stop(name, &keys.organisation).await?, OrderStep::Stopped {})
+            }
             Some(Due::Clearing) => (self.clear(name).await?, OrderStep::Cleared {}),
             due => return Ok(idle(&found.order, due)),
         };
@@ -173,7 +199,9 @@ impl Provider<'_> {
         while let Some(reason) = attempt().await? {
             let line = format!("{name}: {reason}");
             if began.elapsed() > PATIENCE {
-                return Err(Failure::new(line).remedy(t!("client-deadline", seconds = PATIENCE.as_secs())));
+                return Err(
+                    Failure::new(line).remedy(t!("client-deadline", seconds = PATIENCE.as_secs()))
+                );
             }
             if line != told {
                 (self.tell)(&line);
@@ -195,7 +223,10 @@ impl Provider<'_> {
         let is_new = order.state == OrderState::Providing;
         let exported = keys.request(&order, &order.request).and_then(|before| before.export);
         let needs_export = order.wanted.as_ref().is_some_and(|wanted| !wanted.exported);
-        let export = request.export.as_ref().filter(|export| needs_export && exported.as_ref() != Some(export));
+        let export = request
+            .export
+            .as_ref()
+            .filter(|export| needs_export && exported.as_ref() != Some(export));
         let import = request.import.as_ref().filter(|_| is_new);
         let mut faults = request.faults(plan);
         let transfers = [(export, Job::Export), (import, Job::Restore)];
@@ -206,20 +237,24 @@ impl Provider<'_> {
         let before = self.known_access(&order, keys).await?;
         // The export comes first, so that nothing has changed if it fails.
         if let Some(to) = export {
-            let (parcel, workload) = (Parcel::new()?, placing::workload(self.client, &order.name).await?);
+            let (parcel, workload) =
+                (Parcel::new()?, placing::workload(self.client, &order.name).await?);
             self.delivery.run(Job::Export, &order.name, &before, &parcel.data()).await?;
-            let (_, present) = catalogue::offer(self.client, &order.entry, Some(&order.version)).await?;
+            let (_, present) =
+                catalogue::offer(self.client, &order.entry, Some(&order.version)).await?;
             match self.push(&parcel, to, &present, &request, &workload).await {
                 Ok(digest) => found.take(self.client, OrderStep::Exported { digest }).await?,
                 Err(failure) => return self.decline_transfer(found, &failure).await,
             };
         }
         let original = self.original(&order, keys, &offer).await?;
-        let mut document = self.delivery.document(&original, &order.name, plan, &request.parameters);
+        let mut document =
+            self.delivery.document(&original, &order.name, plan, &request.parameters);
         document["spec"]["customer"] = json!(order.customer);
         let secrets = self.delivery.secrets(&original, &before);
         let access = self.delivery.access(&document, &secrets);
-        // Passwords are stored in the order before the workload gets them, so that a restart does not invent others.
+        // Passwords are stored in the order before the workload gets them, so that a restart does
+        // not invent others.
         if order.access.is_none() || access != before {
             set_access(self.client, found, &access).await?;
         }
@@ -236,11 +271,18 @@ impl Provider<'_> {
         finish(self.client, found, OrderStep::Provided {}).await
     }
 
-    /// Returns the workload to which the recipe applies. The template may be that of a later version by now, so an order
-    /// that keeps its version keeps its own workload.
-    async fn original(self, order: &Order, keys: &OrderKeys, offer: &Offer) -> Result<Arc<Workload>, Failure> {
+    /// Returns the workload to which the recipe applies. The template may be that of a later
+    /// version by now, so an order that keeps its version keeps its own workload.
+    async fn original(
+        self,
+        order: &Order,
+        keys: &OrderKeys,
+        offer: &Offer,
+    ) -> Result<Arc<Workload>, Failure> {
         let own = self.client.named(Kind::Workload, order.name.as_str()).await?;
-        if let Some(own) = own.filter(|_| order.activated.is_some() && offer.version == order.version) {
+        if let Some(own) =
+            own.filter(|_| order.activated.is_some() && offer.version == order.version)
+        {
             return Ok(own);
         }
         let present = catalogue::offer(self.client, &order.entry, None).await.ok();
@@ -248,20 +290,22 @@ impl Provider<'_> {
         self.template(keys, is_present.then_some(offer)).await.map(Arc::new)
     }
 
-    /// Returns the order's access data. Fails if the workload has a password that is missing there, because new access
-    /// data would replace the customer's only copy by a wrong one.
+    /// Returns the order's access data. Fails if the workload has a password that is missing there,
+    /// because new access data would replace the customer's only copy by a wrong one.
     async fn known_access(self, order: &Order, keys: &OrderKeys) -> Result<Access, Failure> {
         let known = keys.access(order).unwrap_or_default();
         for name in self.delivery.unknown_secrets(&known) {
             if secret::find(self.client, &order.name, &name).await?.is_some() {
-                let problem = t!("delivery-secret-lost", secret = name.as_str(), order = order.name.as_str());
+                let problem =
+                    t!("delivery-secret-lost", secret = name.as_str(), order = order.name.as_str());
                 return Err(Failure::new(problem));
             }
         }
         Ok(known)
     }
 
-    /// Returns why data cannot be moved to or from an artifact. Customers name it, so its registry must be a listed one.
+    /// Returns why data cannot be moved to or from an artifact. Customers name it, so its registry
+    /// must be a listed one.
     fn cannot_transfer(self, artifact: &Artifact, job: Job) -> Option<String> {
         let registries = &self.delivery.registries;
         if self.delivery.job(job).is_err() || registries.is_empty() {
@@ -298,7 +342,11 @@ impl Provider<'_> {
     }
 
     /// Every member can read the reason, so only the provider's log has the details.
-    async fn decline_transfer(self, found: &mut Found, failure: &Failure) -> Result<Progress, Failure> {
+    async fn decline_transfer(
+        self,
+        found: &mut Found,
+        failure: &Failure,
+    ) -> Result<Progress, Failure> {
         (self.tell)(&format!("{}: {}", found.order.name, failure.problem()));
         self.decline(found, t!("order-transfer-failed")).await
     }
@@ -311,7 +359,8 @@ impl Provider<'_> {
         Ok(Progress::Declined(reason))
     }
 
-    /// Replaces the secrets of an order's workload and its access data, for example because a former provider knows them.
+    /// Replaces the secrets of an order's workload and its access data, for example because a
+    /// former provider knows them.
     pub async fn renew(self, name: &OrderName) -> Result<Progress, Failure> {
         let (mut found, _) = self.own(name).await?;
         if found.order.state != OrderState::Providing && !found.order.serves(now()) {
@@ -320,7 +369,12 @@ impl Provider<'_> {
         let workload = placing::workload(self.client, name).await?;
         let secrets = self.delivery.secrets(&workload, &Access::new());
         self.seal(&workload, &secrets, true).await?;
-        set_access(self.client, &mut found, &self.delivery.access(&document_of(&workload), &secrets)).await?;
+        set_access(
+            self.client,
+            &mut found,
+            &self.delivery.access(&document_of(&workload), &secrets),
+        )
+        .await?;
         Ok(Progress::Done(t!("order-step-access")))
     }
 }

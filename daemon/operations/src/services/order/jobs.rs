@@ -33,7 +33,8 @@ impl Delivery {
         words.split_first().ok_or_else(|| Failure::new(t!("delivery-no-job", job = name)))
     }
 
-    /// Runs a job for a workload. Its files are in `data`. All values reach it as variables, never as words of a command.
+    /// Runs a job for a workload. Its files are in `data`. All values reach it as variables, never
+    /// as words of a command.
     pub(super) async fn run(
         &self,
         job: Job,
@@ -42,7 +43,9 @@ impl Delivery {
         data: &Path,
     ) -> Result<(), Failure> {
         let (program, arguments) = self.job(job)?;
-        let variable = |name: &str| name.to_ascii_uppercase().replace(|c: char| !c.is_ascii_alphanumeric(), "_");
+        let variable = |name: &str| {
+            name.to_ascii_uppercase().replace(|c: char| !c.is_ascii_alphanumeric(), "_")
+        };
         let mut command = Command::new(if program.contains('/') {
             std::path::absolute(self.directory.join(program))?
         } else {
@@ -50,7 +53,11 @@ impl Delivery {
         });
         command.args(arguments).current_dir(&self.directory);
         command.env("VERBUND_WORKLOAD", workload.as_str()).env("VERBUND_DATA", data);
-        command.envs(access.iter().map(|(name, value)| (format!("VERBUND_ACCESS_{}", variable(name)), value)));
+        command.envs(
+            access
+                .iter()
+                .map(|(name, value)| (format!("VERBUND_ACCESS_{}", variable(name)), value)),
+        );
         run(command).await
     }
 }
@@ -58,8 +65,9 @@ impl Delivery {
 /// Runs a program until it ends. Its output goes to standard error. Fails unless it succeeds.
 pub(super) async fn run(mut command: Command) -> Result<(), Failure> {
     let program = command.as_std().get_program().display().to_string();
-    let failed =
-        |reason: String| Failure::new(t!("delivery-program-failed", program = program.as_str(), reason = reason));
+    let failed = |reason: String| {
+        Failure::new(t!("delivery-program-failed", program = program.as_str(), reason = reason))
+    };
     let status = command.stdin(Stdio::null()).stdout(std::io::stderr()).kill_on_drop(true).status();
     match tokio::time::timeout(TIME_LIMIT, status).await {
         Ok(Ok(status)) if status.success() => Ok(()),

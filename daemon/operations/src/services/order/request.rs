@@ -1,4 +1,5 @@
-//! The request of an order, which only customer and provider can read. The log cannot check it, so both of them do.
+//! The request of an order, which only customer and provider can read. The log cannot check it, so
+//! both of them do.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -54,19 +55,22 @@ pub struct Artifact {
 }
 
 impl OrderRequest {
-    /// Returns a translated line for each mistake. The lines contain nothing from the request, because a provider gives them
-    /// as the public reason of a refusal.
+    /// Returns a translated line for each mistake. The lines contain nothing from the request,
+    /// because a provider gives them as the public reason of a refusal.
     #[must_use]
     pub fn faults(&self, plan: &ServicePlan) -> Vec<String> {
         let field = |name: &str| format!("request.parameters.{name}");
         let (allowed, name) = (listed(plan.parameters.properties.keys()), plan.name.as_str());
-        let faults = plan.parameters.faults(&self.parameters).into_iter().map(|fault| match fault {
-            ParameterFault::Unknown(_) => t!("order-parameter-unknown", plan = name, allowed = allowed.as_str()),
-            ParameterFault::Missing(name) => t!("document-missing", field = field(name)),
-            ParameterFault::NotAllowed(name, one) => {
-                t!("order-parameter-wrong", field = field(name), allowed = allowed_values(one))
-            }
-        });
+        let faults =
+            plan.parameters.faults(&self.parameters).into_iter().map(|fault| match fault {
+                ParameterFault::Unknown(_) => {
+                    t!("order-parameter-unknown", plan = name, allowed = allowed.as_str())
+                }
+                ParameterFault::Missing(name) => t!("document-missing", field = field(name)),
+                ParameterFault::NotAllowed(name, one) => {
+                    t!("order-parameter-wrong", field = field(name), allowed = allowed_values(one))
+                }
+            });
         let mut all: Vec<String> = faults.collect();
         all.dedup();
         if self.leitweg_id.as_deref().is_some_and(|id| !is_leitweg_id(id)) {
@@ -95,10 +99,14 @@ pub fn allowed_values(parameter: &Parameter) -> String {
     }
     let (kind, least, most) = match parameter.kind {
         ParameterType::Boolean => return t!("order-values-boolean"),
-        ParameterType::Integer => (t!("order-values-integer"), parameter.minimum, parameter.maximum),
-        ParameterType::String => {
-            (t!("order-values-text"), parameter.min_length.map(i64::from), parameter.max_length.map(i64::from))
+        ParameterType::Integer => {
+            (t!("order-values-integer"), parameter.minimum, parameter.maximum)
         }
+        ParameterType::String => (
+            t!("order-values-text"),
+            parameter.min_length.map(i64::from),
+            parameter.max_length.map(i64::from),
+        ),
     };
     let bounds = match (least.map(|least| least.to_string()), most.map(|most| most.to_string())) {
         (Some(least), Some(most)) => t!("order-values-between", least = least, most = most),
@@ -122,10 +130,9 @@ fn is_leitweg_id(text: &str) -> bool {
         _ => return false,
     };
     // Letters count as the numbers from 10 to 35.
-    let remainder = text
-        .chars()
-        .filter(|c| *c != '-')
-        .try_fold(0, |so_far, c| c.to_digit(36).map(|digit| (so_far * if digit < 10 { 10 } else { 100 } + digit) % 97));
+    let remainder = text.chars().filter(|c| *c != '-').try_fold(0, |so_far, c| {
+        c.to_digit(36).map(|digit| (so_far * if digit < 10 { 10 } else { 100 } + digit) % 97)
+    });
     (2..=12).contains(&coarse.len())
         && is_digits(coarse)
         && fine.is_none_or(|fine| (1..=30).contains(&fine.len()))
@@ -134,7 +141,8 @@ fn is_leitweg_id(text: &str) -> bool {
         && remainder == Some(1)
 }
 
-/// Returns true for a host with a path. It becomes an argument of a program, so it must not look like an option.
+/// Returns true for a host with a path. It becomes an argument of a program, so it must not look
+/// like an option.
 fn is_repository(text: &str) -> bool {
     let is_part = |part: &str| {
         part.starts_with(|c: char| c.is_ascii_alphanumeric())
@@ -191,7 +199,8 @@ mod tests {
         let request = json!({
             "parameters": {"size": "geheim", "geheim": 1}, "leitwegId": "geheim", "import": {"repository": "geheim"},
         });
-        let faults = from_value::<OrderRequest>(request).unwrap().faults(&from_value(plan).unwrap());
+        let faults =
+            from_value::<OrderRequest>(request).unwrap().faults(&from_value(plan).unwrap());
         assert_eq!(faults.len(), 5, "{faults:?}");
         assert!(!faults.concat().contains("geheim"), "{faults:?}");
     }

@@ -75,7 +75,12 @@ impl<'a> Place<'a> {
         let mut text = Zeroizing::new(serde_json::to_vec(content)?);
         let length = text.len();
         if length as u64 > MAX_ORDER_PART_BYTES {
-            let large = t!("order-part-large", part = self.part, found = length, most = MAX_ORDER_PART_BYTES);
+            let large = t!(
+                "order-part-large",
+                part = self.part,
+                found = length,
+                most = MAX_ORDER_PART_BYTES
+            );
             return Err(Failure::new(large).of_kind(ProblemKind::TooLarge));
         }
         text.resize(length.next_multiple_of(PADDING), b' ');
@@ -86,9 +91,11 @@ impl<'a> Place<'a> {
 }
 
 impl OrderKeys {
-    /// Returns `None` if the part is not sealed for this organisation, or does not have the form of `T`.
+    /// Returns `None` if the part is not sealed for this organisation, or does not have the form of
+    /// `T`.
     fn opened<T: DeserializeOwned>(&self, place: Place<'_>, part: &SealedPart) -> Option<T> {
-        let (context, recipient) = (place.context(&self.federation), part.recipients.get(&self.organisation)?);
+        let (context, recipient) =
+            (place.context(&self.federation), part.recipients.get(&self.organisation)?);
         let own = self.keys.iter().find(|key| *key.public_key() == recipient.key)?;
         let key = SharedKey::receive(own, CONTENT_KEY, &context, recipient)?;
         serde_json::from_slice(&key.open(CONTENT, &context, &part.ciphertext.0).ok()?).ok()
@@ -105,13 +112,16 @@ impl OrderKeys {
         self.opened(Place::access(order), order.access.as_ref()?)
     }
 
-    /// Replaces the sealed parts of an order's resource by their content, as far as they can be opened.
+    /// Replaces the sealed parts of an order's resource by their content, as far as they can be
+    /// opened.
     pub fn unseal(&self, resource: &mut Resource) -> Result<(), Failure> {
         let order: Order = from_resource(resource)?;
         if let Some(request) = self.request(&order, &order.request) {
             resource.spec["request"] = json!(request);
         }
-        if let Some(request) = order.wanted.as_ref().and_then(|wanted| self.request(&order, &wanted.request)) {
+        if let Some(request) =
+            order.wanted.as_ref().and_then(|wanted| self.request(&order, &wanted.request))
+        {
             resource.status["wanted"]["request"] = json!(request);
         }
         if let Some(access) = self.access(&order) {
@@ -126,7 +136,11 @@ mod tests {
     use super::*;
 
     fn keys(organisation: &str, keys: Vec<SharedKey>) -> OrderKeys {
-        OrderKeys { organisation: organisation.parse().unwrap(), federation: FederationId::default(), keys }
+        OrderKeys {
+            organisation: organisation.parse().unwrap(),
+            federation: FederationId::default(),
+            keys,
+        }
     }
 
     fn sealed(place: Place<'_>, reader: &OrderKeys, content: &str) -> Result<SealedPart, Failure> {
@@ -136,8 +150,11 @@ mod tests {
 
     #[test]
     fn part_opens_only_in_its_place() {
-        let (kiel, name, other) =
-            (keys("kiel", vec![SharedKey::generate().unwrap()]), "a".parse().unwrap(), "b".parse().unwrap());
+        let (kiel, name, other) = (
+            keys("kiel", vec![SharedKey::generate().unwrap()]),
+            "a".parse().unwrap(),
+            "b".parse().unwrap(),
+        );
         let place = Place::request(&name, &kiel.organisation);
         let part = sealed(place, &kiel, "geheim").unwrap();
         assert_eq!(kiel.opened::<String>(place, &part).as_deref(), Some("geheim"));
@@ -149,15 +166,28 @@ mod tests {
         ] {
             assert_eq!(kiel.opened::<String>(moved, &part), None);
         }
-        assert_eq!(keys("kiel", vec![SharedKey::generate().unwrap()]).opened::<String>(place, &part), None);
+        assert_eq!(
+            keys("kiel", vec![SharedKey::generate().unwrap()]).opened::<String>(place, &part),
+            None
+        );
     }
 
     #[test]
     fn largest_part_fits_the_limit_of_the_log() {
-        let (kiel, name) = (keys("kiel", vec![SharedKey::generate().unwrap()]), "a".parse().unwrap());
-        let (place, most) = (Place::request(&name, &kiel.organisation), usize::try_from(MAX_ORDER_PART_BYTES).unwrap());
+        let (kiel, name) =
+            (keys("kiel", vec![SharedKey::generate().unwrap()]), "a".parse().unwrap());
+        let (place, most) = (
+            Place::request(&name, &kiel.organisation),
+            usize::try_from(MAX_ORDER_PART_BYTES).unwrap(),
+        );
         let largest = sealed(place, &kiel, &"x".repeat(most - 2)).unwrap();
-        assert_eq!(largest.ciphertext.0.len() as u64, verbund_machine::limits::MAX_SEALED_PART_BYTES);
-        assert_eq!(sealed(place, &kiel, &"x".repeat(most - 1)).unwrap_err().kind(), Some(ProblemKind::TooLarge));
+        assert_eq!(
+            largest.ciphertext.0.len() as u64,
+            verbund_machine::limits::MAX_SEALED_PART_BYTES
+        );
+        assert_eq!(
+            sealed(place, &kiel, &"x".repeat(most - 1)).unwrap_err().kind(),
+            Some(ProblemKind::TooLarge)
+        );
     }
 }

@@ -1,4 +1,5 @@
-//! Delivers all orders of an entry, for as long as the process runs. It keeps nothing that a restart would lose.
+//! Delivers all orders of an entry, for as long as the process runs. It keeps nothing that a
+//! restart would lose.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
@@ -21,7 +22,8 @@ use crate::cache::mirror::Mirror;
 
 /// Orders that are worked on at the same time.
 const MAX_RUNNING: usize = 8;
-/// The pause before the next attempt, if an order waits for its workload and if an attempt has failed.
+/// The pause before the next attempt, if an order waits for its workload and if an attempt has
+/// failed.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const RETRY_INTERVAL: Duration = Duration::from_secs(15);
 
@@ -32,7 +34,8 @@ struct Attempt {
 }
 
 impl Provider<'_> {
-    /// Fails only at the start, if the recipe does not fit. Later failures are reported, and the order is tried again.
+    /// Fails only at the start, if the recipe does not fit. Later failures are reported, and the
+    /// order is tried again.
     pub async fn serve(self) -> Result<Infallible, Failure> {
         let own = self.check().await?.organisation;
         (self.tell)(&t!(
@@ -61,8 +64,10 @@ impl Provider<'_> {
             let due = self.due(mirror, own);
             attempts.retain(|name, _| due.contains(name));
             let next = |name: &OrderName| attempts.get(name).map(|attempt| attempt.next);
-            let mut ready: Vec<&OrderName> =
-                due.iter().filter(|name| !running.contains(*name) && next(name) <= Some(Instant::now())).collect();
+            let mut ready: Vec<&OrderName> = due
+                .iter()
+                .filter(|name| !running.contains(*name) && next(name) <= Some(Instant::now()))
+                .collect();
             // Orders that wait for a long time must not keep new ones out.
             ready.sort_by_key(|name| next(name));
             for name in ready.into_iter().take(MAX_RUNNING - running.len()).cloned() {
@@ -88,7 +93,8 @@ impl Provider<'_> {
     fn due(self, mirror: &Mirror, own: &OrgName) -> BTreeSet<OrderName> {
         let (now, mut orders) = (now(), mirror.typed::<Order>(Kind::Order));
         orders.retain(|order| order.entry == self.delivery.entry && order.provider == *own);
-        let is_due = |order: &Order| Due::of(order, now).is_some_and(|due| !due.needs_a_person(order));
+        let is_due =
+            |order: &Order| Due::of(order, now).is_some_and(|due| !due.needs_a_person(order));
         orders.iter().filter(|order| is_due(order)).map(|order| order.name.clone()).collect()
     }
 }
@@ -99,9 +105,10 @@ fn attempt(result: Result<Progress, Failure>) -> Attempt {
         Ok(Progress::Declined(reason)) => (t!("order-declined", reason = reason), POLL_INTERVAL),
         // The order has changed in the meantime.
         Ok(Progress::Idle(_)) => (String::new(), POLL_INTERVAL),
-        Err(failure) => {
-            (format!("{failure}\n  {}", t!("delivery-retry", seconds = RETRY_INTERVAL.as_secs())), RETRY_INTERVAL)
-        }
+        Err(failure) => (
+            format!("{failure}\n  {}", t!("delivery-retry", seconds = RETRY_INTERVAL.as_secs())),
+            RETRY_INTERVAL,
+        ),
     };
     Attempt { text, next: Instant::now() + pause }
 }

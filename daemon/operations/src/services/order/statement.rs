@@ -1,4 +1,5 @@
-//! Statements as readers see them. The log counts only up to the last change of an order, so they count the rest.
+//! Statements as readers see them. The log counts only up to the last change of an order, so they
+//! count the rest.
 
 use std::borrow::Cow;
 
@@ -9,7 +10,8 @@ use verbund_model::catalogue::MonthlyStatement;
 use verbund_model::resource::Millis;
 use verbund_model::view::Resource;
 
-/// Returns a statement with its figures at the last full minute. So customer and provider see the same ones.
+/// Returns a statement with its figures at the last full minute. So customer and provider see the
+/// same ones.
 #[must_use]
 pub fn at(statement: &MonthlyStatement, now: Millis) -> Cow<'_, MonthlyStatement> {
     let mut statement = Cow::Borrowed(statement);

@@ -47,13 +47,23 @@ impl Parcel {
         self.0.path().join("content")
     }
 
-    /// Prepares a run of ORAS. The customer's login is in a file, because other users can read arguments.
-    fn oras(&self, verb: &str, login_option: &str, artifact: &Artifact) -> Result<Command, Failure> {
+    /// Prepares a run of ORAS. The customer's login is in a file, because other users can read
+    /// arguments.
+    fn oras(
+        &self,
+        verb: &str,
+        login_option: &str,
+        artifact: &Artifact,
+    ) -> Result<Command, Failure> {
         let host = artifact.repository.split('/').next().unwrap_or_default();
-        let login =
-            artifact.user.as_ref().map(|user| format!("{user}:{}", artifact.password.as_deref().unwrap_or_default()));
-        let logins: BTreeMap<_, _> =
-            login.map(|login| (host, json!({ "auth": BASE64.encode(login.as_bytes()) }))).into_iter().collect();
+        let login = artifact
+            .user
+            .as_ref()
+            .map(|user| format!("{user}:{}", artifact.password.as_deref().unwrap_or_default()));
+        let logins: BTreeMap<_, _> = login
+            .map(|login| (host, json!({ "auth": BASE64.encode(login.as_bytes()) })))
+            .into_iter()
+            .collect();
         let file = self.0.path().join(LOGIN);
         fs::write(&file, json!({ "auths": logins }).to_string())?;
         let mut command = Command::new(std::env::var_os(PROGRAM).unwrap_or_else(|| "oras".into()));
@@ -70,21 +80,36 @@ impl Parcel {
     ) -> Result<Value, Failure> {
         let mut copies = json!({});
         for image in images {
-            let copy = format!("{}:image-{}", without_tag(&to.repository), sha256(image.as_bytes()).short());
+            let copy = format!(
+                "{}:image-{}",
+                without_tag(&to.repository),
+                sha256(image.as_bytes()).short()
+            );
             run(self.copy_command(image, logins, &copy, to)?).await?;
             copies[image] = json!(copy);
         }
         Ok(copies)
     }
 
-    /// Prepares the copying of one image. Without a login that matches, ORAS uses the Docker configuration of this user.
-    fn copy_command(&self, image: &str, logins: &[Login], copy: &str, to: &Artifact) -> Result<Command, Failure> {
-        let reference = Reference::read(image).ok_or_else(|| Failure::new(t!("delivery-image-name", image = image)))?;
+    /// Prepares the copying of one image. Without a login that matches, ORAS uses the Docker
+    /// configuration of this user.
+    fn copy_command(
+        &self,
+        image: &str,
+        logins: &[Login],
+        copy: &str,
+        to: &Artifact,
+    ) -> Result<Command, Failure> {
+        let reference = Reference::read(image)
+            .ok_or_else(|| Failure::new(t!("delivery-image-name", image = image)))?;
         let mut command = self.oras("cp", "--to-registry-config", to)?;
 
         if let Some(login) = login::matching(logins, &reference.name()).first() {
             let file = self.0.path().join(SOURCE_LOGIN);
-            fs::write(&file, json!({ "auths": { reference.login_key(): { "auth": login.basic } } }).to_string())?;
+            fs::write(
+                &file,
+                json!({ "auths": { reference.login_key(): { "auth": login.basic } } }).to_string(),
+            )?;
             command.arg("--from-registry-config").arg(file);
         }
 
@@ -102,9 +127,16 @@ impl Parcel {
         let mut command = self.oras("push", "--registry-config", to)?;
         // Registries may delete a manifest without a tag.
         let is_tagged = without_tag(&to.repository) != to.repository;
-        let tag = if is_tagged { String::new() } else { jiff::Timestamp::now().strftime(":%Y%m%d-%H%M%S").to_string() };
+        let tag = if is_tagged {
+            String::new()
+        } else {
+            jiff::Timestamp::now().strftime(":%Y%m%d-%H%M%S").to_string()
+        };
         command.args(["--artifact-type", ARTIFACT_TYPE, "--export-manifest"]).arg(&manifest);
-        command.arg(format!("{}{tag}", to.repository)).arg(DATA).args(documents.iter().map(|(name, _)| name));
+        command
+            .arg(format!("{}{tag}", to.repository))
+            .arg(DATA)
+            .args(documents.iter().map(|(name, _)| name));
         run(command).await?;
         Ok(sha256(&fs::read(manifest)?))
     }
@@ -112,25 +144,36 @@ impl Parcel {
     /// Fetches an export by its digest, against which ORAS checks all content.
     pub async fn pull(&self, from: &Artifact) -> Result<(), Failure> {
         let mut command = self.oras("pull", "--registry-config", from)?;
-        command.arg(format!("{}@sha256:{}", without_tag(&from.repository), from.digest.unwrap_or_default()));
+        command.arg(format!(
+            "{}@sha256:{}",
+            without_tag(&from.repository),
+            from.digest.unwrap_or_default()
+        ));
         run(command).await
     }
 }
 
 fn without_tag(repository: &str) -> &str {
-    repository.rsplit_once(':').filter(|(_, tag)| !tag.contains('/')).map_or(repository, |(name, _)| name)
+    repository
+        .rsplit_once(':')
+        .filter(|(_, tag)| !tag.contains('/'))
+        .map_or(repository, |(name, _)| name)
 }
 
 /// Returns true if a repository lies in one of these registries or folders.
 pub(super) fn is_within(repository: &str, places: &[String]) -> bool {
-    places
-        .iter()
-        .any(|place| repository.strip_prefix(place.trim_end_matches('/')).is_some_and(|rest| rest.starts_with('/')))
+    places.iter().any(|place| {
+        repository
+            .strip_prefix(place.trim_end_matches('/'))
+            .is_some_and(|rest| rest.starts_with('/'))
+    })
 }
 
 /// Returns the logins in those secrets of a workload that are pull secrets.
 pub(super) fn pull_logins(secrets: &Secrets) -> Vec<Login> {
-    let files = secrets.values().filter_map(|keys| serde_json::from_str::<Value>(keys.get(".dockerconfigjson")?).ok());
+    let files = secrets
+        .values()
+        .filter_map(|keys| serde_json::from_str::<Value>(keys.get(".dockerconfigjson")?).ok());
     files.flat_map(|file| login::of_places(&file["auths"])).collect()
 }
 
@@ -139,7 +182,9 @@ pub(super) fn add_images(images: &mut BTreeSet<String>, value: &Value) {
     match value {
         Value::Object(fields) => {
             images.extend(
-                ["image", "imageName"].iter().filter_map(|field| fields.get(*field)?.as_str().map(str::to_owned)),
+                ["image", "imageName"]
+                    .iter()
+                    .filter_map(|field| fields.get(*field)?.as_str().map(str::to_owned)),
             );
             fields.values().for_each(|value| add_images(images, value));
         }
@@ -168,11 +213,13 @@ mod tests {
 
     /// Returns the source that ORAS gets for an image, and the content of the file with its login.
     fn source(image: &str, logins: &[Login]) -> (String, Option<Value>) {
-        let to = serde_json::from_value(json!({ "repository": "registry.example/kiel/alt" })).unwrap();
+        let to =
+            serde_json::from_value(json!({ "repository": "registry.example/kiel/alt" })).unwrap();
         let parcel = Parcel::new().unwrap();
         let command = parcel.copy_command(image, logins, "copy", &to).unwrap();
 
-        let words: Vec<&str> = command.as_std().get_args().map(|word| word.to_str().unwrap()).collect();
+        let words: Vec<&str> =
+            command.as_std().get_args().map(|word| word.to_str().unwrap()).collect();
         let after = |option| words.iter().skip_while(|word| **word != option).nth(1).copied();
         let read = |file| serde_json::from_slice(&fs::read(file).unwrap()).unwrap();
         (after("--").unwrap().to_owned(), after("--from-registry-config").map(read))
@@ -196,8 +243,14 @@ mod tests {
         let logins = pull_logins(&[("pull".parse().unwrap(), secret)].into());
         let only = |host: &str, auth: &str| Some(json!({ "auths": { host: { "auth": auth } } }));
 
-        assert_eq!(source("land/akte:2", &logins).1, only("https://index.docker.io/v1/", "aHViOnA="));
-        assert_eq!(source("registry.example/land/akte:2", &logins).1, only("registry.example", "dTpw"));
+        assert_eq!(
+            source("land/akte:2", &logins).1,
+            only("https://index.docker.io/v1/", "aHViOnA=")
+        );
+        assert_eq!(
+            source("registry.example/land/akte:2", &logins).1,
+            only("registry.example", "dTpw")
+        );
         assert_eq!(source("registry.example/bund/akte:2", &logins).1, None);
     }
 

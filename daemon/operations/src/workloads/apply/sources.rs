@@ -28,7 +28,8 @@ impl From<Value> for FileDocument {
 }
 
 impl FileDocument {
-    /// Returns the origin with the directory of the document's own file, to which its paths are relative.
+    /// Returns the origin with the directory of the document's own file, to which its paths are
+    /// relative.
     pub(super) fn origin<'a>(&'a self, origin: Origin<'a>) -> Origin<'a> {
         Origin { directory: self.file.as_deref().map_or(origin.directory, directory), ..origin }
     }
@@ -49,14 +50,20 @@ impl FileDocument {
 
     /// Returns the manifest files that a workload's document names.
     fn taken(&self) -> impl Iterator<Item = PathBuf> {
-        let named = self.value.pointer("/spec/manifestFiles").and_then(Value::as_array).into_iter().flatten();
+        let named = self
+            .value
+            .pointer("/spec/manifestFiles")
+            .and_then(Value::as_array)
+            .into_iter()
+            .flatten();
         let beside = self.file.as_deref().map_or(Path::new("."), directory);
         named.filter_map(Value::as_str).filter_map(|name| fs::canonicalize(beside.join(name)).ok())
     }
 }
 
-/// Reads the documents of all files. Files in a folder are read in the order of their names. A manifest that a workload
-/// in the same folder names is part of that workload, and not a document of its own.
+/// Reads the documents of all files. Files in a folder are read in the order of their names. A
+/// manifest that a workload in the same folder names is part of that workload, and not a document
+/// of its own.
 pub fn in_files(paths: &[PathBuf], recursive: bool) -> Result<Vec<FileDocument>, Failure> {
     let (mut all, mut found) = (Vec::new(), BTreeSet::new());
     for path in paths {
@@ -66,17 +73,26 @@ pub fn in_files(paths: &[PathBuf], recursive: bool) -> Result<Vec<FileDocument>,
             collect(path, recursive, &mut files)?;
             if files.is_empty() {
                 let folder = path.display().to_string();
-                return Err(Failure::usage(t!("apply-empty-folder", folder = folder, ends = ENDS.join(", "))));
+                return Err(Failure::usage(t!(
+                    "apply-empty-folder",
+                    folder = folder,
+                    ends = ENDS.join(", ")
+                )));
             }
             found.extend(files.iter().cloned());
         }
         for file in files {
-            all.extend(documents(&file)?.into_iter().map(|value| FileDocument { value, file: Some(file.clone()) }));
+            all.extend(
+                documents(&file)?
+                    .into_iter()
+                    .map(|value| FileDocument { value, file: Some(file.clone()) }),
+            );
         }
     }
     let taken: BTreeSet<PathBuf> = all.iter().flat_map(FileDocument::taken).collect();
-    let is_taken =
-        |file: &PathBuf| found.contains(file) && fs::canonicalize(file).is_ok_and(|file| taken.contains(&file));
+    let is_taken = |file: &PathBuf| {
+        found.contains(file) && fs::canonicalize(file).is_ok_and(|file| taken.contains(&file))
+    };
     all.retain(|one| !one.file.as_ref().is_some_and(is_taken));
     Ok(all)
 }
@@ -87,7 +103,9 @@ fn collect(folder: &Path, recursive: bool, all: &mut Vec<PathBuf>) -> Result<(),
         let path = folder.display().to_string();
         Failure::new(t!("file-unreadable", path = path, reason = verbund_errors::io(&error)))
     };
-    let entries = fs::read_dir(folder).and_then(Iterator::collect::<Result<Vec<_>, _>>).map_err(unreadable)?;
+    let entries = fs::read_dir(folder)
+        .and_then(Iterator::collect::<Result<Vec<_>, _>>)
+        .map_err(unreadable)?;
     let mut paths: Vec<PathBuf> = entries.into_iter().map(|entry| entry.path()).collect();
     paths.sort();
     for path in paths {
@@ -121,7 +139,10 @@ mod tests {
             fs::write(path(name), format!("{{\"metadata\": {{\"name\": \"{name}\"}}}}")).unwrap();
         }
         assert_eq!(names(&[directory.path().into()], false), ["a.yml", "b.yaml", "c.json"]);
-        assert_eq!(names(&[directory.path().into()], true), ["a.yml", "b.yaml", "c.json", "sub/d.yaml"]);
+        assert_eq!(
+            names(&[directory.path().into()], true),
+            ["a.yml", "b.yaml", "c.json", "sub/d.yaml"]
+        );
         assert_eq!(names(&[path("notes.txt"), path("a.yml")], false), ["notes.txt", "a.yml"]);
         fs::create_dir(path("empty")).unwrap();
         assert!(in_files(&[path("empty")], false).is_err());
@@ -132,7 +153,8 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let path = |name: &str| directory.path().join(name);
         fs::write(path("app.yaml"), "{kind: Deployment, metadata: {name: app}}").unwrap();
-        fs::write(path("kfz.yaml"), "{metadata: {name: kfz}, spec: {manifestFiles: [app.yaml]}}").unwrap();
+        fs::write(path("kfz.yaml"), "{metadata: {name: kfz}, spec: {manifestFiles: [app.yaml]}}")
+            .unwrap();
         assert_eq!(names(&[directory.path().into()], false), ["kfz"]);
         // A manifest that the user names directly is read as a document.
         assert_eq!(names(&[path("kfz.yaml"), path("app.yaml")], false), ["kfz", "app"]);

@@ -13,9 +13,14 @@ use super::Prepared;
 /// How long to wait for a site to send an earlier version.
 const HISTORY_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Returns a refusal if the resource has changed since the document was written. Each measurement of a cluster's agent creates a
-/// new version of the cluster. If the spec is still the same, the document is applied to the version in `now`.
-pub async fn outdated(client: &Client, one: &mut Prepared, now: Option<&Resource>) -> Option<Failure> {
+/// Returns a refusal if the resource has changed since the document was written. Each measurement
+/// of a cluster's agent creates a new version of the cluster. If the spec is still the same, the
+/// document is applied to the version in `now`.
+pub async fn outdated(
+    client: &Client,
+    one: &mut Prepared,
+    now: Option<&Resource>,
+) -> Option<Failure> {
     let (now, found) = (now?, now?.metadata.resource_version);
     let expected = match one.precondition? {
         Precondition::Version(expected) if expected != found => expected,

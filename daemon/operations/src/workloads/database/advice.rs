@@ -1,4 +1,5 @@
-//! Finds things in a database's manifests that the log accepts, but that its owner probably does not want.
+//! Finds things in a database's manifests that the log accepts, but that its owner probably does
+//! not want.
 
 use serde_json::Value;
 use verbund_agent_core::manifest::unfold;
@@ -23,12 +24,18 @@ impl Advice {
     pub(crate) fn of(workload: &Workload) -> Vec<Self> {
         let spec = &workload.spec;
         let Some(data) = &spec.data else { return Vec::new() };
-        let objects: Vec<Value> = spec.manifests.iter().flat_map(|manifest| unfold(manifest.to_value())).collect();
-        let Some(cluster) = objects.iter().find(|object| data.is_cluster(object)) else { return Vec::new() };
+        let objects: Vec<Value> =
+            spec.manifests.iter().flat_map(|manifest| unfold(manifest.to_value())).collect();
+        let Some(cluster) = objects.iter().find(|object| data.is_cluster(object)) else {
+            return Vec::new();
+        };
 
-        let has_image = !cluster["spec"]["imageName"].is_null() || !cluster["spec"]["imageCatalogRef"].is_null();
-        let (claimed, stated) = (claimed_bytes(&cluster["spec"]), spec.requirements.amounts.storage_bytes);
-        let sets_commits = cluster["spec"]["bootstrap"].to_string().to_lowercase().contains("synchronous_commit");
+        let has_image = !cluster["spec"]["imageName"].is_null()
+            || !cluster["spec"]["imageCatalogRef"].is_null();
+        let (claimed, stated) =
+            (claimed_bytes(&cluster["spec"]), spec.requirements.amounts.storage_bytes);
+        let sets_commits =
+            cluster["spec"]["bootstrap"].to_string().to_lowercase().contains("synchronous_commit");
         let has_schedule = objects.iter().any(|object| data.is_own_schedule(object));
 
         let all = [
@@ -44,7 +51,12 @@ impl Advice {
         match *self {
             Self::NoImage => t!("database-no-image", workload = workload),
             Self::Storage { claimed, stated } => {
-                t!("database-storage", workload = workload, claimed = claimed.div_ceil(1 << 20), stated = stated >> 20)
+                t!(
+                    "database-storage",
+                    workload = workload,
+                    claimed = claimed.div_ceil(1 << 20),
+                    stated = stated >> 20
+                )
             }
             Self::SetsCommits => t!("database-sets-commits", workload = workload),
             Self::NoSchedule => t!("database-no-schedule", workload = workload),
@@ -55,12 +67,18 @@ impl Advice {
 /// Returns the size of all volumes of a `Cluster` at one site.
 fn claimed_bytes(spec: &Value) -> u64 {
     let size = |storage: &Value| {
-        let size = storage["size"].as_str().or(storage["pvcTemplate"]["resources"]["requests"]["storage"].as_str())?;
+        let size = storage["size"]
+            .as_str()
+            .or(storage["pvcTemplate"]["resources"]["requests"]["storage"].as_str())?;
         Some(Quantity::parse(size)?.whole())
     };
 
-    let tablespaces = spec["tablespaces"].as_array().into_iter().flatten().map(|one| &one["storage"]);
-    let each = tablespaces.chain([&spec["storage"], &spec["walStorage"]]).filter_map(size).fold(0, u64::saturating_add);
+    let tablespaces =
+        spec["tablespaces"].as_array().into_iter().flatten().map(|one| &one["storage"]);
+    let each = tablespaces
+        .chain([&spec["storage"], &spec["walStorage"]])
+        .filter_map(size)
+        .fold(0, u64::saturating_add);
     each.saturating_mul(spec["instances"].as_u64().unwrap_or(1))
 }
 
@@ -88,7 +106,10 @@ mod tests {
 
         assert_eq!(advice("instances", json!(1)), []);
         assert_eq!(advice("imageName", Value::Null), [Advice::NoImage]);
-        assert_eq!(advice("instances", json!(3)), [Advice::Storage { claimed: 3 << 30, stated: 1 << 30 }]);
+        assert_eq!(
+            advice("instances", json!(3)),
+            [Advice::Storage { claimed: 3 << 30, stated: 1 << 30 }]
+        );
         assert_eq!(advice("bootstrap", sql), [Advice::SetsCommits]);
         assert_eq!(advice("backup", json!({ "barmanObjectStore": {} })), [Advice::NoSchedule]);
     }

@@ -1,10 +1,13 @@
-//! The CA of a workload's database. Both sites issue their certificates from it, so that they trust each other.
+//! The CA of a workload's database. Both sites issue their certificates from it, so that they trust
+//! each other.
 
 use aws_lc_rs::encoding::{AsDer, EcPrivateKeyRfc5915Der};
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_ASN1_SIGNING, EcdsaKeyPair};
 use data_encoding::BASE64;
 use pem::{EncodeConfig, LineEnding, Pem};
-use rcgen::{BasicConstraints, CertificateParams, DistinguishedName, DnType, IsCa, KeyPair, KeyUsagePurpose};
+use rcgen::{
+    BasicConstraints, CertificateParams, DistinguishedName, DnType, IsCa, KeyPair, KeyUsagePurpose,
+};
 use rustls::InconsistentKeys;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -53,13 +56,20 @@ fn parameters(workload: &WorkloadName, name: &SecretName) -> CertificateParams {
     parameters
 }
 
-/// Returns the certificate and the key in a Secret from the manifests. Fails if CloudNativePG could not use them.
+/// Returns the certificate and the key in a Secret from the manifests. Fails if CloudNativePG could
+/// not use them.
 pub fn given(name: &SecretName, secret: &Value) -> Result<SecretValues, Failure> {
     let read = |key: &str, label: &str| {
-        let value = secret["data"][key].as_str().and_then(|text| BASE64.decode(text.as_bytes()).ok());
+        let value =
+            secret["data"][key].as_str().and_then(|text| BASE64.decode(text.as_bytes()).ok());
         value.map(Zeroizing::new).and_then(|value| first_block(&value, label)).ok_or_else(|| {
-            Failure::new(t!("database-ca-unusable", secret = name.to_string(), key = key, label = label))
-                .remedy(t!("database-ca-unusable-remedy"))
+            Failure::new(t!(
+                "database-ca-unusable",
+                secret = name.to_string(),
+                key = key,
+                label = label
+            ))
+            .remedy(t!("database-ca-unusable-remedy"))
         })
     };
     let (certificate, key) = (read(CERTIFICATE, "CERTIFICATE")?, read(KEY, KEY_LABEL)?);
@@ -75,28 +85,34 @@ pub fn given(name: &SecretName, secret: &Value) -> Result<SecretValues, Failure>
     Ok(values)
 }
 
-/// Returns a PEM file if its first block has this label, because CloudNativePG reads only that block. Removes the parameters that
-/// `openssl ecparam -genkey` writes before a key.
+/// Returns a PEM file if its first block has this label, because CloudNativePG reads only that
+/// block. Removes the parameters that `openssl ecparam -genkey` writes before a key.
 fn first_block(file: &[u8], label: &str) -> Option<Zeroizing<Vec<u8>>> {
     const END: &[u8] = b"-----END EC PARAMETERS-----";
 
     let file = match pem::parse(file).ok()?.tag() {
-        "EC PARAMETERS" => {
-            file[file.windows(END.len()).position(|bytes| bytes == END)? + END.len()..].trim_ascii_start()
-        }
+        "EC PARAMETERS" => file
+            [file.windows(END.len()).position(|bytes| bytes == END)? + END.len()..]
+            .trim_ascii_start(),
         _ => file,
     };
     (pem::parse(file).ok()?.tag() == label).then(|| Zeroizing::new(file.to_vec()))
 }
 
-/// Returns true if the certificate contains another public key. Returns false if that cannot be checked, as for a rare curve.
+/// Returns true if the certificate contains another public key. Returns false if that cannot be
+/// checked, as for a rare curve.
 fn is_of_another_key(certificate: &[u8], key: &[u8]) -> bool {
-    let (Ok(certificate), Ok(key)) = (CertificateDer::from_pem_slice(certificate), PrivateKeyDer::from_pem_slice(key))
+    let (Ok(certificate), Ok(key)) =
+        (CertificateDer::from_pem_slice(certificate), PrivateKeyDer::from_pem_slice(key))
     else {
         return false;
     };
 
-    let pair = CertifiedKey::from_der(vec![certificate], key, &rustls::crypto::aws_lc_rs::default_provider());
+    let pair = CertifiedKey::from_der(
+        vec![certificate],
+        key,
+        &rustls::crypto::aws_lc_rs::default_provider(),
+    );
     matches!(pair, Err(rustls::Error::InconsistentKeys(InconsistentKeys::KeyMismatch)))
 }
 
@@ -112,7 +128,8 @@ mod tests {
 
     fn created() -> (Vec<u8>, Vec<u8>) {
         let values = create(&"fach".parse().unwrap(), &name()).unwrap();
-        let value = |wanted: &str| values.iter().find(|(key, _)| *key == wanted).unwrap().1.to_vec();
+        let value =
+            |wanted: &str| values.iter().find(|(key, _)| *key == wanted).unwrap().1.to_vec();
         (value(CERTIFICATE), value(KEY))
     }
 
@@ -133,16 +150,19 @@ mod tests {
 
     #[test]
     fn key_of_another_certificate_is_refused() {
-        let refused = given(&name(), &secret(&created().0, &created().1)).err().unwrap().to_string();
+        let refused =
+            given(&name(), &secret(&created().0, &created().1)).err().unwrap().to_string();
         assert!(refused.contains(KEY) && refused.contains(CERTIFICATE), "{refused}");
     }
 
     #[test]
     fn parameters_before_the_key_are_removed() {
         let (certificate, key) = created();
-        let parameters = b"-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n";
+        let parameters =
+            b"-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n";
 
-        let values = given(&name(), &secret(&certificate, &[&parameters[..], &key].concat())).unwrap();
+        let values =
+            given(&name(), &secret(&certificate, &[&parameters[..], &key].concat())).unwrap();
         assert_eq!(values.iter().find(|(name, _)| *name == KEY).unwrap().1.to_vec(), key);
     }
 
@@ -154,6 +174,8 @@ mod tests {
         let pkcs8 = KeyPair::generate().unwrap().serialize_pem();
         let refused = given(&name(), &secret(pkcs8.as_bytes())).err().unwrap().to_string();
         assert!(refused.contains("ca.key") && refused.contains(KEY_LABEL), "{refused}");
-        assert!(given(&name(), &json!({ "data": {} })).err().unwrap().to_string().contains("ca.crt"));
+        assert!(
+            given(&name(), &json!({ "data": {} })).err().unwrap().to_string().contains("ca.crt")
+        );
     }
 }

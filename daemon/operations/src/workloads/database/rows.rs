@@ -12,15 +12,21 @@ pub struct Successor {
 }
 
 impl Successor {
-    /// Returns the database at the place of a planned failover. Returns `None` if the plan has no place.
+    /// Returns the database at the place of a planned failover. Returns `None` if the plan has no
+    /// place.
     #[must_use]
     pub fn of(replication: &Replication, planned: &Placement) -> Option<Self> {
-        let active = planned.copies.iter().find(|copy| copy.role == CopyRole::Active).map(|copy| &copy.cluster);
+        let active = planned
+            .copies
+            .iter()
+            .find(|copy| copy.role == CopyRole::Active)
+            .map(|copy| &copy.cluster);
         let cluster = planned.target.as_ref().or(active)?;
         Some(Self { cluster: cluster.clone(), rows: replication.rows_at(cluster) })
     }
 
-    /// Returns the new primary of a planned move, if it still waits for the last rows of the old one.
+    /// Returns the new primary of a planned move, if it still waits for the last rows of the old
+    /// one.
     #[must_use]
     pub fn waiting(replication: &Replication) -> Option<Self> {
         let waits = replication.promotion_token().is_some();
@@ -63,7 +69,9 @@ mod tests {
 
     #[test]
     fn text_says_since_when_rows_may_be_missing() {
-        let text = Successor { cluster: "sued-1".parse().unwrap(), rows: Rows::Until(1_790_000_000_000) }.text();
+        let text =
+            Successor { cluster: "sued-1".parse().unwrap(), rows: Rows::Until(1_790_000_000_000) }
+                .text();
         assert!(text.contains("sued-1") && text.contains(&local(1_790_000_000_000)), "{text}");
     }
 }

@@ -13,7 +13,9 @@ use verbund_model::view::Kind;
 use verbund_model::{ClusterName, Command, WorkloadName};
 use verbund_texts::t;
 
-use super::{Agreement, CopyMove, Drain, Obstacle, Planned, Step, Survey, is_away, is_under_way, narrowing};
+use super::{
+    Agreement, CopyMove, Drain, Obstacle, Planned, Step, Survey, is_away, is_under_way, narrowing,
+};
 use crate::changes::cordon;
 use crate::workloads::placing::PlacedWorkload;
 use crate::workloads::progress::{Goal, each_state, settled};
@@ -22,15 +24,20 @@ use crate::workloads::volumes::MissingVolumes;
 /// How often a copy is planned. It may be moving at first, and then still be there in another role.
 const ATTEMPTS: usize = 3;
 
-/// Runs `each` for all items, four at a time. Returns the results in the order in which they arrive.
-pub(super) async fn a_few<T, F: Future>(items: impl IntoIterator<Item = T>, each: impl Fn(T) -> F) -> Vec<F::Output> {
+/// Runs `each` for all items, four at a time. Returns the results in the order in which they
+/// arrive.
+pub(super) async fn a_few<T, F: Future>(
+    items: impl IntoIterator<Item = T>,
+    each: impl Fn(T) -> F,
+) -> Vec<F::Output> {
     let all: Vec<F> = items.into_iter().map(each).collect();
     futures::stream::iter(all).buffer_unordered(4).collect().await
 }
 
-/// Cordons a cluster and moves its copies. Copies that stay have the reason. When `stop` ends, no further move begins,
-/// and those under way continue by themselves; another call continues the drain. `tell` gets each state of the
-/// workloads that move. Fails if the cluster cannot be cordoned.
+/// Cordons a cluster and moves its copies. Copies that stay have the reason. When `stop` ends, no
+/// further move begins, and those under way continue by themselves; another call continues the
+/// drain. `tell` gets each state of the workloads that move. Fails if the cluster cannot be
+/// cordoned.
 pub async fn submit(
     client: &Client,
     drain: Drain,
@@ -72,7 +79,10 @@ pub async fn bring_back(
 }
 
 /// Runs `work` to its end, and signals it if `stop` ends first.
-async fn until<F: Future>(stop: impl Future<Output = ()>, work: impl FnOnce(watch::Receiver<bool>) -> F) -> F::Output {
+async fn until<F: Future>(
+    stop: impl Future<Output = ()>,
+    work: impl FnOnce(watch::Receiver<bool>) -> F,
+) -> F::Output {
     let (sender, stopped) = watch::channel(false);
     let mut work = pin!(work(stopped));
     tokio::select! {
@@ -109,11 +119,17 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
     }
 
     /// Returns `None` if the workload no longer had a copy there.
-    async fn away(&self, survey: &Survey<'_>, name: &WorkloadName) -> Result<Option<CopyMove>, Failure> {
+    async fn away(
+        &self,
+        survey: &Survey<'_>,
+        name: &WorkloadName,
+    ) -> Result<Option<CopyMove>, Failure> {
         let mut moved = None;
         for _ in 0..ATTEMPTS {
             let turn = self.turn.lock().await;
-            let Some(Planned { mut copy, step, .. }) = survey.plan(name, self.agreed).await? else { return Ok(moved) };
+            let Some(Planned { mut copy, step, .. }) = survey.plan(name, self.agreed).await? else {
+                return Ok(moved);
+            };
             copy.stays = copy.stays.take().or_else(|| self.objection(&copy));
             if copy.stays.is_some() {
                 return Ok(Some(copy));
@@ -123,7 +139,10 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
                 Some(Step::Move(command)) => {
                     let to = copy.to.as_ref().map(ToString::to_string).unwrap_or_default();
                     self.client
-                        .write(t!("about-relocate", workload = name.to_string(), cluster = to), *command)
+                        .write(
+                            t!("about-relocate", workload = name.to_string(), cluster = to),
+                            *command,
+                        )
                         .await?;
                 }
                 Some(Step::Leave(departure)) => departure.carry_out(self.client).await?,
@@ -156,7 +175,12 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
         copy
     }
 
-    async fn back(&self, cluster: &ClusterName, placed: &PlacedWorkload, copy: &mut CopyMove) -> Result<(), Failure> {
+    async fn back(
+        &self,
+        cluster: &ClusterName,
+        placed: &PlacedWorkload,
+        copy: &mut CopyMove,
+    ) -> Result<(), Failure> {
         let name = &placed.workload.name;
         let turn = self.turn.lock().await;
         let dry = self.client.plan_move(name, Move::Failback, None).await?.value;
@@ -170,9 +194,11 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
             let command = Command::Failback { workload: name.clone(), emergency };
             self.client.write(t!("about-failback", workload = name.to_string()), command).await?;
             drop(turn);
-            let is_back = |end: &End, placement: &Placement| end.is_err() || !is_away(placement, cluster);
-            copy.stays =
-                self.follow(name, |placement| arrived(placement).filter(|end| is_back(end, placement))).await?;
+            let is_back =
+                |end: &End, placement: &Placement| end.is_err() || !is_away(placement, cluster);
+            copy.stays = self
+                .follow(name, |placement| arrived(placement).filter(|end| is_back(end, placement)))
+                .await?;
         }
         Ok(())
     }
@@ -198,7 +224,9 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
         name: &WorkloadName,
         ended: impl Fn(&Placement) -> Option<End>,
     ) -> Result<Option<Obstacle>, Failure> {
-        let Some(read) = self.client.get(Kind::Placement, name.as_str()).await? else { return Ok(None) };
+        let Some(read) = self.client.get(Kind::Placement, name.as_str()).await? else {
+            return Ok(None);
+        };
         let mut end = None;
         let mut each = |placement: &Placement| {
             (self.tell)(placement);
@@ -216,8 +244,9 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
     }
 }
 
-/// Returns how a move away from a cluster ended, or `None` while it continues. It ends when the workload has no copy
-/// there and serves elsewhere, or cannot. A reserved place only has to be released.
+/// Returns how a move away from a cluster ended, or `None` while it continues. It ends when the
+/// workload has no copy there and serves elsewhere, or cannot. A reserved place only has to be
+/// released.
 pub(super) fn left(placement: &Placement, cluster: &ClusterName, role: CopyRole) -> Option<End> {
     let is_here = placement.copies.iter().any(|copy| copy.cluster == *cluster);
     if role == CopyRole::Standby && !is_here {
@@ -226,13 +255,14 @@ pub(super) fn left(placement: &Placement, cluster: &ClusterName, role: CopyRole)
     arrived(placement).filter(|end| end.is_err() || !is_here)
 }
 
-/// Returns how a move ended, or `None` while it continues. It ends when the workload serves where it should, or cannot.
-/// A workload that serves may lack a further copy, as before the move.
+/// Returns how a move ended, or `None` while it continues. It ends when the workload serves where
+/// it should, or cannot. A workload that serves may lack a further copy, as before the move.
 pub(super) fn arrived(placement: &Placement) -> Option<End> {
     let serves = placement.copies.iter().any(|copy| copy.role == CopyRole::Active);
     let lacks = matches!(placement.waiting, Some(Waiting::NotPlaceable | Waiting::Person));
     let waiting = placement.waiting.clone().filter(|_| !(serves && lacks));
-    let exit = settled(&Placement { waiting: waiting.clone(), ..placement.clone() }, Goal::Serving)?;
+    let exit =
+        settled(&Placement { waiting: waiting.clone(), ..placement.clone() }, Goal::Serving)?;
     Some(match waiting {
         Some(waiting) if exit != Exit::Ok => Err(Obstacle::Waits { waiting }),
         _ => Ok(()),

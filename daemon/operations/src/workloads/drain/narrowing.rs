@@ -1,6 +1,6 @@
-//! Moves a standby, or a chosen one of several parallel copies. No command does that. But a copy leaves a site that its
-//! workload no longer allows, if the planner finds another place. So the workload's document leaves out the site for a
-//! moment, and is then restored.
+//! Moves a standby, or a chosen one of several parallel copies. No command does that. But a copy
+//! leaves a site that its workload no longer allows, if the planner finds another place. So the
+//! workload's document leaves out the site for a moment, and is then restored.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -21,9 +21,13 @@ use crate::workloads::apply::apply_workload;
 /// Maximum size of a note in bytes.
 const MAX_NOTE: u64 = 64 << 10;
 
-/// Returns the workload without `site` among the sites that it allows. `sites` are all that exist. Returns `None` if it
-/// does not allow `site`, or if it allows no other site.
-pub fn without_site(workload: &Workload, site: &SiteName, sites: &BTreeSet<SiteName>) -> Option<Workload> {
+/// Returns the workload without `site` among the sites that it allows. `sites` are all that exist.
+/// Returns `None` if it does not allow `site`, or if it allows no other site.
+pub fn without_site(
+    workload: &Workload,
+    site: &SiteName,
+    sites: &BTreeSet<SiteName>,
+) -> Option<Workload> {
     let allowed = &workload.spec.requirements.sites;
     let mut others = if allowed.is_empty() { sites.clone() } else { allowed.clone() };
     if !others.remove(site) || others.is_empty() {
@@ -34,16 +38,27 @@ pub fn without_site(workload: &Workload, site: &SiteName, sites: &BTreeSet<SiteN
     Some(narrowed)
 }
 
-/// Returns where a plan moves the copy on `cluster`. Returns `None` if there is no place for it, or if other copies
-/// would move, too.
-pub fn arrival(before: &Placement, after: &Placement, cluster: &ClusterName, role: CopyRole) -> Option<ClusterName> {
+/// Returns where a plan moves the copy on `cluster`. Returns `None` if there is no place for it, or
+/// if other copies would move, too.
+pub fn arrival(
+    before: &Placement,
+    after: &Placement,
+    cluster: &ClusterName,
+    role: CopyRole,
+) -> Option<ClusterName> {
     let at = |placement: &Placement, role| -> BTreeSet<ClusterName> {
-        placement.copies.iter().filter(|copy| copy.role == role).map(|copy| copy.cluster.clone()).collect()
+        placement
+            .copies
+            .iter()
+            .filter(|copy| copy.role == role)
+            .map(|copy| copy.cluster.clone())
+            .collect()
     };
     let (old, new) = (at(before, role), at(after, role));
     let left: Vec<&ClusterName> = old.difference(&new).collect();
     let came: Vec<&ClusterName> = new.difference(&old).collect();
-    let serves_as_before = role == CopyRole::Active || at(before, CopyRole::Active) == at(after, CopyRole::Active);
+    let serves_as_before =
+        role == CopyRole::Active || at(before, CopyRole::Active) == at(after, CopyRole::Active);
     match came[..] {
         [to] if left == [cluster] && serves_as_before => Some(to.clone()),
         _ => None,
@@ -63,12 +78,13 @@ pub struct Departure {
 }
 
 impl Departure {
-    /// Moves the copy. A note is kept until the workload allows the same sites as before. If the process ends in
-    /// between, [`put_all_back`] restores them.
+    /// Moves the copy. A note is kept until the workload allows the same sites as before. If the
+    /// process ends in between, [`put_all_back`] restores them.
     pub async fn carry_out(self, client: &Client) -> Result<(), Failure> {
         let Self { workload, version, narrowed, expect, emergency } = self;
         let sites = |workload: &Workload| workload.spec.requirements.sites.clone();
-        let note = Note { before: sites(&workload), during: sites(&narrowed), workload: workload.name };
+        let note =
+            Note { before: sites(&workload), during: sites(&narrowed), workload: workload.name };
         files::replace(&note.path(client), &serde_json::to_vec(&note)?)?;
         let command = apply_workload(&narrowed, Some(expect), emergency.as_deref());
         let precondition = Some(Precondition::Version(version));
@@ -93,7 +109,9 @@ pub async fn put_all_back(client: &Client) -> Result<(), Failure> {
             continue;
         }
         let text = files::read_text(&entry.path(), MAX_NOTE)?;
-        let Some(note) = text.and_then(|text| serde_json::from_str::<Note>(&text).ok()) else { continue };
+        let Some(note) = text.and_then(|text| serde_json::from_str::<Note>(&text).ok()) else {
+            continue;
+        };
         match client.get(Kind::Workload, note.workload.as_str()).await? {
             Some(read) => {
                 let version = read.value.metadata.resource_version;
@@ -128,12 +146,19 @@ impl Note {
     }
 
     /// Restores the sites that the workload allowed before, unless somebody has changed them since.
-    async fn put_back(&self, client: &Client, mut now: Workload, version: u64) -> Result<(), Failure> {
+    async fn put_back(
+        &self,
+        client: &Client,
+        mut now: Workload,
+        version: u64,
+    ) -> Result<(), Failure> {
         if now.spec.requirements.sites == self.during {
             now.spec.requirements.sites.clone_from(&self.before);
             let about = t!("about-drain-sites", workload = self.workload.to_string());
             let precondition = Some(Precondition::Version(version));
-            client.write_if(Change { about, command: apply_workload(&now, None, None), precondition }).await?;
+            client
+                .write_if(Change { about, command: apply_workload(&now, None, None), precondition })
+                .await?;
         }
         self.forget(client)
     }

@@ -7,7 +7,8 @@ use verbund_client::exit::Exit;
 use verbund_machine::planner::{Inventory, Plan, Request, plan};
 use verbund_model::key::{Algorithm, PublicKey};
 use verbund_model::resource::{
-    Cause, Cluster, CopyPhase, CopyRole, Lease, Maintenance, Organisation, Placement, Site, Standing, Waiting, Workload,
+    Cause, Cluster, CopyPhase, CopyRole, Lease, Maintenance, Organisation, Placement, Site,
+    Standing, Waiting, Workload,
 };
 use verbund_model::{ClusterName, SiteName};
 
@@ -27,9 +28,9 @@ impl Federation {
     fn new(clusters: &[(&str, &str)]) -> Self {
         let mut inventory = Inventory::default();
         for (site, cluster) in clusters {
-            let organisation =
-                json!({ "name": site, "displayName": site, "roles": [], "parent": null, "standing": "active" });
-            inventory.put_organisation(&serde_json::from_value::<Organisation>(organisation).unwrap());
+            let organisation = json!({ "name": site, "displayName": site, "roles": [], "parent": null, "standing": "active" });
+            inventory
+                .put_organisation(&serde_json::from_value::<Organisation>(organisation).unwrap());
             let mut point = vec![7; 1 + 2 * Algorithm::P384.coordinate_len()];
             point[0] = 4;
             let key = PublicKey::from_point(Algorithm::P384, point).unwrap();
@@ -58,16 +59,30 @@ impl Federation {
     }
 
     /// Plans a workload as it is applied or moved.
-    fn plan(&mut self, workload: &Workload, before: &Placement, cause: Cause, target: Option<&str>) -> Plan {
+    fn plan(
+        &mut self,
+        workload: &Workload,
+        before: &Placement,
+        cause: Cause,
+        target: Option<&str>,
+    ) -> Plan {
         self.inventory.put_workload(workload);
         self.inventory.put_placement(before);
         let (name, change) = (workload.name.clone(), "chg-2".parse().unwrap());
         let target = target.map(|target| target.parse().unwrap());
-        plan(&self.inventory, &Request { workload: name, cause, now: NOW, target, change, held: false })
+        plan(
+            &self.inventory,
+            &Request { workload: name, cause, now: NOW, target, change, held: false },
+        )
     }
 
     /// Plans the workload without site nord, and returns where its copy on nord-1 goes.
-    fn without_nord(&mut self, workload: &Workload, before: &Placement, role: CopyRole) -> (Plan, Option<ClusterName>) {
+    fn without_nord(
+        &mut self,
+        workload: &Workload,
+        before: &Placement,
+        role: CopyRole,
+    ) -> (Plan, Option<ClusterName>) {
         let narrowed = without_site(workload, &"nord".parse().unwrap(), &self.sites).unwrap();
         let found = self.plan(&narrowed, before, Cause::Applied, None);
         let to = arrival(before, &found.placement, &nord(), role);
@@ -76,9 +91,9 @@ impl Federation {
 }
 
 fn described(site: &str, name: &str) -> Cluster {
-    let amounts =
-        json!({ "cpuMillis": 8_000, "memoryBytes": 8_u64 << 30, "storageBytes": 0, "pods": 50, "extended": {} });
-    let none = json!({ "cpuMillis": 0, "memoryBytes": 0, "storageBytes": 0, "pods": 0, "extended": {} });
+    let amounts = json!({ "cpuMillis": 8_000, "memoryBytes": 8_u64 << 30, "storageBytes": 0, "pods": 50, "extended": {} });
+    let none =
+        json!({ "cpuMillis": 0, "memoryBytes": 0, "storageBytes": 0, "pods": 0, "extended": {} });
     serde_json::from_value(json!({
         "name": name, "site": site, "agent": "01".repeat(32), "incarnation": 0,
         "standing": if name == "nord-1" { "cordoned" } else { "active" },
@@ -116,8 +131,10 @@ fn placed(copies: &[(&str, &str)]) -> Placement {
         json!({ "cluster": cluster, "role": role, "epoch": epoch, "generation": epoch, "since": 1, "phase": "ready" })
     };
     let copies: Vec<Value> = copies.iter().map(copy).collect();
-    serde_json::from_value(json!({ "workload": "kfz", "epoch": 1, "copies": copies, "waiting": null, "target": null,
-        "cause": "applied", "home": null, "change": "chg-1" }))
+    serde_json::from_value(
+        json!({ "workload": "kfz", "epoch": 1, "copies": copies, "waiting": null, "target": null,
+        "cause": "applied", "home": null, "change": "chg-1" }),
+    )
     .unwrap()
 }
 
@@ -132,13 +149,18 @@ fn leaving_out_a_site_moves_its_standby() {
     let (moved, to) = federation.without_nord(&kfz, &before, CopyRole::Standby);
     assert_eq!(to, Some("west-1".parse().unwrap()));
     let back = federation.plan(&kfz, &moved.placement, Cause::Applied, None);
-    assert!(!back.changed, "no copy moves when the workload allows the site again: {:?}", back.placement);
+    assert!(
+        !back.changed,
+        "no copy moves when the workload allows the site again: {:?}",
+        back.placement
+    );
 }
 
 #[test]
 fn leaving_out_a_site_moves_one_of_several_copies() {
     let web = workload(&json!({ "parallel": { "copies": 2 } }), false);
-    let (mut federation, mut before) = (Federation::new(THREE), placed(&[("nord-1", "active"), ("sued-1", "active")]));
+    let (mut federation, mut before) =
+        (Federation::new(THREE), placed(&[("nord-1", "active"), ("sued-1", "active")]));
     before.copies.iter_mut().for_each(|copy| copy.generation = 0);
     let relocated = federation.plan(&web, &before, Cause::Relocate, Some("west-1"));
     assert_eq!(
@@ -148,7 +170,11 @@ fn leaving_out_a_site_moves_one_of_several_copies() {
     );
     let (moved, to) = federation.without_nord(&web, &before, CopyRole::Active);
     assert_eq!(to, Some("west-1".parse().unwrap()));
-    assert!(is_away(&moved.placement, &nord()), "the workload can be brought back: {:?}", moved.placement);
+    assert!(
+        is_away(&moved.placement, &nord()),
+        "the workload can be brought back: {:?}",
+        moved.placement
+    );
     let back = federation.plan(&web, &moved.placement, Cause::Applied, None);
     assert!(!back.changed, "{:?}", back.placement);
 }
@@ -182,10 +208,15 @@ fn exclusive_copy_moves_to_its_failover_target() {
     let moved = federation.plan(&kfz, &before, Cause::Relocate, Some(to.as_str())).placement;
     assert!(is_under_way(&moved, &nord()) && left(&moved, &nord(), CopyRole::Active).is_none());
     // Its agent has stopped it.
-    let stopped =
-        Placement { copies: moved.copies.iter().filter(|copy| copy.cluster != nord()).cloned().collect(), ..moved };
+    let stopped = Placement {
+        copies: moved.copies.iter().filter(|copy| copy.cluster != nord()).cloned().collect(),
+        ..moved
+    };
     let mut started = federation.plan(&kfz, &stopped, Cause::Released, None).placement;
-    assert!(left(&started, &nord(), CopyRole::Active).is_none(), "the copy has not started elsewhere yet: {started:?}");
+    assert!(
+        left(&started, &nord(), CopyRole::Active).is_none(),
+        "the copy has not started elsewhere yet: {started:?}"
+    );
     started.copies.iter_mut().for_each(|copy| copy.phase = CopyPhase::Ready);
     assert!(matches!(left(&started, &nord(), CopyRole::Active), Some(Ok(()))), "{started:?}");
     assert!(is_away(&started, &nord()) && !is_away(&started, &to));
@@ -193,28 +224,46 @@ fn exclusive_copy_moves_to_its_failover_target() {
 
 #[test]
 fn waiting_ends_if_no_place_is_found() {
-    let waits = |copies: &[(&str, &str)], waiting: Waiting| Placement { waiting: Some(waiting), ..placed(copies) };
+    let waits = |copies: &[(&str, &str)], waiting: Waiting| Placement {
+        waiting: Some(waiting),
+        ..placed(copies)
+    };
     let nowhere = waits(&[], Waiting::NotPlaceable);
-    assert!(matches!(arrived(&nowhere), Some(Err(Obstacle::Waits { waiting: Waiting::NotPlaceable }))));
+    assert!(matches!(
+        arrived(&nowhere),
+        Some(Err(Obstacle::Waits { waiting: Waiting::NotPlaceable }))
+    ));
     // It lacked another copy before the move, too.
     let partly = waits(&[("sued-1", "active")], Waiting::NotPlaceable);
     assert!(matches!(left(&partly, &nord(), CopyRole::Active), Some(Ok(()))));
     let stopping = waits(&[("nord-1", "stopping")], Waiting::Fence { cluster: nord() });
     assert!(arrived(&stopping).is_none());
     let reserved = placed(&[("nord-1", "standby"), ("sued-1", "active")]);
-    assert!(left(&reserved, &nord(), CopyRole::Standby).is_none(), "the reserved place is not released yet");
+    assert!(
+        left(&reserved, &nord(), CopyRole::Standby).is_none(),
+        "the reserved place is not released yet"
+    );
 }
 
 #[test]
 fn staying_copies_have_reason_remedy_and_exit_code() {
     let drain = |cordoned, copies| Drain { cluster: nord(), cordoned, copies };
-    let copy = |stays: Option<Obstacle>| CopyMove { stays, ..CopyMove::of(&exclusive(false), CopyRole::Active) };
+    let copy = |stays: Option<Obstacle>| CopyMove {
+        stays,
+        ..CopyMove::of(&exclusive(false), CopyRole::Active)
+    };
     assert_eq!(copy(None).course, Course::StopsFirst);
-    assert_eq!((drain(true, vec![]).planned(), drain(false, vec![]).planned()), (Exit::Ok, Exit::Differences));
+    assert_eq!(
+        (drain(true, vec![]).planned(), drain(false, vec![]).planned()),
+        (Exit::Ok, Exit::Differences)
+    );
     assert_eq!(drain(true, vec![copy(None)]).planned(), Exit::Differences);
     let foreign = copy(Some(Obstacle::Foreign));
     let again = "verbund cluster drain nord-1";
-    assert!(foreign.reason().unwrap().contains("dataport") && foreign.remedy(again).unwrap().contains(again));
+    assert!(
+        foreign.reason().unwrap().contains("dataport")
+            && foreign.remedy(again).unwrap().contains(again)
+    );
     let no_place = copy(Some(Obstacle::NoPlace { clusters: Vec::new() }));
     assert!(no_place.remedy(again).unwrap().contains("verbund why kfz"));
     let found = drain(false, vec![copy(None), no_place]);
@@ -223,7 +272,10 @@ fn staying_copies_have_reason_remedy_and_exit_code() {
     assert_eq!(ended(&[copy(None)]), Exit::Ok);
     let value = serde_json::to_value(&found).unwrap();
     assert_eq!(value["copies"][1]["stays"], json!({ "noPlace": { "clusters": [] } }));
-    assert_eq!((&value["copies"][0]["stays"], &value["copies"][0]["course"]), (&Value::Null, &json!("stopsFirst")));
+    assert_eq!(
+        (&value["copies"][0]["stays"], &value["copies"][0]["course"]),
+        (&Value::Null, &json!("stopsFirst"))
+    );
 }
 
 #[tokio::test]

@@ -6,7 +6,8 @@ use verbund_agent_core::LogLine;
 use verbund_model::ClusterName;
 use verbund_model::resource::Millis;
 
-/// How far the clocks of a cluster's nodes may differ. A line may arrive this much later than a newer one.
+/// How far the clocks of a cluster's nodes may differ. A line may arrive this much later than a
+/// newer one.
 const SKEW: Millis = 5_000;
 
 /// How far a container's log was read.
@@ -51,7 +52,9 @@ impl Tail {
 
     /// Returns the copies, each with the time from which on it has to be asked.
     pub fn wanted(&self) -> Vec<(ClusterName, Option<Millis>)> {
-        let since = |newest: &Option<Millis>| newest.map(|newest| newest.saturating_sub(SKEW)).max(self.begin);
+        let since = |newest: &Option<Millis>| {
+            newest.map(|newest| newest.saturating_sub(SKEW)).max(self.begin)
+        };
         self.newest.iter().map(|(cluster, newest)| (cluster.clone(), since(newest))).collect()
     }
 
@@ -73,7 +76,8 @@ impl Tail {
         let mut fresh = Vec::new();
         for line in lines {
             let stream = (line.pod.clone(), line.container.clone());
-            let seen = self.seen.entry((cluster.clone(), stream.0.clone(), stream.1.clone())).or_default();
+            let seen =
+                self.seen.entry((cluster.clone(), stream.0.clone(), stream.1.clone())).or_default();
             let is_new = match line.time {
                 None => seen.timeless.as_ref() != Some(&line.text),
                 Some(time) if time == seen.last => {
@@ -115,11 +119,19 @@ mod tests {
     #[test]
     fn each_line_is_shown_once() {
         let (mut tail, nord) = (Tail::new(None), "nord-1".parse().unwrap());
-        let first =
-            vec![line("a", Some(10), "1"), line("a", Some(20), "2"), line("a", Some(20), "2"), line("b", Some(5), "x")];
+        let first = vec![
+            line("a", Some(10), "1"),
+            line("a", Some(20), "2"),
+            line("a", Some(20), "2"),
+            line("b", Some(5), "x"),
+        ];
         assert_eq!(texts(&tail.fresh(&nord, first.clone())), ["1", "2", "2", "x"]);
-        assert!(tail.fresh(&nord, first.clone()).is_empty(), "lines that were already shown are left out");
-        // Another line with the same time and text, and a later one from a container whose clock is behind.
+        assert!(
+            tail.fresh(&nord, first.clone()).is_empty(),
+            "lines that were already shown are left out"
+        );
+        // Another line with the same time and text, and a later one from a container whose clock is
+        // behind.
         let mut more = first;
         more.insert(3, line("a", Some(20), "2"));
         more.extend([line("b", Some(6), "y"), line("a", Some(21), "3")]);
@@ -147,7 +159,8 @@ mod tests {
     #[test]
     fn each_copy_resumes_at_its_own_last_line() {
         let mut tail = Tail::new(Some(1_000));
-        let (nord, sued): (ClusterName, ClusterName) = ("nord-1".parse().unwrap(), "sued-1".parse().unwrap());
+        let (nord, sued): (ClusterName, ClusterName) =
+            ("nord-1".parse().unwrap(), "sued-1".parse().unwrap());
         tail.fresh(&nord, vec![line("a", Some(90_000), "1")]);
         tail.know([nord.clone(), sued.clone()].into_iter());
         assert_eq!(tail.wanted(), [(nord.clone(), Some(85_000)), (sued.clone(), Some(1_000))]);

@@ -4,7 +4,9 @@ use verbund_client::failure::Failure;
 use verbund_client::{Client, Move, from_resource};
 use verbund_machine::DryRun;
 use verbund_machine::planner::{ClusterReport, Reason};
-use verbund_model::resource::{Cluster, CopyRole, Lease, PlacedCopy, Placement, Presence, Replication};
+use verbund_model::resource::{
+    Cluster, CopyRole, Lease, PlacedCopy, Placement, Presence, Replication,
+};
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, WorkloadName};
 
@@ -68,14 +70,17 @@ impl Facts {
 
     /// Returns the database on which the workload continues after a failover, if it has one.
     pub fn successor(&self, request: &Request) -> Option<Successor> {
-        let planned = || Successor::of(self.replication.as_ref()?, &self.plan.as_ref()?.plan.placement);
+        let planned =
+            || Successor::of(self.replication.as_ref()?, &self.plan.as_ref()?.plan.placement);
         self.waiting_at_target(request).or_else(planned)
     }
 
-    /// Returns the target of a failover if an earlier move has made it the primary, and it still waits for its last rows.
+    /// Returns the target of a failover if an earlier move has made it the primary, and it still
+    /// waits for its last rows.
     fn waiting_at_target(&self, request: &Request) -> Option<Successor> {
         let waiting = Successor::waiting(self.replication.as_ref()?)?;
-        (request.how == Move::Failover && request.to.as_ref() == Some(&waiting.cluster)).then_some(waiting)
+        (request.how == Move::Failover && request.to.as_ref() == Some(&waiting.cluster))
+            .then_some(waiting)
     }
 }
 
@@ -101,17 +106,27 @@ async fn may_run(client: &Client, copy: &PlacedCopy) -> Result<bool, Failure> {
 }
 
 /// Returns the clusters that a user can choose for a move.
-pub async fn targets(client: &Client, name: &WorkloadName, how: Move) -> Result<Vec<ClusterName>, Failure> {
+pub async fn targets(
+    client: &Client,
+    name: &WorkloadName,
+    how: Move,
+) -> Result<Vec<ClusterName>, Failure> {
     let mut waiting = None;
     if how == Move::Failover {
         let workload = PlacedWorkload::read(client, name).await?.workload;
-        waiting = database::replication(client, &workload).await?.as_ref().and_then(Successor::waiting);
+        waiting =
+            database::replication(client, &workload).await?.as_ref().and_then(Successor::waiting);
     }
-    let waits = |one: &ClusterReport| waiting.as_ref().is_some_and(|waiting| waiting.cluster == one.cluster);
+    let waits = |one: &ClusterReport| {
+        waiting.as_ref().is_some_and(|waiting| waiting.cluster == one.cluster)
+    };
 
     // The copy that moves need not keep a distance from the place that it leaves.
-    let is_relative = |reason: &Reason| matches!(reason, Reason::SameSite { .. } | Reason::Distance { .. });
-    let fits = |one: &ClusterReport| one.holds != Some(CopyRole::Active) && why::failed(one).all(is_relative);
+    let is_relative =
+        |reason: &Reason| matches!(reason, Reason::SameSite { .. } | Reason::Distance { .. });
+    let fits = |one: &ClusterReport| {
+        one.holds != Some(CopyRole::Active) && why::failed(one).all(is_relative)
+    };
 
     let clusters = client.why(name).await?.value.clusters;
     Ok(clusters.into_iter().filter(|one| fits(one) || waits(one)).map(|one| one.cluster).collect())

@@ -19,7 +19,8 @@ fn placement(active: &str, standby: Option<&str>) -> Placement {
     from_value(placement).unwrap()
 }
 
-/// Returns a workload with a database that runs on `nord-1`, and would change places with its standby on `sued-1`.
+/// Returns a workload with a database that runs on `nord-1`, and would change places with its
+/// standby on `sued-1`.
 fn facts() -> Facts {
     let after = placement("sued-1", Some("nord-1"));
     let report = json!({ "workload": "fach", "refused": null, "choices": [], "lacks": [], "sought": "active",
@@ -61,7 +62,8 @@ fn no_cluster_is_left(facts: &mut Facts) {
 
 fn target_waits_for_its_last_rows(facts: &mut Facts) {
     let replication = facts.replication.as_mut().unwrap();
-    (replication.primary, replication.serving, replication.token) = (name("sued-1"), false, Some("token".into()));
+    (replication.primary, replication.serving, replication.token) =
+        (name("sued-1"), false, Some("token".into()));
     (facts.running, facts.plan, facts.after) = (vec![name("sued-1")], None, None);
 }
 
@@ -94,7 +96,11 @@ fn situation_decides_the_risks() {
         ("relocate", &[has_sealed_manifests], Ok(vec![Risk::SealedManifests("rest".into())])),
         ("failover", &[], Ok(vec![Risk::CopyMayRun(vec![name("nord-1")])])),
         ("failover", &[site_is_lost], Ok(vec![])),
-        ("failover", &[site_is_lost, standby_lags, has_a_volume], Ok(vec![rows(Rows::Until(5)), volumes])),
+        (
+            "failover",
+            &[site_is_lost, standby_lags, has_a_volume],
+            Ok(vec![rows(Rows::Until(5)), volumes]),
+        ),
         // Only a failover leaves a lost site.
         ("relocate", &[site_is_lost], lost()),
         ("failback", &[site_is_lost], lost()),
@@ -135,10 +141,16 @@ fn move_starts_only_when_every_loss_is_accepted() {
     for missing in all {
         let others: Vec<Loss> = all.into_iter().filter(|loss| *loss != missing).collect();
         let refused = preview.change(&others);
-        assert!(matches!(&refused, Err(SubmitError::NotAccepted(risk)) if risk.loss() == Some(missing)), "{refused:?}");
+        assert!(
+            matches!(&refused, Err(SubmitError::NotAccepted(risk)) if risk.loss() == Some(missing)),
+            "{refused:?}"
+        );
     }
 
-    assert!(matches!(preview.change(&all).unwrap().command, Command::Failover { accept_loss: true, .. }));
+    assert!(matches!(
+        preview.change(&all).unwrap().command,
+        Command::Failover { accept_loss: true, .. }
+    ));
 }
 
 /// Rows can be lost between preview and submission. Then the log must refuse the failover.
@@ -159,15 +171,25 @@ fn only_an_emergency_moves_outside_a_window() {
             "next": 1_767_474_000_000_u64 } });
         let mut facts = facts();
         facts.plan.as_mut().unwrap().closed = Some(from_value(not_now).unwrap());
-        Preview::of(Request { emergency: emergency.map(str::to_owned), ..request(Move::Failback) }, facts)
+        Preview::of(
+            Request { emergency: emergency.map(str::to_owned), ..request(Move::Failback) },
+            facts,
+        )
     };
 
-    let text = preview(None).change(&[]).unwrap_err().explain(|risk| panic!("{risk:?}")).to_string();
-    assert!(text.contains("2026-01-03 22:00 +01:00") && text.contains("Umbau") && text.contains("nord"), "{text}");
+    let text =
+        preview(None).change(&[]).unwrap_err().explain(|risk| panic!("{risk:?}")).to_string();
+    assert!(
+        text.contains("2026-01-03 22:00 +01:00") && text.contains("Umbau") && text.contains("nord"),
+        "{text}"
+    );
 
     let urgent = preview(Some("Strom"));
     assert!(urgent.effects.contains(&Effect::Emergency));
-    assert!(matches!(urgent.change(&[]).unwrap().command, Command::Failback { emergency: Some(_), .. }));
+    assert!(matches!(
+        urgent.change(&[]).unwrap().command,
+        Command::Failback { emergency: Some(_), .. }
+    ));
 }
 
 #[test]
@@ -176,7 +198,10 @@ fn move_promises_nothing_for_data_that_the_application_replicates() {
 
     let files = claim(&json!({ "verbund.de/data": "replicated" }));
     let text = hand_over(&workload(&[cluster("db"), files])).text();
-    assert!(!text.contains("No data is lost") && text.contains("PersistentVolumeClaim files"), "{text}");
+    assert!(
+        !text.contains("No data is lost") && text.contains("PersistentVolumeClaim files"),
+        "{text}"
+    );
 }
 
 #[test]

@@ -1,5 +1,5 @@
-//! Secrets among manifests. They are taken out and sealed like any other secret, so that none of their values is
-//! replicated unencrypted.
+//! Secrets among manifests. They are taken out and sealed like any other secret, so that none of
+//! their values is replicated unencrypted.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +18,8 @@ use crate::documents::document::{Described, volatile};
 pub struct Parted {
     /// The workload without its Secrets.
     pub workload: Workload,
-    /// For each manifest that is left, the places whose values its chart generates at each rendering.
+    /// For each manifest that is left, the places whose values its chart generates at each
+    /// rendering.
     pub volatile: Vec<Volatile>,
     /// Names of the Secrets.
     pub names: Vec<String>,
@@ -26,9 +27,11 @@ pub struct Parted {
     pub fixed: SecretValues,
     /// The generated values. Each is a list with one manifest that has one key.
     pub generated: BTreeMap<String, Zeroizing<Vec<u8>>>,
-    /// The Secret with the CA of the workload's database. It is sealed as a secret of its own, even with `plain`.
+    /// The Secret with the CA of the workload's database. It is sealed as a secret of its own, even
+    /// with `plain`.
     pub authority: Option<GivenAuthority>,
-    /// The content that a plan binds: all manifests without generated values, and Secrets without any values.
+    /// The content that a plan binds: all manifests without generated values, and Secrets without
+    /// any values.
     pub bound: Vec<Value>,
 }
 
@@ -46,13 +49,15 @@ pub fn part(described: &Described, plain: bool) -> Parted {
     let (names, bound) = (Vec::new(), Vec::new());
     let (fixed, generated) = (SecretValues::default(), BTreeMap::new());
     let authority = workload.spec.data.as_ref().and_then(Data::authority);
-    let mut all = Parted { workload, volatile: Vec::new(), names, fixed, generated, authority: None, bound };
+    let mut all =
+        Parted { workload, volatile: Vec::new(), names, fixed, generated, authority: None, bound };
     for (number, manifest) in manifests.into_iter().enumerate() {
         let volatile = described.volatile.get(number).cloned().unwrap_or_default();
         if let Some((name, body)) = secret(&manifest) {
             if authority.as_ref().is_some_and(|authority| authority.as_str() == name) {
                 all.bound.push(json!({ "authority": name }));
-                all.authority = Some(GivenAuthority { secret: body, is_generated: !volatile.is_empty() });
+                all.authority =
+                    Some(GivenAuthority { secret: body, is_generated: !volatile.is_empty() });
                 continue;
             }
             all.names.push(name.clone());
@@ -86,17 +91,23 @@ impl Parted {
         let mut fixed = serde_json::Map::new();
         for (key, value) in data {
             let escaped = key.replace('~', "~0").replace('/', "~1");
-            if ["data", "stringData"].iter().any(|field| volatile.contains(&format!("/{field}/{escaped}"))) {
+            if ["data", "stringData"]
+                .iter()
+                .any(|field| volatile.contains(&format!("/{field}/{escaped}")))
+            {
                 let part = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": name }, "data": { key.as_str(): value } });
                 self.generated.insert(format!("{name}.{key}"), list(&part));
             } else {
                 fixed.insert(key, value);
             }
         }
-        // Anything else that differs at each rendering, such as a date in a label, would cause the Secret to be sealed each time.
+        // Anything else that differs at each rendering, such as a date in a label, would cause the
+        // Secret to be sealed each time.
         let other: Volatile = volatile
             .iter()
-            .filter(|pointer| !pointer.starts_with("/data/") && !pointer.starts_with("/stringData/"))
+            .filter(|pointer| {
+                !pointer.starts_with("/data/") && !pointer.starts_with("/stringData/")
+            })
             .cloned()
             .collect();
         for pointer in other {
@@ -129,35 +140,44 @@ mod tests {
             spec: serde_json::from_value(spec).unwrap(),
             deleting: false,
         };
-        let volatile = volatile.iter().map(|all| all.iter().map(|one| (*one).to_owned()).collect()).collect();
+        let volatile =
+            volatile.iter().map(|all| all.iter().map(|one| (*one).to_owned()).collect()).collect();
         Described { workload, volatile }
     }
 
     #[test]
     fn secrets_are_separated_from_manifests() {
-        let map =
-            json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "c" }, "data": { "sum": "1" } });
+        let map = json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "c" }, "data": { "sum": "1" } });
         let secret = |password: &str| {
             json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "db", "labels": { "app": "kfz" } },
                     "stringData": { "password": password, "user": "kfz" } })
         };
         let empty = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "token" }, "type": "kubernetes.io/service-account-token" });
         let volatile: &[&[&str]] = &[&["/data/sum"], &["/stringData/password"], &[]];
-        let parted =
-            |password: &str| part(&described(&[map.clone(), secret(password), empty.clone()], volatile), false);
+        let parted = |password: &str| {
+            part(&described(&[map.clone(), secret(password), empty.clone()], volatile), false)
+        };
         let found = parted("geheim");
-        let left: Vec<Value> = found.workload.spec.manifests.iter().map(Document::to_value).collect();
+        let left: Vec<Value> =
+            found.workload.spec.manifests.iter().map(Document::to_value).collect();
         assert_eq!(left, [map.clone(), empty.clone()]);
         assert_eq!((found.volatile.len(), found.names.as_slice()), (2, &["db".to_owned()][..]));
         let read = |bytes: &[u8]| serde_json::from_slice::<Value>(bytes).unwrap()[0].clone();
-        let fixed: Vec<(&str, Value)> = found.fixed.iter().map(|(key, value)| (key, read(value))).collect();
+        let fixed: Vec<(&str, Value)> =
+            found.fixed.iter().map(|(key, value)| (key, read(value))).collect();
         let wanted = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "db", "labels": { "app": "kfz" } }, "data": { "user": "a2Z6" } });
         assert_eq!(fixed, [("db", wanted)]);
-        assert_eq!(read(&found.generated["db.password"])["data"], json!({ "password": "Z2VoZWlt" }));
+        assert_eq!(
+            read(&found.generated["db.password"])["data"],
+            json!({ "password": "Z2VoZWlt" })
+        );
         // The plan is the same for every rendering, and contains no value.
         assert_eq!(found.bound, parted("anders").bound);
         let text = json!(found.bound).to_string();
-        assert!(!text.contains("a2Z6") && !text.contains("Z2VoZWlt") && text.contains("password"), "{text}");
+        assert!(
+            !text.contains("a2Z6") && !text.contains("Z2VoZWlt") && text.contains("password"),
+            "{text}"
+        );
         // With `plain`, the Secrets stay among the manifests.
         let plain = part(&described(&[map, secret("geheim"), empty], volatile), true);
         assert_eq!((plain.workload.spec.manifests.len(), plain.fixed.is_empty()), (3, true));

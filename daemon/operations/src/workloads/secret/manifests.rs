@@ -10,10 +10,15 @@ use zeroize::Zeroizing;
 use crate::documents::document::manifests as judged;
 use crate::workloads::apply;
 
-/// Returns the values as they are sealed. If the workload uses the secret as manifests, each value is YAML or JSON as
-/// people write it, and becomes the JSON list that agents read. Fails if a value has no manifest, or one that no
-/// workload may have. Once it is sealed, only its site could find that out.
-pub fn as_named(workload: &Workload, name: &SecretName, values: SecretValues) -> Result<SecretValues, Failure> {
+/// Returns the values as they are sealed. If the workload uses the secret as manifests, each value
+/// is YAML or JSON as people write it, and becomes the JSON list that agents read. Fails if a value
+/// has no manifest, or one that no workload may have. Once it is sealed, only its site could find
+/// that out.
+pub fn as_named(
+    workload: &Workload,
+    name: &SecretName,
+    values: SecretValues,
+) -> Result<SecretValues, Failure> {
     if !workload.spec.sealed_manifests.contains(name) {
         return Ok(values);
     }
@@ -35,7 +40,12 @@ fn list(workload: &Workload, key: &str, value: &[u8]) -> Result<Vec<u8>, Failure
     }
     let wrong = |reason| Failure::new(format!("{key}: {reason}"));
     let documents = judged::documents(documents).map_err(wrong)?;
-    let placed = documents.iter().cloned().enumerate().map(|(at, one)| (format!("{key}[{at}]"), one)).collect();
+    let placed = documents
+        .iter()
+        .cloned()
+        .enumerate()
+        .map(|(at, one)| (format!("{key}[{at}]"), one))
+        .collect();
     judged::judge_all(workload, placed).map_err(wrong)?;
     serde_json::to_vec(&documents).map_err(Failure::internal)
 }
@@ -77,14 +87,20 @@ mod tests {
     #[test]
     fn sealed_manifests_become_json_lists() {
         let list: Vec<Document> = serde_json::from_slice(&sealed("net", TWO).unwrap()).unwrap();
-        assert_eq!(list.iter().map(|one| one.to_value()["kind"].clone()).collect::<Vec<_>>(), ["ConfigMap", "Service"]);
+        assert_eq!(
+            list.iter().map(|one| one.to_value()["kind"].clone()).collect::<Vec<_>>(),
+            ["ConfigMap", "Service"]
+        );
         assert_eq!(sealed("db", TWO).unwrap(), TWO.as_bytes());
     }
 
     #[test]
     fn invalid_manifests_are_refused_before_sealing() {
         for wrong in ["", "# nothing", "[1, 2]", "a: b: c"] {
-            assert!(sealed("net", wrong).unwrap_err().to_string().contains("net.yaml"), "{wrong:?}");
+            assert!(
+                sealed("net", wrong).unwrap_err().to_string().contains("net.yaml"),
+                "{wrong:?}"
+            );
         }
         let elsewhere = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, namespace: other}\n";
         let refused = sealed("net", elsewhere).unwrap_err().to_string();

@@ -1,4 +1,5 @@
-//! The recipients of a secret: the sites at which its workload might run, or those that a person names.
+//! The recipients of a secret: the sites at which its workload might run, or those that a person
+//! names.
 
 use std::collections::BTreeMap;
 
@@ -16,23 +17,36 @@ use crate::resource::none;
 /// The recipients, each with the key to seal for.
 pub type Recipients = BTreeMap<SiteName, PublicKey>;
 
-/// Returns the named sites, or otherwise those at which the workload might run. Fails if a site is unknown or excluded,
-/// or if there is none.
-pub async fn resolve(client: &Client, workload: &WorkloadName, named: &[SiteName]) -> Result<Recipients, Failure> {
+/// Returns the named sites, or otherwise those at which the workload might run. Fails if a site is
+/// unknown or excluded, or if there is none.
+pub async fn resolve(
+    client: &Client,
+    workload: &WorkloadName,
+    named: &[SiteName],
+) -> Result<Recipients, Failure> {
     if !named.is_empty() {
         return self::named(client, named).await;
     }
     fitting(client, workload, &[]).await
 }
 
-/// Returns the sites at which the workload might run, if the `ignored` rules did not apply. Fails if there is none.
-pub(crate) async fn fitting(client: &Client, workload: &WorkloadName, ignored: &[Rule]) -> Result<Recipients, Failure> {
+/// Returns the sites at which the workload might run, if the `ignored` rules did not apply. Fails
+/// if there is none.
+pub(crate) async fn fitting(
+    client: &Client,
+    workload: &WorkloadName,
+    ignored: &[Rule],
+) -> Result<Recipients, Failure> {
     let all = super::sites(client).await?;
     let mut report = client.why(workload).await?.value;
-    report.clusters.iter_mut().for_each(|cluster| cluster.tried.retain(|tried| !ignored.contains(&tried.rule)));
+    report
+        .clusters
+        .iter_mut()
+        .for_each(|cluster| cluster.tried.retain(|tried| !ignored.contains(&tried.rule)));
     let fitting = might_run(&report).filter_map(|name| all.iter().find(|site| site.name == *name));
     let recipients = fitting.filter(|site| site.standing.is_member());
-    let recipients: Recipients = recipients.map(|site| (site.name.clone(), site.sealing_key.clone())).collect();
+    let recipients: Recipients =
+        recipients.map(|site| (site.name.clone(), site.sealing_key.clone())).collect();
     if recipients.is_empty() {
         return Err(Failure::new(t!("secret-nowhere", workload = workload.to_string()))
             .remedy(t!("secret-nowhere-remedy", workload = workload.to_string()))
@@ -45,7 +59,10 @@ pub(crate) async fn fitting(client: &Client, workload: &WorkloadName, ignored: &
 pub async fn named(client: &Client, names: &[SiteName]) -> Result<Recipients, Failure> {
     let all = super::sites(client).await?;
     let one = |name: &SiteName| -> Result<_, Failure> {
-        let site: &Site = all.iter().find(|site| site.name == *name).ok_or_else(|| none(Kind::Site, name.as_str()))?;
+        let site: &Site = all
+            .iter()
+            .find(|site| site.name == *name)
+            .ok_or_else(|| none(Kind::Site, name.as_str()))?;
         if !site.standing.is_member() {
             return Err(Failure::new(t!("secret-to-excluded", site = name.to_string())));
         }
@@ -54,13 +71,17 @@ pub async fn named(client: &Client, names: &[SiteName]) -> Result<Recipients, Fa
     names.iter().map(one).collect()
 }
 
-/// Returns the sites with a cluster that keeps all permanent rules, even if nothing is sealed for them yet. Temporary
-/// obstacles, and the places of the other copies, do not keep a site from being a fallback later.
+/// Returns the sites with a cluster that keeps all permanent rules, even if nothing is sealed for
+/// them yet. Temporary obstacles, and the places of the other copies, do not keep a site from being
+/// a fallback later.
 fn might_run(report: &Report) -> impl Iterator<Item = &SiteName> {
-    let lasts =
-        |rule: Rule| !rule.is_momentary() && !matches!(rule, Rule::Secrets | Rule::DistinctSites | Rule::Distance);
+    let lasts = |rule: Rule| {
+        !rule.is_momentary()
+            && !matches!(rule, Rule::Secrets | Rule::DistinctSites | Rule::Distance)
+    };
     let fits = move |cluster: &&ClusterReport| {
-        cluster.holds.is_some() || cluster.tried.iter().all(|tried| tried.reasons.is_empty() || !lasts(tried.rule))
+        cluster.holds.is_some()
+            || cluster.tried.iter().all(|tried| tried.reasons.is_empty() || !lasts(tried.rule))
     };
     report.clusters.iter().filter(fits).map(|cluster| &cluster.site)
 }
@@ -77,7 +98,8 @@ mod tests {
             .iter()
             .map(|rule| {
                 let word = json!(rule);
-                let reasons = if failed.iter().any(|one| word == *one) { vec![veto.clone()] } else { vec![] };
+                let reasons =
+                    if failed.iter().any(|one| word == *one) { vec![veto.clone()] } else { vec![] };
                 json!({ "rule": rule, "standard": "x", "reasons": reasons })
             })
             .collect();
@@ -89,7 +111,11 @@ mod tests {
         let clusters = [
             cluster("fits", &[], json!(null)),
             cluster("sealed-not-yet", &["secrets"], json!(null)),
-            cluster("full-and-lost", &["capacity", "sitePresent", "lease", "observation"], json!(null)),
+            cluster(
+                "full-and-lost",
+                &["capacity", "sitePresent", "lease", "observation"],
+                json!(null),
+            ),
             cluster("near", &["distance", "distinctSites"], json!(null)),
             cluster("vetoed", &["licenceVeto"], json!(null)),
             cluster("zone", &["zone", "secrets"], json!(null)),

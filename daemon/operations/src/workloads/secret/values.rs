@@ -1,4 +1,5 @@
-//! Reads the values of secrets: from files, from a file with lines `KEY=VALUE`, or from standard input. Errors contain no values.
+//! Reads the values of secrets: from files, from a file with lines `KEY=VALUE`, or from standard
+//! input. Errors contain no values.
 
 use std::fs::File;
 use std::io::{self, Read as _};
@@ -13,8 +14,8 @@ use zeroize::Zeroizing;
 const MOST: u64 = 128 * 1024;
 const STDIN: &str = "-";
 
-/// Reads the values that the command line names. Fails if there are none, if a key is invalid or given twice, or if a
-/// file cannot be read.
+/// Reads the values that the command line names. Fails if there are none, if a key is invalid or
+/// given twice, or if a file cannot be read.
 pub fn read(
     files: &[String],
     env_file: Option<&Path>,
@@ -22,8 +23,8 @@ pub fn read(
 ) -> Result<SecretValues, Failure> {
     let mut values = SecretValues::default();
     let of_stdin = |path: &str| path == STDIN;
-    let stdin =
-        files.iter().filter(|file| of_stdin(split(file).1)).count() + usize::from(env_file == Some(Path::new(STDIN)));
+    let stdin = files.iter().filter(|file| of_stdin(split(file).1)).count()
+        + usize::from(env_file == Some(Path::new(STDIN)));
     if stdin > 1 {
         return Err(Failure::usage(t!("secret-stdin-once")));
     }
@@ -32,7 +33,10 @@ pub fn read(
         let key = match key {
             Some(key) => key.to_owned(),
             None if of_stdin(path) => return Err(Failure::usage(t!("secret-stdin-key"))),
-            None => Path::new(path).file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default(),
+            None => Path::new(path)
+                .file_name()
+                .map(|name| name.to_string_lossy().into_owned())
+                .unwrap_or_default(),
         };
         put(&mut values, &key, bytes(Path::new(path))?)?;
     }
@@ -86,17 +90,25 @@ pub fn bytes(path: &Path) -> Result<Zeroizing<Vec<u8>>, Failure> {
         File::open(path).and_then(|file| file.take(MOST + 1).read_to_end(&mut read))
     };
     result.map_err(|error| {
-        Failure::new(t!("words-file-io", path = path.display().to_string(), reason = verbund_errors::io(&error)))
+        Failure::new(t!(
+            "words-file-io",
+            path = path.display().to_string(),
+            reason = verbund_errors::io(&error)
+        ))
     })?;
     if read.len() as u64 > MOST {
-        return Err(Failure::new(t!("secret-too-long", path = path.display().to_string(), most = MOST)));
+        return Err(Failure::new(t!(
+            "secret-too-long",
+            path = path.display().to_string(),
+            most = MOST
+        )));
     }
     Ok(read)
 }
 
-/// Reads lines `KEY=VALUE`, and skips empty lines and comments. The value is everything after the `=`. `tell` receives
-/// a warning if a part of it may be unintended. Errors contain the number of the line but not its text, because what
-/// looks like a key may be the rest of a value.
+/// Reads lines `KEY=VALUE`, and skips empty lines and comments. The value is everything after the
+/// `=`. `tell` receives a warning if a part of it may be unintended. Errors contain the number of
+/// the line but not its text, because what looks like a key may be the rest of a value.
 fn lines(
     values: &mut SecretValues,
     text: &[u8],
@@ -112,8 +124,14 @@ fn lines(
             continue;
         }
         let is_last = rest.peek().is_none_or(|(_, next)| next.trim_ascii().is_empty());
-        let wrong =
-            |why: Odd| Failure::usage(t!("secret-line", path = shown.as_str(), line = number + 1, reason = why.text()));
+        let wrong = |why: Odd| {
+            Failure::usage(t!(
+                "secret-line",
+                path = shown.as_str(),
+                line = number + 1,
+                reason = why.text()
+            ))
+        };
         let (key, value) = read_line(line, is_last).map_err(wrong)?;
         if values.insert(key.to_owned(), Zeroizing::new(value.to_vec())).is_some() {
             return Err(wrong(Odd::Twice));
@@ -121,7 +139,13 @@ fn lines(
         let parts = unusual(value);
         if !parts.is_empty() {
             let parts = listed(parts);
-            tell(&t!("secret-line-literal", path = shown.as_str(), line = number + 1, key = key, parts = parts));
+            tell(&t!(
+                "secret-line-literal",
+                path = shown.as_str(),
+                line = number + 1,
+                key = key,
+                parts = parts
+            ));
         }
     }
     Ok(())
@@ -213,7 +237,12 @@ mod tests {
         for wrong in ["a/b", "", "..a", "ä"] {
             assert!(read(&[format!("{wrong}={path}")], None).is_err(), "{wrong}");
         }
-        assert!(read(&["k=/nonexistent/file".to_owned()], None).unwrap_err().to_string().contains("/nonexistent"));
+        assert!(
+            read(&["k=/nonexistent/file".to_owned()], None)
+                .unwrap_err()
+                .to_string()
+                .contains("/nonexistent")
+        );
     }
 
     #[test]
@@ -248,8 +277,16 @@ mod tests {
             ("JAVA_OPTS=-Xmx1g \\\n  -Dspring.password=eispiel\nPORT=8080\n", 1, "backslash"),
         ] {
             let wrong = of(text).unwrap_err().to_string();
-            assert!(wrong.contains(&format!("line {line}:")) && wrong.contains(word), "{text}: {wrong}");
-            assert!(!wrong.contains("Zweite") && !wrong.contains("eispiel") && !wrong.contains("wohngeld"), "{wrong}");
+            assert!(
+                wrong.contains(&format!("line {line}:")) && wrong.contains(word),
+                "{text}: {wrong}"
+            );
+            assert!(
+                !wrong.contains("Zweite")
+                    && !wrong.contains("eispiel")
+                    && !wrong.contains("wohngeld"),
+                "{wrong}"
+            );
         }
         for (text, value) in [
             ("\u{feff}DB_USER=wohngeld\r\n", "wohngeld"),
@@ -265,23 +302,36 @@ mod tests {
     #[test]
     fn lines_that_are_not_utf_8_are_refused() {
         // As PowerShell writes it.
-        let utf_16: Vec<u8> = "\u{feff}DB_USER=wohngeld\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
+        let utf_16: Vec<u8> =
+            "\u{feff}DB_USER=wohngeld\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
         for wrong in [&b"NAME=M\xfcller\nSTADT=K\xf6ln\n"[..], b"N\0A\0=\0x\0\n", &utf_16] {
             let mut values = SecretValues::default();
-            let error = lines(&mut values, wrong, Path::new("env"), &mut |_| {}).unwrap_err().to_string();
+            let error =
+                lines(&mut values, wrong, Path::new("env"), &mut |_| {}).unwrap_err().to_string();
             assert!(error.contains("line 1:") && error.contains("UTF-8"), "{error}");
         }
     }
 
     #[test]
     fn warns_about_quotes_comments_and_blanks() {
-        let text = "A=\"wohngeld\" # Konto\nB=5432   # Standard\nC=x \nD=a#b\nF=g\u{a0}h\nE=C:\\data\\\n";
+        let text =
+            "A=\"wohngeld\" # Konto\nB=5432   # Standard\nC=x \nD=a#b\nF=g\u{a0}h\nE=C:\\data\\\n";
         let (mut values, mut told) = (SecretValues::default(), Vec::new());
-        lines(&mut values, text.as_bytes(), Path::new("env"), &mut |text| told.push(text.to_owned())).unwrap();
+        lines(&mut values, text.as_bytes(), Path::new("env"), &mut |text| {
+            told.push(text.to_owned())
+        })
+        .unwrap();
         let all: Vec<_> = values.iter().map(|(_, value)| value).collect();
         assert_eq!(
             all,
-            [&b"\"wohngeld\" # Konto"[..], b"5432   # Standard", b"x ", b"a#b", b"C:\\data\\", "g\u{a0}h".as_bytes()]
+            [
+                &b"\"wohngeld\" # Konto"[..],
+                b"5432   # Standard",
+                b"x ",
+                b"a#b",
+                b"C:\\data\\",
+                "g\u{a0}h".as_bytes()
+            ]
         );
         let told: Vec<_> = told.iter().map(|text| text.split_once(": ").unwrap().1).collect();
         assert_eq!(told.len(), 4, "{told:?}");

@@ -20,7 +20,8 @@ const CERTIFICATE: &str = "tls.crt";
 /// A certificate that ends within this time is a gap. Issuers such as Let's Encrypt renew earlier.
 const EXPIRY_WARNING_MS: Millis = 14 * 86_400_000;
 /// Annotations of an Ingress with which cert-manager issues its certificates.
-const ISSUERS: [&str; 3] = ["cert-manager.io/issuer", "cert-manager.io/cluster-issuer", "kubernetes.io/tls-acme"];
+const ISSUERS: [&str; 3] =
+    ["cert-manager.io/issuer", "cert-manager.io/cluster-issuer", "kubernetes.io/tls-acme"];
 
 /// Where the standby gets a TLS secret from.
 #[derive(Clone, Copy)]
@@ -44,13 +45,21 @@ enum Source {
 
 /// Returns a check for each TLS secret. `site` is the site of the standby.
 pub(super) fn check(details: &Details, site: Option<&SiteName>, now: Millis) -> Vec<Check> {
-    let objects: Vec<Value> = details.workload.spec.manifests.iter().map(|manifest| manifest.to_value()).collect();
+    let objects: Vec<Value> =
+        details.workload.spec.manifests.iter().map(|manifest| manifest.to_value()).collect();
     let names: BTreeSet<&str> = objects.iter().flat_map(tls_secrets).collect();
-    names.into_iter().map(|name| told(name.to_owned(), source(name, &objects, details, site), now)).collect()
+    names
+        .into_iter()
+        .map(|name| told(name.to_owned(), source(name, &objects, details, site), now))
+        .collect()
 }
 
 fn tls_secrets(object: &Value) -> impl Iterator<Item = &str> {
-    let all = object["spec"]["tls"].as_array().filter(|_| object["kind"] == "Ingress").into_iter().flatten();
+    let all = object["spec"]["tls"]
+        .as_array()
+        .filter(|_| object["kind"] == "Ingress")
+        .into_iter()
+        .flatten();
     all.filter_map(|tls| tls["secretName"].as_str())
 }
 
@@ -60,11 +69,19 @@ fn source(name: &str, objects: &[Value], details: &Details, site: Option<&SiteNa
         Some(site) if secret.sealed.recipients.contains_key(site) => Source::Sealed,
         _ => Source::SealedForOthers,
     };
-    let own = details.secrets.iter().find(|secret| secret.name.as_str() == name && spec.secrets.contains(&secret.name));
+    let own = details
+        .secrets
+        .iter()
+        .find(|secret| secret.name.as_str() == name && spec.secrets.contains(&secret.name));
     if let Some(secret) = own {
-        return if secret.sealed.keys.contains(CERTIFICATE) { sealed(secret) } else { Source::Unusable };
+        return if secret.sealed.keys.contains(CERTIFICATE) {
+            sealed(secret)
+        } else {
+            Source::Unusable
+        };
     }
-    // `apply` seals a Secret from the manifests under its name, and a generated value under the name and its key.
+    // `apply` seals a Secret from the manifests under its name, and a generated value under the
+    // name and its key.
     let contains_it = |secret: &&SealedSecret| {
         let has = |key: &str| secret.sealed.keys.contains(key);
         spec.sealed_manifests.contains(&secret.name)
@@ -74,7 +91,9 @@ fn source(name: &str, objects: &[Value], details: &Details, site: Option<&SiteNa
     if let Some(secret) = details.secrets.iter().find(contains_it) {
         return sealed(secret);
     }
-    if let Some(secret) = objects.iter().find(|object| object["kind"] == "Secret" && object["metadata"]["name"] == name)
+    if let Some(secret) = objects
+        .iter()
+        .find(|object| object["kind"] == "Secret" && object["metadata"]["name"] == name)
     {
         return end_of(secret.clone()).map_or(Source::Unusable, Source::Plain);
     }
@@ -91,7 +110,8 @@ fn source(name: &str, objects: &[Value], details: &Details, site: Option<&SiteNa
 
 /// Returns true if cert-manager creates the Secret for this object.
 fn issues(object: &Value, secret: &str) -> bool {
-    let is_annotated = ISSUERS.iter().any(|issuer| object["metadata"]["annotations"][issuer].is_string());
+    let is_annotated =
+        ISSUERS.iter().any(|issuer| object["metadata"]["annotations"][issuer].is_string());
     (object["kind"] == "Certificate" && object["spec"]["secretName"] == secret)
         || (is_annotated && tls_secrets(object).any(|name| name == secret))
 }
@@ -99,7 +119,9 @@ fn issues(object: &Value, secret: &str) -> bool {
 /// Returns the end of the first certificate in a Secret.
 fn end_of(mut secret: Value) -> Option<Millis> {
     in_data(&ObjectKey::new("v1", "Secret", None, "").kind, &mut secret);
-    let pem = String::from_utf8(BASE64.decode(secret["data"][CERTIFICATE].as_str()?.as_bytes()).ok()?).ok()?;
+    let pem =
+        String::from_utf8(BASE64.decode(secret["data"][CERTIFICATE].as_str()?.as_bytes()).ok()?)
+            .ok()?;
     let end = Certificate::all_from_pem(&pem).ok()?.first()?.info().ok()?.not_after;
     Some(u64::try_from(end.unix_timestamp()).unwrap_or(0).saturating_mul(1_000))
 }
@@ -109,15 +131,21 @@ fn told(secret: String, source: Source, now: Millis) -> Check {
     let state = match source {
         Source::Plain(end) if end > soon => State::Ready,
         Source::Sealed | Source::IssuedEarly | Source::Hidden => State::Unchecked,
-        Source::Plain(_) | Source::SealedForOthers | Source::Unusable | Source::IssuedLate | Source::Missing => {
-            State::Gap
-        }
+        Source::Plain(_)
+        | Source::SealedForOthers
+        | Source::Unusable
+        | Source::IssuedLate
+        | Source::Missing => State::Gap,
     };
     Check::new(Subject::Certificate, state, move || {
         let secret = secret.as_str();
         match source {
-            Source::Plain(end) if end > soon => t!("standby-tls-valid", secret = secret, end = local(end)),
-            Source::Plain(end) if end > now => t!("standby-tls-expiring", secret = secret, end = local(end)),
+            Source::Plain(end) if end > soon => {
+                t!("standby-tls-valid", secret = secret, end = local(end))
+            }
+            Source::Plain(end) if end > now => {
+                t!("standby-tls-expiring", secret = secret, end = local(end))
+            }
             Source::Plain(end) => t!("standby-tls-expired", secret = secret, end = local(end)),
             Source::Sealed => t!("standby-tls-sealed", secret = secret),
             Source::SealedForOthers => t!("standby-tls-not-sealed", secret = secret),

@@ -53,14 +53,19 @@ pub enum State {
 pub struct Check {
     pub subject: Subject,
     pub state: State,
-    /// True if `status` reports it. Gaps that the owner has chosen, and those that usually pass, are not reported.
+    /// True if `status` reports it. Gaps that the owner has chosen, and those that usually pass,
+    /// are not reported.
     pub warns: bool,
     /// `status` checks thousands of workloads, so texts are created only when they are shown.
     text: Box<dyn Fn() -> String + Send + Sync>,
 }
 
 impl Check {
-    pub(super) fn new(subject: Subject, state: State, text: impl Fn() -> String + Send + Sync + 'static) -> Self {
+    pub(super) fn new(
+        subject: Subject,
+        state: State,
+        text: impl Fn() -> String + Send + Sync + 'static,
+    ) -> Self {
         Self { subject, state, warns: false, text: Box::new(text) }
     }
 

@@ -11,8 +11,8 @@ use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource, now};
 use verbund_machine::planner::Report;
 use verbund_model::resource::{
-    Cluster, ClusterAddresses, CopyRole, Data, DatabaseCheck, DnsZone, FailoverAuthority, Millis, PlacedCopy,
-    Placement, Replication, SealedSecret, ServedName, Standby, Workload,
+    Cluster, ClusterAddresses, CopyRole, Data, DatabaseCheck, DnsZone, FailoverAuthority, Millis,
+    PlacedCopy, Placement, Replication, SealedSecret, ServedName, Standby, Workload,
 };
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{ClusterName, HostName, OrgName, TicketName, WorkloadName};
@@ -23,7 +23,8 @@ use crate::cache::lists::Lists;
 use crate::workloads::plan;
 use crate::workloads::silence::Silences;
 
-/// The fields of a workload that the checks on the state need. It has no manifests, because these are large.
+/// The fields of a workload that the checks on the state need. It has no manifests, because these
+/// are large.
 pub struct Outline {
     pub name: WorkloadName,
     pub organisation: OrgName,
@@ -37,7 +38,8 @@ pub struct Outline {
 impl Outline {
     #[must_use]
     pub fn of(workload: &Workload) -> Self {
-        let (name, organisation, spec) = (workload.name.clone(), workload.organisation.clone(), &workload.spec);
+        let (name, organisation, spec) =
+            (workload.name.clone(), workload.organisation.clone(), &workload.spec);
         Self {
             name,
             organisation,
@@ -51,8 +53,12 @@ impl Outline {
 
     /// Reads the workloads that demand a standby and are not being deleted.
     pub async fn with_standby(lists: &impl Lists) -> Result<Vec<Self>, Failure> {
-        let all = lists.parts(Kind::Workload, &["organisation", "standby", "rpo", "failover", "data", "names"]).await?;
-        let wanted = all.iter().filter(|one| !one.spec["standby"].is_null() && one.status["deleting"] != true);
+        let all = lists
+            .parts(Kind::Workload, &["organisation", "standby", "rpo", "failover", "data", "names"])
+            .await?;
+        let wanted = all
+            .iter()
+            .filter(|one| !one.spec["standby"].is_null() && one.status["deleting"] != true);
         wanted.map(|one| Self::parse(one)).collect()
     }
 
@@ -84,8 +90,8 @@ pub struct Facts {
 }
 
 impl Facts {
-    /// Reads what these workloads need besides their placements. The kinds for `data` and `names` are read only if a
-    /// workload uses them.
+    /// Reads what these workloads need besides their placements. The kinds for `data` and `names`
+    /// are read only if a workload uses them.
     pub async fn read(
         lists: &impl Lists,
         workloads: &[Outline],
@@ -96,24 +102,35 @@ impl Facts {
         let placements = placements.into_iter().map(|one| (one.workload.clone(), one)).collect();
         let mut facts = Self { now: now(), silences, clusters, placements, ..Self::default() };
         if workloads.iter().any(|workload| workload.data.is_some()) {
-            facts.replications = by_key(lists, Kind::Replication, |one: &Replication| one.workload.clone()).await?;
+            facts.replications =
+                by_key(lists, Kind::Replication, |one: &Replication| one.workload.clone()).await?;
             // Daemons of earlier releases do not know this kind.
-            let checks = by_key(lists, Kind::DatabaseCheck, |one: &DatabaseCheck| one.workload.clone()).await;
+            let checks =
+                by_key(lists, Kind::DatabaseCheck, |one: &DatabaseCheck| one.workload.clone())
+                    .await;
             facts.checks = checks.unwrap_or_default();
         }
         if workloads.iter().any(|workload| !workload.names.is_empty()) {
             facts.zones = by_key(lists, Kind::Zone, |one: &DnsZone| one.name.clone()).await?;
             facts.addresses =
-                by_key(lists, Kind::ClusterAddresses, |one: &ClusterAddresses| one.cluster.clone()).await?;
+                by_key(lists, Kind::ClusterAddresses, |one: &ClusterAddresses| one.cluster.clone())
+                    .await?;
         }
         Ok(facts)
     }
 
-    /// Returns the standby of a workload. During a move there can be two, and the one with the database counts.
+    /// Returns the standby of a workload. During a move there can be two, and the one with the
+    /// database counts.
     #[must_use]
     pub fn standby(&self, workload: &WorkloadName) -> Option<&PlacedCopy> {
-        let replica = self.replications.get(workload).and_then(|replication| replication.standby.as_ref());
-        let standbys = self.placements.get(workload)?.copies.iter().filter(|copy| copy.role == CopyRole::Standby);
+        let replica =
+            self.replications.get(workload).and_then(|replication| replication.standby.as_ref());
+        let standbys = self
+            .placements
+            .get(workload)?
+            .copies
+            .iter()
+            .filter(|copy| copy.role == CopyRole::Standby);
         standbys.min_by_key(|copy| Some(&copy.cluster) != replica)
     }
 
@@ -123,8 +140,16 @@ impl Facts {
     }
 
     /// Returns the addresses of a cluster in the network of a zone, or `None` if it has none.
-    pub(super) fn addresses_in(&self, cluster: &ClusterName, zone: &DnsZone) -> Option<&BTreeSet<IpAddr>> {
-        self.addresses.get(cluster)?.addresses.get(&zone.network).filter(|addresses| !addresses.is_empty())
+    pub(super) fn addresses_in(
+        &self,
+        cluster: &ClusterName,
+        zone: &DnsZone,
+    ) -> Option<&BTreeSet<IpAddr>> {
+        self.addresses
+            .get(cluster)?
+            .addresses
+            .get(&zone.network)
+            .filter(|addresses| !addresses.is_empty())
     }
 }
 
@@ -158,12 +183,26 @@ pub struct Details {
 
 impl Details {
     /// Reads the workload's secrets and drills. Asks neither the API server nor name servers.
-    pub async fn read(lists: &impl Lists, workload: Workload, report: Result<Report, String>) -> Result<Self, Failure> {
+    pub async fn read(
+        lists: &impl Lists,
+        workload: Workload,
+        report: Result<Report, String>,
+    ) -> Result<Self, Failure> {
         let is_own = |one: &&Arc<Resource>| one.spec["workload"] == workload.name.as_str();
-        let secrets = if workload.spec.sealed().next().is_some() { lists.all(Kind::Secret).await? } else { Vec::new() };
-        let secrets = secrets.iter().filter(is_own).map(|one| from_resource(one)).collect::<Result<_, _>>()?;
+        let secrets = if workload.spec.sealed().next().is_some() {
+            lists.all(Kind::Secret).await?
+        } else {
+            Vec::new()
+        };
+        let secrets = secrets
+            .iter()
+            .filter(is_own)
+            .map(|one| from_resource(one))
+            .collect::<Result<_, _>>()?;
         let changes = lists.all(Kind::Change).await?;
-        let is_drill = |one: &&Arc<Resource>| one.spec["description"].as_str().is_some_and(verbund_texts::is_drill);
+        let is_drill = |one: &&Arc<Resource>| {
+            one.spec["description"].as_str().is_some_and(verbund_texts::is_drill)
+        };
         let drills = changes.iter().filter(is_own).filter(is_drill);
         let drills = drills.filter_map(|one| {
             let began = verbund_texts::millis_of(&one.metadata.created)?;
@@ -179,7 +218,9 @@ impl Details {
         self.tried = Some(match answers.map(|answers| answers.into_iter().next()) {
             Err(failure) => Err(failure.problem().to_owned()),
             Ok(Some(plan::Tried { failed: Some(failed), .. })) => Err(failed.detail),
-            Ok(answer) => answer.and_then(|answer| answer.found).ok_or_else(|| t!("standby-copy-silent")),
+            Ok(answer) => {
+                answer.and_then(|answer| answer.found).ok_or_else(|| t!("standby-copy-silent"))
+            }
         });
     }
 }

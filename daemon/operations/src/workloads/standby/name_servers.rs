@@ -37,17 +37,22 @@ pub(super) struct Reply {
     pub result: Result<Answer, Miss>,
 }
 
-/// Asks all name servers at the same time. Leaves out names that no zone serves, because another check reports them.
+/// Asks all name servers at the same time. Leaves out names that no zone serves, because another
+/// check reports them.
 pub async fn ask_name_servers(facts: &Facts, workload: &Outline) -> Vec<NameReplies> {
-    let copies = facts.placements.get(&workload.name).map_or(&[][..], |placement| &placement.copies);
+    let copies =
+        facts.placements.get(&workload.name).map_or(&[][..], |placement| &placement.copies);
     let active: Vec<_> = copies.iter().filter(|copy| copy.role == CopyRole::Active).collect();
     let (is_parallel, sockets) = (active.len() > 1, &Semaphore::new(PARALLEL));
     let each = workload.names.iter().filter_map(|name| {
-        let zone = facts.zone_of(&name.host).filter(|zone| zone.organisations.contains(&workload.organisation))?;
+        let zone = facts
+            .zone_of(&name.host)
+            .filter(|zone| zone.organisations.contains(&workload.organisation))?;
         let addresses = active.iter().filter_map(|copy| facts.addresses_in(&copy.cluster, zone));
         let expected: BTreeSet<IpAddr> = addresses.flatten().copied().collect();
         Some(async move {
-            let replies = if expected.is_empty() { Vec::new() } else { ask_zone(zone, name, sockets).await };
+            let replies =
+                if expected.is_empty() { Vec::new() } else { ask_zone(zone, name, sockets).await };
             NameReplies { name: name.clone(), expected, is_parallel, replies }
         })
     });
@@ -59,13 +64,16 @@ async fn ask_zone(zone: &DnsZone, name: &ServedName, sockets: &Semaphore) -> Vec
         let addresses = addresses.iter().map(|address| SocketAddr::new(*address, probe::PORT));
         (server.to_string(), addresses.collect::<BTreeSet<_>>(), false)
     });
-    let primary = zone.updates.iter().map(|updates| (updates.server.clone(), BTreeSet::new(), true));
+    let primary =
+        zone.updates.iter().map(|updates| (updates.server.clone(), BTreeSet::new(), true));
     let each = delegated.chain(primary).map(|(server, mut addresses, gets_updates)| async move {
         if addresses.is_empty() {
-            let with_port = if gets_updates { server.clone() } else { format!("{server}:{}", probe::PORT) };
+            let with_port =
+                if gets_updates { server.clone() } else { format!("{server}:{}", probe::PORT) };
             addresses = probe::resolve(&with_port).await;
         }
-        let reply = &|address, result| Reply { server: server.clone(), address, gets_updates, result };
+        let reply =
+            &|address, result| Reply { server: server.clone(), address, gets_updates, result };
         if addresses.is_empty() {
             return vec![reply(None, Err(Miss::Unresolved))];
         }
@@ -86,8 +94,12 @@ impl Reply {
 
     /// Returns the server with the address that was asked, unless its name is that address.
     fn label(&self) -> String {
-        let address = self.address.map(|address| address.to_string()).filter(|address| !self.server.contains(address));
-        address.map_or_else(|| self.server.clone(), |address| format!("{} ({address})", self.server))
+        let address = self
+            .address
+            .map(|address| address.to_string())
+            .filter(|address| !self.server.contains(address));
+        address
+            .map_or_else(|| self.server.clone(), |address| format!("{} ({address})", self.server))
     }
 }
 
@@ -96,11 +108,15 @@ impl NameReplies {
     pub(super) fn checks(&self) -> Vec<Check> {
         let host = self.name.host.to_string();
         if self.expected.is_empty() {
-            return vec![check(State::Unchecked, move || t!("standby-dns-nothing-active", host = host.as_str()))];
+            return vec![check(State::Unchecked, move || {
+                t!("standby-dns-nothing-active", host = host.as_str())
+            })];
         }
         if !self.replies.iter().any(Reply::has_responded) {
             let servers = listed(self.replies.iter().map(Reply::label));
-            let text = move || t!("standby-dns-unreachable", host = host.as_str(), servers = servers.as_str());
+            let text = move || {
+                t!("standby-dns-unreachable", host = host.as_str(), servers = servers.as_str())
+            };
             return vec![check(State::Unknown, text)];
         }
         let (mut checks, mut servers, mut ttl) = (Vec::new(), BTreeSet::new(), 0);
@@ -118,7 +134,14 @@ impl NameReplies {
         }
         if !servers.is_empty() {
             let servers = listed(servers);
-            let text = move || t!("standby-dns-answered", host = host.as_str(), servers = servers.as_str(), ttl = ttl);
+            let text = move || {
+                t!(
+                    "standby-dns-answered",
+                    host = host.as_str(),
+                    servers = servers.as_str(),
+                    ttl = ttl
+                )
+            };
             checks.insert(0, check(State::Ready, text));
         }
         checks
@@ -138,10 +161,16 @@ impl NameReplies {
             match &miss {
                 Miss::Unresolved => t!("standby-dns-unresolved", host = host, server = server),
                 Miss::NoRoute => t!("standby-dns-no-route", host = host, server = server),
-                Miss::SpecialAddress => t!("standby-dns-special-address", host = host, server = server),
+                Miss::SpecialAddress => {
+                    t!("standby-dns-special-address", host = host, server = server)
+                }
                 Miss::Silent => t!("standby-dns-silent", host = host, server = server),
-                Miss::Code(code) => t!("standby-dns-code", host = host, server = server, code = code.as_str()),
-                Miss::NotAuthoritative => t!("standby-dns-not-authoritative", host = host, server = server),
+                Miss::Code(code) => {
+                    t!("standby-dns-code", host = host, server = server, code = code.as_str())
+                }
+                Miss::NotAuthoritative => {
+                    t!("standby-dns-not-authoritative", host = host, server = server)
+                }
             }
         })
     }
@@ -152,7 +181,8 @@ impl NameReplies {
             true => !answer.addresses.is_empty() && answer.addresses.is_subset(&self.expected),
             false => answer.addresses == self.expected,
         };
-        let (is_unwritten, gets_updates) = (reply.gets_updates && !answer.has_marker, reply.gets_updates);
+        let (is_unwritten, gets_updates) =
+            (reply.gets_updates && !answer.has_marker, reply.gets_updates);
         let (ttl, wanted) = (answer.ttl, self.name.ttl);
         if is_right && !is_unwritten && ttl <= wanted {
             return None;
@@ -164,7 +194,13 @@ impl NameReplies {
             let problem = if got.is_empty() {
                 t!("standby-dns-no-address", host = host, server = server, expected = expected)
             } else if !is_right {
-                t!("standby-dns-other", host = host, server = server, got = shortened(&got), expected = expected)
+                t!(
+                    "standby-dns-other",
+                    host = host,
+                    server = server,
+                    got = shortened(&got),
+                    expected = expected
+                )
             } else if is_unwritten {
                 t!("standby-dns-unwritten", host = host, server = server)
             } else {

@@ -9,21 +9,28 @@ use verbund_texts::t;
 
 use crate::workloads::why;
 
-/// Returns a warning for each workload that could not start on its standby, for example because it has grown. Each check
-/// costs a plan, so it checks only the first workloads.
-pub async fn unfit_standbys(client: &Client, workloads: impl IntoIterator<Item = WorkloadName>) -> Vec<String> {
+/// Returns a warning for each workload that could not start on its standby, for example because it
+/// has grown. Each check costs a plan, so it checks only the first workloads.
+pub async fn unfit_standbys(
+    client: &Client,
+    workloads: impl IntoIterator<Item = WorkloadName>,
+) -> Vec<String> {
     const CHECKED: usize = 20;
     let mut all = Vec::new();
     for workload in workloads.into_iter().take(CHECKED) {
-        all.extend(client.why(&workload).await.ok().and_then(|report| unfit_standby(&report.value)));
+        all.extend(
+            client.why(&workload).await.ok().and_then(|report| unfit_standby(&report.value)),
+        );
     }
     all
 }
 
 fn unfit_standby(report: &Report) -> Option<String> {
     let standby = report.clusters.iter().find(|one| one.holds == Some(CopyRole::Standby))?;
-    let reasons: Vec<String> = why::failed(standby).map(|one| verbund_errors::phrase(&one.to_phrase())).collect();
+    let reasons: Vec<String> =
+        why::failed(standby).map(|one| verbund_errors::phrase(&one.to_phrase())).collect();
     let (workload, cluster) = (report.workload.to_string(), standby.cluster.to_string());
-    (!reasons.is_empty())
-        .then(|| t!("standby-outgrown", workload = workload, cluster = cluster, reasons = reasons.join(" ")))
+    (!reasons.is_empty()).then(|| {
+        t!("standby-outgrown", workload = workload, cluster = cluster, reasons = reasons.join(" "))
+    })
 }

@@ -41,7 +41,9 @@ impl Scene {
         let copies = [copy("nord-1", "active", json!("ready")), copy("sued-1", "standby", phase)];
         let placement = json!({ "workload": "fach", "epoch": 1, "copies": copies, "waiting": null, "target": null,
             "cause": "applied", "home": null, "change": "chg-1" });
-        self.facts.placements.insert("fach".parse().unwrap(), Arc::new(serde_json::from_value(placement).unwrap()));
+        self.facts
+            .placements
+            .insert("fach".parse().unwrap(), Arc::new(serde_json::from_value(placement).unwrap()));
     }
 
     fn replicate(&mut self, replication: Replication) {
@@ -60,14 +62,20 @@ impl Scene {
 
     /// Returns true if `status` would warn.
     fn warns(&self) -> bool {
-        assess(&self.facts, &Outline::of(&self.details.workload), None).checks.iter().any(|check| check.warns)
+        assess(&self.facts, &Outline::of(&self.details.workload), None)
+            .checks
+            .iter()
+            .any(|check| check.warns)
     }
 }
 
 #[test]
 fn current_standby_is_ready() {
     let scene = Scene::new(&[]);
-    assert_eq!((scene.assess().verdict(), scene.assess().exit(), scene.warns()), (State::Ready, Exit::Ok, false));
+    assert_eq!(
+        (scene.assess().verdict(), scene.assess().exit(), scene.warns()),
+        (State::Ready, Exit::Ok, false)
+    );
 }
 
 #[test]
@@ -102,7 +110,10 @@ fn status_warns_about_a_lag_above_the_rpo_and_about_commits_that_do_not_wait() {
         scene.replicate(replication("streaming", Some(1)));
         let check = json!({ "workload": "fach", "lineage": 1, "lag": lag, "upgrading": false, "skipsStandby": skips,
         "hasOwnWalSize": false });
-        scene.facts.checks.insert("fach".parse().unwrap(), Arc::new(serde_json::from_value(check).unwrap()));
+        scene
+            .facts
+            .checks
+            .insert("fach".parse().unwrap(), Arc::new(serde_json::from_value(check).unwrap()));
         scene.warns()
     };
 
@@ -116,7 +127,9 @@ fn kept_database_names_the_command_that_deletes_it() {
     let (mut scene, mut kept) = (Scene::new(&[]), replication("detached", Some(1)));
     kept.copies.get_mut(&"sued-1".parse::<ClusterName>().unwrap()).unwrap().kept = true;
     scene.replicate(kept);
-    let names_it = |check: &Check| check.warns && check.text().contains("verbund delete data fach --cluster sued-1");
+    let names_it = |check: &Check| {
+        check.warns && check.text().contains("verbund delete data fach --cluster sued-1")
+    };
     assert!(scene.assess().checks.iter().any(names_it));
 }
 
@@ -140,7 +153,10 @@ fn missing_answers_are_never_ready() {
     for change in changes {
         let mut scene = Scene::new(&[]);
         change(&mut scene);
-        assert_eq!((scene.assess().verdict(), scene.assess().exit()), (State::Unknown, Exit::Warnings));
+        assert_eq!(
+            (scene.assess().verdict(), scene.assess().exit()),
+            (State::Unknown, Exit::Warnings)
+        );
     }
 }
 
@@ -148,10 +164,16 @@ fn missing_answers_are_never_ready() {
 fn refused_object_is_a_gap() {
     let mut scene = Scene::new(&[]);
     let outcome = TryOutcome::Refused { reason: "denied by policy".to_owned() };
-    scene.details.tried =
-        Some(Ok(vec![TriedObject { object: "Deployment web".to_owned(), outcome, warnings: vec![] }]));
+    scene.details.tried = Some(Ok(vec![TriedObject {
+        object: "Deployment web".to_owned(),
+        outcome,
+        warnings: vec![],
+    }]));
     let (state, text) = scene.worst(Subject::Manifests);
-    assert!(state == State::Gap && text.contains("Deployment web") && text.contains("denied by policy"), "{text}");
+    assert!(
+        state == State::Gap && text.contains("Deployment web") && text.contains("denied by policy"),
+        "{text}"
+    );
 }
 
 fn ingress(annotations: Value) -> Value {
@@ -169,7 +191,10 @@ fn readable_certificate_is_checked_for_its_end() {
         Scene::new(&[ingress(json!({})), secret]).worst(Subject::Certificate).0
     };
     // `NOW` is on 21 September 2026.
-    assert_eq!([state(2026, 11), state(2026, 10), state(2026, 9)], [State::Ready, State::Gap, State::Gap]);
+    assert_eq!(
+        [state(2026, 11), state(2026, 10), state(2026, 9)],
+        [State::Ready, State::Gap, State::Gap]
+    );
 }
 
 #[test]
@@ -189,7 +214,10 @@ fn drill_shows_its_activation_only_until_the_next_move() {
         scene.worst(Subject::Drill).1
     };
     let activated = text("chg-1", NOW - 700);
-    assert!(activated.contains("nord-1") && activated.matches("700 ms").count() == 2, "{activated}");
+    assert!(
+        activated.contains("nord-1") && activated.matches("700 ms").count() == 2,
+        "{activated}"
+    );
     assert!(!text("chg-0", NOW - 700).contains("nord-1"), "another change has moved the workload");
     assert!(!text("chg-1", NOW + 1).contains("nord-1"), "the copy was active before the drill");
 }
@@ -199,7 +227,12 @@ fn reply(server: &str, result: Result<&[&str], Miss>) -> Reply {
         let addresses = all.iter().map(|address| address.parse().unwrap()).collect();
         Answer { addresses, ttl: 2, has_marker: false }
     };
-    Reply { server: server.to_owned(), address: None, gets_updates: false, result: result.map(answer) }
+    Reply {
+        server: server.to_owned(),
+        address: None,
+        gets_updates: false,
+        result: result.map(answer),
+    }
 }
 
 const ACTIVE: &[&str] = &["192.0.2.1", "192.0.2.2"];
@@ -219,16 +252,28 @@ fn name_states(is_parallel: bool, replies: &[Reply]) -> Vec<State> {
 #[test]
 fn right_answers_share_one_line() {
     let checks = name_checks(false, &[reply("nord", Ok(ACTIVE)), reply("sued", Ok(ACTIVE))]);
-    assert!(matches!(&checks[..], [(State::Ready, text)] if text.contains("nord, sued")), "{checks:?}");
+    assert!(
+        matches!(&checks[..], [(State::Ready, text)] if text.contains("nord, sued")),
+        "{checks:?}"
+    );
 }
 
 #[test]
 fn each_failing_name_server_is_a_gap() {
-    let misses = [Miss::Silent, Miss::Unresolved, Miss::SpecialAddress, Miss::NotAuthoritative, Miss::Code("X".into())];
+    let misses = [
+        Miss::Silent,
+        Miss::Unresolved,
+        Miss::SpecialAddress,
+        Miss::NotAuthoritative,
+        Miss::Code("X".into()),
+    ];
     let answers: [&[&str]; 3] = [&[], &["192.0.2.9"], &ACTIVE[..1]];
     for result in misses.map(Err).into_iter().chain(answers.map(Ok)) {
         let checks = name_checks(false, &[reply("sued", result), reply("nord", Ok(ACTIVE))]);
-        assert!(matches!(&checks[..], [(State::Ready, _), (State::Gap, text)] if text.contains("sued")), "{checks:?}");
+        assert!(
+            matches!(&checks[..], [(State::Ready, _), (State::Gap, text)] if text.contains("sued")),
+            "{checks:?}"
+        );
     }
 }
 
@@ -240,7 +285,9 @@ fn name_is_unknown_if_no_server_responds() {
 
 #[test]
 fn address_without_a_route_is_not_a_gap() {
-    let states = |server| name_states(false, &[reply("nord", Ok(ACTIVE)), reply(server, Err(Miss::NoRoute))]);
+    let states = |server| {
+        name_states(false, &[reply("nord", Ok(ACTIVE)), reply(server, Err(Miss::NoRoute))])
+    };
     assert_eq!([states("nord")[1], states("sued")[1]], [State::Unchecked, State::Unknown]);
 }
 
@@ -255,5 +302,7 @@ fn parallel_name_may_lead_to_some_active_copies() {
 fn longer_ttl_is_a_gap() {
     let mut slow = reply("nord", Ok(ACTIVE));
     slow.result.as_mut().unwrap().ttl = 777;
-    assert!(matches!(&name_checks(false, &[slow])[..], [(State::Gap, text)] if text.contains("777")));
+    assert!(
+        matches!(&name_checks(false, &[slow])[..], [(State::Gap, text)] if text.contains("777"))
+    );
 }

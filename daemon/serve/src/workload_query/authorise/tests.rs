@@ -38,13 +38,17 @@ impl Person {
     fn login(&self, time: Millis) -> LoginRequest {
         let (federation, key) = (federation(), self.key().id);
         let body = data_encoding::BASE64.encode(&csr_for_leaf(&self.asking).unwrap());
-        let csr = format!("-----BEGIN CERTIFICATE REQUEST-----\n{body}\n-----END CERTIFICATE REQUEST-----\n");
-        let signature = self.registered.sign(&LoginRequest::message(&federation, &key, time, &csr)).unwrap();
+        let csr = format!(
+            "-----BEGIN CERTIFICATE REQUEST-----\n{body}\n-----END CERTIFICATE REQUEST-----\n"
+        );
+        let signature =
+            self.registered.sign(&LoginRequest::message(&federation, &key, time, &csr)).unwrap();
         LoginRequest { federation, key, time, csr, signature }
     }
 
     fn asks(&self, question: &Question, login: LoginRequest, time: Millis) -> AskedBy {
-        let message = AskedBy::message(&login.federation, &login.key, time, &question_bytes(question));
+        let message =
+            AskedBy::message(&login.federation, &login.key, time, &question_bytes(question));
         AskedBy { login, time, signature: self.asking.sign(&message).unwrap() }
     }
 }
@@ -61,7 +65,10 @@ fn proof_is_valid_only_for_its_user_and_question() {
     assert_eq!(proven(federation(), Some(&key), &events(), &by, NOW), Ok(anna()));
 
     assert!(matches!(refusal(&by, None), Refusal::UnknownKey { .. }));
-    assert!(matches!(refusal(&by, Some(&RegisteredKey { revoked: true, ..key.clone() })), Refusal::KeyRevoked { .. }));
+    assert!(matches!(
+        refusal(&by, Some(&RegisteredKey { revoked: true, ..key.clone() })),
+        Refusal::KeyRevoked { .. }
+    ));
     // The site that forwards the question changes it, or its time.
     let other = Question::Events("melderegister".parse().unwrap());
     let carried = person.asks(&other, login.clone(), NOW);
@@ -91,15 +98,20 @@ fn proof_is_valid_only_for_its_user_and_question() {
 #[test]
 fn access_depends_on_the_role() {
     use UserRole::{
-        Administrator, Auditor, CloudServiceAnbieter, CloudServiceKunde, Plattformbetreiber, Softwarebetreiber,
+        Administrator, Auditor, CloudServiceAnbieter, CloudServiceKunde, Plattformbetreiber,
+        Softwarebetreiber,
     };
-    let names = |sites: &[&str]| -> BTreeSet<SiteName> { sites.iter().map(|site| site.parse().unwrap()).collect() };
+    let names = |sites: &[&str]| -> BTreeSet<SiteName> {
+        sites.iter().map(|site| site.parse().unwrap()).collect()
+    };
 
     // The workload belongs to dataport, and runs at the site sued of akdb.
     let allowed = |home: &str, role: UserRole, sites: &[&str]| {
-        let asker = KeyOwner::User { organisation: home.parse().unwrap(), user: "u".parse().unwrap() };
+        let asker =
+            KeyOwner::User { organisation: home.parse().unwrap(), user: "u".parse().unwrap() };
         let sites_of = |_: &OrgName, _: &UserId, asked| (asked == role).then(|| names(sites));
-        let (owner, operator, site) = ("dataport".parse().unwrap(), "akdb".parse().unwrap(), "sued".parse().unwrap());
+        let (owner, operator, site) =
+            ("dataport".parse().unwrap(), "akdb".parse().unwrap(), "sued".parse().unwrap());
         [false, true].map(|events| may(&asker, sites_of, &owner, (&operator, &site), events))
     };
     let (both, neither, only_events) = ([true, true], [false, false], [false, true]);
@@ -111,7 +123,11 @@ fn access_depends_on_the_role() {
     assert_eq!(allowed("akdb", Plattformbetreiber, &[]), both);
     assert_eq!(allowed("akdb", Plattformbetreiber, &["sued"]), both);
     assert_eq!(allowed("akdb", Plattformbetreiber, &["west"]), neither);
-    assert_eq!(allowed("dataport", Plattformbetreiber, &[]), neither, "dataport does not run the site");
+    assert_eq!(
+        allowed("dataport", Plattformbetreiber, &[]),
+        neither,
+        "dataport does not run the site"
+    );
 
     assert_eq!(allowed("itzbund", Auditor, &[]), only_events);
     for role in [Administrator, CloudServiceAnbieter, CloudServiceKunde] {
@@ -120,8 +136,11 @@ fn access_depends_on_the_role() {
     }
 
     let of = |asker: KeyOwner| {
-        let (owner, operator, site) = ("dataport".parse().unwrap(), "akdb".parse().unwrap(), "sued".parse().unwrap());
-        [false, true].map(|events| may(&asker, |_, _, _| Some(BTreeSet::new()), &owner, (&operator, &site), events))
+        let (owner, operator, site) =
+            ("dataport".parse().unwrap(), "akdb".parse().unwrap(), "sued".parse().unwrap());
+        [false, true].map(|events| {
+            may(&asker, |_, _, _| Some(BTreeSet::new()), &owner, (&operator, &site), events)
+        })
     };
     assert_eq!(of(KeyOwner::Coordinator), only_events);
     assert_eq!(of(KeyOwner::Agent { cluster: "sued-1".parse().unwrap() }), neither);
@@ -130,9 +149,11 @@ fn access_depends_on_the_role() {
 
 #[test]
 fn leftovers_are_cleared_only_where_no_copy_is_wanted() {
-    let clearing = Clearing { workload: "kfz".parse().unwrap(), cluster: "nord-1".parse().unwrap(), epoch: 4 };
-    let at =
-        |cluster: &str, placement: Option<&Placement>| clearable(&clearing, &cluster.parse().unwrap(), placement, None);
+    let clearing =
+        Clearing { workload: "kfz".parse().unwrap(), cluster: "nord-1".parse().unwrap(), epoch: 4 };
+    let at = |cluster: &str, placement: Option<&Placement>| {
+        clearable(&clearing, &cluster.parse().unwrap(), placement, None)
+    };
     let placement = |epoch: u64, cluster: &str, role: &str, target: Option<&str>| -> Placement {
         let copy = serde_json::json!({ "cluster": cluster, "role": role, "epoch": epoch, "generation": 0, "since": 1, "phase": "ready" });
         serde_json::from_value(
@@ -145,12 +166,22 @@ fn leftovers_are_cleared_only_where_no_copy_is_wanted() {
     assert_eq!(at("nord-1", Some(&placement(4, "sued-1", "active", None))), Ok(()));
     assert_eq!(at("nord-1", None), Ok(()));
 
-    let refused = |cluster: &str, placement: &Placement| at(cluster, Some(placement)).unwrap_err().to_string();
+    let refused = |cluster: &str, placement: &Placement| {
+        at(cluster, Some(placement)).unwrap_err().to_string()
+    };
     let away = placement(4, "sued-1", "active", None);
-    assert!(refused("nord-2", &away).contains("not at nord-2"), "the forwarding site changed the cluster");
+    assert!(
+        refused("nord-2", &away).contains("not at nord-2"),
+        "the forwarding site changed the cluster"
+    );
     for role in ["active", "standby", "stopping"] {
-        assert!(refused("nord-1", &placement(4, "nord-1", role, None)).contains("wanted"), "{role}");
+        assert!(
+            refused("nord-1", &placement(4, "nord-1", role, None)).contains("wanted"),
+            "{role}"
+        );
     }
-    assert!(refused("nord-1", &placement(4, "sued-1", "active", Some("nord-1"))).contains("wanted"));
+    assert!(
+        refused("nord-1", &placement(4, "sued-1", "active", Some("nord-1"))).contains("wanted")
+    );
     assert!(refused("nord-1", &placement(5, "sued-1", "active", None)).contains("moved since"));
 }

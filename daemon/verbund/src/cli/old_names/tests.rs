@@ -50,10 +50,14 @@ fn required(command: &Command) -> String {
 fn every_old_name_runs_its_command() {
     let mut root = command();
     for (old, new) in RENAMED {
-        let arguments = required(find(&root, new).unwrap_or_else(|| panic!("there is no command {new}")));
+        let arguments =
+            required(find(&root, new).unwrap_or_else(|| panic!("there is no command {new}")));
         for name in [old.to_string(), format!("-o json {}", old.replace(' ', " --context bob "))] {
             let line = format!("{name}{arguments}");
-            assert_eq!(parsed(&mut root, &line).unwrap_or_else(|error| panic!("{line}: {error}")), *new);
+            assert_eq!(
+                parsed(&mut root, &line).unwrap_or_else(|error| panic!("{line}: {error}")),
+                *new
+            );
         }
     }
 }
@@ -90,7 +94,10 @@ fn options_and_values_survive_rewriting() {
         ("site --help approve", "site --help approve"),
         ("check --config a.yaml network", "check network --config a.yaml"),
         ("relocate kfz --start-empty", "move kfz --accept=empty-volumes"),
-        ("failover --accept-loss kfz --start-empty", "failover --accept=data-loss kfz --accept=empty-volumes"),
+        (
+            "failover --accept-loss kfz --start-empty",
+            "failover --accept=data-loss kfz --accept=empty-volumes",
+        ),
         ("node replace-voter 2 --accept-running-node", "node replace 2 --accept=running-node"),
         ("site exclude nord --accept-quorum-loss", "exclude site nord --accept=quorum-loss"),
         ("delete workload -- --accept-loss", "delete workload -- --accept-loss"),
@@ -122,5 +129,10 @@ fn completion_knows_old_names() {
     for (old, _) in RENAMED {
         assert!(find(&root, old).is_some_and(Command::is_hide_set), "{old}");
     }
-    assert!(find(&root, "relocate").unwrap().get_arguments().any(|flag| flag.get_long() == Some("start-empty")));
+    assert!(
+        find(&root, "relocate")
+            .unwrap()
+            .get_arguments()
+            .any(|flag| flag.get_long() == Some("start-empty"))
+    );
 }

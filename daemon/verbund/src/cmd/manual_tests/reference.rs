@@ -1,5 +1,6 @@
-//! Checks the tables that are generated for the reference pages: the Workload document's from the description of the
-//! API, the daemon's settings from [`FIELDS`]. This writes new tables into the pages after a change:
+//! Checks the tables that are generated for the reference pages: the Workload document's from the
+//! description of the API, the daemon's settings from [`FIELDS`]. This writes new tables into the
+//! pages after a change:
 //!
 //! `VERBUND_BLESS=1 cargo test -p verbund --bin verbund manual`
 
@@ -18,7 +19,8 @@ const NAME: &str = "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$";
 /// Pattern of times of day.
 const TIME: &str = "^([01][0-9]|2[0-3]):[0-5][0-9]$|^24:00$";
 
-/// Minimum and maximum of fields that the schema does not limit: of a number, or of the length of a list.
+/// Minimum and maximum of fields that the schema does not limit: of a number, or of the length of a
+/// list.
 const BOUNDS: [(&str, u64, u64); 16] = [
     ("spec.data.wait", 0, limits::MAX_DATA_WAIT as u64),
     ("spec.maintenance.freezes", 0, limits::MAX_FREEZES),
@@ -187,7 +189,10 @@ impl Field<'_> {
 
     fn limits(&self, lang: Lang) -> String {
         let mut all = Vec::new();
-        let words = [self.schema, self.item].into_iter().filter_map(|schema| schema["enum"].as_array()).flatten();
+        let words = [self.schema, self.item]
+            .into_iter()
+            .filter_map(|schema| schema["enum"].as_array())
+            .flatten();
         all.extend(words.filter_map(Value::as_str).map(|word| format!("`{word}`")));
         let length = self.schema["maxLength"].as_u64();
         all.extend(length.map(|most| text(lang, "document-length", &[("most", most.into())])));
@@ -226,7 +231,9 @@ fn workload_table_follows_the_schema() {
     for (path, ..) in BOUNDS {
         assert!(fields.iter().any(|field| field.path == path), "unknown field {path}");
     }
-    for (page, lang) in [("en/workload-document.md", Lang::En), ("de/workload-dokument.md", Lang::De)] {
+    for (page, lang) in
+        [("en/workload-document.md", Lang::En), ("de/workload-dokument.md", Lang::De)]
+    {
         let head = ["field", "type", "default", "limits", "meaning"];
         let head = head.map(|column| text(lang, &format!("document-column-{column}"), &[]));
         let rows = fields.iter().map(|field| {
@@ -241,10 +248,11 @@ fn workload_table_follows_the_schema() {
 #[test]
 fn settings_table_follows_the_fields() {
     for (page, lang) in [("en/settings.md", Lang::En), ("de/einstellungen.md", Lang::De)] {
-        let head =
-            ["setting", "default", "meaning"].map(|column| text(lang, &format!("document-column-{column}"), &[]));
+        let head = ["setting", "default", "meaning"]
+            .map(|column| text(lang, &format!("document-column-{column}"), &[]));
         let rows = FIELDS.iter().map(|field| {
-            let default: Vec<String> = field.default.iter().map(|value| format!("`{value}`")).collect();
+            let default: Vec<String> =
+                field.default.iter().map(|value| format!("`{value}`")).collect();
             let default = if default.is_empty() { "–".to_owned() } else { default.join(", ") };
             let meaning = text(lang, &format!("config-field-{}", field.flag()), &[]);
             vec![format!("`{}`", field.path), default, meaning]

@@ -1,5 +1,5 @@
-//! `verbund coordinator appoint`: sites appoint coordinators when fewer than m are left. The sites pass the
-//! appointment on as a file, because they may keep their roots offline.
+//! `verbund coordinator appoint`: sites appoint coordinators when fewer than m are left. The sites
+//! pass the appointment on as a file, because they may keep their roots offline.
 
 use std::path::{Path, PathBuf};
 
@@ -51,7 +51,9 @@ pub enum AppointCommand {
 
 pub async fn run(app: &App, command: AppointCommand) -> Result<Exit, Failure> {
     match command {
-        AppointCommand::Submit { file } => submit(app, &file, &read_argument(&file, MAX_FILE)?).await,
+        AppointCommand::Submit { file } => {
+            submit(app, &file, &read_argument(&file, MAX_FILE)?).await
+        }
         AppointCommand::Withdraw { hash, site } => withdraw(app, &hash, site).await,
     }
 }
@@ -105,8 +107,14 @@ pub async fn reject_appointment(app: &App, args: RejectAppointment) -> Result<Ex
     }
 }
 
-/// Creates the file of an appointment. It refers to the current set of coordinators, so that it cannot be used later.
-async fn new(app: &App, keys: Vec<PublicKey>, threshold: u32, out: Option<&Path>) -> Result<Exit, Failure> {
+/// Creates the file of an appointment. It refers to the current set of coordinators, so that it
+/// cannot be used later.
+async fn new(
+    app: &App,
+    keys: Vec<PublicKey>,
+    threshold: u32,
+    out: Option<&Path>,
+) -> Result<Exit, Failure> {
     let client = app.client()?;
     let found = client.list(Kind::Federation).await?.value;
     let found = found.first().ok_or_else(|| Failure::new(t!("invite-no-federation")))?;
@@ -117,13 +125,21 @@ async fn new(app: &App, keys: Vec<PublicKey>, threshold: u32, out: Option<&Path>
     if living >= need as usize {
         let is_declared = status.alarms.iter().any(|alarm| alarm.name == DECLARED_LOST);
         return Err(Failure::new(t!("appoint-needless", living = living, need = need))
-            .remedy(if is_declared { t!("appoint-later-remedy") } else { t!("appoint-needless-remedy") })
+            .remedy(if is_declared {
+                t!("appoint-later-remedy")
+            } else {
+                t!("appoint-needless-remedy")
+            })
             .exit_with(Exit::CheckFailed));
     }
     let version = federation.coordinators.version.saturating_add(1);
     let coordinators = CoordinatorSet { version, keys, threshold };
     if !coordinators.is_sound() {
-        return Err(Failure::usage(t!("appoint-unsound", n = coordinators.keys.len(), m = threshold)));
+        return Err(Failure::usage(t!(
+            "appoint-unsound",
+            n = coordinators.keys.len(),
+            m = threshold
+        )));
     }
     let (federation, generation) = (federation.id, federation.generation);
     let file = AppointmentFile { federation, generation, coordinators, signatures: Vec::new() };
@@ -136,19 +152,26 @@ async fn new(app: &App, keys: Vec<PublicKey>, threshold: u32, out: Option<&Path>
     Ok(Exit::Waiting)
 }
 
-/// Signs with the root in a directory. Needs no network, because the directory may be on an offline medium with only the root.
+/// Signs with the root in a directory. Needs no network, because the directory may be on an offline
+/// medium with only the root.
 fn sign(app: &App, path: &Path, local: &LocalSite, yes: bool) -> Result<Exit, Failure> {
     let mut file = read(path)?;
     say(&describe(&file));
     app.confirm(&t!("appoint-question"), yes)?;
     let keys = local.keys();
-    let unlocking = Unlocking::of_root(app.passphrases().of_site(local.config.as_ref(), &mut say), &keys, None)?;
-    let (domain, signature) = SiteKeys::sign_for_site(&keys, &file.binding(), &unlocking.as_stored())?;
+    let unlocking = Unlocking::of_root(
+        app.passphrases().of_site(local.config.as_ref(), &mut say),
+        &keys,
+        None,
+    )?;
+    let (domain, signature) =
+        SiteKeys::sign_for_site(&keys, &file.binding(), &unlocking.as_stored())?;
     file.add(SiteSignature { site: domain.site.clone(), signature: Der(signature) });
     files::replace(path, &file.to_bytes())?;
     let (name, count) = (path.display().to_string(), file.signatures.len());
     app.output.value(&file, || {
-        t!("appoint-signed", file = name.as_str(), site = domain.site.to_string(), count = count) + "\n"
+        t!("appoint-signed", file = name.as_str(), site = domain.site.to_string(), count = count)
+            + "\n"
     })?;
     say(&t!("appoint-next", command = format!("verbund submit {name}")));
     Ok(Exit::Ok)
@@ -169,17 +192,26 @@ pub async fn submit(app: &App, path: &Path, text: &str) -> Result<Exit, Failure>
     // Every replica verifies each signature, so the log accepts only some at a time.
     for some in file.signatures.chunks(usize::try_from(MAX_SITE_SIGNATURES).unwrap_or(1)) {
         let (coordinators, signatures) = (file.coordinators.clone(), some.to_vec());
-        last = Some(client.write(about.clone(), Command::AppointCoordinators { coordinators, signatures }).await?);
+        last = Some(
+            client
+                .write(about.clone(), Command::AppointCoordinators { coordinators, signatures })
+                .await?,
+        );
     }
     let hash = sha256(&file.binding());
     let found = client.get(Kind::Appointment, &hash.to_string()).await?.map(|read| read.value);
     let effective = found.as_ref().and_then(effective);
     let text = match (&last, &effective) {
         (_, Some(effective)) => t!("appoint-noticed", effective = effective.as_str()),
-        (Some(Accepted::Waiting { have, need, .. }), None) => t!("appoint-waiting", have = *have, need = *need),
+        (Some(Accepted::Waiting { have, need, .. }), None) => {
+            t!("appoint-waiting", have = *have, need = *need)
+        }
         _ => t!("appoint-known"),
     };
-    app.output.value(&json!({ "appointment": hash, "accepted": last, "resource": found }), || text + "\n")?;
+    app.output
+        .value(&json!({ "appointment": hash, "accepted": last, "resource": found }), || {
+            text + "\n"
+        })?;
     Ok(if effective.is_some() { Exit::Ok } else { Exit::Waiting })
 }
 
@@ -194,7 +226,8 @@ async fn object(app: &App, hash: &HashPrefix) -> Result<Exit, Failure> {
     let client = app.client()?;
     let appointment = find(&client, hash).await?;
     let about = t!("about-object-appointment");
-    let accepted = client.write(about.clone(), Command::ObjectToAppointment { appointment }).await?;
+    let accepted =
+        client.write(about.clone(), Command::ObjectToAppointment { appointment }).await?;
     app.tell(&about, &accepted, Some(format!("verbund reject appointment {}", appointment.short())))
 }
 
@@ -207,8 +240,9 @@ fn read(path: &Path) -> Result<AppointmentFile, Failure> {
 }
 
 fn parse(path: &Path, text: &str) -> Result<AppointmentFile, Failure> {
-    AppointmentFile::from_bytes(text.as_bytes())
-        .map_err(|reason| Failure::new(t!("appoint-form", path = path.display().to_string(), reason = reason)))
+    AppointmentFile::from_bytes(text.as_bytes()).map_err(|reason| {
+        Failure::new(t!("appoint-form", path = path.display().to_string(), reason = reason))
+    })
 }
 
 /// Returns when the appointment takes effect, as a text.
@@ -222,7 +256,10 @@ fn describe(file: &AppointmentFile) -> String {
     let mut table = Table::plain();
     table.fact(t!("column-federation"), groups(&file.federation.to_string()));
     table.fact(t!("column-hash"), groups(&sha256(&file.binding()).to_string()));
-    table.fact(t!("column-coordinators"), t!("appoint-set", version = *version, m = *threshold, n = keys.len()));
+    table.fact(
+        t!("column-coordinators"),
+        t!("appoint-set", version = *version, m = *threshold, n = keys.len()),
+    );
     let mut text = table.render();
     // People compare the fingerprints. `keys new` shows them to the owner of a key.
     text.extend(keys.iter().map(|key| format!("  {}  {key}\n", fingerprint(key))));
@@ -241,8 +278,9 @@ mod tests {
 
     #[test]
     fn description_contains_every_key_in_full() {
-        let keys: Vec<PublicKey> =
-            (0..3).map(|_| SoftwareKey::generate(Algorithm::P384).unwrap().public_key().clone()).collect();
+        let keys: Vec<PublicKey> = (0..3)
+            .map(|_| SoftwareKey::generate(Algorithm::P384).unwrap().public_key().clone())
+            .collect();
         let coordinators = CoordinatorSet { version: 4, keys: keys.clone(), threshold: 2 };
         let mut file = AppointmentFile {
             federation: FederationId(Hash([0xab; 32])),
@@ -257,6 +295,9 @@ mod tests {
                 && text.contains(&verbund_operations::members::fingerprint::fingerprint(key))
         };
         assert!(keys.iter().all(is_shown), "{text}");
-        assert!(text.contains("abab abab") && text.contains("nord") && text.contains('4'), "{text}");
+        assert!(
+            text.contains("abab abab") && text.contains("nord") && text.contains('4'),
+            "{text}"
+        );
     }
 }

@@ -1,5 +1,5 @@
-//! `verbund coordinator declare-lost`: reports lost keys of other coordinators, if too few coordinators are left to
-//! replace them.
+//! `verbund coordinator declare-lost`: reports lost keys of other coordinators, if too few
+//! coordinators are left to replace them.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,8 @@ use verbund_texts::{listed, t};
 use crate::app::App;
 use crate::cli::Confirm;
 
-/// Declares keys lost, by their numbers in the list. The user does so as a coordinator, or for a site.
+/// Declares keys lost, by their numbers in the list. The user does so as a coordinator, or for a
+/// site.
 pub async fn declare(
     app: &App,
     client: &Client,
@@ -37,5 +38,6 @@ pub async fn declare(
     let shown = listed(numbered.map(|(number, life): (usize, _)| names.called(number, &life.key)));
     say(&t!("lost-means", keys = shown.as_str()));
     app.confirm(&t!("confirm-lost"), confirm.yes)?;
-    app.change(client, change(t!("about-lost", keys = shown), Command::DeclareLost { keys, site })).await
+    app.change(client, change(t!("about-lost", keys = shown), Command::DeclareLost { keys, site }))
+        .await
 }

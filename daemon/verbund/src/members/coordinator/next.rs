@@ -1,4 +1,5 @@
-//! Compares a proposed set of coordinators with the current one, for those who propose or approve it.
+//! Compares a proposed set of coordinators with the current one, for those who propose or approve
+//! it.
 
 use verbund_client::context::Context;
 use verbund_client::exit::Exit;
@@ -28,17 +29,25 @@ pub async fn propose(
     say(&compare(&now, &CoordinatorNames::read(client).await, &keys, threshold));
     app.confirm(&t!("confirm-coordinators", m = threshold, n = keys.len()), confirm.yes)?;
     let action = Action::SetCoordinators { keys, threshold };
-    let exit = app.change(client, change(t!("about-coordinators"), Command::Propose { action })).await?;
+    let exit =
+        app.change(client, change(t!("about-coordinators"), Command::Propose { action })).await?;
     if somebody_comes {
         say(&way_in(client.context()));
     }
     Ok(exit)
 }
 
-/// Describes how a new coordinator adds a context for the federation, with the values of the current context.
+/// Describes how a new coordinator adds a context for the federation, with the values of the
+/// current context.
 fn way_in(context: &Context) -> String {
-    let api = context.addresses.iter().map(Address::authority).collect::<Vec<_>>().join(" --address ");
-    t!("found-next-others", federation = context.federation.to_string(), pin = context.pin.to_string(), api = api)
+    let api =
+        context.addresses.iter().map(Address::authority).collect::<Vec<_>>().join(" --address ");
+    t!(
+        "found-next-others",
+        federation = context.federation.to_string(),
+        pin = context.pin.to_string(),
+        api = api
+    )
 }
 
 /// Proposes another key for the coordinator with this number in the list.

@@ -16,7 +16,14 @@ fn straggler() -> Straggler {
 fn plan_of(stragglers: Vec<Straggler>) -> CryptoPlan {
     let from = CryptoProfile::default();
     let to = next(&from, hybrid()).unwrap();
-    CryptoPlan { downwards: to.rises_from(&from).err(), from, to, stragglers, quorum: true, retiring: vec![] }
+    CryptoPlan {
+        downwards: to.rises_from(&from).err(),
+        from,
+        to,
+        stragglers,
+        quorum: true,
+        retiring: vec![],
+    }
 }
 
 #[test]
@@ -54,7 +61,10 @@ fn nodes_without_support_need_leave_behind() {
 
 #[test]
 fn keys_to_replace_keep_their_order() {
-    let owner = |text: &str| KeyOwner::User { organisation: "amt".parse().unwrap(), user: text.parse().unwrap() };
+    let owner = |text: &str| KeyOwner::User {
+        organisation: "amt".parse().unwrap(),
+        user: text.parse().unwrap(),
+    };
     let key = |owner| RetiringKey { key: Default::default(), owner, algorithm: Algorithm::P256 };
     let retiring = vec![key(owner("anna")), key(KeyOwner::Node { node: NodeId::mint(0, 7) })];
     let text = words::plan(&CryptoPlan { retiring, ..plan_of(vec![]) });

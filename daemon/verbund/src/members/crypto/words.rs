@@ -15,8 +15,8 @@ fn group(group: &Group) -> String {
     }
 }
 
-/// Describes a profile in full, so that coordinators can read it before they sign. `since` is the log index at which it took
-/// effect.
+/// Describes a profile in full, so that coordinators can read it before they sign. `since` is the
+/// log index at which it took effect.
 pub fn profile(profile: &CryptoProfile, since: Option<u64>) -> String {
     let mut table = Table::plain();
     let version = match since {
@@ -41,7 +41,11 @@ pub fn plan(plan: &CryptoPlan) -> String {
         }
     }
     let mut table = Table::new(vec![String::new(), t!("crypto-now"), t!("crypto-then")]);
-    table.row(vec![t!("crypto-version"), plan.from.version.to_string(), plan.to.version.to_string()]);
+    table.row(vec![
+        t!("crypto-version"),
+        plan.from.version.to_string(),
+        plan.to.version.to_string(),
+    ]);
     let mut row = |name: String, from: String, to: String| {
         if from != to {
             table.row(vec![name, from, to]);
@@ -64,9 +68,14 @@ pub fn plan(plan: &CryptoPlan) -> String {
         text += &format!("\n{}\n", t!("crypto-no-quorum"));
     }
     if !plan.retiring.is_empty() {
-        let mut table = Table::new(vec![t!("column-key"), t!("column-owner"), t!("crypto-algorithm")]);
+        let mut table =
+            Table::new(vec![t!("column-key"), t!("column-owner"), t!("crypto-algorithm")]);
         for one in &plan.retiring {
-            table.row(vec![one.key.0.short(), owner(&one.owner), one.algorithm.as_str().to_owned()]);
+            table.row(vec![
+                one.key.0.short(),
+                owner(&one.owner),
+                one.algorithm.as_str().to_owned(),
+            ]);
         }
         text += &format!("\n{}\n{}", t!("crypto-retiring"), table.render());
     }
@@ -74,7 +83,12 @@ pub fn plan(plan: &CryptoPlan) -> String {
 }
 
 fn stragglers(all: &[Straggler]) -> String {
-    let mut table = Table::new(vec![t!("column-node"), t!("column-site"), t!("crypto-votes"), t!("column-reason")]);
+    let mut table = Table::new(vec![
+        t!("column-node"),
+        t!("column-site"),
+        t!("crypto-votes"),
+        t!("column-reason"),
+    ]);
     for Straggler { node, site, voter, obstacles } in all {
         let votes = if *voter { t!("word-yes") } else { t!("word-no") };
         let why = obstacles.iter().map(obstacle).collect::<Vec<_>>().join("; ");
@@ -99,7 +113,11 @@ fn owner(owner: &KeyOwner) -> String {
         KeyOwner::Coordinator => t!("crypto-owner-coordinator"),
         KeyOwner::Invitation => t!("crypto-owner-invitation"),
         KeyOwner::User { organisation, user } => {
-            t!("crypto-owner-user", user = user.to_string(), organisation = organisation.to_string())
+            t!(
+                "crypto-owner-user",
+                user = user.to_string(),
+                organisation = organisation.to_string()
+            )
         }
         KeyOwner::Node { node } => t!("crypto-owner-node", node = node.to_string()),
         KeyOwner::Agent { cluster } => t!("crypto-owner-agent", cluster = cluster.to_string()),
@@ -109,12 +127,21 @@ fn owner(owner: &KeyOwner) -> String {
 /// Explains why a profile cannot replace the one in force.
 pub fn downwards(why: &NotUpwards) -> String {
     match why {
-        NotUpwards::Version { found, wanted } => t!("crypto-not-next", found = *found, wanted = *wanted),
+        NotUpwards::Version { found, wanted } => {
+            t!("crypto-not-next", found = *found, wanted = *wanted)
+        }
         NotUpwards::Same => t!("crypto-same"),
         NotUpwards::Empty { field } => t!("crypto-empty", field = field.as_str()),
-        NotUpwards::Order { field, wanted } => t!("crypto-order", field = field.as_str(), wanted = wanted.join(", ")),
+        NotUpwards::Order { field, wanted } => {
+            t!("crypto-order", field = field.as_str(), wanted = wanted.join(", "))
+        }
         NotUpwards::Weaker { field, added, strongest } => {
-            t!("crypto-weaker", field = field.as_str(), added = added.as_str(), strongest = strongest.as_str())
+            t!(
+                "crypto-weaker",
+                field = field.as_str(),
+                added = added.as_str(),
+                strongest = strongest.as_str()
+            )
         }
         NotUpwards::Dropped { field, dropped } => {
             t!("crypto-dropped", field = field.as_str(), dropped = dropped.as_str())

@@ -45,8 +45,14 @@ pub struct Exclude {
     pub accept: Vec<Loss>,
 }
 
-/// Creates the directive of an exclusion, signs it with the context's key, and writes it to a file for the other coordinators.
-pub async fn exclude(app: &App, wanted: WantedExclusion, options: Exclude, name: &str) -> Result<Exit, Failure> {
+/// Creates the directive of an exclusion, signs it with the context's key, and writes it to a file
+/// for the other coordinators.
+pub async fn exclude(
+    app: &App,
+    wanted: WantedExclusion,
+    options: Exclude,
+    name: &str,
+) -> Result<Exit, Failure> {
     let client = app.client()?;
     let author = client.author().await?;
     let federation: Federation = match client.list_stale(Kind::Federation).await?.first() {
@@ -54,10 +60,12 @@ pub async fn exclude(app: &App, wanted: WantedExclusion, options: Exclude, name:
         None => return Err(Failure::new(t!("invite-no-federation"))),
     };
     if !federation.coordinators.keys.iter().any(|key| key_id(key) == author.id()) {
-        return Err(Failure::new(t!("directive-no-coordinator")).remedy(t!("directive-no-coordinator-remedy")));
+        return Err(Failure::new(t!("directive-no-coordinator"))
+            .remedy(t!("directive-no-coordinator-remedy")));
     }
     let Drawn { directive, impact } = drawn(app, &client, &wanted, options.confirm.yes).await?;
-    let mut signed = SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
+    let mut signed =
+        SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
     say(&directives::directive(&directive, &signed, &CoordinatorNames::default()));
     say(&directives::impact(&impact, &Unchanged::read(&*client, &impact).await));
     check_impact(&impact, options.accept.contains(&Loss::QuorumLoss))?;
@@ -66,14 +74,27 @@ pub async fn exclude(app: &App, wanted: WantedExclusion, options: Exclude, name:
         && let Some(proposal) = proposed::same(&client, &federation, &directive).await.first()
     {
         let command = format!("verbund approve {}", proposal.hash.short());
-        say(&format!("{}: {}", t!("warning-prefix"), t!("directive-waits-already", command = command)));
+        say(&format!(
+            "{}: {}",
+            t!("warning-prefix"),
+            t!("directive-waits-already", command = command)
+        ));
     }
-    app.confirm(&t!("directive-question", what = directive::act(&directive.order)), options.confirm.yes)?;
+    app.confirm(
+        &t!("directive-question", what = directive::act(&directive.order)),
+        options.confirm.yes,
+    )?;
     sign_directive(author, &mut signed)?;
     let out = options.out.unwrap_or_else(|| {
         let usual = PathBuf::from(format!("directive-{}-{name}.json", directive.number));
         // A file of an earlier attempt must not stop an exclusion.
-        let other = || format!("directive-{}-{name}-{}.json", directive.number, Directive::hash_of(&signed).short());
+        let other = || {
+            format!(
+                "directive-{}-{name}-{}.json",
+                directive.number,
+                Directive::hash_of(&signed).short()
+            )
+        };
         if usual.exists() { other().into() } else { usual }
     });
     verbund_config::files::create(&out, &to_file(&signed))?;
@@ -93,8 +114,17 @@ pub async fn exclude(app: &App, wanted: WantedExclusion, options: Exclude, name:
         Some(proposal) => {
             let approve = format!("verbund approve {}", proposal.short());
             let file = format!("verbund approve {path}");
-            say(&t!("directive-next-approve", have = have, need = need, command = approve, file = file));
-            say(&t!("directive-next-withdraw", command = format!("verbund reject {}", proposal.short())));
+            say(&t!(
+                "directive-next-approve",
+                have = have,
+                need = need,
+                command = approve,
+                file = file
+            ));
+            say(&t!(
+                "directive-next-withdraw",
+                command = format!("verbund reject {}", proposal.short())
+            ));
             say(&t!("directive-compare", hash = beginning(&Directive::hash_of(&signed))));
             Exit::Waiting
         }
@@ -103,8 +133,13 @@ pub async fn exclude(app: &App, wanted: WantedExclusion, options: Exclude, name:
     Ok(exit)
 }
 
-/// Returns who will read the exclusion in the log, and tells the user. Returns `None` if it stays out of the log.
-async fn audience(client: &Client, federation: &Federation, options: &Exclude) -> Result<Option<Audience>, Failure> {
+/// Returns who will read the exclusion in the log, and tells the user. Returns `None` if it stays
+/// out of the log.
+async fn audience(
+    client: &Client,
+    federation: &Federation,
+    options: &Exclude,
+) -> Result<Option<Audience>, Failure> {
     if federation.coordinators.threshold == 1 || options.file_only {
         return Ok(None);
     }
@@ -124,10 +159,20 @@ fn beginning(hash: &Hash) -> String {
     groups(&hash.to_string()).chars().take(19).collect()
 }
 
-/// Returns the directive and its impact. If only the site to be excluded answers, asks the user before it asks that site.
-async fn drawn(app: &App, client: &Client, wanted: &WantedExclusion, yes: bool) -> Result<Drawn<Impact>, Failure> {
+/// Returns the directive and its impact. If only the site to be excluded answers, asks the user
+/// before it asks that site.
+async fn drawn(
+    app: &App,
+    client: &Client,
+    wanted: &WantedExclusion,
+    yes: bool,
+) -> Result<Drawn<Impact>, Failure> {
     if let Some(site) = client.turn_from(wanted).await? {
-        say(&format!("{}: {}", t!("warning-prefix"), t!("directive-warns-target", site = site.as_str())));
+        say(&format!(
+            "{}: {}",
+            t!("warning-prefix"),
+            t!("directive-warns-target", site = site.as_str())
+        ));
         say(&t!("directive-warns-target-remedy"));
         app.confirm(&t!("directive-ask-target", site = site.as_str()), yes)?;
     }

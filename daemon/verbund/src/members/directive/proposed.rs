@@ -14,8 +14,8 @@ use super::{sign, submit};
 use crate::app::App;
 use crate::cli::Confirm;
 
-/// Shows a proposed directive with its impact, asks for confirmation, and signs it. After the last signature, submits it to
-/// every site.
+/// Shows a proposed directive with its impact, asks for confirmation, and signs it. After the last
+/// signature, submits it to every site.
 pub async fn approve(
     app: &App,
     client: &Client,
@@ -31,12 +31,19 @@ pub async fn approve(
     say(&directives::directive(&directive, draft, &CoordinatorNames::read(client).await));
     let what = directive::act(&directive.order);
     if proposal.done {
-        return app.output.value(proposal, || t!("proposal-carried-out", what = what) + "\n").map(|()| Exit::Ok);
+        return app
+            .output
+            .value(proposal, || t!("proposal-carried-out", what = what) + "\n")
+            .map(|()| Exit::Ok);
     }
     let impact = sign::show_impact(client, &directive).await?;
     app.confirm(&t!("directive-question", what = what.as_str()), confirm.yes)?;
     match add_signature(client, federation, proposal).await? {
-        Signed::Waits(accepted) => app.tell(&t!("about-sign-directive", what = what.as_str()), &accepted, None),
-        Signed::Complete(signed) => submit::everywhere(app, client, (&signed, impact.as_ref()), &[], None).await,
+        Signed::Waits(accepted) => {
+            app.tell(&t!("about-sign-directive", what = what.as_str()), &accepted, None)
+        }
+        Signed::Complete(signed) => {
+            submit::everywhere(app, client, (&signed, impact.as_ref()), &[], None).await
+        }
     }
 }

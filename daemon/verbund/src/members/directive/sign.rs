@@ -1,4 +1,5 @@
-//! `verbund approve FILE`: signs the file of a directive. This needs no network, so it works on an offline machine.
+//! `verbund approve FILE`: signs the file of a directive. This needs no network, so it works on an
+//! offline machine.
 
 use std::path::Path;
 
@@ -18,7 +19,8 @@ use super::read;
 use crate::app::App;
 use crate::cli::Confirm;
 
-/// Shows the directive in a file with its impact, asks for confirmation, and adds a signature with the context's key.
+/// Shows the directive in a file with its impact, asks for confirmation, and adds a signature with
+/// the context's key.
 pub async fn run(app: &App, file: &Path, confirm: &Confirm) -> Result<Exit, Failure> {
     if file == Path::new("-") {
         return Err(Failure::usage(t!("directive-sign-stdin")));
@@ -43,13 +45,17 @@ pub async fn run(app: &App, file: &Path, confirm: &Confirm) -> Result<Exit, Fail
         verbund_config::files::replace(file, &to_file(&signed))?;
     }
     let count = signed.signatures.len();
-    app.output.value(&signed, || t!("directive-signed", file = path.as_str(), count = count) + "\n")?;
+    app.output
+        .value(&signed, || t!("directive-signed", file = path.as_str(), count = count) + "\n")?;
     Ok(next(&path, count, context.threshold(directive.coordinator_set_version)))
 }
 
-/// Shows the impact of a directive before it is signed. Returns `None` if no site knows it, which is printed, or if there is
-/// none.
-pub(super) async fn show_impact(client: &Client, directive: &Directive) -> Result<Option<Impact>, Failure> {
+/// Shows the impact of a directive before it is signed. Returns `None` if no site knows it, which
+/// is printed, or if there is none.
+pub(super) async fn show_impact(
+    client: &Client,
+    directive: &Directive,
+) -> Result<Option<Impact>, Failure> {
     let Outlook { impact, unchanged, warnings } = outlook(client, directive).await;
     if let Some(impact) = &impact {
         say(&directives::impact(impact, &unchanged));
@@ -59,12 +65,17 @@ pub(super) async fn show_impact(client: &Client, directive: &Directive) -> Resul
     Ok(impact)
 }
 
-/// Prints the next step. Returns exit code 8 if signatures are missing. `need` is `None` if the context has never asked a
-/// site how many it takes.
+/// Prints the next step. Returns exit code 8 if signatures are missing. `need` is `None` if the
+/// context has never asked a site how many it takes.
 pub fn next(path: &str, have: usize, need: Option<u32>) -> Exit {
     match need {
         Some(need) if have < need as usize => {
-            say(&t!("directive-next-sign", have = have, need = need, command = format!("verbund approve {path}")));
+            say(&t!(
+                "directive-next-sign",
+                have = have,
+                need = need,
+                command = format!("verbund approve {path}")
+            ));
             Exit::Waiting
         }
         Some(need) => {

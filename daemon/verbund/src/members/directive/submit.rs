@@ -1,5 +1,5 @@
-//! `verbund submit FILE`: submits a directive to all sites that the context knows, and shows which of them enforce
-//! it. This needs neither a login nor a quorum.
+//! `verbund submit FILE`: submits a directive to all sites that the context knows, and shows which
+//! of them enforce it. This needs neither a login nor a quorum.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -27,12 +27,17 @@ use crate::app::App;
 const WAIT: Duration = Duration::from_secs(30);
 
 /// Submits the content of a directive's file.
-pub async fn submit(app: &App, file: &[u8], sites: &[SiteName], wait: Option<Span>) -> Result<Exit, Failure> {
+pub async fn submit(
+    app: &App,
+    file: &[u8],
+    sites: &[SiteName],
+    wait: Option<Span>,
+) -> Result<Exit, Failure> {
     everywhere(app, &*app.client()?, (&from_file(file)?, None), sites, wait).await
 }
 
-/// Submits a directive to `sites`, or to all sites that the context knows, and shows which of them enforce it. Takes the
-/// directive with its impact, if that is known.
+/// Submits a directive to `sites`, or to all sites that the context knows, and shows which of them
+/// enforce it. Takes the directive with its impact, if that is known.
 pub async fn everywhere(
     app: &App,
     client: &Client,
@@ -47,26 +52,41 @@ pub async fn everywhere(
     say(&t!("directive-hands-in", what = directive::act(&directive.order)));
     let mut endpoints = client.endpoints();
     if !sites.is_empty() {
-        let names = join_all(endpoints.iter().map(|endpoint| tokio::time::timeout(REACH, endpoint.find_site()))).await;
+        let names = join_all(
+            endpoints.iter().map(|endpoint| tokio::time::timeout(REACH, endpoint.find_site())),
+        )
+        .await;
         let mut names = names.into_iter().map(|name| name.ok().flatten());
         endpoints.retain(|_| names.next().flatten().is_some_and(|name| sites.contains(&name)));
     }
     // The survivor decides whether a recovery is carried out, and gives a reason if not.
-    let survivor = directive.order.recovery().and_then(|recovery| recovery.survivors_end()).map(|end| &end.site);
-    if endpoints.iter().any(|endpoint| endpoint.site.is_some() && endpoint.site.as_ref() == survivor) {
+    let survivor = directive
+        .order
+        .recovery()
+        .and_then(|recovery| recovery.survivors_end())
+        .map(|end| &end.site);
+    if endpoints
+        .iter()
+        .any(|endpoint| endpoint.site.is_some() && endpoint.site.as_ref() == survivor)
+    {
         endpoints.retain(|endpoint| endpoint.site.as_ref() == survivor);
     }
     let bytes = Bytes::from(to_file(signed));
     let begun = Instant::now();
     let mut progress = Progress::default();
-    let excluded: BTreeSet<SiteName> = directive.order.sites().iter().map(|site| site.site.clone()).collect();
+    let excluded: BTreeSet<SiteName> =
+        directive.order.sites().iter().map(|site| site.site.clone()).collect();
     let mut taken = hand_in(&endpoints, &bytes, &excluded, begun, &mut progress, &say).await?;
     let end = begun + wait.map_or(WAIT, |span| span.0);
     let finished = tokio::select! {
         finished = follow(&mut taken, &bytes, (begun, end), &mut progress, &say) => finished,
         _ = tokio::signal::ctrl_c() => false,
     };
-    let text = progress.directive.as_ref().map(|view| directives::receipts(view).render()).unwrap_or_default();
+    let text = progress
+        .directive
+        .as_ref()
+        .map(|view| directives::receipts(view).render())
+        .unwrap_or_default();
     app.output.value(&progress, || text)?;
     if let Some(view) = &progress.directive {
         say(&directives::open(view));

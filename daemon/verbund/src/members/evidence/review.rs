@@ -36,7 +36,8 @@ pub async fn decide(
     app.change(client, saying(name, resource.metadata.resource_version, accepted, reason)).await
 }
 
-/// Prints the coordinators' decisions about evidence as text. Programs read them as resources of their own kind.
+/// Prints the coordinators' decisions about evidence as text. Programs read them as resources of
+/// their own kind.
 pub async fn show(app: &App, client: &Client, only: Option<&EvidenceName>) -> Result<(), Failure> {
     // An older daemon does not know this kind.
     let reviews = client.list_stale(Kind::EvidenceReview).await.unwrap_or_default();

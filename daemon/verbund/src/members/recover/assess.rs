@@ -1,4 +1,5 @@
-//! Decides from the reports of the sites which log can continue, which nodes are absent, and what may be lost.
+//! Decides from the reports of the sites which log can continue, which nodes are absent, and what
+//! may be lost.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,10 +25,11 @@ pub struct Missing {
 pub struct Assessment {
     /// The answers, the one with the most recent log first.
     pub answered: Vec<LogEndView>,
-    /// Voters that did not answer, and other nodes that signed entries which none of these logs has. If a majority of voters
-    /// answered, but not of sites, all nodes that did not answer.
+    /// Voters that did not answer, and other nodes that signed entries which none of these logs
+    /// has. If a majority of voters answered, but not of sites, all nodes that did not answer.
     pub missing: Vec<Missing>,
-    /// Number of voters that answered. In a joint configuration, this is the half with the fewest answers.
+    /// Number of voters that answered. In a joint configuration, this is the half with the fewest
+    /// answers.
     pub have: usize,
     /// Number of all voters, in the same half.
     pub voters: usize,
@@ -35,7 +37,8 @@ pub struct Assessment {
     pub sites_answer: usize,
     /// Number of all sites.
     pub sites: usize,
-    /// True if majorities of both voters and sites answered. Without a majority of sites, a restarted node does not vote.
+    /// True if majorities of both voters and sites answered. Without a majority of sites, a
+    /// restarted node does not vote.
     pub quorum_stands: bool,
 }
 
@@ -47,11 +50,13 @@ impl Assessment {
         &self.answered[0].signed.end
     }
 
-    /// Returns true if these nodes are a majority of the voters, so that they can elect a leader among themselves.
+    /// Returns true if these nodes are a majority of the voters, so that they can elect a leader
+    /// among themselves.
     #[must_use]
     pub fn is_majority(&self, nodes: &BTreeSet<NodeId>) -> bool {
         let configs = &self.answered[0].voters;
-        !configs.is_empty() && configs.iter().all(|config| config.intersection(nodes).count() * 2 > config.len())
+        !configs.is_empty()
+            && configs.iter().all(|config| config.intersection(nodes).count() * 2 > config.len())
     }
 
     /// Returns the last directive that any of the answering nodes has.
@@ -61,12 +66,15 @@ impl Assessment {
     }
 }
 
-/// Compares the answers. Ignores all but the highest federation generation. Returns `None` without an answer.
+/// Compares the answers. Ignores all but the highest federation generation. Returns `None` without
+/// an answer.
 #[must_use]
 pub fn assess(mut views: Vec<LogEndView>) -> Option<Assessment> {
     let generation = views.iter().map(|view| view.signed.end.generation).max()?;
     views.retain(|view| view.signed.end.generation == generation);
-    views.sort_by_key(|view| (std::cmp::Reverse(view.signed.end.reach()), view.restored, view.signed.end.node));
+    views.sort_by_key(|view| {
+        (std::cmp::Reverse(view.signed.end.reach()), view.restored, view.signed.end.node)
+    });
     let mut sites: BTreeMap<NodeId, SiteName> = BTreeMap::new();
     let mut seen: BTreeMap<NodeId, u64> = BTreeMap::new();
     for view in views.iter().rev() {
@@ -76,8 +84,8 @@ pub fn assess(mut views: Vec<LogEndView>) -> Option<Assessment> {
             *newest = head.index.max(*newest);
         }
     }
-    // A site can answer several times, once for each of its pins. Of the logs restored from backups, only the one that continues
-    // can count, because the original nodes are gone.
+    // A site can answer several times, once for each of its pins. Of the logs restored from
+    // backups, only the one that continues can count, because the original nodes are gone.
     let mut known = BTreeSet::new();
     let mut first = true;
     views.retain(|view| {
@@ -89,14 +97,25 @@ pub fn assess(mut views: Vec<LogEndView>) -> Option<Assessment> {
     let configs = longest.voters.clone();
     let votes: BTreeSet<NodeId> = configs.iter().flatten().copied().collect();
     let have = |config: &BTreeSet<NodeId>| config.intersection(&known).count();
-    let voters_stand = !configs.is_empty() && configs.iter().all(|config| have(config) * 2 > config.len());
+    let voters_stand =
+        !configs.is_empty() && configs.iter().all(|config| have(config) * 2 > config.len());
     let sites_stand = 2 * sites_answer > count;
-    let others =
-        longest.nodes.iter().map(|node| node.node).filter(|_| voters_stand && (!sites_stand || longest.restored));
-    let beyond = seen.iter().filter(|(_, index)| **index > longest.signed.end.index).map(|(node, _)| *node);
-    let missing: BTreeSet<NodeId> =
-        votes.iter().copied().chain(beyond).chain(others).filter(|node| !known.contains(node)).collect();
-    // Entries that the longest log had before it was restored were committed, so absent voters had them, too.
+    let others = longest
+        .nodes
+        .iter()
+        .map(|node| node.node)
+        .filter(|_| voters_stand && (!sites_stand || longest.restored));
+    let beyond =
+        seen.iter().filter(|(_, index)| **index > longest.signed.end.index).map(|(node, _)| *node);
+    let missing: BTreeSet<NodeId> = votes
+        .iter()
+        .copied()
+        .chain(beyond)
+        .chain(others)
+        .filter(|node| !known.contains(node))
+        .collect();
+    // Entries that the longest log had before it was restored were committed, so absent voters had
+    // them, too.
     let end = &longest.signed.end;
     let forgotten = seen.get(&end.node).copied().filter(|index| *index > end.index);
     let missing = missing.into_iter().map(|node| {
@@ -112,7 +131,15 @@ pub fn assess(mut views: Vec<LogEndView>) -> Option<Assessment> {
     let least = configs.iter().min_by_key(|config| have(config));
     let (have, voters) = least.map_or((0, 0), |config| (have(config), config.len()));
     let quorum_stands = voters_stand && sites_stand && !longest.restored;
-    Some(Assessment { answered: views, missing, have, voters, sites_answer, sites: count, quorum_stands })
+    Some(Assessment {
+        answered: views,
+        missing,
+        have,
+        voters,
+        sites_answer,
+        sites: count,
+        quorum_stands,
+    })
 }
 
 /// Returns how many of the sites that `longest` knows have answered, and how many it knows.
@@ -150,7 +177,10 @@ mod tests {
             threshold: 2,
             voters: vec![(1..=5).map(NodeId).collect()],
             nodes: (1..=8).map(|node| Awaited { site: site(node), node: NodeId(node) }).collect(),
-            seen: seen.iter().map(|(node, index)| SeenHead { node: NodeId(*node), index: *index }).collect(),
+            seen: seen
+                .iter()
+                .map(|(node, index)| SeenHead { node: NodeId(*node), index: *index })
+                .collect(),
             last_directive: None,
             restored: false,
         }
@@ -162,7 +192,8 @@ mod tests {
 
     #[test]
     fn later_term_beats_longer_log() {
-        let found = assess(vec![view(4, 2, 90, &[]), view(5, 3, 80, &[]), view(6, 3, 79, &[])]).unwrap();
+        let found =
+            assess(vec![view(4, 2, 90, &[]), view(5, 3, 80, &[]), view(6, 3, 79, &[])]).unwrap();
         let order: Vec<u64> = found.answered.iter().map(|view| view.signed.end.node.0).collect();
         assert_eq!((order, found.longest().index), (vec![5, 6, 4], 80));
         assert_eq!((found.have, found.voters, found.quorum_stands), (2, 5, false));
@@ -181,21 +212,28 @@ mod tests {
 
     #[test]
     fn missing_nodes_have_their_highest_signed_index() {
-        let found = assess(vec![view(4, 2, 90, &[(1, 88), (7, 95)]), view(5, 2, 90, &[(1, 93), (2, 80)])]).unwrap();
+        let found =
+            assess(vec![view(4, 2, 90, &[(1, 88), (7, 95)]), view(5, 2, 90, &[(1, 93), (2, 80)])])
+                .unwrap();
         let seen: Vec<(u64, bool, Option<u64>)> =
             found.missing.iter().map(|one| (one.node.0, one.votes, one.seen)).collect();
         // Node 7 is not a voter, but has entries that no other node has.
-        assert_eq!(seen, [(1, true, Some(93)), (2, true, Some(80)), (3, true, None), (7, false, Some(95))]);
+        assert_eq!(
+            seen,
+            [(1, true, Some(93)), (2, true, Some(80)), (3, true, None), (7, false, Some(95))]
+        );
     }
 
     #[test]
     fn restored_logs_do_not_count_as_votes() {
-        // All five voters were restored, each from its own backup. Before that, node 5 had signed index 99.
+        // All five voters were restored, each from its own backup. Before that, node 5 had signed
+        // index 99.
         let backups = |node| restored(view(node, 2, 80 + node, &[(5, 99)]));
         let found = assess((1..=5).map(backups).collect()).unwrap();
         assert_eq!((found.longest().node, found.answered.len(), found.have), (NodeId(5), 1, 0));
         assert!(!found.quorum_stands);
-        let missing: Vec<(u64, Option<u64>)> = found.missing.iter().map(|one| (one.node.0, one.seen)).collect();
+        let missing: Vec<(u64, Option<u64>)> =
+            found.missing.iter().map(|one| (one.node.0, one.seen)).collect();
         assert_eq!(
             missing,
             [1, 2, 3, 4].map(|node| (node, Some(99))),
@@ -218,8 +256,13 @@ mod tests {
         assert_eq!((found.have, found.voters, found.sites_answer, found.sites), (3, 5, 3, 8));
         assert!(!found.quorum_stands);
         let missing: Vec<u64> = found.missing.iter().map(|missing| missing.node.0).collect();
-        assert_eq!(missing, [4, 5, 6, 7, 8], "coordinators must give a reason for every missing node");
-        let all: Vec<LogEndView> = voters().into_iter().chain([view(6, 2, 9, &[]), view(7, 2, 9, &[])]).collect();
+        assert_eq!(
+            missing,
+            [4, 5, 6, 7, 8],
+            "coordinators must give a reason for every missing node"
+        );
+        let all: Vec<LogEndView> =
+            voters().into_iter().chain([view(6, 2, 9, &[]), view(7, 2, 9, &[])]).collect();
         let found = assess(all).unwrap();
         assert!(found.quorum_stands);
         let missing: Vec<u64> = found.missing.iter().map(|missing| missing.node.0).collect();
@@ -231,7 +274,9 @@ mod tests {
         let five = || [1, 2, 3, 5, 6].map(|node| view(node, 2, 9, &[])).to_vec();
         assert!(assess(five()).unwrap().quorum_stands);
         let mut joint = five();
-        joint.iter_mut().for_each(|view| view.voters.push([NodeId(3), NodeId(7), NodeId(8)].into()));
+        joint
+            .iter_mut()
+            .for_each(|view| view.voters.push([NodeId(3), NodeId(7), NodeId(8)].into()));
         let found = assess(joint).unwrap();
         assert_eq!((found.quorum_stands, found.have, found.voters), (false, 1, 3));
         // Answers of an older generation are ignored.

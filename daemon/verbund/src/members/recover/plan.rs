@@ -1,4 +1,5 @@
-//! `verbund federation recover --dry-run`: shows the state of the sites, and what a recovery would keep and lose.
+//! `verbund federation recover --dry-run`: shows the state of the sites, and what a recovery would
+//! keep and lose.
 
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
@@ -76,7 +77,12 @@ fn conclude(found: &Assessment) {
         say(&t!("recover-quorum-stands", have = have, voters = voters));
     } else {
         if have * 2 > voters {
-            say(&t!("recover-sites-lost", have = found.sites_answer, sites = found.sites, site = site.as_str()));
+            say(&t!(
+                "recover-sites-lost",
+                have = found.sites_answer,
+                sites = found.sites,
+                site = site.as_str()
+            ));
         } else {
             say(&t!("recover-quorum-lost", have = have, voters = voters, site = site.as_str()));
         }

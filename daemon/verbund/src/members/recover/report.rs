@@ -1,5 +1,5 @@
-//! `verbund federation recover --report`: shows what a recovery may have lost, and which entries only a node that was
-//! left behind has.
+//! `verbund federation recover --report`: shows what a recovery may have lost, and which entries
+//! only a node that was left behind has.
 
 use std::path::Path;
 
@@ -32,14 +32,21 @@ struct Lost {
 
 pub async fn run(app: &App, data_dir: Option<&Path>) -> Result<Exit, Failure> {
     let views = app.client()?.directives().await?;
-    let carried_out = views.iter().rev().filter(|view| view.recorded).find(|view| view.order.recovery().is_some());
+    let carried_out = views
+        .iter()
+        .rev()
+        .filter(|view| view.recorded)
+        .find(|view| view.order.recovery().is_some());
     let Some(view) = carried_out else {
         return Err(Failure::new(t!("recover-none")));
     };
     let directive = directive::parse(&view.signed)?;
-    let Some(recovery) = directive.order.recovery() else { return Err(Failure::internal("recover report")) };
+    let Some(recovery) = directive.order.recovery() else {
+        return Err(Failure::internal("recover report"));
+    };
     let Some(data_dir) = data_dir else {
-        app.output.value(&serde_json::json!({ "directive": directive }), || told(&directive, recovery))?;
+        app.output
+            .value(&serde_json::json!({ "directive": directive }), || told(&directive, recovery))?;
         say(&t!("recover-report-more"));
         return Ok(Exit::Ok);
     };
@@ -76,25 +83,42 @@ fn told(directive: &Directive, recovery: &Recovery) -> String {
 
 fn lost(recovery: &Recovery, directive: &Directive, data_dir: &Path) -> Result<Vec<Lost>, Failure> {
     let (enrolment, _) = Enrolment::read(data_dir)?;
-    if enrolment.federation != directive.federation || enrolment.node.generation() != directive.generation {
-        return Err(Failure::new(t!("recover-other-node", directory = data_dir.display().to_string())));
+    if enrolment.federation != directive.federation
+        || enrolment.node.generation() != directive.generation
+    {
+        return Err(Failure::new(t!(
+            "recover-other-node",
+            directory = data_dir.display().to_string()
+        )));
     }
-    let Some(end) = recovery.survivors_end() else { return Err(Failure::internal("recover report")) };
+    let Some(end) = recovery.survivors_end() else {
+        return Err(Failure::internal("recover report"));
+    };
     let header = Header { node: enrolment.node.0, federation: enrolment.federation.0.0 };
     let entries = lost_entries(&data_dir.join("state"), header, end)?;
     Ok(entries.into_iter().map(entry).collect())
 }
 
 fn entry(lost: LostEntry) -> Lost {
-    let command = lost.statement.as_ref().and_then(|statement| serde_json::to_value(&statement.command).ok());
+    let command =
+        lost.statement.as_ref().and_then(|statement| serde_json::to_value(&statement.command).ok());
     // A command is an object with one field, whose name is that of the command.
     let command = command.and_then(|value| value.as_object()?.keys().next().cloned());
-    Lost { index: lost.index, at: lost.stamp, author: lost.statement.map(|statement| statement.key), command }
+    Lost {
+        index: lost.index,
+        at: lost.stamp,
+        author: lost.statement.map(|statement| statement.key),
+        command,
+    }
 }
 
 fn listed(lost: &[Lost]) -> String {
-    let mut table =
-        Table::new(vec![t!("column-last-index"), t!("column-created"), t!("column-author"), t!("column-action")]);
+    let mut table = Table::new(vec![
+        t!("column-last-index"),
+        t!("column-created"),
+        t!("column-author"),
+        t!("column-action"),
+    ]);
     let none = || "-".to_owned();
     for one in lost {
         table.row(vec![
@@ -114,7 +138,10 @@ mod tests {
     #[test]
     fn entries_without_author_are_listed() {
         let entry = entry(LostEntry { index: 9, stamp: Some(1), statement: None });
-        assert_eq!((entry.index, entry.at, entry.author, entry.command.is_none()), (9, Some(1), None, true));
+        assert_eq!(
+            (entry.index, entry.at, entry.author, entry.command.is_none()),
+            (9, Some(1), None, true)
+        );
         assert!(listed(&[entry]).contains('9'));
     }
 }

@@ -28,11 +28,15 @@ pub async fn run(
     confirm: &Confirm,
 ) -> Result<Exit, Failure> {
     if confirm.yes && fingerprint.is_none() {
-        return Err(Failure::usage(t!("replace-root-blind")).remedy(t!("replace-root-blind-remedy")));
+        return Err(
+            Failure::usage(t!("replace-root-blind")).remedy(t!("replace-root-blind-remedy"))
+        );
     }
     let path = file.display().to_string();
     let text = read_argument(file, MAX_FILE)?;
-    let form = |reason: String| Failure::new(t!("replace-root-form", path = path.as_str(), reason = reason));
+    let form = |reason: String| {
+        Failure::new(t!("replace-root-form", path = path.as_str(), reason = reason))
+    };
     let action: Action = serde_json::from_str(&text).map_err(|error| form(error.to_string()))?;
     let Action::ReplaceAnchor { site: name, certificate, .. } = &action else {
         return Err(form(proposal::act(&action)?));

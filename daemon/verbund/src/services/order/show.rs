@@ -15,9 +15,13 @@ use verbund_view::{Table, clean_text, focus, offers, orders};
 
 use crate::output::print_bytes;
 
-/// Returns the reader's keys if the reader's organisation is a party to the order. Says why, if the reader lacks them.
+/// Returns the reader's keys if the reader's organisation is a party to the order. Says why, if the
+/// reader lacks them.
 async fn keys(client: &Client, order: &Order) -> Option<OrderKeys> {
-    client.own_organisation().await.filter(|own| [&order.customer, &order.provider].contains(&own))?;
+    client
+        .own_organisation()
+        .await
+        .filter(|own| [&order.customer, &order.provider].contains(&own))?;
     let opened = OrderKeys::open(client).await;
     opened.inspect_err(|failure| say(&t!("order-stays-sealed", reason = failure.problem()))).ok()
 }
@@ -47,7 +51,8 @@ fn section(title: &str, table: &Table) -> String {
     format!("\n{title}:\n{}", table.render())
 }
 
-/// Describes a service, an order or a statement. Returns `None` for other resources, and for drafts.
+/// Describes a service, an order or a statement. Returns `None` for other resources, and for
+/// drafts.
 pub async fn described(client: &Client, resource: &Resource) -> Result<Option<String>, Failure> {
     Ok(match resource.kind {
         Kind::CatalogueEntry => service(client, &from_resource(resource)?).await?,
@@ -79,13 +84,17 @@ async fn order(client: &Client, order: &Order) -> Result<String, Failure> {
     }
     let mut open = Table::plain();
     let selector = format!("spec.workload={}", order.name);
-    let incidents = client.selected(Kind::Incident, &selector, |one: &Incident| !one.resolved).await?;
+    let incidents =
+        client.selected(Kind::Incident, &selector, |one: &Incident| !one.resolved).await?;
     incidents.iter().for_each(|one| open.row(vec![one.name.to_string(), happened(&one.reason)]));
     if !incidents.is_empty() {
         text += &section(&t!("offer-incidents"), &open);
     }
-    let all =
-        client.selected(Kind::Statement, &format!("spec.order={}", order.name), |_: &MonthlyStatement| true).await?;
+    let all = client
+        .selected(Kind::Statement, &format!("spec.order={}", order.name), |_: &MonthlyStatement| {
+            true
+        })
+        .await?;
     Ok(all.last().map_or_else(|| text.clone(), |last| format!("{text}\n{}", costs(last))))
 }
 

@@ -1,5 +1,5 @@
-//! `verbund backup restore`: creates a node from a backup, so that it does not have to fetch everything. If no site
-//! is left, the next federation generation is founded from this node.
+//! `verbund backup restore`: creates a node from a backup, so that it does not have to fetch
+//! everything. If no site is left, the next federation generation is founded from this node.
 
 use std::path::PathBuf;
 
@@ -50,8 +50,10 @@ pub async fn run(app: &App, mut args: BackupRestore) -> Result<Exit, Failure> {
 /// Adds a node to a running federation. It starts with the data of the backup.
 async fn join(app: &App, args: BackupRestore) -> Result<Exit, Failure> {
     let client = app.client()?;
-    let backup =
-        Backup::read(&args.backup, &Options { federation: Some(client.context().federation), at_least: None })?;
+    let backup = Backup::read(
+        &args.backup,
+        &Options { federation: Some(client.context().federation), at_least: None },
+    )?;
     let site = SiteKeys::trust_domain_of(&keys_directory(&args.ca_dir))?.site;
     let BackupRestore { data_dir, ca_dir, addresses, config, .. } = args;
     let config = config.file.as_deref();
@@ -66,7 +68,8 @@ async fn join(app: &App, args: BackupRestore) -> Result<Exit, Failure> {
 
 /// Restores the site's node under its old id, if only backups are left of the federation.
 fn found(app: &App, args: &BackupRestore) -> Result<Exit, Failure> {
-    let backup = Backup::read(&args.backup, &Options { federation: args.federation, at_least: None })?;
+    let backup =
+        Backup::read(&args.backup, &Options { federation: args.federation, at_least: None })?;
     let node = backup.survive(&args.ca_dir, &args.data_dir)?;
     show(app, &backup.report)?;
     tell_next(&args.data_dir, args.config.file.as_deref());

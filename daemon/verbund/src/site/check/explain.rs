@@ -29,28 +29,37 @@ struct Explained {
 
 pub fn run(app: &App, number: u16) -> Result<Exit, Failure> {
     let Some(explained) = find(number, verbund_texts::lang()) else {
-        return Err(Failure::usage(t!("check-no-number", number = number)).remedy(t!("check-no-number-remedy")));
+        return Err(Failure::usage(t!("check-no-number", number = number))
+            .remedy(t!("check-no-number-remedy")));
     };
     app.output.value(&explained, || {
         let Explained { number, name, what, remedy } = &explained;
         let is_notice = NOTICES.iter().any(|(known, _)| known == number);
-        // In the manual, the text about a check continues the heading "wrong if". The text about an alarm is a sentence.
-        let what = if is_notice { what.clone() } else { t!("check-fails-if", what = what.as_str()) };
+        // In the manual, the text about a check continues the heading "wrong if". The text about an
+        // alarm is a sentence.
+        let what =
+            if is_notice { what.clone() } else { t!("check-fails-if", what = what.as_str()) };
         format!("{number} {name}\n  {what}\n  → {remedy}\n")
     })?;
     Ok(Exit::Ok)
 }
 
 fn find(number: u16, lang: Lang) -> Option<Explained> {
-    let name = NOTICES.iter().find(|(known, _)| *known == number).map(|(_, name)| format!("`{name}`"));
+    let name =
+        NOTICES.iter().find(|(known, _)| *known == number).map(|(_, name)| format!("`{name}`"));
     let key = name.unwrap_or_else(|| number.to_string());
     let pages = match lang {
         Lang::De => GERMAN,
         Lang::En => ENGLISH,
     };
-    let rows =
-        pages.iter().flat_map(|page| page.lines()).filter_map(|line| line.strip_prefix("| ")?.strip_suffix(" |"));
-    let mut cells = rows.map(|row| row.split(" | ").collect::<Vec<_>>()).find(|cells| cells[0] == key)?.into_iter();
+    let rows = pages
+        .iter()
+        .flat_map(|page| page.lines())
+        .filter_map(|line| line.strip_prefix("| ")?.strip_suffix(" |"));
+    let mut cells = rows
+        .map(|row| row.split(" | ").collect::<Vec<_>>())
+        .find(|cells| cells[0] == key)?
+        .into_iter();
     // Rows that begin with a number have the name in the next cell.
     let first = cells.next()?;
     let name = if first.starts_with('`') { first } else { cells.next()? };
@@ -78,7 +87,8 @@ mod tests {
     use super::*;
 
     /// Numbers of the findings of `check` itself.
-    const CHECKS: [u16; 17] = [101, 102, 103, 104, 105, 106, 201, 202, 203, 204, 301, 302, 401, 402, 403, 404, 405];
+    const CHECKS: [u16; 17] =
+        [101, 102, 103, 104, 105, 106, 201, 202, 203, 204, 301, 302, 401, 402, 403, 404, 405];
 
     #[test]
     fn every_number_is_explained_in_both_languages() {
@@ -86,7 +96,8 @@ mod tests {
         assert_eq!(numbers.iter().collect::<BTreeSet<_>>().len(), numbers.len());
         for number in numbers {
             for lang in [Lang::De, Lang::En] {
-                let found = find(number, lang).unwrap_or_else(|| panic!("{number} is not in the manual"));
+                let found =
+                    find(number, lang).unwrap_or_else(|| panic!("{number} is not in the manual"));
                 assert!(!found.what.is_empty() && !found.remedy.contains("]("), "{found:?}");
             }
         }

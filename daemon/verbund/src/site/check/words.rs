@@ -14,23 +14,34 @@ pub fn of(Finding { number, verdict, what }: Finding) -> Checked {
     let is_good = verdict == Verdict::Ok;
     let (found, remedy) = match what {
         What::Clock(Some(true)) => (t!("check-clock-good"), None),
-        What::Clock(Some(false)) => (t!("check-clock-unsynchronised"), Some(t!("check-clock-remedy"))),
+        What::Clock(Some(false)) => {
+            (t!("check-clock-unsynchronised"), Some(t!("check-clock-remedy")))
+        }
         What::Clock(None) => (t!("check-clock-unknown"), Some(t!("check-clock-remedy"))),
         What::Space(path, free, low) => {
             let (path, free, mark) = (path.display().to_string(), size(free), size(low));
             if is_good {
                 (t!("check-space-good", path = path, free = free), None)
             } else {
-                (t!("check-space-little", path = path, free = free, mark = mark), Some(t!("check-space-remedy")))
+                (
+                    t!("check-space-little", path = path, free = free, mark = mark),
+                    Some(t!("check-space-remedy")),
+                )
             }
         }
         What::FileSystem(path, kind) => {
             let path = path.display().to_string();
             let found = match kind {
                 None => t!("check-kind-good", path = path),
-                Some((kind, Persistence::UntilRestart)) => t!("check-kind-memory", path = path, kind = kind),
-                Some((kind, Persistence::WithContainer)) => t!("check-kind-container", path = path, kind = kind),
-                Some((kind, Persistence::Elsewhere)) => t!("check-kind-elsewhere", path = path, kind = kind),
+                Some((kind, Persistence::UntilRestart)) => {
+                    t!("check-kind-memory", path = path, kind = kind)
+                }
+                Some((kind, Persistence::WithContainer)) => {
+                    t!("check-kind-container", path = path, kind = kind)
+                }
+                Some((kind, Persistence::Elsewhere)) => {
+                    t!("check-kind-elsewhere", path = path, kind = kind)
+                }
             };
             (found, kind.map(|_| t!("check-kind-remedy")))
         }
@@ -39,7 +50,10 @@ pub fn of(Finding { number, verdict, what }: Finding) -> Checked {
             if is_good {
                 (t!("check-fsync-good", median = median, worst = worst), None)
             } else {
-                (t!("check-fsync-slow", median = median, worst = worst), Some(t!("check-fsync-remedy")))
+                (
+                    t!("check-fsync-slow", median = median, worst = worst),
+                    Some(t!("check-fsync-remedy")),
+                )
             }
         }
         What::Permissions(data_dir, open) => {
@@ -51,27 +65,39 @@ pub fn of(Finding { number, verdict, what }: Finding) -> Checked {
                 (t!("check-permissions-open", paths = listed(&paths)), Some(remedy))
             }
         }
-        What::Files(Some(most), needed) if !is_good => {
-            (t!("check-files-few", most = most, needed = needed), Some(t!("check-files-remedy", needed = needed)))
-        }
+        What::Files(Some(most), needed) if !is_good => (
+            t!("check-files-few", most = most, needed = needed),
+            Some(t!("check-files-remedy", needed = needed)),
+        ),
         What::Files(..) => (t!("check-files-good"), None),
         What::FilesOfService => (t!("check-files-service"), None),
         What::Ports(ports) => (t!("check-ports-good", ports = listed(ports)), None),
-        What::Port(port, failure) => (failure.problem().trim().to_owned(), Some(t!("check-port-remedy", port = port))),
-        What::Names(hosts) => (t!("check-names-good", hosts = listed(hosts)), None),
-        What::Name(host) => {
-            (t!("check-name-unknown", host = host.as_str()), Some(t!("check-name-remedy", host = host)))
+        What::Port(port, failure) => {
+            (failure.problem().trim().to_owned(), Some(t!("check-port-remedy", port = port)))
         }
+        What::Names(hosts) => (t!("check-names-good", hosts = listed(hosts)), None),
+        What::Name(host) => (
+            t!("check-name-unknown", host = host.as_str()),
+            Some(t!("check-name-remedy", host = host)),
+        ),
         What::Reached(address) => (t!("check-peer-good", address = address), None),
-        What::Refused(address) => (t!("check-peer-refused", address = address), Some(t!("check-peer-refused-remedy"))),
+        What::Refused(address) => {
+            (t!("check-peer-refused", address = address), Some(t!("check-peer-refused-remedy")))
+        }
         What::Away(address, reason) => away(&address, reason),
-        What::Silent(address) => away(&address, t!("check-peer-silent", seconds = PATIENCE.as_secs())),
+        What::Silent(address) => {
+            away(&address, t!("check-peer-silent", seconds = PATIENCE.as_secs()))
+        }
         What::Others(sites) => (t!("check-peers-good", sites = listed(sites)), None),
-        What::Apart(node, ahead) => (format!("{node}: {}", apart(ahead)), Some(t!("check-clock-remedy"))),
+        What::Apart(node, ahead) => {
+            (format!("{node}: {}", apart(ahead)), Some(t!("check-clock-remedy")))
+        }
         What::Together => (t!("check-clocks-good"), None),
         What::Configuration => (t!("config-ok"), None),
         What::KeysTyped => (t!("check-keys-typed"), Some(t!("check-keys-typed-remedy"))),
-        What::KeysOfService(source) => (t!("check-keys-service", source = source.to_string()), None),
+        What::KeysOfService(source) => {
+            (t!("check-keys-service", source = source.to_string()), None)
+        }
         What::Keys(took) => {
             let time = age(u64::try_from(took.as_millis()).unwrap_or(u64::MAX));
             if is_good {
@@ -90,7 +116,10 @@ pub fn of(Finding { number, verdict, what }: Finding) -> Checked {
         What::Issue(text) => (text, None),
         What::Failure(failure) => {
             let remedies: Vec<&str> = failure.remedies().collect();
-            (failure.problem().trim().to_owned(), (!remedies.is_empty()).then(|| remedies.join("\n")))
+            (
+                failure.problem().trim().to_owned(),
+                (!remedies.is_empty()).then(|| remedies.join("\n")),
+            )
         }
     };
     Checked { number, verdict, found, remedy }

@@ -1,4 +1,5 @@
-//! `verbund keys backup-check`: checks that a restored token contains the right keys, and that they work.
+//! `verbund keys backup-check`: checks that a restored token contains the right keys, and that they
+//! work.
 
 use std::path::PathBuf;
 
@@ -18,14 +19,21 @@ use crate::app::App;
 pub struct BackupCheck {
     #[arg(value_name = "URI")]
     pub backup: TokenUri,
-    #[arg(long, value_name = "DIR", env = "VERBUND_DATA_DIR", hide_env = true, default_value = "/var/lib/verbund")]
+    #[arg(
+        long,
+        value_name = "DIR",
+        env = "VERBUND_DATA_DIR",
+        hide_env = true,
+        default_value = "/var/lib/verbund"
+    )]
     pub data_dir: PathBuf,
     #[arg(long, value_name = "URI")]
     pub custody: Option<TokenUri>,
 }
 
 pub fn run(app: &App, check: BackupCheck) -> Result<Exit, Failure> {
-    let results = check_backup(check.custody.as_ref(), &check.data_dir, &check.backup, &app.passphrase())?;
+    let results =
+        check_backup(check.custody.as_ref(), &check.data_dir, &check.backup, &app.passphrase())?;
     let value: Vec<_> = results
         .iter()
         .map(|(object, result)| {
@@ -35,7 +43,8 @@ pub fn run(app: &App, check: BackupCheck) -> Result<Exit, Failure> {
     app.output.value(&value, || {
         let mut table = Table::plain();
         for (object, result) in &results {
-            let state = result.as_ref().map_or_else(ToString::to_string, |()| t!("keys-backup-good"));
+            let state =
+                result.as_ref().map_or_else(ToString::to_string, |()| t!("keys-backup-good"));
             table.row(vec![object.clone(), state]);
         }
         table.render()

@@ -62,11 +62,21 @@ pub fn issued(app: &App, site: &SiteDirectory) -> Result<Exit, Failure> {
         if issued.is_empty() {
             return t!("keys-issued-none") + "\n";
         }
-        let heads = [t!("keys-column-serial"), t!("column-name"), t!("keys-column-until"), t!("keys-column-state")];
+        let heads = [
+            t!("keys-column-serial"),
+            t!("column-name"),
+            t!("keys-column-until"),
+            t!("keys-column-state"),
+        ];
         let mut table = Table::new(heads.to_vec());
         for (issued, is_revoked) in &issued {
             let state = if *is_revoked { t!("keys-revoked") } else { t!("keys-valid") };
-            table.row(vec![issued.serial.clone(), issued.name.clone(), local(millis(issued.not_after)), state]);
+            table.row(vec![
+                issued.serial.clone(),
+                issued.name.clone(),
+                local(millis(issued.not_after)),
+                state,
+            ]);
         }
         table.render()
     })?;
@@ -82,7 +92,8 @@ pub fn revoke(app: &App, revoke: &KeysRevoke) -> Result<Exit, Failure> {
     let keys = revoke.site.local()?.keys();
     let chosen = chosen(&keys, &revoke.serials, revoke.key.as_ref())?;
     let names: BTreeSet<&str> = chosen.iter().map(|issued| issued.name.as_str()).collect();
-    let agents = names.iter().filter_map(|name| name.split_once("/agent/")).map(|(_, cluster)| cluster);
+    let agents =
+        names.iter().filter_map(|name| name.split_once("/agent/")).map(|(_, cluster)| cluster);
     let agents: Vec<&str> = agents.collect();
     let names = listed(&names);
     if !agents.is_empty() {
@@ -90,7 +101,10 @@ pub fn revoke(app: &App, revoke: &KeysRevoke) -> Result<Exit, Failure> {
     }
     app.confirm(&t!("confirm-revoke", count = chosen.len(), names = names), revoke.confirm.yes)?;
     let new = take_back(&keys, &chosen, reason(revoke.reason))?;
-    let value: Vec<_> = chosen.iter().map(|issued| json!({ "serial": issued.serial, "name": issued.name })).collect();
+    let value: Vec<_> = chosen
+        .iter()
+        .map(|issued| json!({ "serial": issued.serial, "name": issued.name }))
+        .collect();
     let unchanged = chosen.len() - new;
     app.output.value(&value, || t!("keys-revoke-done", new = new, unchanged = unchanged) + "\n")?;
     say(&t!("keys-revoke-next"));

@@ -1,4 +1,5 @@
-//! `verbund keys probe`: checks which mechanisms a token lacks, and what does not work without them.
+//! `verbund keys probe`: checks which mechanisms a token lacks, and what does not work without
+//! them.
 
 use serde_json::json;
 use verbund_client::exit::Exit;
@@ -16,8 +17,11 @@ pub fn run(app: &App, uri: &TokenUri) -> Result<Exit, Failure> {
     app.output.value(&value, || {
         let mut table = Table::plain();
         for mechanism in Mechanism::ALL {
-            let state =
-                if missing.contains(&mechanism) { verbund_errors::without(mechanism) } else { t!("keys-probe-there") };
+            let state = if missing.contains(&mechanism) {
+                verbund_errors::without(mechanism)
+            } else {
+                t!("keys-probe-there")
+            };
             table.row(vec![mechanism.to_string(), state]);
         }
         table.render()

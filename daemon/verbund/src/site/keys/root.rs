@@ -12,7 +12,9 @@ use verbund_model::NodeId;
 use verbund_model::resource::Site;
 use verbund_model::view::Kind;
 use verbund_operations::documents::duration::Span;
-use verbund_site::keys::root::{Anchor, NextAnchor, anchors, check_withdrawable, drop_root, former, prepare, withdraw};
+use verbund_site::keys::root::{
+    Anchor, NextAnchor, anchors, check_withdrawable, drop_root, former, prepare, withdraw,
+};
 use verbund_site::local_site::own_site;
 use verbund_texts::{groups, t};
 use verbund_view::Table;
@@ -38,7 +40,8 @@ pub struct RotateRoot {
     pub confirm: Confirm,
 }
 
-/// The site's steps. `Status` shows the present one. After `Prepare`, coordinators must approve the new root.
+/// The site's steps. `Status` shows the present one. After `Prepare`, coordinators must approve the
+/// new root.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum RootStep {
     Status,
@@ -50,7 +53,8 @@ pub enum RootStep {
 pub async fn run(app: &App, rotate: RotateRoot) -> Result<Exit, Failure> {
     if let (RootStep::Prepare, Some(out)) = (rotate.step, &rotate.out) {
         let local = rotate.site.local()?;
-        let next = prepare(&local, rotate.custody, rotate.valid.0, out, &app.passphrases(), &mut say)?;
+        let next =
+            prepare(&local, rotate.custody, rotate.valid.0, out, &app.passphrases(), &mut say)?;
         return tell_prepared(app, &next);
     }
     let client = app.client()?;
@@ -68,7 +72,10 @@ pub async fn run(app: &App, rotate: RotateRoot) -> Result<Exit, Failure> {
             }
             // Open invitations may still contain the old root.
             let invitations = client.list(Kind::Invitation).await?.value;
-            say(&t!("root-dropped", invitations = invitations.iter().filter(|one| is_open_invitation(one)).count()));
+            say(&t!(
+                "root-dropped",
+                invitations = invitations.iter().filter(|one| is_open_invitation(one)).count()
+            ));
             Ok(exit)
         }
         RootStep::Withdraw => {
@@ -86,7 +93,8 @@ pub async fn run(app: &App, rotate: RotateRoot) -> Result<Exit, Failure> {
 
 /// Prints the pin with which coordinators can identify the site's request.
 pub fn tell_prepared(app: &App, next: &NextAnchor) -> Result<Exit, Failure> {
-    let (site, path, pin) = (next.site.to_string(), next.file.display().to_string(), next.pin.as_str());
+    let (site, path, pin) =
+        (next.site.to_string(), next.file.display().to_string(), next.pin.as_str());
     app.output.value(&json!({ "file": path, "site": site, "pin": pin }), || {
         t!("root-prepared", site = site.as_str(), path = path.as_str(), pin = groups(pin)) + "\n"
     })?;
@@ -100,14 +108,18 @@ fn status(app: &App, site: &Site) -> Result<Exit, Failure> {
         (Some(_), true) => ("next", t!("root-next")),
         (Some(_), false) => ("leaving", t!("root-leaving")),
     };
-    let awaited: Vec<NodeId> = succession.iter().flat_map(|next| next.awaited.iter().copied()).collect();
-    let shown: Vec<_> =
-        anchors.iter().map(|one| json!({ "key": one.id, "pin": one.pin, "phase": phase(one).0 })).collect();
+    let awaited: Vec<NodeId> =
+        succession.iter().flat_map(|next| next.awaited.iter().copied()).collect();
+    let shown: Vec<_> = anchors
+        .iter()
+        .map(|one| json!({ "key": one.id, "pin": one.pin, "phase": phase(one).0 }))
+        .collect();
     app.output.value(&json!({ "roots": shown, "awaitedNodes": awaited }), || {
         let mut table = Table::new(vec![t!("column-pin"), t!("keys-column-state")]);
         anchors.iter().for_each(|one| table.row(vec![groups(&one.pin), phase(one).1]));
         let nodes = awaited.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
-        let waits = if nodes.is_empty() { String::new() } else { t!("root-awaited", nodes = nodes) + "\n" };
+        let waits =
+            if nodes.is_empty() { String::new() } else { t!("root-awaited", nodes = nodes) + "\n" };
         table.render() + &waits
     })?;
     Ok(Exit::Ok)

@@ -11,7 +11,9 @@ use verbund_keys::TokenUri;
 use verbund_model::resource::{AuthorityPhase, AuthorityStep};
 use verbund_operations::documents::duration::Span;
 use verbund_operations::documents::prefix::HashPrefix;
-use verbund_site::keys::ca::{CaOptions, CaRequest, NextCa, Phase, Rotation, renew, renew_node, sign as sign_ca};
+use verbund_site::keys::ca::{
+    CaOptions, CaRequest, NextCa, Phase, Rotation, renew, renew_node, sign as sign_ca,
+};
 use verbund_site::local_site::own_site;
 use verbund_texts::t;
 use verbund_view::Table;
@@ -99,11 +101,13 @@ fn node(keys: &Path) -> Result<Exit, Failure> {
 /// Signs the request of an issuing CA, on the machine with the root.
 pub fn sign(app: &App, sign: &SignCa) -> Result<Exit, Failure> {
     let local = sign.site.local()?;
-    let certificate = sign_ca(&local, &sign.request, sign.valid.0, &sign.out, &app.passphrases(), &mut say)?;
+    let certificate =
+        sign_ca(&local, &sign.request, sign.valid.0, &sign.out, &app.passphrases(), &mut say)?;
     let (path, info) = (sign.out.display().to_string(), certificate.info()?);
     let id = info.key_id.map(|id| id.to_string()).unwrap_or_default();
     let value = json!({ "file": path, "key": id, "subject": info.subject });
-    app.output.value(&value, || t!("keys-signed-ca", path = path.as_str(), key = id.as_str()) + "\n")?;
+    app.output
+        .value(&value, || t!("keys-signed-ca", path = path.as_str(), key = id.as_str()) + "\n")?;
     Ok(Exit::Ok)
 }
 
@@ -113,7 +117,9 @@ async fn ca(app: &App, rotate: RotateCa) -> Result<Exit, Failure> {
     if step == CaStep::Renew {
         let local = site.local()?;
         return match renew(&local, &options, &app.passphrases(), &mut say)? {
-            Some(request) => ask(app, &request, |path, key| t!("keys-renew-request", path = path, key = key)),
+            Some(request) => {
+                ask(app, &request, |path, key| t!("keys-renew-request", path = path, key = key))
+            }
             None => node(&local.keys()),
         };
     }
@@ -127,10 +133,14 @@ async fn ca(app: &App, rotate: RotateCa) -> Result<Exit, Failure> {
             let federation = &client.context().federation;
             match rotation.prepare(federation, &options, &app.passphrases(), &mut say)? {
                 NextCa::Request(request) => {
-                    return ask(app, &request, |path, key| t!("keys-rotate-request", path = path, key = key));
+                    return ask(app, &request, |path, key| {
+                        t!("keys-rotate-request", path = path, key = key)
+                    });
                 }
                 NextCa::Anchor(next) => return super::root::tell_prepared(app, &next),
-                NextCa::Announcement(key, step) => (step, t!("keys-rotate-prepared", key = key.to_string())),
+                NextCa::Announcement(key, step) => {
+                    (step, t!("keys-rotate-prepared", key = key.to_string()))
+                }
             }
         }
         CaStep::Activate => {
@@ -149,7 +159,10 @@ async fn ca(app: &App, rotate: RotateCa) -> Result<Exit, Failure> {
         CaStep::Revoke => {
             let key = rotation.chosen(named, AuthorityPhase::Tainted)?;
             let count = rotation.issued_by(&key)?;
-            app.confirm(&t!("confirm-revoke-ca", key = key.to_string(), count = count), confirm.yes)?;
+            app.confirm(
+                &t!("confirm-revoke-ca", key = key.to_string(), count = count),
+                confirm.yes,
+            )?;
             (AuthorityStep::Revoke { key }, t!("keys-rotate-revoked"))
         }
     };
@@ -159,7 +172,11 @@ async fn ca(app: &App, rotate: RotateCa) -> Result<Exit, Failure> {
 }
 
 /// Prints the path of the request that the root, which is elsewhere, must sign.
-fn ask(app: &App, request: &CaRequest, text: impl Fn(&str, &str) -> String) -> Result<Exit, Failure> {
+fn ask(
+    app: &App,
+    request: &CaRequest,
+    text: impl Fn(&str, &str) -> String,
+) -> Result<Exit, Failure> {
     let (path, key) = (request.file.display().to_string(), request.key.to_string());
     app.output.value(&json!({ "request": path, "key": key }), || text(&path, &key) + "\n")?;
     Ok(Exit::Waiting)
@@ -168,8 +185,12 @@ fn ask(app: &App, request: &CaRequest, text: impl Fn(&str, &str) -> String) -> R
 fn status(app: &App, rotation: &Rotation) -> Result<Exit, Failure> {
     let all = rotation.all()?;
     app.output.value(&all, || {
-        let mut table =
-            Table::new(vec![t!("column-id"), t!("keys-column-state"), t!("keys-column-here"), t!("keys-column-valid")]);
+        let mut table = Table::new(vec![
+            t!("column-id"),
+            t!("keys-column-state"),
+            t!("keys-column-here"),
+            t!("keys-column-valid"),
+        ]);
         for ca in &all {
             let phase = match ca.phase {
                 Phase::Issuing => t!("keys-ca-issuing"),

@@ -32,10 +32,14 @@ pub async fn run(app: &App, rotate: RotateSealing) -> Result<Exit, Failure> {
     let (site, keys) = (own_site(&client, &local.data_dir).await?, local.keys());
     if rotate.forget {
         check_needless(&client, &site).await?;
-        app.confirm(&t!("confirm-forget-sealing", site = site.name.to_string()), rotate.confirm.yes)?;
+        app.confirm(
+            &t!("confirm-forget-sealing", site = site.name.to_string()),
+            rotate.confirm.yes,
+        )?;
         let gone = SiteKeys::forget_sealing(&keys, &site.sealing_key)?;
         say(&t!("keys-sealing-forgotten", count = gone.len()));
-        let in_tokens: Vec<String> = gone.iter().filter_map(StoredKey::token).map(TokenUri::to_string).collect();
+        let in_tokens: Vec<String> =
+            gone.iter().filter_map(StoredKey::token).map(TokenUri::to_string).collect();
         if !in_tokens.is_empty() {
             say(&t!("keys-sealing-in-token", keys = in_tokens.join(", ")));
         }
@@ -52,13 +56,17 @@ pub async fn run(app: &App, rotate: RotateSealing) -> Result<Exit, Failure> {
     if !left.secrets.is_empty() {
         say(&t!("keys-sealing-old", secrets = left.secret_names()));
     }
-    let delegated: Vec<&SealedSecret> = left.secrets.iter().filter(|secret| secret.delegated).collect();
+    let delegated: Vec<&SealedSecret> =
+        left.secrets.iter().filter(|secret| secret.delegated).collect();
     if !delegated.is_empty() {
         say(&t!("keys-sealing-from-here"));
     }
     for secret in delegated {
-        let (name, workload, directory) = (&secret.name, &secret.workload, local.data_dir.display());
-        say(&format!("  verbund secret reseal {name} --workload {workload} --data-dir {directory}"));
+        let (name, workload, directory) =
+            (&secret.name, &secret.workload, local.data_dir.display());
+        say(&format!(
+            "  verbund secret reseal {name} --workload {workload} --data-dir {directory}"
+        ));
     }
     if !left.findings.is_empty() {
         say(&t!("keys-sealing-findings", findings = left.finding_names()));

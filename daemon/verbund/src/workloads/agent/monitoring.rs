@@ -15,8 +15,8 @@ use verbund_model::ClusterName;
 use verbund_serve::prometheus::{self, Page};
 use verbund_serve::{PlainLimits, serve_plain};
 
-/// An agent counts as stuck if it has not checked the workloads for this long. The limit is high, because a restart does not
-/// help against a slow API server.
+/// An agent counts as stuck if it has not checked the workloads for this long. The limit is high,
+/// because a restart does not help against a slow API server.
 const STUCK: Duration = Duration::from_secs(600);
 
 /// State of the agent.
@@ -29,8 +29,13 @@ pub enum Stage {
     Works(Monitor),
 }
 
-/// Serves `/healthz`, `/readyz` and `/metrics` until the process ends. Fails if the address cannot be used.
-pub async fn serve(address: SocketAddr, cluster: ClusterName, stage: watch::Receiver<Stage>) -> std::io::Result<()> {
+/// Serves `/healthz`, `/readyz` and `/metrics` until the process ends. Fails if the address cannot
+/// be used.
+pub async fn serve(
+    address: SocketAddr,
+    cluster: ClusterName,
+    stage: watch::Receiver<Stage>,
+) -> std::io::Result<()> {
     let listener = tokio::net::TcpListener::bind(address).await?;
     tokio::spawn(async move {
         // Serves until the process ends.
@@ -62,7 +67,9 @@ async fn healthz(State((_, stage)): Sources) -> (StatusCode, String) {
 
 async fn readyz(State((_, stage)): Sources) -> (StatusCode, &'static str) {
     match &*stage.borrow() {
-        Stage::Starting => (StatusCode::SERVICE_UNAVAILABLE, "waiting for a certificate from the site's daemons\n"),
+        Stage::Starting => {
+            (StatusCode::SERVICE_UNAVAILABLE, "waiting for a certificate from the site's daemons\n")
+        }
         Stage::StandsBy => (StatusCode::OK, "stands by\n"),
         Stage::Works(_) => (StatusCode::OK, "works\n"),
     }
@@ -74,7 +81,8 @@ async fn metrics(State((cluster, stage)): Sources) -> impl IntoResponse {
 
 fn render(cluster: &ClusterName, stage: &Stage) -> String {
     let mut page = Page::default();
-    let info = vec![("version", env!("CARGO_PKG_VERSION").to_owned()), ("cluster", cluster.to_string())];
+    let info =
+        vec![("version", env!("CARGO_PKG_VERSION").to_owned()), ("cluster", cluster.to_string())];
     page.gauges(
         "verbund_agent_info",
         "Always 1; the labels contain the agent's version and its cluster. If it is older than its site's daemons for \

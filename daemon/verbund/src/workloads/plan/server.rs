@@ -22,7 +22,9 @@ pub fn lines(all: &[Tried], paint: Paint) -> Vec<String> {
             continue;
         }
         let objects = found.as_deref().unwrap_or_default();
-        let count = |is: fn(&TryOutcome) -> bool| objects.iter().filter(|object| is(&object.outcome)).count();
+        let count = |is: fn(&TryOutcome) -> bool| {
+            objects.iter().filter(|object| is(&object.outcome)).count()
+        };
         lines.push(t!(
             "plan-server-says",
             cluster = cluster,
@@ -33,17 +35,26 @@ pub fn lines(all: &[Tried], paint: Paint) -> Vec<String> {
         for TriedObject { object, outcome, warnings } in objects {
             match outcome {
                 TryOutcome::Refused { reason } => {
-                    let text = t!("plan-server-refused", object = object.as_str(), reason = reason.as_str());
+                    let text = t!(
+                        "plan-server-refused",
+                        object = object.as_str(),
+                        reason = reason.as_str()
+                    );
                     lines.push(format!("  {}", paint.paint(Tone::Bad, &text)));
                 }
                 TryOutcome::Untried { reason } => {
-                    let text = t!("plan-server-untried", object = object.as_str(), reason = reason.as_str());
+                    let text = t!(
+                        "plan-server-untried",
+                        object = object.as_str(),
+                        reason = reason.as_str()
+                    );
                     lines.push(format!("  {text}"));
                 }
                 TryOutcome::Created | TryOutcome::Changed | TryOutcome::Unchanged => {}
             }
             for warning in warnings {
-                let text = t!("plan-server-warns", object = object.as_str(), warning = warning.as_str());
+                let text =
+                    t!("plan-server-warns", object = object.as_str(), warning = warning.as_str());
                 lines.push(format!("  {}", paint.paint(Tone::Warning, &text)));
             }
         }
@@ -58,7 +69,11 @@ mod tests {
     use super::*;
 
     fn tried(outcome: TryOutcome, warning: &str) -> Vec<Tried> {
-        let object = TriedObject { object: "Deployment web".to_owned(), outcome, warnings: vec![warning.to_owned()] };
+        let object = TriedObject {
+            object: "Deployment web".to_owned(),
+            outcome,
+            warnings: vec![warning.to_owned()],
+        };
         let (cluster, site) = ("nord-1".parse().unwrap(), "nord".parse().unwrap());
         vec![CopyFound { cluster, site, role: None, found: Some(vec![object]), failed: None }]
     }
@@ -67,9 +82,20 @@ mod tests {
     fn rejections_and_warnings_are_listed() {
         let good = tried(TryOutcome::Created, "v1 is deprecated");
         let text = lines(&good, Paint::new(false)).join("\n");
-        assert!(!refuses(&good) && text.contains("nord-1") && text.contains("v1 is deprecated"), "{text}");
-        let bad = tried(TryOutcome::Refused { reason: "spec.replicas: must not be negative".to_owned() }, "w");
+        assert!(
+            !refuses(&good) && text.contains("nord-1") && text.contains("v1 is deprecated"),
+            "{text}"
+        );
+        let bad = tried(
+            TryOutcome::Refused { reason: "spec.replicas: must not be negative".to_owned() },
+            "w",
+        );
         let text = lines(&bad, Paint::new(false)).join("\n");
-        assert!(refuses(&bad) && text.contains("Deployment web: ") && text.contains("must not be negative"), "{text}");
+        assert!(
+            refuses(&bad)
+                && text.contains("Deployment web: ")
+                && text.contains("must not be negative"),
+            "{text}"
+        );
     }
 }

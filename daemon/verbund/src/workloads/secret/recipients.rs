@@ -11,9 +11,18 @@ use crate::app::App;
 use crate::cli::Confirm;
 
 /// Shows the recipients and asks for confirmation, unless the user has named them.
-pub fn confirm(app: &App, to: &Recipients, named: &[SiteName], confirm: &Confirm) -> Result<(), Failure> {
+pub fn confirm(
+    app: &App,
+    to: &Recipients,
+    named: &[SiteName],
+    confirm: &Confirm,
+) -> Result<(), Failure> {
     show(to);
-    if named.is_empty() { app.confirm(&t!("secret-question", count = to.len()), confirm.yes) } else { Ok(()) }
+    if named.is_empty() {
+        app.confirm(&t!("secret-question", count = to.len()), confirm.yes)
+    } else {
+        Ok(())
+    }
 }
 
 /// Shows the recipients, each with its sealing key.

@@ -16,7 +16,9 @@ use verbund_model::view::Kind;
 use verbund_model::{Accepted, Command, SecretName, SiteName, WorkloadName};
 use verbund_operations::changes::change;
 use verbund_operations::resource::none;
-use verbund_operations::workloads::secret::{Put, SecretToSeal, find, manifests, put, recipients, values};
+use verbund_operations::workloads::secret::{
+    Put, SecretToSeal, find, manifests, put, recipients, values,
+};
 use verbund_site::local_site::keys_directory;
 use verbund_site::unlocking::Unlocking;
 use verbund_texts::{listed, t};
@@ -90,14 +92,22 @@ pub async fn set(app: &App, client: &Client, set: SecretSet) -> Result<Exit, Fai
     let old = find(client, &set.workload, &set.name).await?;
     let to = recipients::resolve(client, &set.workload, &set.sites).await?;
     super::recipients::confirm(app, &to, &set.sites, &set.confirm)?;
-    let to_seal = SecretToSeal { workload: &workload, name: &set.name, values: &values, to: &to, same_values: false };
+    let to_seal = SecretToSeal {
+        workload: &workload,
+        name: &set.name,
+        values: &values,
+        to: &to,
+        same_values: false,
+    };
     seal(app, client, to_seal, set.delegate, old).await
 }
 
 /// Seals the same values for other recipients. The user must provide the values.
 pub async fn reseal(app: &App, client: &Client, reseal: SecretReseal) -> Result<Exit, Failure> {
     if reseal.values.is_none() {
-        return Err(Failure::usage(t!("secret-reseal-values")).remedy(t!("secret-reseal-values-remedy")));
+        return Err(
+            Failure::usage(t!("secret-reseal-values")).remedy(t!("secret-reseal-values-remedy"))
+        );
     }
     let workload = workload(client, &reseal.workload).await?;
     let Some(old) = find(client, &reseal.workload, &reseal.name).await? else {
@@ -114,7 +124,13 @@ pub async fn reseal(app: &App, client: &Client, reseal: SecretReseal) -> Result<
     }
     let to = recipients::resolve(client, &reseal.workload, &reseal.sites).await?;
     super::recipients::confirm(app, &to, &reseal.sites, &reseal.confirm)?;
-    let to_seal = SecretToSeal { workload: &workload, name: &reseal.name, values: &values, to: &to, same_values: true };
+    let to_seal = SecretToSeal {
+        workload: &workload,
+        name: &reseal.name,
+        values: &values,
+        to: &to,
+        same_values: true,
+    };
     seal(app, client, to_seal, reseal.delegate, Some(old)).await
 }
 
@@ -135,20 +151,31 @@ async fn seal(
     Ok(Exit::Ok)
 }
 
-/// Adds recipients at a site that can open the secret, with its sealing key. The values never leave this process.
-pub async fn at_site(app: &App, client: &Client, reseal: &SecretReseal, directory: &Path) -> Result<Exit, Failure> {
+/// Adds recipients at a site that can open the secret, with its sealing key. The values never leave
+/// this process.
+pub async fn at_site(
+    app: &App,
+    client: &Client,
+    reseal: &SecretReseal,
+    directory: &Path,
+) -> Result<Exit, Failure> {
     let full = format!("{}.{}", reseal.workload, reseal.name);
     let Some((version, secret)) = find(client, &reseal.workload, &reseal.name).await? else {
         return Err(none(Kind::Secret, &full));
     };
     if !secret.delegated {
-        return Err(Failure::new(t!("secret-not-delegated", secret = full.as_str()))
-            .remedy(t!("secret-not-delegated-remedy", organisation = secret.organisation.to_string())));
+        return Err(Failure::new(t!("secret-not-delegated", secret = full.as_str())).remedy(t!(
+            "secret-not-delegated-remedy",
+            organisation = secret.organisation.to_string()
+        )));
     }
     let keys = keys_directory(directory);
     let (enrolment, _) = Enrolment::read(directory)?;
     if enrolment.federation != client.context().federation {
-        return Err(Failure::new(t!("node-other-federation", path = directory.display().to_string())));
+        return Err(Failure::new(t!(
+            "node-other-federation",
+            path = directory.display().to_string()
+        )));
     }
     let mut to = recipients::resolve(client, &reseal.workload, &reseal.sites).await?;
     to.retain(|site, key| secret.sealed.recipients.get(site).is_none_or(|old| old.key != *key));
@@ -161,18 +188,25 @@ pub async fn at_site(app: &App, client: &Client, reseal: &SecretReseal, director
     let site = keys.trust_domain().site.clone();
     let context = SealingContext::of(&client.context().federation, &secret);
     let revision = context.revision;
-    let recipients = reseal_secret(&*keys.opener_of(&secret.sealed), &site, &context, &secret.sealed, &to)??;
+    let recipients =
+        reseal_secret(&*keys.opener_of(&secret.sealed), &site, &context, &secret.sealed, &to)??;
     let about = t!("about-reseal", secret = full.as_str(), revision = revision);
     let (workload, name) = (reseal.workload.clone(), reseal.name.clone());
     let command = Command::ResealSecret { site, workload, name, revision, recipients };
     let precondition = Some(Precondition::Version(version));
-    let accepted = client.write_if(Change { precondition, ..change(about.clone(), command) }).await?;
+    let accepted =
+        client.write_if(Change { precondition, ..change(about.clone(), command) }).await?;
     let sites = to.into_keys().chain(secret.sealed.recipients.into_keys()).collect();
     told(app, &about, &accepted, &outcome(&full, revision, &sites))?;
     Ok(Exit::Ok)
 }
 
-fn told(app: &App, about: &str, accepted: &Accepted, value: &serde_json::Value) -> Result<(), Failure> {
+fn told(
+    app: &App,
+    about: &str,
+    accepted: &Accepted,
+    value: &serde_json::Value,
+) -> Result<(), Failure> {
     let version = match accepted {
         Accepted::Changed { version } | Accepted::Unchanged { version } => *version,
         _ => 0,
@@ -193,17 +227,28 @@ async fn hints(
     to: &BTreeSet<SiteName>,
 ) -> Result<(), Failure> {
     if !workload.spec.sealed().any(|needed| needed == name) {
-        say(&t!("secret-not-named", workload = workload.name.to_string(), secret = name.to_string()));
+        say(&t!(
+            "secret-not-named",
+            workload = workload.name.to_string(),
+            secret = name.to_string()
+        ));
         return Ok(());
     }
-    let Some(read) = client.get(Kind::Placement, workload.name.as_str()).await? else { return Ok(()) };
+    let Some(read) = client.get(Kind::Placement, workload.name.as_str()).await? else {
+        return Ok(());
+    };
     let placement: Placement = from_resource(&read.value)?;
     for copy in placement.copies.iter().filter(|copy| copy.role != CopyRole::Stopping) {
         let Some(read) = client.get(Kind::Cluster, copy.cluster.as_str()).await? else { continue };
         let cluster: verbund_model::resource::Cluster = from_resource(&read.value)?;
         if !to.contains(&cluster.site) {
             let (site, cluster) = (cluster.site.to_string(), cluster.name.to_string());
-            say(&t!("secret-runs-elsewhere", workload = workload.name.to_string(), site = site, cluster = cluster));
+            say(&t!(
+                "secret-runs-elsewhere",
+                workload = workload.name.to_string(),
+                site = site,
+                cluster = cluster
+            ));
         }
     }
     Ok(())

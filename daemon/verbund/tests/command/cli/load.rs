@@ -14,18 +14,21 @@ pub struct Load {
 }
 
 impl Load {
-    /// Starts one thread for each pair of context and site. Each thread changes its site repeatedly.
+    /// Starts one thread for each pair of context and site. Each thread changes its site
+    /// repeatedly.
     pub fn start(cli: &Arc<UserCli>, sites: &[(&'static str, &'static str)]) -> Self {
         let (stop, written) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicUsize::new(0)));
         let failed = Arc::new(Mutex::new(Vec::new()));
         let threads = sites.iter().map(|(context, site)| {
-            let (cli, stop, written, failed) = (cli.clone(), stop.clone(), written.clone(), failed.clone());
+            let (cli, stop, written, failed) =
+                (cli.clone(), stop.clone(), written.clone(), failed.clone());
             let (context, site) = (*context, *site);
             std::thread::spawn(move || {
                 let mut lands = ["DE-HH", "DE-SH"].iter().cycle();
                 while !stop.load(Ordering::Relaxed) {
                     let land = lands.next().unwrap();
-                    let said = cli.run(&["--context", context, "site", "update", site, "--land", land]);
+                    let said =
+                        cli.run(&["--context", context, "site", "update", site, "--land", land]);
                     if said.code == Some(0) {
                         written.fetch_add(1, Ordering::Relaxed);
                     } else {

@@ -49,11 +49,13 @@ pub fn json(said: &Said) -> serde_json::Value {
 
 /// Finds the sixteen digits that the operator of a joining site reads out.
 pub fn digits(talk: &str) -> Option<String> {
-    let are_digits = |line: &&str| line.len() == 19 && line.bytes().all(|b| b == b' ' || b.is_ascii_digit());
+    let are_digits =
+        |line: &&str| line.len() == 19 && line.bytes().all(|b| b == b' ' || b.is_ascii_digit());
     talk.lines().map(str::trim).find(are_digits).map(str::to_owned)
 }
 
-/// Waits until a condition holds. `failure` describes the timeout, such as "the agent did not start".
+/// Waits until a condition holds. `failure` describes the timeout, such as "the agent did not
+/// start".
 #[track_caller]
 pub fn until(failure: &str, holds: impl Fn() -> bool) {
     let begun = Instant::now();
@@ -137,14 +139,20 @@ impl UserCli {
                 return said;
             }
             let late = begun.elapsed() > BOUND;
-            assert!(!late, "{arguments:?} did not print the expected output: {}\n{}", said.all(), self.logs());
+            assert!(
+                !late,
+                "{arguments:?} did not print the expected output: {}\n{}",
+                said.all(),
+                self.logs()
+            );
             std::thread::sleep(Duration::from_millis(200));
         }
     }
 
     /// Returns the last lines of all logs, for failure messages.
     fn logs(&self) -> String {
-        let entries = std::fs::read_dir(self.directory.path()).unwrap().map(|entry| entry.unwrap().path());
+        let entries =
+            std::fs::read_dir(self.directory.path()).unwrap().map(|entry| entry.unwrap().path());
         let logs = entries.filter(|path| path.extension().is_some_and(|end| end == "log"));
         let shown = logs.map(|path| {
             let text = std::fs::read_to_string(&path).unwrap_or_default();

@@ -14,7 +14,13 @@ const WIDTH: usize = 120;
 pub fn compare(path: &Path, new: &Value) {
     let recorded: Value = serde_json::from_str(&std::fs::read_to_string(path).unwrap()).unwrap();
     let lost = differences(&whole(&recorded, &recorded), new);
-    assert!(lost.is_empty(), "{} differences from {}:\n{}", lost.len(), path.display(), lost.join("\n"));
+    assert!(
+        lost.is_empty(),
+        "{} differences from {}:\n{}",
+        lost.len(),
+        path.display(),
+        lost.join("\n")
+    );
 }
 
 fn differences(old: &Value, new: &Value) -> Vec<String> {
@@ -32,8 +38,8 @@ fn differences(old: &Value, new: &Value) -> Vec<String> {
     lost
 }
 
-/// Adds to `lost` what `old` has and `new` does not. Fields may be added. Items may change their order, because some
-/// lists are sorted by hashes.
+/// Adds to `lost` what `old` has and `new` does not. Fields may be added. Items may change their
+/// order, because some lists are sorted by hashes.
 fn missing(place: &str, old: &Value, new: &Value, lost: &mut Vec<String>) {
     let is_there = |old: &Value, new: &Value| {
         let mut lost = Vec::new();
@@ -43,7 +49,12 @@ fn missing(place: &str, old: &Value, new: &Value, lost: &mut Vec<String>) {
     match (old, new) {
         (Value::Object(old), Value::Object(new)) => {
             for (name, old) in old {
-                missing(&format!("{place}/{name}"), old, new.get(name).unwrap_or(&Value::Null), lost);
+                missing(
+                    &format!("{place}/{name}"),
+                    old,
+                    new.get(name).unwrap_or(&Value::Null),
+                    lost,
+                );
             }
         }
         // A list may get further objects, such as a new warning, but no further names or rows.
@@ -59,7 +70,8 @@ fn missing(place: &str, old: &Value, new: &Value, lost: &mut Vec<String>) {
                 }
             }
         }
-        (Value::Array(old), Value::Array(new)) if old.is_empty() && new.iter().all(Value::is_object) => {}
+        (Value::Array(old), Value::Array(new))
+            if old.is_empty() && new.iter().all(Value::is_object) => {}
         _ if old == new => {}
         _ => lost.push(format!("{place}: {old} is {new} now")),
     }
@@ -102,10 +114,17 @@ fn shorten(value: &mut Value, place: &str, seen: &mut HashMap<String, String>) {
     match value {
         Value::Object(fields) => fields.iter_mut().for_each(|(name, value)| {
             // Escaped as in a JSON pointer (RFC 6901).
-            shorten(value, &format!("{place}/{}", name.replace('~', "~0").replace('/', "~1")), seen);
+            shorten(
+                value,
+                &format!("{place}/{}", name.replace('~', "~0").replace('/', "~1")),
+                seen,
+            );
         }),
         Value::Array(items) => {
-            items.iter_mut().enumerate().for_each(|(at, value)| shorten(value, &format!("{place}/{at}"), seen));
+            items
+                .iter_mut()
+                .enumerate()
+                .for_each(|(at, value)| shorten(value, &format!("{place}/{at}"), seen));
         }
         _ => {}
     }
@@ -117,9 +136,9 @@ fn whole(value: &Value, all: &Value) -> Value {
         Value::String(text) if text.starts_with("as /") => {
             whole(all.pointer(&text[3..]).unwrap_or_else(|| panic!("{text}")), all)
         }
-        Value::Object(fields) => {
-            Value::Object(fields.iter().map(|(name, value)| (name.clone(), whole(value, all))).collect())
-        }
+        Value::Object(fields) => Value::Object(
+            fields.iter().map(|(name, value)| (name.clone(), whole(value, all))).collect(),
+        ),
         Value::Array(items) => items.iter().map(|item| whole(item, all)).collect(),
         other => other.clone(),
     }
@@ -129,10 +148,15 @@ fn whole(value: &Value, all: &Value) -> Value {
 fn lay_out(value: &Value, indent: usize, out: &mut String) {
     let (items, brackets): (Vec<(String, &Value)>, _) = match value {
         Value::Object(fields) => (
-            fields.iter().map(|(name, value)| (format!("{}: ", Value::from(name.as_str())), value)).collect(),
+            fields
+                .iter()
+                .map(|(name, value)| (format!("{}: ", Value::from(name.as_str())), value))
+                .collect(),
             ["{", "}"],
         ),
-        Value::Array(items) => (items.iter().map(|item| (String::new(), item)).collect(), ["[", "]"]),
+        Value::Array(items) => {
+            (items.iter().map(|item| (String::new(), item)).collect(), ["[", "]"])
+        }
         _ => (Vec::new(), [""; 2]),
     };
     let short = value.to_string();

@@ -1,4 +1,5 @@
-//! Runs commands and compares their output with a recording. Both have placeholders for what differs from run to run.
+//! Runs commands and compares their output with a recording. Both have placeholders for what
+//! differs from run to run.
 
 use std::io::{BufRead as _, BufReader};
 use std::path::{Path, PathBuf};
@@ -13,7 +14,8 @@ use verbund_keys::{InitOptions, KdfParameters, KeyFile, KeyLabel, Passphrase, Si
 use super::recording;
 use crate::cli::{Said, UserCli, json, port, until};
 
-/// Fields whose values depend on the clock, the machine, the program's version, or the number of entries in the log.
+/// Fields whose values depend on the clock, the machine, the program's version, or the number of
+/// entries in the log.
 const VARYING: &[&str] = &[
     "afterMs",
     "ageMs",
@@ -86,7 +88,8 @@ impl Transcript {
 
     /// Creates a site's keys.
     pub fn site_keys(&self, site: &str) {
-        let domain = TrustDomain { site: site.parse().unwrap(), federation: "dvc".parse().unwrap() };
+        let domain =
+            TrustDomain { site: site.parse().unwrap(), federation: "dvc".parse().unwrap() };
         let options = InitOptions { kdf: QUICK, ..InitOptions::default() };
         let (keys, now) = (self.cli.path(site).join("keys"), OffsetDateTime::now_utc());
         SiteKeys::init(&keys, &domain, &self.passphrase(), &options, now).unwrap();
@@ -108,10 +111,13 @@ impl Transcript {
         let format = if format.is_empty() { Vec::new() } else { vec!["-o", format] };
         let mut words: Vec<&str> = command.split_whitespace().collect();
         // The recordings are from a federation of an earlier release, which keeps these timings.
-        if words.first() == Some(&"found") && self.cli.run(&["found", "--help"]).out.contains("--timings") {
+        if words.first() == Some(&"found")
+            && self.cli.run(&["found", "--help"]).out.contains("--timings")
+        {
             words.extend(["--timings", "quick"]);
         }
-        let mut command = self.cli.with_passphrase(&[&["--lang", "en"], &context[..], &format, &words].concat());
+        let mut command =
+            self.cli.with_passphrase(&[&["--lang", "en"], &context[..], &format, &words].concat());
         command.current_dir(self.cli.path("")).env("TZ", "UTC");
         command
     }
@@ -120,7 +126,8 @@ impl Transcript {
         self.command(context, format, command).output().unwrap().into()
     }
 
-    /// Runs one command after the other with `-o json` and records the data. Returns the data of the last one.
+    /// Runs one command after the other with `-o json` and records the data. Returns the data of
+    /// the last one.
     pub fn tell(&self, context: &str, commands: &str) -> Value {
         let mut last = Value::Null;
         for command in each(commands) {
@@ -146,7 +153,8 @@ impl Transcript {
         }
     }
 
-    /// Starts a command that does not end by itself, and stops it after its first line, which is returned.
+    /// Starts a command that does not end by itself, and stops it after its first line, which is
+    /// returned.
     pub fn first_line(&self, context: &str, format: &str, command: &str) -> String {
         let mut command = self.command(context, format, command);
         let mut running = command.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().unwrap();
@@ -171,7 +179,8 @@ impl Transcript {
         assert!(text.ends_with("\r\n"), "{text:?}");
         let mut reader = csv::Reader::from_reader(text.as_bytes());
         let cells = |row: csv::StringRecord| row.iter().map(|cell| self.cell(cell)).collect();
-        let rows = reader.records().map(|row| beside_times(cells(row.unwrap()))).collect::<Vec<_>>();
+        let rows =
+            reader.records().map(|row| beside_times(cells(row.unwrap()))).collect::<Vec<_>>();
         self.note(context, command, &said, [("csv", serde_json::json!(rows))]);
     }
 
@@ -185,10 +194,14 @@ impl Transcript {
 
     /// Returns the name of the first resource of a kind that has this value at this JSON pointer.
     pub fn name(&self, kind: &str, pointer: &str, value: impl Into<Value>) -> String {
-        let (said, value) = (self.run("alice", "json", &format!("list {kind}")).expect(0), value.into());
+        let (said, value) =
+            (self.run("alice", "json", &format!("list {kind}")).expect(0), value.into());
         let all = json(&said)["items"].as_array().unwrap().clone();
         let found = all.iter().find(|one| one.pointer(pointer) == Some(&value));
-        found.unwrap_or_else(|| panic!("{}", said.all()))["metadata"]["name"].as_str().unwrap().to_owned()
+        found.unwrap_or_else(|| panic!("{}", said.all()))["metadata"]["name"]
+            .as_str()
+            .unwrap()
+            .to_owned()
     }
 
     /// Runs commands that only read, several at a time, and records their table, names and JSON.
@@ -199,7 +212,11 @@ impl Transcript {
             let [rows, data] = [self.rows(&table.out), self.data(&data)];
             // Only resources have names.
             let is_named = data["kind"].is_string();
-            let names = if is_named { self.lines(&self.run(context, "name", command).out) } else { Value::Null };
+            let names = if is_named {
+                self.lines(&self.run(context, "name", command).out)
+            } else {
+                Value::Null
+            };
             self.note(context, command, &table, [("table", rows), ("name", names), ("data", data)]);
         });
     }
@@ -210,13 +227,25 @@ impl Transcript {
             let command = format!("list {kind}");
             let [table, data] = ["table", "yaml"].map(|format| self.run(context, format, &command));
             let data = self.steady_value("", serde_saphyr::from_str(&data.out).unwrap());
-            self.note(context, &command, &table, [("table", self.rows(&table.out)), ("data", data)]);
+            self.note(
+                context,
+                &command,
+                &table,
+                [("table", self.rows(&table.out)), ("data", data)],
+            );
         });
     }
 
-    fn note<const N: usize>(&self, context: &str, command: &str, said: &Said, parts: [(&str, Value); N]) {
+    fn note<const N: usize>(
+        &self,
+        context: &str,
+        command: &str,
+        said: &Said,
+        parts: [(&str, Value); N],
+    ) {
         let parts = parts.into_iter().filter(|(_, value)| !value.is_null());
-        let mut entry: Map<String, Value> = parts.map(|(name, value)| (name.to_owned(), value)).collect();
+        let mut entry: Map<String, Value> =
+            parts.map(|(name, value)| (name.to_owned(), value)).collect();
         if said.code != Some(0) {
             // Cargo shows this if the test fails.
             println!("{context}: {command} ended with {:?}: {}", said.code, said.talk.trim());
@@ -247,17 +276,19 @@ impl Transcript {
         text.lines().map(|line| self.steady(line)).collect()
     }
 
-    /// Returns the values in a table. Headings, labels, and texts of several words are translated, and therefore left
-    /// out.
+    /// Returns the values in a table. Headings, labels, and texts of several words are translated,
+    /// and therefore left out.
     fn rows(&self, text: &str) -> Value {
         let (mut rows, mut has_heading, mut begins) = (Vec::new(), false, true);
         for line in text.lines() {
-            let cells: Vec<&str> = line.split("  ").map(str::trim).filter(|cell| !cell.is_empty()).collect();
+            let cells: Vec<&str> =
+                line.split("  ").map(str::trim).filter(|cell| !cell.is_empty()).collect();
             if cells.len() < 2 {
                 (has_heading, begins) = (false, true);
                 continue;
             }
-            let is_name = |cell: &&str| cell.contains(char::is_alphabetic) && cell.to_uppercase() == **cell;
+            let is_name =
+                |cell: &&str| cell.contains(char::is_alphabetic) && cell.to_uppercase() == **cell;
             if begins && cells.iter().all(is_name) {
                 (has_heading, begins) = (true, false);
                 continue;
@@ -265,7 +296,9 @@ impl Transcript {
             begins = false;
             // Without a heading, the first cell is a label, unless it names a resource.
             let is_fact = !has_heading && !cells[0].contains('/');
-            let row = beside_times(cells.iter().skip(usize::from(is_fact)).map(|cell| self.cell(cell)).collect());
+            let row = beside_times(
+                cells.iter().skip(usize::from(is_fact)).map(|cell| self.cell(cell)).collect(),
+            );
             if row.iter().any(|cell| cell != "…") {
                 rows.push(row.into());
             }
@@ -282,10 +315,14 @@ impl Transcript {
         match value {
             _ if VARYING.contains(&name) => "N".into(),
             // The same sentence in both languages.
-            Value::Object(fields) if fields.len() == 2 && fields.contains_key("de") && fields.contains_key("en") => {
+            Value::Object(fields)
+                if fields.len() == 2 && fields.contains_key("de") && fields.contains_key("en") =>
+            {
                 "…".into()
             }
-            Value::Object(fields) if fields.len() == 1 && fields.contains_key("version") => "N".into(),
+            Value::Object(fields) if fields.len() == 1 && fields.contains_key("version") => {
+                "N".into()
+            }
             Value::Object(mut fields) => {
                 // No command waits until a standby is ready.
                 if fields.get("role") == Some(&"standby".into()) {
@@ -297,8 +334,14 @@ impl Transcript {
                 };
                 Value::Object(fields.into_iter().map(steady).collect())
             }
-            Value::Array(items) => items.into_iter().map(|item| self.steady_value(name, item)).collect(),
-            Value::Number(number) if number.as_u64().is_some_and(|number| TIMES.contains(&number)) => "TIME".into(),
+            Value::Array(items) => {
+                items.into_iter().map(|item| self.steady_value(name, item)).collect()
+            }
+            Value::Number(number)
+                if number.as_u64().is_some_and(|number| TIMES.contains(&number)) =>
+            {
+                "TIME".into()
+            }
             Value::Number(number) if self.is_port(&number.to_string()) => "PORT".into(),
             // The program's version. Those of Kubernetes APIs have no dot.
             Value::String(text) if name == "version" && text.contains('.') => "VERSION".into(),
@@ -327,9 +370,9 @@ impl Transcript {
     /// Returns the placeholder of a word, if it differs from run to run.
     fn placeholder(&self, word: &str) -> Option<String> {
         let digits = |text: &str| !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
-        let is_date = word
-            .get(..10)
-            .is_some_and(|date| date.split('-').map(str::len).eq([4, 2, 2]) && digits(&date.replace('-', "")));
+        let is_date = word.get(..10).is_some_and(|date| {
+            date.split('-').map(str::len).eq([4, 2, 2]) && digits(&date.replace('-', ""))
+        });
         let mut clock = word.trim_start_matches(['+', '-']).split(':');
         if is_date || (word.contains(':') && clock.all(|part| part.len() == 2 && digits(part))) {
             return Some("TIME".to_owned());
@@ -338,7 +381,9 @@ impl Transcript {
             return Some("KEY".to_owned());
         }
         let (kind, name) = word.split_at(word.rfind('/').map_or(0, |slash| slash + 1));
-        if name.len() >= 12 && name.bytes().all(|b| b.is_ascii_digit() || (b'a'..=b'f').contains(&b)) {
+        if name.len() >= 12
+            && name.bytes().all(|b| b.is_ascii_digit() || (b'a'..=b'f').contains(&b))
+        {
             return Some(format!("{kind}HASH"));
         }
         let (before, last) = word.split_at(word.rfind(':').map_or(0, |colon| colon + 1));
@@ -346,11 +391,13 @@ impl Transcript {
             return Some(format!("{before}PORT"));
         }
         // The name of a placement's change contains the index of its log entry.
-        if let Some((_, workload)) = name.strip_prefix("chg-").and_then(|rest| rest.split_once('-')) {
+        if let Some((_, workload)) = name.strip_prefix("chg-").and_then(|rest| rest.split_once('-'))
+        {
             return Some(format!("{kind}chg-N-{workload}"));
         }
         let has = |is: fn(&u8) -> bool| word.as_bytes().iter().any(is);
-        let is_base64 = word.len() >= 40 && has(u8::is_ascii_uppercase) && has(u8::is_ascii_lowercase);
+        let is_base64 =
+            word.len() >= 40 && has(u8::is_ascii_uppercase) && has(u8::is_ascii_lowercase);
         is_base64.then(|| "DATA".to_owned())
     }
 

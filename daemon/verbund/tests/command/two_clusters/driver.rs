@@ -7,8 +7,8 @@ use std::sync::{Arc, Mutex};
 use serde_json::{Value, json};
 use verbund_agent_core::postgres::DatabaseReading;
 use verbund_agent_core::{
-    ClusterEvent, Driver, ImageAnswers, ImageQuestion, LogLine, LogQuery, Measured, MirrorAnswers, Object, ObjectKey,
-    Observed, Scope, TryOutcome,
+    ClusterEvent, Driver, ImageAnswers, ImageQuestion, LogLine, LogQuery, Measured, MirrorAnswers,
+    Object, ObjectKey, Observed, Scope, TryOutcome,
 };
 use verbund_agent_simulated::{ApiError, Shape, Simulated};
 use verbund_model::WorkloadName;
@@ -46,7 +46,8 @@ impl TestCluster {
         })
     }
 
-    /// Lets its primary report a standby that has every row. Switch it on only once the standby has a database.
+    /// Lets its primary report a standby that has every row. Switch it on only once the standby has
+    /// a database.
     pub fn set_replicating(&self, replicates: bool) {
         self.replicates.store(replicates, Ordering::SeqCst);
     }
@@ -62,14 +63,19 @@ impl TestCluster {
     }
 
     fn rejection(&self, object: &Object) -> Option<String> {
-        (*self.rejected.lock().unwrap() == Some(object.key.kind.kind.as_str())).then(|| "denied by policy".to_owned())
+        (*self.rejected.lock().unwrap() == Some(object.key.kind.kind.as_str()))
+            .then(|| "denied by policy".to_owned())
     }
 
     /// Returns the metrics of a database in which nobody writes.
     fn metrics(&self, spec: &Value) -> String {
-        let (postgres, writable) = (&spec["postgresql"], spec["replica"]["primary"] == spec["replica"]["self"]);
-        let follows = postgres["parameters"]["verbund.standby"].is_string() && self.replicates.load(Ordering::SeqCst);
-        let round = postgres["parameters"]["verbund.round"].as_str().filter(|_| postgres["synchronous"].is_object());
+        let (postgres, writable) =
+            (&spec["postgresql"], spec["replica"]["primary"] == spec["replica"]["self"]);
+        let follows = postgres["parameters"]["verbund.standby"].is_string()
+            && self.replicates.load(Ordering::SeqCst);
+        let round = postgres["parameters"]["verbund.round"]
+            .as_str()
+            .filter(|_| postgres["synchronous"].is_object());
         let values = [
             ("writable", if writable { "1" } else { "0" }),
             ("position", "100"),
@@ -103,7 +109,11 @@ impl Driver for TestCluster {
         Ok(())
     }
 
-    async fn dry_run(&self, workload: &WorkloadName, object: &Object) -> Result<(TryOutcome, Vec<String>), ApiError> {
+    async fn dry_run(
+        &self,
+        workload: &WorkloadName,
+        object: &Object,
+    ) -> Result<(TryOutcome, Vec<String>), ApiError> {
         match self.rejection(object) {
             Some(reason) => Ok((TryOutcome::Refused { reason }, Vec::new())),
             None => self.simulated.dry_run(workload, object).await,
@@ -118,11 +128,22 @@ impl Driver for TestCluster {
         Ok(())
     }
 
-    async fn database(&self, _: &WorkloadName, _: &Data, _: std::time::Duration) -> Result<DatabaseReading, ApiError> {
-        let Some(cluster) = self.database.lock().unwrap().clone() else { return Ok(DatabaseReading::default()) };
+    async fn database(
+        &self,
+        _: &WorkloadName,
+        _: &Data,
+        _: std::time::Duration,
+    ) -> Result<DatabaseReading, ApiError> {
+        let Some(cluster) = self.database.lock().unwrap().clone() else {
+            return Ok(DatabaseReading::default());
+        };
         let status = json!({ "loadBalancer": { "ingress": [{ "ip": self.address }] } });
         let service = json!({ "spec": { "ports": [{ "port": 5432 }] }, "status": status });
-        Ok(DatabaseReading { pod: None, metrics: Some(Ok(self.metrics(&cluster["spec"]))), service: Some(service) })
+        Ok(DatabaseReading {
+            pod: None,
+            metrics: Some(Ok(self.metrics(&cluster["spec"]))),
+            service: Some(service),
+        })
     }
 
     async fn measure(&self) -> Result<Measured, ApiError> {
@@ -133,7 +154,10 @@ impl Driver for TestCluster {
         self.simulated.present().await
     }
 
-    async fn observe(&self, wanted: &BTreeMap<WorkloadName, BTreeSet<ObjectKey>>) -> Result<Observed, ApiError> {
+    async fn observe(
+        &self,
+        wanted: &BTreeMap<WorkloadName, BTreeSet<ObjectKey>>,
+    ) -> Result<Observed, ApiError> {
         self.simulated.observe(wanted).await
     }
 
@@ -149,7 +173,12 @@ impl Driver for TestCluster {
         self.simulated.volume_claims(workload).await
     }
 
-    async fn restart_pods(&self, workload: &WorkloadName, pods: &BTreeSet<String>, grace: u32) -> Result<(), ApiError> {
+    async fn restart_pods(
+        &self,
+        workload: &WorkloadName,
+        pods: &BTreeSet<String>,
+        grace: u32,
+    ) -> Result<(), ApiError> {
         self.simulated.restart_pods(workload, pods, grace).await
     }
 
@@ -163,7 +192,9 @@ impl Driver for TestCluster {
 
     fn mirrored(&self, _: &WorkloadName, images: &BTreeSet<ImageQuestion>) -> MirrorAnswers {
         let Some(result) = *self.registry.lock().unwrap() else { return MirrorAnswers::new() };
-        let copy = |image: &str| result.map(|()| format!("registry.site.example/{image}")).map_err(str::to_owned);
+        let copy = |image: &str| {
+            result.map(|()| format!("registry.site.example/{image}")).map_err(str::to_owned)
+        };
         images.iter().map(|question| (question.clone(), copy(&question.image))).collect()
     }
 

@@ -1,5 +1,5 @@
-//! A federation of the sites nord and sued, with a cluster at each. The agents run in the test's process, so that the test
-//! can change their clusters.
+//! A federation of the sites nord and sued, with a cluster at each. The agents run in the test's
+//! process, so that the test can change their clusters.
 
 mod driver;
 mod page;
@@ -10,8 +10,8 @@ use std::thread::JoinHandle;
 use serde_json::{Value, json};
 use tokio::sync::oneshot;
 use verbund_agent::{
-    Agent, AgentConfig, AnchorStore, Clock as _, Connection, Enrolment, Parts, SessionStore, SystemClock,
-    answer_questions,
+    Agent, AgentConfig, AnchorStore, Clock as _, Connection, Enrolment, Parts, SessionStore,
+    SystemClock, answer_questions,
 };
 use verbund_keys::{Asking, PassphraseSource};
 use verbund_tls::Dialer;
@@ -39,7 +39,8 @@ impl Drop for RunningAgent {
 }
 
 impl Scene {
-    /// Registers the clusters `nord-1` and `sued-1`. anna runs nord and the workloads, and bert runs sued.
+    /// Registers the clusters `nord-1` and `sued-1`. anna runs nord and the workloads, and bert
+    /// runs sued.
     pub fn new() -> Self {
         let cli = UserCli::new();
         let (sites, daemons) = two_sites(&cli);
@@ -48,7 +49,9 @@ impl Scene {
         for (site, (user, organisation, latitude)) in
             sites.iter().zip([("anna", "dataport", 54.3), ("bert", "akdb", 48.1)])
         {
-            scene.run(user, &format!("create role {user} plattformbetreiber --org {organisation}")).expect(0);
+            scene
+                .run(user, &format!("create role {user} plattformbetreiber --org {organisation}"))
+                .expect(0);
             let coordinates = json!({ "latitude": latitude, "longitude": 10.1 });
             let facts = json!({ "coordinates": coordinates, "country": "DE", "operator": "public", "fallback": true });
             scene.apply(user, "Site", site.name, &json!({ "facts": facts })).expect(0);
@@ -77,8 +80,7 @@ impl Scene {
 
     /// Writes a document. Returns its path.
     pub fn document(&self, kind: &str, name: &str, spec: &Value) -> String {
-        let document =
-            json!({ "apiVersion": "verbund.de/v1", "kind": kind, "metadata": { "name": name }, "spec": spec });
+        let document = json!({ "apiVersion": "verbund.de/v1", "kind": kind, "metadata": { "name": name }, "spec": spec });
         let path = self.cli.text(&format!("{kind}-{name}.json"));
         std::fs::write(&path, document.to_string()).unwrap();
         path
@@ -88,38 +90,56 @@ impl Scene {
         self.run(context, &format!("apply -f {}", self.document(kind, name, spec)))
     }
 
-    /// Repeats `describe standby fach` until it has this exit code, and a check with this subject, state and part of a text.
+    /// Repeats `describe standby fach` until it has this exit code, and a check with this subject,
+    /// state and part of a text.
     #[track_caller]
     pub fn check(&self, code: i32, subject: &str, state: &str, part: &str) {
         let is_wanted = |check: &Value| {
             let text = check["text"]["en"].as_str().unwrap();
             check["subject"] == subject && check["state"] == state && text.contains(part)
         };
-        let has_it = |said: &Said| crate::cli::json(said)["checks"].as_array().unwrap().iter().any(is_wanted);
+        let has_it = |said: &Said| {
+            crate::cli::json(said)["checks"].as_array().unwrap().iter().any(is_wanted)
+        };
         self.until("describe standby fach -o json", |said| said.code == Some(code) && has_it(said));
     }
 
     /// Returns the line of `status` about the standby of `fach`.
     pub fn warning(&self) -> Option<String> {
-        self.run("anna", "status").out.lines().find(|line| line.contains("Standby of fach")).map(str::to_owned)
+        self.run("anna", "status")
+            .out
+            .lines()
+            .find(|line| line.contains("Standby of fach"))
+            .map(str::to_owned)
     }
 
     /// Starts the agent of a cluster, and waits until it has a lease and has measured the cluster.
     pub fn agent(&self, name: &str, cluster: &Arc<TestCluster>) -> RunningAgent {
         let (folder, cluster) = (self.cli.path(name), cluster.clone());
-        let source: PassphraseSource = format!("file:{}", self.cli.text("passphrase")).parse().unwrap();
-        let signer = Enrolment::open_key(&folder, &source.obtain(name, Asking::Existing).unwrap()).unwrap();
+        let source: PassphraseSource =
+            format!("file:{}", self.cli.text("passphrase")).parse().unwrap();
+        let signer =
+            Enrolment::open_key(&folder, &source.obtain(name, Asking::Existing).unwrap()).unwrap();
         let (stop, stopped) = oneshot::channel::<()>();
         let run = async move {
             let (enrolment, clock) = (Enrolment::read(&folder).unwrap(), Arc::new(SystemClock));
-            let (config, anchors) = (AgentConfig::new(enrolment.cluster.clone()), AnchorStore::in_folder(&folder));
+            let (config, anchors) =
+                (AgentConfig::new(enrolment.cluster.clone()), AnchorStore::in_folder(&folder));
             cluster.simulated.advance(clock.wall());
             tokio::spawn(cluster.simulated.clone().follow_clock());
-            let connection = Connection::open(enrolment, signer.clone(), clock.clone(), Dialer::default(), anchors);
+            let connection = Connection::open(
+                enrolment,
+                signer.clone(),
+                clock.clone(),
+                Dialer::default(),
+                anchors,
+            );
             let uplink = connection.await.unwrap().link.clone();
             let sessions = SessionStore::in_folder(&folder);
-            let agent =
-                Agent::new(config, Parts { driver: cluster.clone(), uplink: uplink.clone(), signer, clock, sessions });
+            let agent = Agent::new(
+                config,
+                Parts { driver: cluster.clone(), uplink: uplink.clone(), signer, clock, sessions },
+            );
             let answering = agent.answering();
             tokio::select! {
                 ended = agent.run() => ended.unwrap(),
@@ -128,11 +148,19 @@ impl Scene {
             }
         };
         let thread = std::thread::spawn(|| {
-            tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap().block_on(run);
+            tokio::runtime::Builder::new_current_thread()
+                .enable_all()
+                .build()
+                .unwrap()
+                .block_on(run);
         });
         let agent = RunningAgent(Some((stop, thread)));
-        self.until(&format!("get leases {name} -o json"), |said| said.out.contains("\"open\": true"));
-        self.until(&format!("get clusters {name} -o json"), |said| said.out.contains("\"measured\""));
+        self.until(&format!("get leases {name} -o json"), |said| {
+            said.out.contains("\"open\": true")
+        });
+        self.until(&format!("get clusters {name} -o json"), |said| {
+            said.out.contains("\"measured\"")
+        });
         agent
     }
 }

@@ -15,19 +15,38 @@ pub struct Page {
 impl Page {
     pub fn open(cli: &UserCli) -> Self {
         let (port, log) = (port(), cli.path("ui.log"));
-        let arguments = ["--lang", "en", "--context", "anna", "ui", "--no-browser", "--port", &port.to_string()];
+        let arguments = [
+            "--lang",
+            "en",
+            "--context",
+            "anna",
+            "ui",
+            "--no-browser",
+            "--port",
+            &port.to_string(),
+        ];
         let process = Running::start(cli.with_passphrase(&arguments), &log);
         let address = || {
             let text = std::fs::read_to_string(&log).unwrap();
             let lines = text.split_inclusive('\n').filter(|line| line.ends_with('\n'));
-            lines.flat_map(str::split_whitespace).find(|word| word.contains("/open/")).map(str::to_owned)
+            lines
+                .flat_map(str::split_whitespace)
+                .find(|word| word.contains("/open/"))
+                .map(str::to_owned)
         };
         until("the page did not start", || address().is_some());
         let address = address().unwrap();
         let (host, ticket) = address.trim_start_matches("http://").split_once('/').unwrap();
-        let mut page = Self { port, head: format!("Host: {host}\r\nOrigin: http://{host}\r\n"), _process: process };
+        let mut page = Self {
+            port,
+            head: format!("Host: {host}\r\nOrigin: http://{host}\r\n"),
+            _process: process,
+        };
         let opened = page.send(&format!("GET /{ticket}"), "");
-        let cookie = opened.lines().find_map(|line| line.strip_prefix("set-cookie: ")?.split(';').next()).unwrap();
+        let cookie = opened
+            .lines()
+            .find_map(|line| line.strip_prefix("set-cookie: ")?.split(';').next())
+            .unwrap();
         page.head += &format!("Cookie: {cookie}\r\n");
         page
     }
@@ -35,8 +54,16 @@ impl Page {
     /// Sends a request such as `GET /`, with the fields of a form. Returns the whole answer.
     pub fn send(&self, request: &str, form: &str) -> String {
         let mut stream = TcpStream::connect(("127.0.0.1", self.port)).unwrap();
-        let content = format!("Content-Type: application/x-www-form-urlencoded\r\nContent-Length: {}\r\n", form.len());
-        write!(stream, "{request} HTTP/1.1\r\n{}{content}Connection: close\r\n\r\n{form}", self.head).unwrap();
+        let content = format!(
+            "Content-Type: application/x-www-form-urlencoded\r\nContent-Length: {}\r\n",
+            form.len()
+        );
+        write!(
+            stream,
+            "{request} HTTP/1.1\r\n{}{content}Connection: close\r\n\r\n{form}",
+            self.head
+        )
+        .unwrap();
         let mut answer = String::new();
         stream.read_to_string(&mut answer).unwrap();
         answer
@@ -45,6 +72,8 @@ impl Page {
     /// Waits until a page contains a text.
     #[track_caller]
     pub fn shows(&self, path: &str, text: &str) {
-        until(&format!("{path} did not show {text:?}"), || self.send(&format!("GET {path}"), "").contains(text));
+        until(&format!("{path} did not show {text:?}"), || {
+            self.send(&format!("GET {path}"), "").contains(text)
+        });
     }
 }

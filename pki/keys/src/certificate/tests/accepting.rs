@@ -1,6 +1,7 @@
 use rcgen::{
-    BasicConstraints, CertificateParams, CustomExtension, DistinguishedName, DnType, ExtendedKeyUsagePurpose,
-    GeneralSubtree, IsCa, Issuer, KeyUsagePurpose, NameConstraints, SanType,
+    BasicConstraints, CertificateParams, CustomExtension, DistinguishedName, DnType,
+    ExtendedKeyUsagePurpose, GeneralSubtree, IsCa, Issuer, KeyUsagePurpose, NameConstraints,
+    SanType,
 };
 
 use super::*;
@@ -39,10 +40,17 @@ fn uri(text: &str) -> SanType {
 }
 
 impl Authority {
-    pub fn sign(&self, parameters: &CertificateParams, key: &verbund_model::PublicKey) -> Certificate {
+    pub fn sign(
+        &self,
+        parameters: &CertificateParams,
+        key: &verbund_model::PublicKey,
+    ) -> Certificate {
         let adapter = KeyAdapter::new(&self.key);
         let issuer = Issuer::from_ca_cert_der(&self.certificate.der().into(), &adapter).unwrap();
-        Certificate::from_der(parameters.signed_by(&Certified(key), &issuer).unwrap().der().to_vec()).unwrap()
+        Certificate::from_der(
+            parameters.signed_by(&Certified(key), &issuer).unwrap().der().to_vec(),
+        )
+        .unwrap()
     }
 }
 
@@ -54,20 +62,27 @@ fn unsuitable_ca_certificate_is_refused() {
         let mut parameters = good();
         change(&mut parameters);
         let certificate = authority.sign(&parameters, ca_key.public_key());
-        accept_ca(&certificate, ca_key.public_key(), &domain("berlin.verbund"), now()).map_err(|e| e.to_string())
+        accept_ca(&certificate, ca_key.public_key(), &domain("berlin.verbund"), now())
+            .map_err(|e| e.to_string())
     };
     assert_eq!(accept(&|_| ()).unwrap(), [], "positive control");
     accept(&|p| p.subject_alt_names.clear()).unwrap();
-    accept(&|p| p.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth])
-        .unwrap();
+    accept(&|p| {
+        p.extended_key_usages =
+            vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth]
+    })
+    .unwrap();
 
     // permittedSubtrees [0] { base uniformResourceIdentifier [6] "a.b" }
-    let uri_constraint =
-        CustomExtension::from_oid_content(&[2, 5, 29, 30], vec![0x30, 9, 0xa0, 7, 0x30, 5, 0x86, 3, b'a', b'.', b'b']);
+    let uri_constraint = CustomExtension::from_oid_content(
+        &[2, 5, 29, 30],
+        vec![0x30, 9, 0xa0, 7, 0x30, 5, 0x86, 3, b'a', b'.', b'b'],
+    );
     let limit = |tree: GeneralSubtree| {
         move |p: &mut CertificateParams| {
             let permitted_subtrees = vec![tree.clone()];
-            p.name_constraints = Some(NameConstraints { permitted_subtrees, excluded_subtrees: Vec::new() });
+            p.name_constraints =
+                Some(NameConstraints { permitted_subtrees, excluded_subtrees: Vec::new() });
         }
     };
     accept(&limit(GeneralSubtree::DnsName("berlin.example".to_owned()))).unwrap();
@@ -83,7 +98,9 @@ fn unsuitable_ca_certificate_is_refused() {
         ("path length Some(1)", &|p| p.is_ca = IsCa::Ca(BasicConstraints::Constrained(1))),
         ("keyUsage is missing", &|p| p.key_usages.clear()),
         ("keyUsage", &|p| p.key_usages = vec![KeyUsagePurpose::KeyCertSign]),
-        ("extendedKeyUsage", &|p| p.extended_key_usages = vec![ExtendedKeyUsagePurpose::CodeSigning]),
+        ("extendedKeyUsage", &|p| {
+            p.extended_key_usages = vec![ExtendedKeyUsagePurpose::CodeSigning]
+        }),
         ("not valid now", &|p| p.not_after = now() - Duration::from_secs(1)),
         ("not valid now", &|p| p.not_before = now() + Duration::from_secs(1)),
         ("five years", &|p| p.not_after = now() + 6 * 365 * DAY),
@@ -103,7 +120,8 @@ fn unsuitable_ca_certificate_is_refused() {
 fn certificate_for_another_key_is_refused() {
     let (authority, ca_key, other) = (authority(), key(Algorithm::P384), key(Algorithm::P384));
     let certificate = authority.sign(&good(), other.public_key());
-    let error = accept_ca(&certificate, ca_key.public_key(), &domain("berlin.verbund"), now()).unwrap_err();
+    let error =
+        accept_ca(&certificate, ca_key.public_key(), &domain("berlin.verbund"), now()).unwrap_err();
     assert!(matches!(error, AcceptError::OtherKey { .. }), "{error}");
 }
 
@@ -120,7 +138,12 @@ fn openssl_verifies_leaves_of_a_ca_it_signed() {
     let root = ["-newkey", "rsa:3072", "-nodes", "-sha256", "-subj", subject, "-days", "30"];
     let usage = ["-addext", "keyUsage=critical,keyCertSign,cRLSign"];
     openssl_ok(
-        &[&["req", "-x509", "-keyout", &file("root.key"), "-out", &file("root.pem")], &root[..], &usage].concat(),
+        &[
+            &["req", "-x509", "-keyout", &file("root.key"), "-out", &file("root.pem")],
+            &root[..],
+            &usage,
+        ]
+        .concat(),
     );
     write(
         dir.path(),
@@ -128,11 +151,21 @@ fn openssl_verifies_leaves_of_a_ca_it_signed() {
         "basicConstraints=critical,CA:TRUE,pathlen:0\nkeyUsage=critical,keyCertSign,cRLSign\n\
         subjectKeyIdentifier=hash\nauthorityKeyIdentifier=keyid\n",
     );
-    let sign = ["-CA", &file("root.pem"), "-CAkey", &file("root.key"), "-CAcreateserial", "-days", "20", "-sha256"];
+    let sign = [
+        "-CA",
+        &file("root.pem"),
+        "-CAkey",
+        &file("root.key"),
+        "-CAcreateserial",
+        "-days",
+        "20",
+        "-sha256",
+    ];
     let files = ["-in", &file("ca.csr"), "-extfile", &file("ext"), "-out", &file("ca.pem")];
     openssl_ok(&[&["x509", "-req"], &sign[..], &files].concat());
 
-    let certificate = Certificate::from_pem(&std::fs::read_to_string(file("ca.pem")).unwrap()).unwrap();
+    let certificate =
+        Certificate::from_pem(&std::fs::read_to_string(file("ca.pem")).unwrap()).unwrap();
     // openssl uses the machine's clock, so the test takes its time from the certificate.
     let now = certificate.info().unwrap().not_before + Duration::from_secs(60);
     let issues = accept_ca(&certificate, ca_key.public_key(), &trust_domain, now).unwrap();
@@ -145,7 +178,10 @@ fn openssl_verifies_leaves_of_a_ca_it_signed() {
     let identity = ca.issue_identity(node(1), vec![], vec![], DAY, now).unwrap();
     write(dir.path(), "leaf.pem", &identity.chain[0].pem());
     let chain = ["-CAfile", &file("root.pem"), "-untrusted", &file("ca.pem"), &file("leaf.pem")];
-    openssl_ok(&[&["verify", "-x509_strict", "-attime", &now.unix_timestamp().to_string()], &chain[..]].concat());
+    openssl_ok(
+        &[&["verify", "-x509_strict", "-attime", &now.unix_timestamp().to_string()], &chain[..]]
+            .concat(),
+    );
     assert_eq!(
         identity.chain[0].info().unwrap().authority_key_id,
         info.subject_key_id,
@@ -153,8 +189,8 @@ fn openssl_verifies_leaves_of_a_ca_it_signed() {
     );
 }
 
-/// The library cannot copy a name with a repeated part (two OUs). This must be detected when the certificate is installed, not
-/// when the CA issues the first leaf certificate.
+/// The library cannot copy a name with a repeated part (two OUs). This must be detected when the
+/// certificate is installed, not when the CA issues the first leaf certificate.
 #[test]
 fn ca_name_with_repeated_parts_is_refused() {
     let dir = tempfile::tempdir().unwrap();
@@ -163,11 +199,23 @@ fn ca_name_with_repeated_parts_is_refused() {
         [ext]\nbasicConstraints=critical,CA:TRUE,pathlen:0\nkeyUsage=critical,keyCertSign,cRLSign\n";
     write(dir.path(), "config", config);
     openssl_ok(&["ecparam", "-name", "secp384r1", "-genkey", "-noout", "-out", &file("key")]);
-    let request = ["req", "-x509", "-new", "-config", &file("config"), "-key", &file("key"), "-out", &file("pem")];
+    let request = [
+        "req",
+        "-x509",
+        "-new",
+        "-config",
+        &file("config"),
+        "-key",
+        &file("key"),
+        "-out",
+        &file("pem"),
+    ];
     openssl_ok(&request);
-    let certificate = Certificate::from_pem(&std::fs::read_to_string(file("pem")).unwrap()).unwrap();
+    let certificate =
+        Certificate::from_pem(&std::fs::read_to_string(file("pem")).unwrap()).unwrap();
     let info = certificate.info().unwrap();
     let now = info.not_before + Duration::from_secs(60);
-    let error = accept_ca(&certificate, &info.public_key.unwrap(), &domain("berlin.verbund"), now).unwrap_err();
+    let error = accept_ca(&certificate, &info.public_key.unwrap(), &domain("berlin.verbund"), now)
+        .unwrap_err();
     assert!(error.to_string().contains("cannot be copied exactly"), "{error}");
 }

@@ -1,4 +1,7 @@
-use rcgen::{BasicConstraints, CertificateParams, ExtendedKeyUsagePurpose, IsCa, KeyPair, KeyUsagePurpose, SanType};
+use rcgen::{
+    BasicConstraints, CertificateParams, ExtendedKeyUsagePurpose, IsCa, KeyPair, KeyUsagePurpose,
+    SanType,
+};
 
 use super::*;
 
@@ -30,7 +33,8 @@ fn self_signed(parameters: &CertificateParams, key: &KeyPair) -> Vec<u8> {
 #[test]
 fn issued_chain_has_no_issues() {
     let site = site("berlin.verbund");
-    let identity = site.ca.issue_identity(node(1), vec!["a.example".to_owned()], vec![], DAY, now()).unwrap();
+    let identity =
+        site.ca.issue_identity(node(1), vec!["a.example".to_owned()], vec![], DAY, now()).unwrap();
     let chain = [identity.chain[0].der(), identity.chain[1].der(), site.root.der()];
     assert_eq!(check_chain(&chain, now()).unwrap(), []);
     assert!(check_chain(&[site.root.der(); 11], now()).is_err());
@@ -86,7 +90,9 @@ fn each_violation_names_its_rule() {
 fn maximum_validity_includes_leap_days() {
     let key = KeyPair::generate().unwrap();
     let mut parameters = leaf();
-    let date = |year, month, day| time::Date::from_calendar_date(year, month, day).unwrap().midnight().assume_utc();
+    let date = |year, month, day| {
+        time::Date::from_calendar_date(year, month, day).unwrap().midnight().assume_utc()
+    };
     // Three calendar years with 29 February 2028 in them.
     parameters.not_before = date(2026, time::Month::March, 1);
     parameters.not_after = date(2029, time::Month::March, 1);
@@ -101,9 +107,17 @@ fn weak_keys_and_signatures_are_reported() {
     let made = |arguments: &[&str]| {
         let out = dir.path().join("pem").to_str().unwrap().to_owned();
         let private = dir.path().join("key").to_str().unwrap().to_owned();
-        let usages = ["-addext", "keyUsage=critical,digitalSignature", "-addext", "extendedKeyUsage=clientAuth"];
+        let usages = [
+            "-addext",
+            "keyUsage=critical,digitalSignature",
+            "-addext",
+            "extendedKeyUsage=clientAuth",
+        ];
         let no_ca = ["-addext", "basicConstraints=critical,CA:FALSE"];
-        let fixed = ["req", "-x509", "-nodes", "-subj", "/CN=x", "-days", "10", "-keyout", &private, "-out", &out];
+        let fixed = [
+            "req", "-x509", "-nodes", "-subj", "/CN=x", "-days", "10", "-keyout", &private, "-out",
+            &out,
+        ];
         openssl_ok(&[&fixed, &usages[..], &no_ca, arguments].concat());
 
         let certificate = Certificate::from_pem(&std::fs::read_to_string(out).unwrap()).unwrap();
@@ -136,7 +150,9 @@ fn certificate_with_two_uris_has_no_spiffe_id() {
     parameters.subject_alt_names.push(uri("spiffe://c.d/node/0.1"));
     let two = CertificateInfo::parse(&self_signed(&parameters, &key)).unwrap();
     assert!(two.spiffe_id.is_none() && two.trust_domain.is_none() && two.uris.len() == 2);
-    for foreign in ["https://a.b/node/0.1", "spiffe://a.b/node/0.1/x", "spiffe://a.b/", "spiffe://A.b"] {
+    for foreign in
+        ["https://a.b/node/0.1", "spiffe://a.b/node/0.1/x", "spiffe://a.b/", "spiffe://A.b"]
+    {
         parameters.subject_alt_names = vec![uri(foreign)];
         let info = CertificateInfo::parse(&self_signed(&parameters, &key)).unwrap();
         assert!(info.spiffe_id.is_none() && info.trust_domain.is_none(), "{foreign}");

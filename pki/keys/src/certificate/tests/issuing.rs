@@ -59,7 +59,11 @@ fn leaf_certificate_is_a_spiffe_svid() {
 
         let parsed = parse(leaf.der()).unwrap();
         let usage = parsed.key_usage().unwrap().unwrap();
-        assert!(usage.critical && usage.value.flags.count_ones() == 1 && usage.value.digital_signature());
+        assert!(
+            usage.critical
+                && usage.value.flags.count_ones() == 1
+                && usage.value.digital_signature()
+        );
         let extended = parsed.extended_key_usage().unwrap().unwrap().value;
         assert_eq!((extended.server_auth, extended.client_auth), (true, true));
         assert!(!extended.any && !extended.code_signing && extended.other.is_empty());
@@ -88,7 +92,11 @@ fn certificate_never_outlives_its_issuer() {
     let mut request = site.request(node(1), held);
     request.lifetime = 2 * 365 * DAY;
     let leaf = site.ca.issue_leaf(&request, now()).unwrap().info().unwrap();
-    assert_eq!(leaf.not_after, site.ca.certificate().info().unwrap().not_after, "the certificate must end with its CA");
+    assert_eq!(
+        leaf.not_after,
+        site.ca.certificate().info().unwrap().not_after,
+        "the certificate must end with its CA"
+    );
 
     for lifetime in [Duration::ZERO, Duration::from_millis(999), 3 * 366 * DAY, Duration::MAX] {
         request.lifetime = lifetime;
@@ -102,8 +110,13 @@ fn certificate_never_outlives_its_issuer() {
     }
     let (root_key, trust_domain) = (&*site.root_key, domain("berlin.verbund"));
     assert!(make_root(root_key, &trust_domain, 6 * 365 * DAY, now()).is_ok());
-    assert!(matches!(make_root(root_key, &trust_domain, 7 * 365 * DAY, now()), Err(IssueError::Lifetime { .. })));
-    let ca = |days| issue_ca(root_key, &site.root, root_key.public_key(), &trust_domain, days * DAY, now());
+    assert!(matches!(
+        make_root(root_key, &trust_domain, 7 * 365 * DAY, now()),
+        Err(IssueError::Lifetime { .. })
+    ));
+    let ca = |days| {
+        issue_ca(root_key, &site.root, root_key.public_key(), &trust_domain, days * DAY, now())
+    };
     assert!(matches!(ca(6 * 365), Err(IssueError::Lifetime { .. })));
     let longest = ca(5 * 365).unwrap().info().unwrap();
     assert!(longest.not_after <= site.root.info().unwrap().not_after);
@@ -119,9 +132,25 @@ fn disallowed_names_get_no_certificate() {
         request.dns_names = names.iter().map(|n| (*n).to_owned()).collect();
         site.ca.issue_leaf(&request, now())
     };
-    assert!(with_names(&["a.example", "localhost", "xn--mnchen-3ya.de"]).is_ok(), "positive control");
-    for bad in ["*.example", "", ".", "a..b", "a.example..", "-a", "a-", "ä.de", "a b", "a\0b", "1.2.3.4", "::1", "a.7"]
-    {
+    assert!(
+        with_names(&["a.example", "localhost", "xn--mnchen-3ya.de"]).is_ok(),
+        "positive control"
+    );
+    for bad in [
+        "*.example",
+        "",
+        ".",
+        "a..b",
+        "a.example..",
+        "-a",
+        "a-",
+        "ä.de",
+        "a b",
+        "a\0b",
+        "1.2.3.4",
+        "::1",
+        "a.7",
+    ] {
         assert!(matches!(with_names(&[bad]), Err(IssueError::DnsName { .. })), "{bad:?}");
     }
     let long = format!("{}.{}", "a".repeat(63), "b".repeat(64));
@@ -150,12 +179,18 @@ fn mismatched_key_and_certificate_are_refused() {
     let (site, other) = (site("berlin.verbund"), site("hamburg.verbund"));
     let trust_domain = domain("berlin.verbund");
     let certificate = site.ca.certificate().clone();
-    let error = IssuingCa::new(trust_domain.clone(), certificate, other.ca.signer().clone()).unwrap_err();
+    let error =
+        IssuingCa::new(trust_domain.clone(), certificate, other.ca.signer().clone()).unwrap_err();
     assert_eq!(error, IssueError::OtherKey);
-    let error = IssuingCa::new(domain("hamburg.verbund"), site.ca.certificate().clone(), site.ca.signer().clone());
+    let error = IssuingCa::new(
+        domain("hamburg.verbund"),
+        site.ca.certificate().clone(),
+        site.ca.signer().clone(),
+    );
     assert!(matches!(error, Err(IssueError::CaTrustDomain { .. })), "{error:?}");
     let ca_key = site.ca.signer().public_key();
-    let error = issue_ca(&*other.root_key, &site.root, ca_key, &trust_domain, DAY, now()).unwrap_err();
+    let error =
+        issue_ca(&*other.root_key, &site.root, ca_key, &trust_domain, DAY, now()).unwrap_err();
     assert_eq!(error, IssueError::OtherKey);
     let small = key(Algorithm::P256);
     assert!(matches!(make_root(&*small, &trust_domain, DAY, now()), Err(IssueError::CaKey { .. })));
@@ -165,8 +200,11 @@ fn mismatched_key_and_certificate_are_refused() {
 #[test]
 fn roots_of_one_trust_domain_have_unique_names() {
     let trust_domain = domain(&format!("{}.{}", "a".repeat(40), "b".repeat(40)));
-    let roots: Vec<CertificateInfo> =
-        [(); 2].map(|()| make_root(&*key(Algorithm::P384), &trust_domain, DAY, now()).unwrap().info().unwrap()).into();
+    let roots: Vec<CertificateInfo> = [(); 2]
+        .map(|()| {
+            make_root(&*key(Algorithm::P384), &trust_domain, DAY, now()).unwrap().info().unwrap()
+        })
+        .into();
     assert_ne!(roots[0].subject, roots[1].subject);
     assert_eq!(roots[0].subject.len(), "CN=".len() + 64);
     assert_eq!(roots[0].trust_domain, Some(trust_domain));
@@ -181,7 +219,10 @@ impl Signer for Unplugged {
     }
 
     fn sign(&self, _: &[u8]) -> Result<Vec<u8>, SignError> {
-        Err(SignError::Keeper { key: self.public_key().clone(), reason: "token removed".to_owned() })
+        Err(SignError::Keeper {
+            key: self.public_key().clone(),
+            reason: "token removed".to_owned(),
+        })
     }
 }
 
@@ -197,27 +238,38 @@ fn signing_failure_is_named_in_the_error() {
 fn openssl_verifies_the_issued_chain() {
     let (site, other) = (site("berlin.verbund"), site("hamburg.verbund"));
     let leaf_key = key(Algorithm::P256);
-    let issue = |subject| site.ca.issue_leaf(&site.request(subject, ProvenKey::held(&*leaf_key)), now()).unwrap();
+    let issue = |subject| {
+        site.ca.issue_leaf(&site.request(subject, ProvenKey::held(&*leaf_key)), now()).unwrap()
+    };
     let dir = tempfile::tempdir().unwrap();
     let path = |name: &str, text: &str| write(dir.path(), name, text).to_str().unwrap().to_owned();
-    let (root, foreign) = (path("root.pem", &site.root.pem()), path("foreign.pem", &other.root.pem()));
+    let (root, foreign) =
+        (path("root.pem", &site.root.pem()), path("foreign.pem", &other.root.pem()));
     let ca = path("ca.pem", &site.ca.certificate().pem());
-    let (node, user) = (path("node.pem", &issue(node(1)).pem()), path("user.pem", &issue(users("u")).pem()));
+    let (node, user) =
+        (path("node.pem", &issue(node(1)).pem()), path("user.pem", &issue(users("u")).pem()));
 
     let verify = |root: &str, purpose: &str, leaf: &str, at: OffsetDateTime| {
         let at = at.unix_timestamp().to_string();
-        let options = ["-x509_strict", "-policy_check", "-check_ss_sig", "-attime", &at, "-purpose", purpose];
-        openssl(&[&["verify"], &options[..], &["-CAfile", root, "-untrusted", &ca, leaf]].concat()).status.success()
+        let options =
+            ["-x509_strict", "-policy_check", "-check_ss_sig", "-attime", &at, "-purpose", purpose];
+        openssl(&[&["verify"], &options[..], &["-CAfile", root, "-untrusted", &ca, leaf]].concat())
+            .status
+            .success()
     };
 
     assert!(verify(&root, "sslserver", &node, now()));
     assert!(verify(&root, "sslclient", &node, now()));
     assert!(verify(&root, "sslclient", &user, now()));
-    assert!(!verify(&foreign, "sslserver", &node, now()), "another site's root must not verify the chain");
+    assert!(
+        !verify(&foreign, "sslserver", &node, now()),
+        "another site's root must not verify the chain"
+    );
     assert!(!verify(&root, "sslserver", &node, now() + 2 * DAY), "ended");
 }
 
-/// Programs and proxies that only know a site's former root must accept certificates below the next one.
+/// Programs and proxies that only know a site's former root must accept certificates below the next
+/// one.
 #[test]
 fn openssl_accepts_the_link_between_roots() {
     let (former, next) = (site("berlin.verbund"), site("berlin.verbund"));
@@ -228,7 +280,8 @@ fn openssl_accepts_the_link_between_roots() {
     let path = |name: &str, text: &str| write(dir.path(), name, text).to_str().unwrap().to_owned();
     let root = path("root.pem", &former.root.pem());
     let between = path("between.pem", &(next.ca.certificate().pem() + &link.pem()));
-    let (leaf, at) = (path("leaf.pem", &identity.chain[0].pem()), now().unix_timestamp().to_string());
+    let (leaf, at) =
+        (path("leaf.pem", &identity.chain[0].pem()), now().unix_timestamp().to_string());
     let options = ["verify", "-x509_strict", "-attime", &at, "-purpose", "sslserver"];
     openssl_ok(&[&options[..], &["-CAfile", &root, "-untrusted", &between, &leaf]].concat());
 }
@@ -244,8 +297,10 @@ fn webpki_verifies_the_chain_below_either_anchor() {
         let mut roots = rustls::RootCertStore::empty();
         roots.add(der(anchor)).unwrap();
         let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
-        let verifier = WebPkiClientVerifier::builder_with_provider(roots.into(), provider).build().unwrap();
-        let at = UnixTime::since_unix_epoch(Duration::from_secs(now().unix_timestamp().unsigned_abs()));
+        let verifier =
+            WebPkiClientVerifier::builder_with_provider(roots.into(), provider).build().unwrap();
+        let at =
+            UnixTime::since_unix_epoch(Duration::from_secs(now().unix_timestamp().unsigned_abs()));
         verifier.verify_client_cert(&chain[0], &chain[1..], at).map(|_| ())
     };
     verify(&site.root).unwrap();
@@ -258,7 +313,8 @@ fn webpki_verifies_the_chain_below_either_anchor() {
 fn replicated_state_reads_the_same_ca_fields() {
     let site = site("berlin.verbund");
     for (certificate, path_len) in [(&site.root, 2), (site.ca.certificate(), 0)] {
-        let (ours, state) = (certificate.info().unwrap(), CaCertificate::from_der(certificate.der()).unwrap());
+        let (ours, state) =
+            (certificate.info().unwrap(), CaCertificate::from_der(certificate.der()).unwrap());
         assert_eq!(Some(&state.key), ours.public_key.as_ref());
         assert_eq!(state.path_len, Some(path_len));
         assert_eq!(
@@ -267,5 +323,8 @@ fn replicated_state_reads_the_same_ca_fields() {
         );
     }
     let leaf = site.ca.issue_identity(node(1), vec![], vec![], DAY, now()).unwrap();
-    assert!(CaCertificate::from_der(leaf.chain[0].der()).is_err(), "a leaf must not be accepted as a CA");
+    assert!(
+        CaCertificate::from_der(leaf.chain[0].der()).is_err(),
+        "a leaf must not be accepted as a CA"
+    );
 }

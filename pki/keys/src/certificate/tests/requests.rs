@@ -69,9 +69,14 @@ fn requested_names_and_usages_are_ignored() {
 
     let parsed = x509::parse(leaf.der()).unwrap();
     let extended = parsed.extended_key_usage().unwrap().unwrap().value;
-    assert!(extended.client_auth && extended.server_auth && !extended.code_signing && !extended.any);
+    assert!(
+        extended.client_auth && extended.server_auth && !extended.code_signing && !extended.any
+    );
     assert_eq!(parsed.key_usage().unwrap().unwrap().value.flags.count_ones(), 1);
-    assert!(!leaf.der().windows(4).any(|w| w == b"evil") && !leaf.der().windows(7).any(|w| w == b"strange"));
+    assert!(
+        !leaf.der().windows(4).any(|w| w == b"evil")
+            && !leaf.der().windows(7).any(|w| w == b"strange")
+    );
 }
 
 #[test]
@@ -90,7 +95,13 @@ fn each_invalid_csr_has_its_own_error() {
         ("RSA 1024", &["rsa:1024"], "-sha256", &[], algorithm),
         ("RSA 4096", &["rsa:4096"], "-sha256", &[], algorithm),
         ("Ed25519", &["ed25519"], "", &[], algorithm),
-        ("secp256k1", &["ec", "-pkeyopt", "ec_paramgen_curve:secp256k1"], "-sha256", &[], algorithm),
+        (
+            "secp256k1",
+            &["ec", "-pkeyopt", "ec_paramgen_curve:secp256k1"],
+            "-sha256",
+            &[],
+            algorithm,
+        ),
         ("P-521", &["ec", "-pkeyopt", "ec_paramgen_curve:P-521"], "-sha512", &[], algorithm),
         ("P-384 with SHA-256", &P384, "-sha256", &[], hash),
     ];
@@ -117,8 +128,8 @@ fn explicit_curve_parameters_are_refused() {
 fn ca_rights_in_a_second_attribute_are_refused() {
     // extensionRequest (PKCS #9) with basicConstraints critical CA:TRUE.
     const HIDDEN: [u8; 21] = [
-        0x31, 0x13, 0x30, 0x11, 0x30, 0x0f, 0x06, 0x03, 0x55, 0x1d, 0x13, 0x01, 0x01, 0xff, 0x04, 0x05, 0x30, 0x03,
-        0x01, 0x01, 0xff,
+        0x31, 0x13, 0x30, 0x11, 0x30, 0x0f, 0x06, 0x03, 0x55, 0x1d, 0x13, 0x01, 0x01, 0xff, 0x04,
+        0x05, 0x30, 0x03, 0x01, 0x01, 0xff,
     ];
     let key = key(Algorithm::P256);
     let mut parameters = CertificateParams::default();
@@ -132,8 +143,11 @@ fn ca_rights_in_a_second_attribute_are_refused() {
 
 #[test]
 fn request_signed_by_another_key_is_refused() {
-    // The first request's content with the second one's signature. The lengths are equal, so only the signature is wrong.
-    let signature = |der: &[u8]| X509CertificationRequest::from_der(der).unwrap().1.signature_value.data.to_vec();
+    // The first request's content with the second one's signature. The lengths are equal, so only
+    // the signature is wrong.
+    let signature = |der: &[u8]| {
+        X509CertificationRequest::from_der(der).unwrap().1.signature_value.data.to_vec()
+    };
     let mine = key(Algorithm::P256);
     let stolen = csr_for_leaf(&*mine).unwrap();
     let own = signature(&stolen);
@@ -151,7 +165,8 @@ fn request_signed_by_another_key_is_refused() {
 fn altered_request_never_yields_another_key() {
     let good = csr_for_leaf(&*key(Algorithm::P256)).unwrap();
     let proven = ProvenKey::from_csr(&good).unwrap();
-    let content = X509CertificationRequest::from_der(&good).unwrap().1.certification_request_info.raw;
+    let content =
+        X509CertificationRequest::from_der(&good).unwrap().1.certification_request_info.raw;
     let start = good.windows(content.len()).position(|w| w == content).unwrap();
     let signed = start..start + content.len();
 
@@ -159,7 +174,8 @@ fn altered_request_never_yields_another_key() {
         for bit in 0..8 {
             let mut bytes = good.clone();
             bytes[at] ^= 1 << bit;
-            // The parser tolerates some changes outside of the signed part, but it does not use any data from there.
+            // The parser tolerates some changes outside of the signed part, but it does not use any
+            // data from there.
             match ProvenKey::from_csr(&bytes) {
                 Ok(key) => assert!(!signed.contains(&at) && key == proven, "byte {at}, bit {bit}"),
                 Err(error) => assert!(!error.to_string().is_empty()),
@@ -182,6 +198,9 @@ fn oversized_and_malformed_requests_are_refused() {
     assert!(matches!(ProvenKey::from_csr(&padded), Err(CsrError::Size { .. })));
     let as_certificate = pem.replace("CERTIFICATE REQUEST", "CERTIFICATE");
     for bad in [format!("{pem}{pem}"), as_certificate, "-----BEGIN".to_owned(), String::new()] {
-        assert!(matches!(ProvenKey::from_csr(bad.as_bytes()), Err(CsrError::Form { .. })), "{bad:.40}");
+        assert!(
+            matches!(ProvenKey::from_csr(bad.as_bytes()), Err(CsrError::Form { .. })),
+            "{bad:.40}"
+        );
     }
 }

@@ -1,4 +1,5 @@
-//! Checks every kind of issued certificate against TLS_CERT_01 to 12 of BSI TR-03116-TS, with our own checks and with openssl.
+//! Checks every kind of issued certificate against TLS_CERT_01 to 12 of BSI TR-03116-TS, with our
+//! own checks and with openssl.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -9,7 +10,8 @@ use crate::certificate::checks::{MAX_INTERMEDIATE, MAX_LEAF, MAX_ROOT};
 const HOST: &str = "k1.berlin.example";
 const ADDRESS: &str = "192.0.2.1";
 
-/// A kind of certificate, with its chain (itself first), the names that it must contain and its purpose in openssl.
+/// A kind of certificate, with its chain (itself first), the names that it must contain and its
+/// purpose in openssl.
 struct Kind {
     what: &'static str,
     chain: Vec<Certificate>,
@@ -34,11 +36,21 @@ fn world() -> World {
     let root = make_root(&*root_key, &trust_domain, 5 * 365 * DAY, now()).unwrap();
     let published = published();
     let signed = |key: &SoftwareKey| {
-        issue_ca_for(&*root_key, &root, key.public_key(), &trust_domain, Some(&published), 365 * DAY, now()).unwrap()
+        issue_ca_for(
+            &*root_key,
+            &root,
+            key.public_key(),
+            &trust_domain,
+            Some(&published),
+            365 * DAY,
+            now(),
+        )
+        .unwrap()
     };
     let renewed = signed(&ca_key);
     let first = signed(&ca_key);
-    let ca = IssuingCa::new(trust_domain, first, ca_key).unwrap().published_at(Some(published.clone()));
+    let ca =
+        IssuingCa::new(trust_domain, first, ca_key).unwrap().published_at(Some(published.clone()));
 
     let list = ca.issue_crl(7, &[], 3 * DAY, now()).unwrap();
     let root_id = verbund_identity::key_id(root_key.public_key());
@@ -57,12 +69,19 @@ fn world() -> World {
             names: vec![],
             purpose: None,
         },
-        Kind { what: "renewed issuing CA", chain: vec![renewed, site.root.clone()], names: vec![], purpose: None },
+        Kind {
+            what: "renewed issuing CA",
+            chain: vec![renewed, site.root.clone()],
+            names: vec![],
+            purpose: None,
+        },
     ];
 
-    for (what, subject, purpose) in
-        [("node", node(7), "sslserver"), ("agent", agents("c1"), "sslclient"), ("user", users("u-1"), "sslclient")]
-    {
+    for (what, subject, purpose) in [
+        ("node", node(7), "sslserver"),
+        ("agent", agents("c1"), "sslclient"),
+        ("user", users("u-1"), "sslclient"),
+    ] {
         let leaf_key = key(Algorithm::P256);
         let mut request = site.request(subject, ProvenKey::held(&*leaf_key));
         if what == "node" {
@@ -124,29 +143,44 @@ fn issued_certificates_have_the_fields_of_tls_cert() {
         assert_eq!(certificate.signature_algorithm.algorithm, ecdsa, "02 {what}");
 
         // TLS_CERT_03: no wildcards.
-        let all = [&info.uris[..], &info.dns_names[..], std::slice::from_ref(&info.subject)].concat();
+        let all =
+            [&info.uris[..], &info.dns_names[..], std::slice::from_ref(&info.subject)].concat();
         assert!(!all.iter().any(|name| name.contains('*')), "03 {what}");
 
-        // TLS_CERT_04: all certificates except the root contain the address of the issuer's certificate. Only leaf certificates
-        // also contain that of a revocation list.
+        // TLS_CERT_04: all certificates except the root contain the address of the issuer's
+        // certificate. Only leaf certificates also contain that of a revocation list.
         let base = published().to_string();
         assert_eq!(info.list_urls.len(), usize::from(!is_ca), "04 {what}");
         assert_eq!(info.issuer_urls.len(), usize::from(!is_root), "04 {what}");
-        assert!(info.list_urls.iter().chain(&info.issuer_urls).all(|url| url.starts_with(&base)), "04 {what}");
+        assert!(
+            info.list_urls.iter().chain(&info.issuer_urls).all(|url| url.starts_with(&base)),
+            "04 {what}"
+        );
 
         // TLS_CERT_05: the list is valid and does not contain the certificate.
-        assert!(world.lists[0].next_update() > now() && world.lists[0].revoked().is_empty(), "05 {what}");
+        assert!(
+            world.lists[0].next_update() > now() && world.lists[0].revoked().is_empty(),
+            "05 {what}"
+        );
 
         // TLS_CERT_06 and 07: keyUsage is critical and does not allow more than necessary.
         let usage = certificate.key_usage().unwrap().unwrap();
         assert!(usage.critical, "06/07 {what}");
         let wanted = if is_ca { (false, true, true, 2) } else { (true, false, false, 1) };
         let value = usage.value;
-        let found = (value.digital_signature(), value.key_cert_sign(), value.crl_sign(), value.flags.count_ones());
+        let found = (
+            value.digital_signature(),
+            value.key_cert_sign(),
+            value.crl_sign(),
+            value.flags.count_ones(),
+        );
         assert_eq!(found, wanted, "06/07 {what}");
 
         // TLS_CERT_08: extendedKeyUsage for TLS only.
-        let extended = certificate.extended_key_usage().unwrap().map(|e| (e.value.server_auth, e.value.client_auth));
+        let extended = certificate
+            .extended_key_usage()
+            .unwrap()
+            .map(|e| (e.value.server_auth, e.value.client_auth));
         let wanted = (!is_ca).then_some((true, true));
         assert_eq!(extended, wanted, "08 {what}");
 
@@ -156,7 +190,8 @@ fn issued_certificates_have_the_fields_of_tls_cert() {
         // TLS_CERT_10: basicConstraints critical, with the smallest possible path length.
         let constraints = certificate.basic_constraints().unwrap().unwrap();
         let path_len = is_ca.then_some(if is_root { 2 } else { 0 });
-        let found = (constraints.critical, constraints.value.ca, constraints.value.path_len_constraint);
+        let found =
+            (constraints.critical, constraints.value.ca, constraints.value.path_len_constraint);
         assert_eq!(found, (true, is_ca, path_len), "10 {what}");
 
         // TLS_CERT_11: at most 6, 5 and 3 years.
@@ -186,10 +221,20 @@ fn openssl_accepts_every_kind_of_certificate() {
 
     for kind in &world.kinds {
         let file = write(dir.path(), "it.pem", &kind.chain[0].pem());
-        let (root, ca, file) = (root.to_str().unwrap(), ca.to_str().unwrap(), file.to_str().unwrap());
-        let mut arguments = vec!["verify", "-x509_strict", "-attime", &at, "-auth_level", "3", "-CAfile", root];
+        let (root, ca, file) =
+            (root.to_str().unwrap(), ca.to_str().unwrap(), file.to_str().unwrap());
+        let mut arguments =
+            vec!["verify", "-x509_strict", "-attime", &at, "-auth_level", "3", "-CAfile", root];
         if let Some(purpose) = kind.purpose {
-            arguments.extend(["-untrusted", ca, "-purpose", purpose, "-crl_check", "-CRLfile", list.to_str().unwrap()]);
+            arguments.extend([
+                "-untrusted",
+                ca,
+                "-purpose",
+                purpose,
+                "-crl_check",
+                "-CRLfile",
+                list.to_str().unwrap(),
+            ]);
         }
         arguments.push(file);
         openssl_ok(&arguments);
@@ -201,12 +246,25 @@ fn openssl_accepts_every_kind_of_certificate() {
             assert!(text.contains(&format!("URI:{url}")), "{}: {text}", kind.what);
         }
         assert_eq!(text.contains("CA Issuers - URI:"), !info.self_issued, "{}: {text}", kind.what);
-        assert_eq!(text.contains("X509v3 CRL Distribution Points"), !info.is_ca, "{}: {text}", kind.what);
+        assert_eq!(
+            text.contains("X509v3 CRL Distribution Points"),
+            !info.is_ca,
+            "{}: {text}",
+            kind.what
+        );
         assert!(text.contains("X509v3 Key Usage: critical"), "{}: {text}", kind.what);
         assert!(text.contains("X509v3 Basic Constraints: critical"), "{}: {text}", kind.what);
     }
 
-    let text = openssl(&["crl", "-in", list.to_str().unwrap(), "-noout", "-text", "-CAfile", ca.to_str().unwrap()]);
+    let text = openssl(&[
+        "crl",
+        "-in",
+        list.to_str().unwrap(),
+        "-noout",
+        "-text",
+        "-CAfile",
+        ca.to_str().unwrap(),
+    ]);
     assert!(String::from_utf8_lossy(&text.stderr).contains("verify OK"), "{text:?}");
     let text = String::from_utf8_lossy(&text.stdout).into_owned();
     assert!(text.contains("X509v3 CRL Number") && text.contains("ecdsa-with-SHA384"), "{text}");
@@ -216,7 +274,9 @@ fn openssl_accepts_every_kind_of_certificate() {
 fn unreachable_revoked_and_misnamed_certificates_are_reported() {
     let mut world = world();
     let leaf = world.kinds[3].chain[0].clone();
-    let rules = |issues: Vec<CertificateIssue>| issues.into_iter().map(|issue| issue.rule).collect::<Vec<_>>();
+    let rules = |issues: Vec<CertificateIssue>| {
+        issues.into_iter().map(|issue| issue.rule).collect::<Vec<_>>()
+    };
 
     // 04: no addresses, unreachable addresses, unexpected content.
     let silent = site("berlin.verbund");
@@ -231,21 +291,35 @@ fn unreachable_revoked_and_misnamed_certificates_are_reported() {
 
     // 05: revoked, no list, expired list.
     let serial = leaf.info().unwrap().serial;
-    let revoked = [Revoked { serial: serial.clone(), since: now() - DAY, reason: Reason::KeyCompromise }];
+    let revoked =
+        [Revoked { serial: serial.clone(), since: now() - DAY, reason: Reason::KeyCompromise }];
     let revoking = world.site.ca.issue_crl(8, &revoked, DAY, now()).unwrap();
     assert_eq!(revoking.revoked(), revoked);
     assert_eq!(rules(check_revocation(leaf.der(), &[revoking], now()).unwrap()), ["TLS_CERT_05"]);
     assert_eq!(rules(check_revocation(leaf.der(), &[], now()).unwrap()), ["TLS_CERT_05"]);
-    assert_eq!(rules(check_revocation(leaf.der(), &world.lists, now() + 4 * DAY).unwrap()), ["TLS_CERT_05"]);
+    assert_eq!(
+        rules(check_revocation(leaf.der(), &world.lists, now() + 4 * DAY).unwrap()),
+        ["TLS_CERT_05"]
+    );
     let foreign = vec![silent.ca.issue_crl(9, &[], DAY, now()).unwrap()];
     assert_eq!(rules(check_revocation(leaf.der(), &foreign, now()).unwrap()), ["TLS_CERT_05"]);
 
     // 09: names that are missing, although some are similar.
-    for name in ["k2.berlin.example", "192.0.2.2", "spiffe://berlin.verbund/node/8", "berlin.example"] {
-        assert_eq!(rules(check_names(leaf.der(), &[name, HOST]).unwrap()), ["TLS_CERT_09"], "{name}");
+    for name in
+        ["k2.berlin.example", "192.0.2.2", "spiffe://berlin.verbund/node/8", "berlin.example"]
+    {
+        assert_eq!(
+            rules(check_names(leaf.der(), &[name, HOST]).unwrap()),
+            ["TLS_CERT_09"],
+            "{name}"
+        );
     }
 
     world.web.clear();
     let all = world.kinds.iter().map(|kind| world.issues(kind).len()).collect::<Vec<_>>();
-    assert_eq!(all, [0, 1, 1, 2, 2, 2], "unreachable addresses must be reported for every kind except the root");
+    assert_eq!(
+        all,
+        [0, 1, 1, 2, 2, 2],
+        "unreachable addresses must be reported for every kind except the root"
+    );
 }

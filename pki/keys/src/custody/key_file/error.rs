@@ -9,13 +9,17 @@ use crate::files::FileError;
 pub enum CreateError {
     #[error("cannot create the {label} key: {source}")]
     Failed { label: KeyLabel, source: Box<dyn Error + Send + Sync> },
-    #[error("cannot create the {label} key: the cryptographic library failed to encrypt it; nothing was written")]
+    #[error(
+        "cannot create the {label} key: the cryptographic library failed to encrypt it; nothing was written"
+    )]
     Seal { label: KeyLabel },
 }
 
 impl CreateError {
     /// Wraps the error of a step.
-    pub(crate) fn failed<E: Error + Send + Sync + 'static>(label: KeyLabel) -> impl FnOnce(E) -> Self {
+    pub(crate) fn failed<E: Error + Send + Sync + 'static>(
+        label: KeyLabel,
+    ) -> impl FnOnce(E) -> Self {
         move |source| Self::Failed { label, source: Box::new(source) }
     }
 }
@@ -41,7 +45,8 @@ pub enum UnlockError {
     #[error("wrong passphrase for {}{}", .path.display(), .origin.as_ref().map_or_else(String::new, |origin| format!(", from {origin}")))]
     WrongPassphrase {
         path: PathBuf,
-        /// The file, credential or variable from which the passphrase was read. `None` if a user typed it.
+        /// The file, credential or variable from which the passphrase was read. `None` if a user
+        /// typed it.
         origin: Option<String>,
     },
     #[error(

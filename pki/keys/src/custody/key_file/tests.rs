@@ -36,14 +36,23 @@ fn alter(path: &Path, change: impl FnOnce(&mut Content)) {
 
 #[test]
 fn signing_keys_of_every_purpose_round_trip() {
-    for label in [KeyLabel::Coordinator, KeyLabel::User, KeyLabel::Node, KeyLabel::SiteRoot, KeyLabel::IssuingCa] {
+    for label in [
+        KeyLabel::Coordinator,
+        KeyLabel::User,
+        KeyLabel::Node,
+        KeyLabel::SiteRoot,
+        KeyLabel::IssuingCa,
+    ] {
         let made = made(label);
         let read = KeyFile::read(&made.path).unwrap();
         assert_eq!((read.label(), read.public_key()), (label, made.file.public_key()));
         assert_eq!(read.public_key().algorithm(), label.algorithm());
         let key = read.unlock(&passphrase("right")).unwrap();
         assert!(PureVerifier.verify(read.public_key(), b"m", &key.sign(b"m").unwrap()));
-        assert!(matches!(read.unlock_sealing(&passphrase("right")), Err(UnlockError::Purpose { .. })));
+        assert!(matches!(
+            read.unlock_sealing(&passphrase("right")),
+            Err(UnlockError::Purpose { .. })
+        ));
         assert!(read.expect_label(label).is_ok() && read.expect_label(KeyLabel::Sealing).is_err());
     }
 }
@@ -53,9 +62,15 @@ fn sealing_key_never_signs() {
     let made = made(KeyLabel::Sealing);
     let read = KeyFile::read(&made.path).unwrap();
     let sealed = seal_for(read.public_key(), b"i", b"a", b"secret").unwrap();
-    assert_eq!(*read.unlock_sealing(&passphrase("right")).unwrap().open(b"i", b"a", &sealed).unwrap(), b"secret");
+    assert_eq!(
+        *read.unlock_sealing(&passphrase("right")).unwrap().open(b"i", b"a", &sealed).unwrap(),
+        b"secret"
+    );
     let error = read.unlock(&passphrase("right")).unwrap_err();
-    assert!(error.to_string().contains("for the purpose sealing, but a signing key is required"), "{error}");
+    assert!(
+        error.to_string().contains("for the purpose sealing, but a signing key is required"),
+        "{error}"
+    );
 }
 
 #[test]
@@ -63,7 +78,8 @@ fn key_file_is_private_and_never_overwritten() {
     let made = made(KeyLabel::User);
     let before = fs::read(&made.path).unwrap();
     assert_eq!(fs::metadata(&made.path).unwrap().permissions().mode() & 0o7777, 0o600);
-    let error = KeyFile::create(&made.path, KeyLabel::User, &passphrase("right"), CHEAP).unwrap_err();
+    let error =
+        KeyFile::create(&made.path, KeyLabel::User, &passphrase("right"), CHEAP).unwrap_err();
     assert!(error.to_string().contains("already exists and is not overwritten"), "{error}");
     assert_eq!(fs::read(&made.path).unwrap(), before);
 
@@ -85,7 +101,12 @@ fn wrong_passphrase_is_reported() {
 #[test]
 fn later_format_version_is_reported() {
     let made = made(KeyLabel::User);
-    files::replace(&made.path, br#"{"header":{"version":2,"shape":"new"},"more":[]}"#, files::SECRET).unwrap();
+    files::replace(
+        &made.path,
+        br#"{"header":{"version":2,"shape":"new"},"more":[]}"#,
+        files::SECRET,
+    )
+    .unwrap();
     let error = KeyFile::read(&made.path).unwrap_err();
     assert!(matches!(error, ReadError::Version { version: 2, .. }), "{error}");
 }
@@ -108,7 +129,10 @@ fn every_flipped_bit_is_detected() {
                 Err(error) => panic!("byte {at}: {error}"),
                 // One white space character became another, so the content is the same.
                 Ok(file) => {
-                    assert!(good[at].is_ascii_whitespace() && bytes[at].is_ascii_whitespace(), "byte {at}");
+                    assert!(
+                        good[at].is_ascii_whitespace() && bytes[at].is_ascii_whitespace(),
+                        "byte {at}"
+                    );
                     assert!(file.unlock(&right).is_ok());
                 }
             }
@@ -147,7 +171,9 @@ fn manipulated_file_does_not_open() {
 #[test]
 fn file_with_excessive_derivation_costs_is_refused() {
     let made = made(KeyLabel::User);
-    alter(&made.path, |c| c.header.kdf = Kdf::Argon2id(KdfParameters { memory_kib: u32::MAX, ..CHEAP }));
+    alter(&made.path, |c| {
+        c.header.kdf = Kdf::Argon2id(KdfParameters { memory_kib: u32::MAX, ..CHEAP })
+    });
     let error = KeyFile::read(&made.path).unwrap().unlock(&passphrase("right")).unwrap_err();
     assert!(matches!(error, UnlockError::Kdf { .. }), "{error}");
 }
@@ -171,9 +197,12 @@ fn the_file_and_debug_show_no_secret() {
     let made = made(KeyLabel::User);
     let key = made.file.unlock(&passphrase("right")).unwrap();
     let scalar = key.scalar().unwrap();
-    let shown = [format!("{:?}{key:?}", made.file).into_bytes(), fs::read(&made.path).unwrap()].concat();
+    let shown =
+        [format!("{:?}{key:?}", made.file).into_bytes(), fs::read(&made.path).unwrap()].concat();
     let hex: String = scalar.iter().map(|b| format!("{b:02x}")).collect();
-    for secret in [scalar.to_vec(), hex.into_bytes(), BASE64.encode(&scalar).into_bytes(), b"right".to_vec()] {
+    for secret in
+        [scalar.to_vec(), hex.into_bytes(), BASE64.encode(&scalar).into_bytes(), b"right".to_vec()]
+    {
         assert!(!shown.windows(secret.len()).any(|w| w == secret));
     }
 }
@@ -187,7 +216,10 @@ fn the_golden_file_opens() {
     let file = KeyFile::read(&path).unwrap();
     let key = file.unlock(&passphrase("golden")).unwrap();
     let expected: String = "2a".repeat(32);
-    assert_eq!(key.scalar().unwrap().iter().map(|b| format!("{b:02x}")).collect::<String>(), expected);
+    assert_eq!(
+        key.scalar().unwrap().iter().map(|b| format!("{b:02x}")).collect::<String>(),
+        expected
+    );
 }
 
 #[test]

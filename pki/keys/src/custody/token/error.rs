@@ -8,7 +8,9 @@ use super::mechanisms::Mechanism;
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TokenError {
-    #[error("this build of verbund does not support tokens (PKCS#11); use one built with the feature `pkcs11`")]
+    #[error(
+        "this build of verbund does not support tokens (PKCS#11); use one built with the feature `pkcs11`"
+    )]
     NotBuilt,
     #[error(
         "no module is set for the token {token:?}; add ?module-path=/path/of/module.so to its URI, or set {variable}"
@@ -61,7 +63,9 @@ pub enum TokenError {
         "the token {token:?} has no private key {key:?}, only {}; correct object= or id= in the \
          URI", .present.join(", "))]
     KeyMissing { token: String, key: String, present: Vec<String> },
-    #[error("the token {token:?} has {count} private keys {key:?}; add ;id= to the URI to select one")]
+    #[error(
+        "the token {token:?} has {count} private keys {key:?}; add ;id= to the URI to select one"
+    )]
     KeyAmbiguous { token: String, key: String, count: usize },
     #[error("the token {token:?} already has a key {key:?}; choose another name (object=)")]
     KeyExists { token: String, key: String },
@@ -81,7 +85,9 @@ pub enum TokenError {
          keys new --custody`"
     )]
     Unprotected { token: String, key: String, why: &'static str },
-    #[error("the token {token:?} has no usable public key for {key:?} ({reason}); restore the public key object")]
+    #[error(
+        "the token {token:?} has no usable public key for {key:?} ({reason}); restore the public key object"
+    )]
     NoPublicKey { token: String, key: String, reason: String },
     #[error(
         "the token {token:?} does not support {mechanism}, so {}; see `verbund keys probe`",
@@ -98,5 +104,9 @@ pub enum TokenError {
 }
 
 fn found(present: &[String]) -> String {
-    if present.is_empty() { " (it has none)".to_owned() } else { format!(" (it has {})", present.join(", ")) }
+    if present.is_empty() {
+        " (it has none)".to_owned()
+    } else {
+        format!(" (it has {})", present.join(", "))
+    }
 }

@@ -21,8 +21,8 @@ use crate::custody::signer::{SignError, Signer};
 use crate::custody::verifier::AwsVerifier;
 use crate::sealing::{self, OpenError, Opener};
 
-/// A private key in a token. It signs or opens sealed data, and never leaves the token. It continues to work after the token was
-/// removed and inserted again.
+/// A private key in a token. It signs or opens sealed data, and never leaves the token. It
+/// continues to work after the token was removed and inserted again.
 pub struct TokenKey {
     token: Token,
     uri: TokenUri,
@@ -55,14 +55,19 @@ impl TokenKey {
 
     /// Fails if the public half is not `wanted`.
     pub fn expect(self, wanted: &PublicKey) -> Result<Self, TokenError> {
-        if self.public == *wanted { Ok(self) } else { Err(self.other(self.public.clone(), wanted.clone())) }
+        if self.public == *wanted {
+            Ok(self)
+        } else {
+            Err(self.other(self.public.clone(), wanted.clone()))
+        }
     }
 
     fn other(&self, found: PublicKey, wanted: PublicKey) -> TokenError {
         TokenError::OtherKey { token: self.uri.token.clone(), key: name(&self.uri), found, wanted }
     }
 
-    /// Returns the handle in this epoch. Once per epoch, the key is looked up and its public half compared.
+    /// Returns the handle in this epoch. Once per epoch, the key is looked up and its public half
+    /// compared.
     fn handle(&self, lent: &Lent) -> Result<ObjectHandle, Fault> {
         let known = *self.handle.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some((epoch, handle)) = known
@@ -82,8 +87,11 @@ impl TokenKey {
     fn sign_digest(&self, lent: &Lent, message: &[u8], digest: &[u8]) -> Result<Vec<u8>, Fault> {
         let handle = self.handle(lent)?;
         let raw = match lent.session().sign(&Call::Ecdsa, handle, digest) {
-            // This process is logged in, so this error means that the key needs the PIN for each use.
-            Err(Error::Pkcs11(RvError::UserNotLoggedIn, _)) => self.token.sign_with_pin(lent, handle, digest)?,
+            // This process is logged in, so this error means that the key needs the PIN for each
+            // use.
+            Err(Error::Pkcs11(RvError::UserNotLoggedIn, _)) => {
+                self.token.sign_with_pin(lent, handle, digest)?
+            }
             other => other.map_err(|e| self.token.fault("signing", &e))?,
         };
         // Check every signature. The handle may refer to another key by now, and tokens can fail.
@@ -111,7 +119,12 @@ impl TokenKey {
         })
     }
 
-    fn derive(&self, lent: &Lent, handle: ObjectHandle, point: &[u8]) -> Result<Zeroizing<Vec<u8>>, Error> {
+    fn derive(
+        &self,
+        lent: &Lent,
+        handle: ObjectHandle,
+        point: &[u8],
+    ) -> Result<Zeroizing<Vec<u8>>, Error> {
         let length = self.public.algorithm().coordinate_len();
         let template = [
             Attribute::Class(ObjectClass::SECRET_KEY),
@@ -133,7 +146,10 @@ impl TokenKey {
             if let Attribute::Value(value) = attribute {
                 let value = Zeroizing::new(value);
                 // Some tokens omit leading zeros.
-                let start = length.checked_sub(value.len()).filter(|_| !value.is_empty()).ok_or(Error::InvalidValue)?;
+                let start = length
+                    .checked_sub(value.len())
+                    .filter(|_| !value.is_empty())
+                    .ok_or(Error::InvalidValue)?;
                 secret[start..].copy_from_slice(&value);
                 return Ok(secret);
             }
@@ -162,7 +178,12 @@ impl Opener for TokenKey {
         &self.public
     }
 
-    fn open(&self, info: &[u8], aad: &[u8], sealed: &[u8]) -> Result<Zeroizing<Vec<u8>>, OpenError> {
+    fn open(
+        &self,
+        info: &[u8],
+        aad: &[u8],
+        sealed: &[u8],
+    ) -> Result<Zeroizing<Vec<u8>>, OpenError> {
         sealing::open_by_agreement(&self.public, info, aad, sealed, |point| Ok(self.agree(point)?))
     }
 }

@@ -17,7 +17,8 @@ pub(super) enum Pin {
     Typed(Zeroizing<Vec<u8>>),
 }
 
-/// The PINs that tokens refused, each as the token's label and a hash. This process does not try them again.
+/// The PINs that tokens refused, each as the token's label and a hash. This process does not try
+/// them again.
 static REFUSED: Mutex<Vec<(String, Hash)>> = Mutex::new(Vec::new());
 
 pub(super) struct Login {
@@ -29,7 +30,11 @@ pub(super) struct Login {
 }
 
 impl Login {
-    pub(super) fn new(token: String, source: Option<PinSource>, fallback: PassphraseSource) -> Self {
+    pub(super) fn new(
+        token: String,
+        source: Option<PinSource>,
+        fallback: PassphraseSource,
+    ) -> Self {
         Self { token, source, fallback, typed: Mutex::new(None) }
     }
 
@@ -45,8 +50,8 @@ impl Login {
         }
     }
 
-    /// Returns the PIN. If `last_try` is set, the next wrong PIN locks the token, so only a user at the terminal may try. Fails
-    /// if there is no PIN, or if the token refused it before.
+    /// Returns the PIN. If `last_try` is set, the next wrong PIN locks the token, so only a user at
+    /// the terminal may try. Fails if there is no PIN, or if the token refused it before.
     pub(super) fn pin(&self, has_pad: bool, last_try: bool) -> Result<Pin, TokenError> {
         let source = match self.source(has_pad) {
             PinSource::Pad => return Ok(Pin::Pad),
@@ -58,12 +63,17 @@ impl Login {
         let bytes = match typed {
             Some(bytes) => bytes,
             None => {
-                let no_pin = |reason: String| TokenError::NoPin { token: self.token.clone(), reason };
+                let no_pin =
+                    |reason: String| TokenError::NoPin { token: self.token.clone(), reason };
                 source.obtain_pin(&self.token).map_err(|e| no_pin(e.to_string()))?
             }
         };
 
-        let wrong = || TokenError::PinWrong { token: self.token.clone(), from: source.to_string(), last_try };
+        let wrong = || TokenError::PinWrong {
+            token: self.token.clone(),
+            from: source.to_string(),
+            last_try,
+        };
         if is_refused(&self.token, &bytes) || (last_try && !prompts) {
             return Err(wrong());
         }
@@ -72,7 +82,9 @@ impl Login {
 
     /// Remembers a typed PIN after the token accepted it.
     pub(super) fn accepted(&self, pin: Pin) {
-        if let (Pin::Typed(bytes), PinSource::From(PassphraseSource::Prompt)) = (pin, self.source(false)) {
+        if let (Pin::Typed(bytes), PinSource::From(PassphraseSource::Prompt)) =
+            (pin, self.source(false))
+        {
             *self.typed.lock().unwrap_or_else(PoisonError::into_inner) = Some(bytes);
         }
     }

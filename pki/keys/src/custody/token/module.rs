@@ -1,11 +1,13 @@
 //! A loaded PKCS#11 module and its sessions.
 //!
-//! A module is loaded and initialised once per process, and a login is valid for the whole process, not for a session. So modules
-//! are kept in a table. Each token has a small pool that lends sessions, which limits how many threads wait for a slow token.
+//! A module is loaded and initialised once per process, and a login is valid for the whole process,
+//! not for a session. So modules are kept in a table. Each token has a small pool that lends
+//! sessions, which limits how many threads wait for a slow token.
 //!
-//! After a token was removed, its sessions and handles are invalid. Many modules find tokens only while they initialise. So one
-//! thread waits until no session is lent, closes all sessions and initialises the library again. That begins a new epoch. Handles
-//! are valid only in the epoch in which they were obtained.
+//! After a token was removed, its sessions and handles are invalid. Many modules find tokens only
+//! while they initialise. So one thread waits until no session is lent, closes all sessions and
+//! initialises the library again. That begins a new epoch. Handles are valid only in the epoch in
+//! which they were obtained.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -41,8 +43,9 @@ pub(super) struct TokenSelector {
 
 impl TokenSelector {
     fn is(&self, info: &TokenInfo) -> bool {
-        let fits =
-            |wanted: &Option<String>, found: &str| wanted.as_deref().is_none_or(|w| w.trim_end() == found.trim_end());
+        let fits = |wanted: &Option<String>, found: &str| {
+            wanted.as_deref().is_none_or(|w| w.trim_end() == found.trim_end())
+        };
         info.label().trim_end() == self.token.trim_end()
             && fits(&self.serial, info.serial_number())
             && fits(&self.manufacturer, info.manufacturer_id())
@@ -83,7 +86,8 @@ pub(super) struct Lent {
 }
 
 impl Module {
-    /// Returns the module at `path`, and loads it on first use. Fails if the file does not exist or is not a PKCS#11 module.
+    /// Returns the module at `path`, and loads it on first use. Fails if the file does not exist or
+    /// is not a PKCS#11 module.
     pub(super) fn load(path: &Path) -> Result<Arc<Self>, TokenError> {
         let mut modules = MODULES.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(module) = modules.get(path) {
@@ -92,7 +96,8 @@ impl Module {
         if !path.exists() {
             return Err(TokenError::ModuleNotFound { path: path.to_owned() });
         }
-        let unusable = |e: Error| TokenError::Module { path: path.to_owned(), reason: e.to_string() };
+        let unusable =
+            |e: Error| TokenError::Module { path: path.to_owned(), reason: e.to_string() };
         let context = Pkcs11::new(path).map_err(unusable)?;
         let (state, returned) = (Mutex::default(), Condvar::new());
         let module = Arc::new(Self { path: path.to_owned(), context, state, returned });
@@ -115,9 +120,13 @@ impl Module {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Lends a session that is logged in. Waits while all are in use. Fails if the token is missing, refuses the PIN or stays
-    /// busy.
-    pub(super) fn lend(self: &Arc<Self>, selector: &TokenSelector, login: &Login) -> Result<Lent, TokenError> {
+    /// Lends a session that is logged in. Waits while all are in use. Fails if the token is
+    /// missing, refuses the PIN or stays busy.
+    pub(super) fn lend(
+        self: &Arc<Self>,
+        selector: &TokenSelector,
+        login: &Login,
+    ) -> Result<Lent, TokenError> {
         let deadline = Instant::now() + SESSION_TIMEOUT;
         let mut state = self.lock();
 
@@ -128,7 +137,11 @@ impl Module {
                 Some(opened) => opened,
                 None => {
                     let slot = self.find(selector)?;
-                    state.tokens.entry(selector.clone()).or_insert(Opened { slot, idle: Vec::new(), lent: 0 })
+                    state.tokens.entry(selector.clone()).or_insert(Opened {
+                        slot,
+                        idle: Vec::new(),
+                        lent: 0,
+                    })
                 }
             };
 
@@ -139,7 +152,13 @@ impl Module {
                 };
                 opened.lent += 1;
                 let (selector, slot) = (selector.clone(), opened.slot);
-                return Ok(Lent { module: Arc::clone(self), selector, session: Some(session), epoch, slot });
+                return Ok(Lent {
+                    module: Arc::clone(self),
+                    selector,
+                    session: Some(session),
+                    epoch,
+                    slot,
+                });
             }
 
             state = self.wait(state, deadline, &selector.token)?;
@@ -165,7 +184,8 @@ impl Module {
                 seconds: SESSION_TIMEOUT.as_secs(),
             });
         }
-        let (state, _) = self.returned.wait_timeout(state, left).unwrap_or_else(PoisonError::into_inner);
+        let (state, _) =
+            self.returned.wait_timeout(state, left).unwrap_or_else(PoisonError::into_inner);
         Ok(state)
     }
 
@@ -179,12 +199,15 @@ impl Module {
                 state.ready = true;
                 Ok(())
             }
-            Err(error) => Err(TokenError::Module { path: self.path.clone(), reason: error.to_string() }),
+            Err(error) => {
+                Err(TokenError::Module { path: self.path.clone(), reason: error.to_string() })
+            }
         }
     }
 
     fn find(&self, selector: &TokenSelector) -> Result<Slot, TokenError> {
-        let failed = |e: Error| TokenError::Module { path: self.path.clone(), reason: e.to_string() };
+        let failed =
+            |e: Error| TokenError::Module { path: self.path.clone(), reason: e.to_string() };
         let (mut found, mut present) = (Vec::new(), Vec::new());
         for slot in self.context.get_slots_with_token().map_err(failed)? {
             // A token that is being removed counts as missing.
@@ -203,7 +226,10 @@ impl Module {
                 let (token, module) = (selector.token.clone(), self.path.clone());
                 Err(TokenError::TokenMissing { token, module, present })
             }
-            _ => Err(TokenError::TokenAmbiguous { token: selector.token.clone(), count: found.len() }),
+            _ => Err(TokenError::TokenAmbiguous {
+                token: selector.token.clone(),
+                count: found.len(),
+            }),
         }
     }
 
@@ -216,7 +242,9 @@ impl Module {
         }
         // The login is valid for the whole process. So only the first session has to log in.
         match session.get_session_info().map(|info| info.session_state()) {
-            Ok(cryptoki::session::SessionState::RoUser | cryptoki::session::SessionState::RwUser) => {
+            Ok(
+                cryptoki::session::SessionState::RoUser | cryptoki::session::SessionState::RwUser,
+            ) => {
                 return Ok(session);
             }
             Ok(_) => {}
@@ -250,7 +278,9 @@ impl Module {
         let pin = login.pin(info.protected_authentication_path(), info.user_pin_final_try())?;
         let answer = match &pin {
             Pin::Pad => session.login(user, None),
-            Pin::Typed(bytes) => session.login_with_raw(user, &RawAuthPin::new(Box::new(bytes.to_vec()))),
+            Pin::Typed(bytes) => {
+                session.login_with_raw(user, &RawAuthPin::new(Box::new(bytes.to_vec())))
+            }
         };
 
         match answer {
@@ -258,22 +288,30 @@ impl Module {
                 login.accepted(pin);
                 Ok(())
             }
-            Err(Error::Pkcs11(RvError::PinIncorrect | RvError::PinInvalid | RvError::PinLenRange, _)) => {
+            Err(Error::Pkcs11(
+                RvError::PinIncorrect | RvError::PinInvalid | RvError::PinLenRange,
+                _,
+            )) => {
                 let after = self.context.get_token_info(slot).ok();
                 if after.as_ref().is_some_and(TokenInfo::user_pin_locked) {
                     return Err(TokenError::PinLocked { token: token() });
                 }
                 Err(login.refused(&pin, after.is_some_and(|info| info.user_pin_final_try())))
             }
-            Err(Error::Pkcs11(RvError::PinLocked, _)) => Err(TokenError::PinLocked { token: token() }),
-            Err(Error::Pkcs11(RvError::UserPinNotInitialized, _)) => Err(TokenError::PinNotSet { token: token() }),
+            Err(Error::Pkcs11(RvError::PinLocked, _)) => {
+                Err(TokenError::PinLocked { token: token() })
+            }
+            Err(Error::Pkcs11(RvError::UserPinNotInitialized, _)) => {
+                Err(TokenError::PinNotSet { token: token() })
+            }
             Err(e) => Err(login.failed("logging in", &e)),
         }
     }
 
-    /// Closes all sessions and initialises the library again, because handles of `epoch` became invalid. Does nothing if another
-    /// thread has done so since, or if it was done a moment ago. Returns true if another attempt is worthwhile. Fails if other
-    /// threads do not return their sessions.
+    /// Closes all sessions and initialises the library again, because handles of `epoch` became
+    /// invalid. Does nothing if another thread has done so since, or if it was done a moment ago.
+    /// Returns true if another attempt is worthwhile. Fails if other threads do not return their
+    /// sessions.
     pub(super) fn reset(&self, epoch: u64, token: &str) -> Result<bool, TokenError> {
         let deadline = Instant::now() + SESSION_TIMEOUT;
         let mut state = self.lock();

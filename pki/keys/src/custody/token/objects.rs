@@ -54,7 +54,10 @@ impl KeyAttributes {
     }
 }
 
-pub(super) fn private_keys(session: &Session, extra: &[Attribute]) -> Result<Vec<ObjectHandle>, Error> {
+pub(super) fn private_keys(
+    session: &Session,
+    extra: &[Attribute],
+) -> Result<Vec<ObjectHandle>, Error> {
     let mut template = vec![Attribute::Class(ObjectClass::PRIVATE_KEY)];
     template.extend_from_slice(extra);
     session.find_objects(&template)
@@ -78,12 +81,15 @@ pub(super) fn look(session: &Session, handle: ObjectHandle) -> Result<KeyAttribu
     let mut attributes = KeyAttributes { extractable: true, ..KeyAttributes::default() };
     for attribute in session.get_attributes(handle, &wanted)? {
         match attribute {
-            Attribute::Label(label) => attributes.label = String::from_utf8_lossy(&label).into_owned(),
+            Attribute::Label(label) => {
+                attributes.label = String::from_utf8_lossy(&label).into_owned()
+            }
             Attribute::Id(id) => attributes.id = id,
             Attribute::KeyType(key_type) => attributes.key_type = Some(key_type),
             Attribute::EcParams(parameters) => {
-                attributes.algorithm =
-                    [Algorithm::P256, Algorithm::P384].into_iter().find(|algorithm| curve(*algorithm) == parameters);
+                attributes.algorithm = [Algorithm::P256, Algorithm::P384]
+                    .into_iter()
+                    .find(|algorithm| curve(*algorithm) == parameters);
             }
             Attribute::Sign(signs) => attributes.signs = signs,
             Attribute::Derive(derives) => attributes.derives = derives,
@@ -96,7 +102,8 @@ pub(super) fn look(session: &Session, handle: ObjectHandle) -> Result<KeyAttribu
     Ok(attributes)
 }
 
-/// Returns the points of the public keys that belong to a private key: those with its id, or with its label if it has no id.
+/// Returns the points of the public keys that belong to a private key: those with its id, or with
+/// its label if it has no id.
 pub(super) fn points(session: &Session, attributes: &KeyAttributes) -> Result<Vec<Vec<u8>>, Error> {
     let belongs = if attributes.id.is_empty() {
         Attribute::Label(attributes.label.clone().into_bytes())
@@ -116,12 +123,16 @@ pub(super) fn points(session: &Session, attributes: &KeyAttributes) -> Result<Ve
     Ok(points)
 }
 
-/// Reads a public key from CKA_EC_POINT. The standard wraps the point in an OCTET STRING, but some tokens return it bare. The
-/// length distinguishes them, because both begin with 4.
+/// Reads a public key from CKA_EC_POINT. The standard wraps the point in an OCTET STRING, but some
+/// tokens return it bare. The length distinguishes them, because both begin with 4.
 pub(super) fn public_key(algorithm: Algorithm, point: &[u8]) -> Option<PublicKey> {
     let bare = 1 + 2 * algorithm.coordinate_len();
     let point = match point {
-        [OCTET_STRING, length, inner @ ..] if usize::from(*length) == bare && inner.len() == bare => inner,
+        [OCTET_STRING, length, inner @ ..]
+            if usize::from(*length) == bare && inner.len() == bare =>
+        {
+            inner
+        }
         bytes if bytes.len() == bare => bytes,
         _ => return None,
     };

@@ -25,8 +25,8 @@ use crate::custody::passphrase_source::PassphraseSource;
 /// Length of a new key's CKA_ID in bytes.
 const ID: usize = 16;
 
-/// An open token that accepted the PIN. Clones refer to the same token. Every use may block while the token works, and only a few
-/// threads can use it at the same time.
+/// An open token that accepted the PIN. Clones refer to the same token. Every use may block while
+/// the token works, and only a few threads can use it at the same time.
 #[derive(Clone)]
 pub struct Token {
     pub(super) uri: TokenUri,
@@ -60,8 +60,8 @@ impl From<TokenError> for Fault {
 }
 
 impl Token {
-    /// Opens the token that `uri` names: loads its module, finds the token by its label, and logs in. `pin` is the source of
-    /// the PIN if the URI names none and the token has no key pad.
+    /// Opens the token that `uri` names: loads its module, finds the token by its label, and logs
+    /// in. `pin` is the source of the PIN if the URI names none and the token has no key pad.
     pub fn open(uri: &TokenUri, pin: &PassphraseSource) -> Result<Self, TokenError> {
         let module = Module::load(&module_path(uri)?)?;
         let selector = TokenSelector {
@@ -82,8 +82,9 @@ impl Token {
         &self.uri
     }
 
-    /// Creates a key for the purpose `label`, with the name `object`. The key cannot be read or exported, and only supports the
-    /// operations of its purpose. If this fails, no new key stays in the token.
+    /// Creates a key for the purpose `label`, with the name `object`. The key cannot be read or
+    /// exported, and only supports the operations of its purpose. If this fails, no new key stays
+    /// in the token.
     pub fn generate(&self, object: &str, label: KeyLabel) -> Result<TokenKey, TokenError> {
         self.needs(Mechanism::Generate)?;
         self.needs(use_of(label == KeyLabel::Sealing))?;
@@ -93,7 +94,10 @@ impl Token {
                 .map_err(|e| self.fault("looking for keys", &e))
         })?;
         if !there.is_empty() {
-            return Err(TokenError::KeyExists { token: self.uri.token.clone(), key: object.to_owned() });
+            return Err(TokenError::KeyExists {
+                token: self.uri.token.clone(),
+                key: object.to_owned(),
+            });
         }
         self.make(object, label)?;
         self.key(&self.uri.with_object(object), label)
@@ -138,8 +142,9 @@ impl Token {
 
         let lent = self.module.lend(&self.selector, &self.login)?;
         let session = self.module.open_to_write(&lent, &self.login)?;
-        let (public, private) =
-            session.generate_key_pair(&Call::EccKeyPairGen, &public, &private).map_err(|e| failed(&e))?;
+        let (public, private) = session
+            .generate_key_pair(&Call::EccKeyPairGen, &public, &private)
+            .map_err(|e| failed(&e))?;
 
         let attributes = objects::look(&session, private).map_err(|e| failed(&e))?;
         if let Some(why) = attributes.weakness() {
@@ -147,7 +152,11 @@ impl Token {
             for object in [public, private] {
                 session.destroy_object(object).map_err(|e| failed(&e))?;
             }
-            return Err(TokenError::Unprotected { token: self.uri.token.clone(), key: object.to_owned(), why });
+            return Err(TokenError::Unprotected {
+                token: self.uri.token.clone(),
+                key: object.to_owned(),
+                why,
+            });
         }
         Ok(())
     }
@@ -166,7 +175,12 @@ impl Token {
         self.key_for(uri, algorithm, attributes.derives && !attributes.signs)
     }
 
-    fn key_for(&self, uri: &TokenUri, algorithm: Algorithm, agrees: bool) -> Result<TokenKey, TokenError> {
+    fn key_for(
+        &self,
+        uri: &TokenUri,
+        algorithm: Algorithm,
+        agrees: bool,
+    ) -> Result<TokenKey, TokenError> {
         if uri.object.is_none() && uri.id.is_none() {
             return Err(TokenError::NoKeyNamed { token: self.uri.token.clone() });
         }
@@ -191,7 +205,11 @@ impl Token {
             return Err(self.wrong_type(uri, attributes, algorithm.as_str()));
         }
         if agrees && !attributes.derives {
-            return Err(self.wrong_type(uri, attributes, "a key that may derive secrets (CKA_DERIVE)"));
+            return Err(self.wrong_type(
+                uri,
+                attributes,
+                "a key that may derive secrets (CKA_DERIVE)",
+            ));
         }
         if !agrees && !attributes.signs {
             return Err(self.wrong_type(uri, attributes, "a key that may sign (CKA_SIGN)"));
@@ -199,7 +217,9 @@ impl Token {
 
         match attributes.weakness() {
             None => Ok(()),
-            Some(why) => Err(TokenError::Unprotected { token: self.uri.token.clone(), key: name(uri), why }),
+            Some(why) => {
+                Err(TokenError::Unprotected { token: self.uri.token.clone(), key: name(uri), why })
+            }
         }
     }
 
@@ -226,7 +246,8 @@ impl Token {
     ) -> Result<(cryptoki::object::ObjectHandle, KeyAttributes), Fault> {
         let fault = |e: Error| self.fault("looking for a key", &e);
         let mut template = Vec::new();
-        template.extend(uri.object.as_ref().map(|label| Attribute::Label(label.clone().into_bytes())));
+        template
+            .extend(uri.object.as_ref().map(|label| Attribute::Label(label.clone().into_bytes())));
         template.extend(uri.id.clone().map(Attribute::Id));
 
         let found = objects::private_keys(lent.session(), &template).map_err(fault)?;
@@ -256,14 +277,25 @@ impl Token {
         attributes: &KeyAttributes,
         algorithm: Algorithm,
     ) -> Result<PublicKey, Fault> {
-        let none = |reason: String| TokenError::NoPublicKey { token: self.uri.token.clone(), key: name(uri), reason };
-        let points = objects::points(lent.session(), attributes).map_err(|e| self.fault("reading a public key", &e))?;
-        let mut keys: Vec<PublicKey> = points.iter().filter_map(|p| objects::public_key(algorithm, p)).collect();
+        let none = |reason: String| TokenError::NoPublicKey {
+            token: self.uri.token.clone(),
+            key: name(uri),
+            reason,
+        };
+        let points = objects::points(lent.session(), attributes)
+            .map_err(|e| self.fault("reading a public key", &e))?;
+        let mut keys: Vec<PublicKey> =
+            points.iter().filter_map(|p| objects::public_key(algorithm, p)).collect();
         keys.dedup();
         match keys.len() {
             1 => Ok(keys.remove(0)),
-            0 => Err(none(format!("{} points found, none on {}", points.len(), algorithm.as_str())).into()),
-            count => Err(none(format!("{count} different public keys have its id or label")).into()),
+            0 => {
+                Err(none(format!("{} points found, none on {}", points.len(), algorithm.as_str()))
+                    .into())
+            }
+            count => {
+                Err(none(format!("{count} different public keys have its id or label")).into())
+            }
         }
     }
 
@@ -276,9 +308,12 @@ impl Token {
                 let attributes = objects::look(lent.session(), handle).map_err(fault)?;
                 let mut uri = self.uri.with_object(attributes.label.clone());
                 uri.id = Some(attributes.id.clone()).filter(|id| !id.is_empty());
-                let public = attributes.algorithm.and_then(|a| self.public_key(lent, &uri, &attributes, a).ok());
+                let public = attributes
+                    .algorithm
+                    .and_then(|a| self.public_key(lent, &uri, &attributes, a).ok());
                 let protected = attributes.weakness().is_none();
-                let (kind, signs, agrees) = (attributes.describe(), attributes.signs, attributes.derives);
+                let (kind, signs, agrees) =
+                    (attributes.describe(), attributes.signs, attributes.derives);
                 keys.push(TokenKeyInfo { uri, public, kind, signs, agrees, protected });
             }
             keys.sort_by(|a, b| (&a.uri.object, &a.uri.id).cmp(&(&b.uri.object, &b.uri.id)));
@@ -289,7 +324,10 @@ impl Token {
     /// Returns the mechanisms that Verbund needs and the token does not support.
     pub fn missing_mechanisms(&self) -> Result<Vec<Mechanism>, TokenError> {
         let has = self.run(|lent| {
-            self.module.context().get_mechanism_list(lent.slot).map_err(|e| self.fault("listing its mechanisms", &e))
+            self.module
+                .context()
+                .get_mechanism_list(lent.slot)
+                .map_err(|e| self.fault("listing its mechanisms", &e))
         })?;
         let of = |mechanism: &Mechanism| match mechanism {
             Mechanism::Generate => MechanismType::ECC_KEY_PAIR_GEN,
@@ -299,8 +337,9 @@ impl Token {
         Ok(Mechanism::ALL.into_iter().filter(|mechanism| !has.contains(&of(mechanism))).collect())
     }
 
-    /// Fails if the token does not list the mechanism. The list is not always right, because some modules support more than they
-    /// list. But trying a mechanism instead is no better, because other modules then fail with arbitrary errors.
+    /// Fails if the token does not list the mechanism. The list is not always right, because some
+    /// modules support more than they list. But trying a mechanism instead is no better, because
+    /// other modules then fail with arbitrary errors.
     fn needs(&self, mechanism: Mechanism) -> Result<(), TokenError> {
         if self.missing_mechanisms()?.contains(&mechanism) {
             return Err(TokenError::MechanismMissing { token: self.uri.token.clone(), mechanism });
@@ -308,7 +347,8 @@ impl Token {
         Ok(())
     }
 
-    /// Runs `work` with a session. If it fails with a passing fault, opens all sessions again and runs it once more.
+    /// Runs `work` with a session. If it fails with a passing fault, opens all sessions again and
+    /// runs it once more.
     pub(super) fn run<T>(&self, work: impl Fn(&Lent) -> Result<T, Fault>) -> Result<T, TokenError> {
         let epoch = self.module.epoch();
         match self.once(&work) {
@@ -371,5 +411,8 @@ fn module_path(uri: &TokenUri) -> Result<PathBuf, TokenError> {
         return Ok(path.clone());
     }
     let missing = || TokenError::NoModule { token: uri.token.clone(), variable: MODULE_VARIABLE };
-    std::env::var_os(MODULE_VARIABLE).filter(|path| !path.is_empty()).map(PathBuf::from).ok_or_else(missing)
+    std::env::var_os(MODULE_VARIABLE)
+        .filter(|path| !path.is_empty())
+        .map(PathBuf::from)
+        .ok_or_else(missing)
 }

@@ -1,5 +1,6 @@
-//! The place of a key in a token, as a PKCS#11 URI (RFC 7512). It identifies a token by its label, because slot numbers change
-//! when tokens are inserted and removed. It never contains a PIN, because URIs are in files, lists and logs.
+//! The place of a key in a token, as a PKCS#11 URI (RFC 7512). It identifies a token by its label,
+//! because slot numbers change when tokens are inserted and removed. It never contains a PIN,
+//! because URIs are in files, lists and logs.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -75,8 +76,8 @@ impl TokenUri {
         Self { object: Some(label.into()), id: None, ..self.clone() }
     }
 
-    /// Returns the URI of the same key in another place. Token, module and PIN source are taken from `place`. If `place` has no
-    /// module or PIN source, those stay the same.
+    /// Returns the URI of the same key in another place. Token, module and PIN source are taken
+    /// from `place`. If `place` has no module or PIN source, those stay the same.
     #[must_use]
     pub fn moved_to(&self, place: &Self) -> Self {
         Self {
@@ -92,27 +93,36 @@ impl TokenUri {
         let refuse = |why| TokenUriError::Attribute { name: name.chars().take(40).collect(), why };
 
         match (query, name) {
-            (false, "token") if !self.token.is_empty() => Err(TokenUriError::Twice { name: "token" }),
+            (false, "token") if !self.token.is_empty() => {
+                Err(TokenUriError::Twice { name: "token" })
+            }
             (false, "token") => {
                 self.token = text("token", value)?;
                 Ok(())
             }
             (false, "serial") => once("serial", &mut self.serial, text("serial", value)?),
-            (false, "manufacturer") => once("manufacturer", &mut self.manufacturer, text("manufacturer", value)?),
+            (false, "manufacturer") => {
+                once("manufacturer", &mut self.manufacturer, text("manufacturer", value)?)
+            }
             (false, "model") => once("model", &mut self.model, text("model", value)?),
             (false, "object") => once("object", &mut self.object, text("object", value)?),
             (false, "id") => once("id", &mut self.id, bytes("id", value)?),
             (false, "type") if value == "private" => Ok(()),
-            (false, "type") => Err(TokenUriError::Value { name: "type", why: "only private keys can be used here" }),
+            (false, "type") => Err(TokenUriError::Value {
+                name: "type",
+                why: "only private keys can be used here",
+            }),
             (false, "slot-id" | "slot-description" | "slot-manufacturer") => {
                 Err(refuse("slot numbers change; name the token by its label"))
             }
             (true, "module-path") => once("module-path", &mut self.module, module(value)?),
-            (true, "module-name") => Err(refuse("set the absolute path of the module as module-path")),
-            (true, "pin-source") => once("pin-source", &mut self.pin, pin(value)?),
-            (true, "pin-value") => {
-                Err(refuse("a PIN must not be part of a URI; put it into a file and set pin-source=file:PATH"))
+            (true, "module-name") => {
+                Err(refuse("set the absolute path of the module as module-path"))
             }
+            (true, "pin-source") => once("pin-source", &mut self.pin, pin(value)?),
+            (true, "pin-value") => Err(refuse(
+                "a PIN must not be part of a URI; put it into a file and set pin-source=file:PATH",
+            )),
             _ => Err(refuse("unknown attribute")),
         }
     }
@@ -131,7 +141,9 @@ fn bytes(name: &'static str, value: &str) -> Result<Vec<u8>, TokenUriError> {
             bytes.push(byte);
             continue;
         }
-        let mut digit = || rest.next().and_then(|b| char::from(b).to_digit(16)).and_then(|d| u8::try_from(d).ok());
+        let mut digit = || {
+            rest.next().and_then(|b| char::from(b).to_digit(16)).and_then(|d| u8::try_from(d).ok())
+        };
         match (digit(), digit()) {
             (Some(high), Some(low)) => bytes.push(high << 4 | low),
             _ => return Err(wrong("% must be followed by two hexadecimal digits")),
@@ -153,7 +165,11 @@ fn module(value: &str) -> Result<PathBuf, TokenUriError> {
     let path = PathBuf::from(text("module-path", value)?);
     // A name without a path would be searched for in directories that others may control.
     let why = "use an absolute path, beginning with /";
-    if path.is_absolute() { Ok(path) } else { Err(TokenUriError::Value { name: "module-path", why }) }
+    if path.is_absolute() {
+        Ok(path)
+    } else {
+        Err(TokenUriError::Value { name: "module-path", why })
+    }
 }
 
 fn pin(value: &str) -> Result<PinSource, TokenUriError> {
@@ -166,8 +182,10 @@ impl FromStr for TokenUri {
 
     fn from_str(given: &str) -> Result<Self, TokenUriError> {
         let form = || TokenUriError::Form { got: given.chars().take(80).collect() };
-        let rest = given.strip_prefix(SCHEME).filter(|_| given.len() <= MAX_URI).ok_or_else(form)?;
-        let (path, query) = rest.split_once('?').map_or((rest, None), |(path, query)| (path, Some(query)));
+        let rest =
+            given.strip_prefix(SCHEME).filter(|_| given.len() <= MAX_URI).ok_or_else(form)?;
+        let (path, query) =
+            rest.split_once('?').map_or((rest, None), |(path, query)| (path, Some(query)));
         let mut uri = Self::of_token("");
         let path = path.split(';').map(|part| (part, false));
         let query = query.into_iter().flat_map(|query| query.split('&')).map(|part| (part, true));
@@ -182,7 +200,11 @@ impl FromStr for TokenUri {
 impl fmt::Display for TokenUri {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{SCHEME}token={}", Encoded(self.token.as_bytes(), b":"))?;
-        let named = [("serial", &self.serial), ("manufacturer", &self.manufacturer), ("model", &self.model)];
+        let named = [
+            ("serial", &self.serial),
+            ("manufacturer", &self.manufacturer),
+            ("model", &self.model),
+        ];
         for (name, value) in named.into_iter().chain([("object", &self.object)]) {
             if let Some(value) = value {
                 write!(f, ";{name}={}", Encoded(value.as_bytes(), b":"))?;
@@ -204,7 +226,8 @@ impl fmt::Display for TokenUri {
     }
 }
 
-/// Bytes to print percent-encoded. The unreserved characters (RFC 3986) and those in the second field are not encoded.
+/// Bytes to print percent-encoded. The unreserved characters (RFC 3986) and those in the second
+/// field are not encoded.
 struct Encoded<'a>(&'a [u8], &'static [u8]);
 
 impl fmt::Display for Encoded<'_> {
@@ -235,7 +258,9 @@ mod tests {
                 2 => (uri.id, uri.serial) = (Some(vec![0, 1, 0xfe, b'%']), Some("d14f".to_owned())),
                 _ => {
                     uri.module = Some("/usr/lib/softhsm/libsofthsm2.so".into());
-                    uri.pin = Some(PinSource::From(PassphraseSource::File("/etc/verbund/pin & more".into())));
+                    uri.pin = Some(PinSource::From(PassphraseSource::File(
+                        "/etc/verbund/pin & more".into(),
+                    )));
                 }
             }
             let text = uri.to_string();
@@ -294,7 +319,8 @@ mod tests {
 
     #[test]
     fn key_moved_to_another_token_keeps_its_label() {
-        let key: TokenUri = "pkcs11:token=a;serial=1;object=k?module-path=/m.so&pin-source=env:A".parse().unwrap();
+        let key: TokenUri =
+            "pkcs11:token=a;serial=1;object=k?module-path=/m.so&pin-source=env:A".parse().unwrap();
         let place: TokenUri = "pkcs11:token=b?pin-source=credential:pin".parse().unwrap();
         let moved = key.moved_to(&place).to_string();
         assert_eq!(moved, "pkcs11:token=b;object=k?module-path=/m.so&pin-source=credential:pin");

@@ -6,7 +6,11 @@ use verbund_identity::SignatureVerifier as _;
 fn root_signs_without_the_other_keys() {
     let directory = directory();
     init(&directory.path, Anchor::OwnRoot).unwrap();
-    let root = SiteKeys::open(&directory.path, &passphrase()).unwrap().anchor_certificate().info().unwrap();
+    let root = SiteKeys::open(&directory.path, &passphrase())
+        .unwrap()
+        .anchor_certificate()
+        .info()
+        .unwrap();
     let medium = directory.path.with_file_name("medium");
     fs::create_dir(&medium).unwrap();
     fs::set_permissions(&medium, fs::Permissions::from_mode(0o700)).unwrap();

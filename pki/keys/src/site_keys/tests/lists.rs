@@ -3,7 +3,13 @@ use crate::certificate::{Reason, check_revocation};
 
 fn revocation(issued: &Issued) -> Revocation {
     let (serial, ca, since) = (issued.serial.clone(), issued.ca, now().unix_timestamp());
-    Revocation { serial, ca, since, reason: Reason::KeyCompromise, not_after: Some(issued.not_after) }
+    Revocation {
+        serial,
+        ca,
+        since,
+        reason: Reason::KeyCompromise,
+        not_after: Some(issued.not_after),
+    }
 }
 
 #[test]
@@ -37,7 +43,10 @@ fn revoked_certificate_is_on_the_next_list() {
     assert_eq!(keys.renew_lists(now()).unwrap(), 1, "a revocation must renew the list immediately");
     let second = keys.lists().unwrap().remove(0).1;
     assert!(second.number() > first.number());
-    assert!(second.revoked()[0].since <= second.this_update(), "no revocation may be later than its list");
+    assert!(
+        second.revoked()[0].since <= second.this_update(),
+        "no revocation may be later than its list"
+    );
     let rules = |lists: &[_]| check_revocation(one.chain[0].der(), lists, now()).unwrap().len();
     assert_eq!((rules(&[first]), rules(std::slice::from_ref(&second))), (0, 1));
 
@@ -83,7 +92,11 @@ fn incomplete_list_of_another_node_is_replaced() {
     // The other node was disconnected during this revocation, and its clock is ahead.
     let theirs = keys.ca().issue_crl(ours.number() + 100, &[], LIST_VALIDITY, now()).unwrap();
     keys.adopt(keys.ca().id(), &theirs, now()).unwrap();
-    assert_eq!(keys.renew_lists(now()).unwrap(), 1, "an incomplete list must be replaced immediately");
+    assert_eq!(
+        keys.renew_lists(now()).unwrap(),
+        1,
+        "an incomplete list must be replaced immediately"
+    );
     let next = keys.lists().unwrap().remove(0).1;
     assert!(next.number() > theirs.number() && next.revoked() == ours.revoked(), "{next:?}");
 }
@@ -94,9 +107,12 @@ fn damaged_revocation_file_is_an_error() {
     init(&directory.path, Anchor::OwnRoot).unwrap();
     let keys = SiteKeys::open(&directory.path, &passphrase()).unwrap();
     keys.renew_lists(now()).unwrap();
-    for text in
-        ["", "{}", r#"{"version":2,"revoked":[]}"#, r#"{"version":1,"revoked":[{"serial":"x","ca":"","since":0}]}"#]
-    {
+    for text in [
+        "",
+        "{}",
+        r#"{"version":2,"revoked":[]}"#,
+        r#"{"version":1,"revoked":[{"serial":"x","ca":"","since":0}]}"#,
+    ] {
         fs::write(directory.path.join("revoked.json"), text).unwrap();
         assert!(keys.renew_lists(now() + DAY).is_err(), "{text}");
     }
@@ -105,9 +121,14 @@ fn damaged_revocation_file_is_an_error() {
 #[test]
 fn issued_certificates_contain_the_publication_address() {
     let directory = directory();
-    let publishing_at = |url: &str| InitOptions { publication: Some(url.parse().unwrap()), ..options(Anchor::OwnRoot) };
+    let publishing_at = |url: &str| InitOptions {
+        publication: Some(url.parse().unwrap()),
+        ..options(Anchor::OwnRoot)
+    };
     let domain = domain("berlin.verbund");
-    let init = |options: &InitOptions| SiteKeys::init(&directory.path, &domain, &passphrase(), options, now()).unwrap();
+    let init = |options: &InitOptions| {
+        SiteKeys::init(&directory.path, &domain, &passphrase(), options, now()).unwrap()
+    };
     init(&publishing_at("http://a.example:7104"));
     let mut keys = SiteKeys::open(&directory.path, &passphrase()).unwrap();
     let url = |keys: &mut SiteKeys| {
@@ -115,10 +136,19 @@ fn issued_certificates_contain_the_publication_address() {
         identity.chain[0].info().unwrap().list_urls[0].clone()
     };
     assert!(url(&mut keys).starts_with("http://a.example:7104/crl/"));
-    assert!(keys.ca().certificate().info().unwrap().issuer_urls[0].starts_with("http://a.example:7104/ca/"));
+    assert!(
+        keys.ca().certificate().info().unwrap().issuer_urls[0]
+            .starts_with("http://a.example:7104/ca/")
+    );
     // A second run without an address keeps the first one.
     init(&options(Anchor::OwnRoot));
-    assert!(url(&mut SiteKeys::open(&directory.path, &passphrase()).unwrap()).starts_with("http://a.example"));
+    assert!(
+        url(&mut SiteKeys::open(&directory.path, &passphrase()).unwrap())
+            .starts_with("http://a.example")
+    );
     init(&publishing_at("http://b.example"));
-    assert!(url(&mut SiteKeys::open(&directory.path, &passphrase()).unwrap()).starts_with("http://b.example/crl/"));
+    assert!(
+        url(&mut SiteKeys::open(&directory.path, &passphrase()).unwrap())
+            .starts_with("http://b.example/crl/")
+    );
 }

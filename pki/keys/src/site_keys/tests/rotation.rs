@@ -20,9 +20,13 @@ fn new_ca_replaces_the_old_one() {
     let after = keys.issue_identity(node(1), vec![], vec![], DAY, now()).unwrap();
     assert!(is_signed_by(&after.chain[0], new.certificate.as_ref().unwrap()));
     for identity in [&before, &after] {
-        let chain = [identity.chain[0].der(), identity.chain[1].der(), keys.anchor_certificate().der()];
+        let chain =
+            [identity.chain[0].der(), identity.chain[1].der(), keys.anchor_certificate().der()];
         assert_eq!(check_chain(&chain, now()).unwrap(), []);
-        assert!(is_signed_by(&identity.chain[1], keys.anchor_certificate()), "the root must have signed the new CA");
+        assert!(
+            is_signed_by(&identity.chain[1], keys.anchor_certificate()),
+            "the root must have signed the new CA"
+        );
     }
     // Both CAs have a list while their certificates are valid. A restart keeps both.
     assert_eq!(keys.renew_lists(now()).unwrap(), 2);
@@ -43,8 +47,14 @@ fn new_ca_replaces_the_old_one() {
         .into_iter()
         .filter_map(|(path, _)| path.file_name()?.to_str().map(str::to_owned))
         .collect();
-    assert!(!names.iter().any(|name| name.starts_with("ca-") || *name == format!("{old}.crl")), "{names:?}");
-    assert!(init(&directory.path, Anchor::OwnRoot).unwrap().changed_nothing(), "`init` must find a complete site");
+    assert!(
+        !names.iter().any(|name| name.starts_with("ca-") || *name == format!("{old}.crl")),
+        "{names:?}"
+    );
+    assert!(
+        init(&directory.path, Anchor::OwnRoot).unwrap().changed_nothing(),
+        "`init` must find a complete site"
+    );
 }
 
 #[test]
@@ -57,13 +67,17 @@ fn offline_root_signs_a_ca_request() {
 
     let request = fs::read(&new.request).unwrap();
     let access = passphrase();
-    let signed = SiteKeys::sign_authority(&safe, &request, &(&access).into(), 365 * DAY, now()).unwrap();
+    let signed =
+        SiteKeys::sign_authority(&safe, &request, &(&access).into(), 365 * DAY, now()).unwrap();
 
     // Certificates from another site's root or for another key are refused, and nothing changes.
     let foreign = super::directory();
     init(&foreign.path, Anchor::OwnRoot).unwrap();
-    let forged = SiteKeys::sign_authority(&foreign.path, &request, &(&access).into(), 365 * DAY, now()).unwrap();
-    let error = SiteKeys::accept_authority(&directory.path, forged.pem(), now()).unwrap_err().to_string();
+    let forged =
+        SiteKeys::sign_authority(&foreign.path, &request, &(&access).into(), 365 * DAY, now())
+            .unwrap();
+    let error =
+        SiteKeys::accept_authority(&directory.path, forged.pem(), now()).unwrap_err().to_string();
     assert!(error.contains("did not sign"), "{error}");
     let other = new_authority(&foreign.path).certificate.unwrap();
     assert!(SiteKeys::accept_authority(&directory.path, other.pem(), now()).is_err());
@@ -81,7 +95,13 @@ fn offline_root_signs_a_ca_request() {
 fn interrupted_rotation_continues_with_the_same_key() {
     let directory = directory();
     init(&directory.path, Anchor::OwnRoot).unwrap();
-    let left = KeyFile::create(&directory.path.join("ca-new.key"), KeyLabel::IssuingCa, &passphrase(), CHEAP).unwrap();
+    let left = KeyFile::create(
+        &directory.path.join("ca-new.key"),
+        KeyLabel::IssuingCa,
+        &passphrase(),
+        CHEAP,
+    )
+    .unwrap();
     assert_eq!(
         SiteKeys::open(&directory.path, &passphrase()).unwrap().cas().count(),
         1,

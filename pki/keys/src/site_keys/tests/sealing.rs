@@ -12,7 +12,11 @@ fn former_sealing_key_opens_until_removed() {
     let mut keys = SiteKeys::open(&directory.path, &passphrase()).unwrap();
     let former = keys.sealing_key().public_key().clone();
     let next = new_sealing_key(&directory.path);
-    assert_eq!(new_sealing_key(&directory.path), next, "a key that was never announced must be reused");
+    assert_eq!(
+        new_sealing_key(&directory.path),
+        next,
+        "a key that was never announced must be reused"
+    );
     assert!(matches!(keys.expect_opener(&next), Err(SiteKeysError::Missing { .. })));
     SiteKeys::settle_sealing(&directory.path).unwrap();
     keys.load_sealing(&(&passphrase()).into()).unwrap();
@@ -28,7 +32,10 @@ fn former_sealing_key_opens_until_removed() {
     let keys = SiteKeys::open(&directory.path, &passphrase()).unwrap();
     assert_eq!(*keys.sealing_key().public_key(), next);
     assert!(keys.opener(&former).is_none());
-    assert!(matches!(SiteKeys::forget_sealing(&directory.path, &former), Err(SiteKeysError::Missing { .. })));
+    assert!(matches!(
+        SiteKeys::forget_sealing(&directory.path, &former),
+        Err(SiteKeysError::Missing { .. })
+    ));
 }
 
 #[test]
@@ -39,5 +46,8 @@ fn new_sealing_key_replaces_a_lost_one() {
     assert!(SiteKeys::open(&directory.path, &passphrase()).is_err());
     let next = new_sealing_key(&directory.path);
     SiteKeys::settle_sealing(&directory.path).unwrap();
-    assert_eq!(*SiteKeys::open(&directory.path, &passphrase()).unwrap().sealing_key().public_key(), next);
+    assert_eq!(
+        *SiteKeys::open(&directory.path, &passphrase()).unwrap().sealing_key().public_key(),
+        next
+    );
 }

@@ -41,7 +41,9 @@ fn new_root_replaces_the_old_one() {
     let mut keys = SiteKeys::open(&directory.path, &passphrase()).unwrap();
     let (old_root, old_ca) = (keys.anchor_certificate().clone(), keys.ca().id());
     let next = next_root(&directory.path);
-    assert!(is_signed_by(&next.certificate, &next.certificate) && is_signed_by(&next.link, &old_root));
+    assert!(
+        is_signed_by(&next.certificate, &next.certificate) && is_signed_by(&next.link, &old_root)
+    );
     assert_eq!(id(&next.link), id(&next.certificate));
     assert_eq!(check_chain(&[next.certificate.der()], now()).unwrap(), []);
     assert_eq!(
@@ -49,15 +51,26 @@ fn new_root_replaces_the_old_one() {
         next.certificate,
         "an interrupted run must continue with the same root"
     );
-    assert_eq!(keys.link(now()).unwrap(), None, "there must be no link before a CA below the new root");
+    assert_eq!(
+        keys.link(now()).unwrap(),
+        None,
+        "there must be no link before a CA below the new root"
+    );
 
     let new = new_authority(&directory.path);
-    assert!(is_signed_by(new.certificate.as_ref().unwrap(), &next.certificate), "the new root must sign new CAs");
+    assert!(
+        is_signed_by(new.certificate.as_ref().unwrap(), &next.certificate),
+        "the new root must sign new CAs"
+    );
     keys.load_authorities(&(&passphrase()).into()).unwrap();
     keys.activate(&new.id).unwrap();
     assert_eq!(keys.anchor_certificate(), &next.certificate);
     let (link, former) = keys.link(now()).unwrap().unwrap();
-    assert!(former == old_root && is_signed_by(&link, &former) && is_signed_by(keys.ca().certificate(), &link));
+    assert!(
+        former == old_root
+            && is_signed_by(&link, &former)
+            && is_signed_by(keys.ca().certificate(), &link)
+    );
     // Switching back and forth is possible, also across a restart.
     keys.activate(&old_ca).unwrap();
     assert_eq!((keys.anchor_certificate(), keys.link(now()).unwrap()), (&old_root, None));
@@ -72,8 +85,12 @@ fn new_root_replaces_the_old_one() {
     assert!(SiteKeys::settle_roots(&directory.path, &retired).unwrap());
     assert!(!SiteKeys::settle_roots(&directory.path, &retired).unwrap());
     assert_eq!(fs::read(directory.path.join(ROOT_KEY)).unwrap(), new_key);
-    assert!(!directory.path.join("root-new.pem").exists() && !directory.path.join("root-new.key").exists());
-    // The site has one root again. Clients that know the old one still find it while the link is valid.
+    assert!(
+        !directory.path.join("root-new.pem").exists()
+            && !directory.path.join("root-new.key").exists()
+    );
+    // The site has one root again. Clients that know the old one still find it while the link is
+    // valid.
     let keys = SiteKeys::open(&directory.path, &passphrase()).unwrap();
     assert_eq!(keys.anchor_certificate(), &next.certificate);
     assert_eq!(keys.link(now()).unwrap(), Some((link, former)));
@@ -109,14 +126,19 @@ fn new_root_is_installed_without_its_key() {
     let (old_ca, old_root) = (keys.ca().id(), keys.anchor_certificate().clone());
     let site = agreed(&keys, &next);
     assert!(
-        SiteKeys::learn_root(&directory.path, &site).unwrap() && !SiteKeys::learn_root(&directory.path, &site).unwrap()
+        SiteKeys::learn_root(&directory.path, &site).unwrap()
+            && !SiteKeys::learn_root(&directory.path, &site).unwrap()
     );
-    assert!(!SiteKeys::learn_root(&directory.path, &Site { succession: None, ..site.clone() }).unwrap());
+    assert!(
+        !SiteKeys::learn_root(&directory.path, &Site { succession: None, ..site.clone() }).unwrap()
+    );
 
     let new = new_authority(&directory.path);
     assert_eq!(new.certificate, None, "the CA must stay unsigned without the new root's key");
     let request = fs::read(&new.request).unwrap();
-    let signed = SiteKeys::sign_authority(&safe, &request, &(&passphrase()).into(), 365 * DAY, now()).unwrap();
+    let signed =
+        SiteKeys::sign_authority(&safe, &request, &(&passphrase()).into(), 365 * DAY, now())
+            .unwrap();
     SiteKeys::accept_authority(&directory.path, signed.pem(), now()).unwrap();
     let mut keys = SiteKeys::open(&directory.path, &passphrase()).unwrap();
     keys.activate(&new.id).unwrap();
@@ -132,7 +154,9 @@ fn new_root_is_installed_without_its_key() {
     let other = super::directory();
     init(&other.path, Anchor::OwnRoot).unwrap();
     next_root(&other.path);
-    assert!(SiteKeys::learn_root(&other.path, &site).unwrap_err().to_string().contains("another root"));
+    assert!(
+        SiteKeys::learn_root(&other.path, &site).unwrap_err().to_string().contains("another root")
+    );
 }
 
 #[test]
@@ -144,12 +168,15 @@ fn site_keys_open_after_the_next_root_is_withdrawn() {
     let left = new_authority(&directory.path);
     assert!(left.certificate.is_some());
 
-    assert!(SiteKeys::settle_roots(&directory.path, &BTreeSet::from([id(&next.certificate)])).unwrap());
+    assert!(
+        SiteKeys::settle_roots(&directory.path, &BTreeSet::from([id(&next.certificate)])).unwrap()
+    );
 
     let keys = SiteKeys::open(&directory.path, &passphrase()).unwrap();
     assert_eq!((keys.cas().count(), keys.link(now()).unwrap()), (1, None));
-    let names =
-        snapshot(&directory.path).into_iter().filter_map(|(path, _)| path.file_name()?.to_str().map(str::to_owned));
+    let names = snapshot(&directory.path)
+        .into_iter()
+        .filter_map(|(path, _)| path.file_name()?.to_str().map(str::to_owned));
     assert!(names.into_iter().all(|name| !name.starts_with("root-")));
 
     // If an authority's PKI signs the site's CA, there is no root to replace.
@@ -157,7 +184,8 @@ fn site_keys_open_after_the_next_root_is_withdrawn() {
     init(&authority.path, Anchor::AuthorityPki).unwrap();
     let passphrase = passphrase();
     let access = (&passphrase).into();
-    let error = SiteKeys::next_root(&authority.path, &access, &access, CHEAP, DAY, now()).unwrap_err();
+    let error =
+        SiteKeys::next_root(&authority.path, &access, &access, CHEAP, DAY, now()).unwrap_err();
     assert!(error.to_string().contains("rotate ca"), "{error}");
     assert!(!SiteKeys::forget_next_root(&authority.path).unwrap());
 }
@@ -169,10 +197,15 @@ fn second_ca_with_the_same_name_is_refused() {
     // This authority gives every CA the same name, and ignores the name in the request.
     let authority = authority();
     let first = KeyFile::read(&directory.path.join(CA_KEY)).unwrap().public_key().clone();
-    SiteKeys::accept_ca_certificate(&directory.path, authority.sign(&good(), &first).pem(), now()).unwrap();
+    SiteKeys::accept_ca_certificate(&directory.path, authority.sign(&good(), &first).pem(), now())
+        .unwrap();
     let next = new_authority(&directory.path);
     let accept = |parameters: &rcgen::CertificateParams| {
-        SiteKeys::accept_authority(&directory.path, authority.sign(parameters, next.key.public_key()).pem(), now())
+        SiteKeys::accept_authority(
+            &directory.path,
+            authority.sign(parameters, next.key.public_key()).pem(),
+            now(),
+        )
     };
     let error = accept(&good()).unwrap_err();
     assert!(error.to_string().contains("the same name"), "{error}");

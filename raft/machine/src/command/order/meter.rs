@@ -1,14 +1,18 @@
-//! Keeps the statements of orders: at each change of an order or its workload, and at the end of each month.
+//! Keeps the statements of orders: at each change of an order or its workload, and at the end of
+//! each month.
 
 use std::collections::BTreeSet;
 
 use verbund_model::catalogue::{
-    Decimal, Health, Measure, Meter, MonthlyStatement, Order, OrderName, OrderState, StatementLine, Unit,
+    Decimal, Health, Measure, Meter, MonthlyStatement, Order, OrderName, OrderState, StatementLine,
+    Unit,
 };
 use verbund_model::local::Month;
 use verbund_model::phrase::{self};
 use verbund_model::resource::{CopyPhase, CopyRole, Incident, Millis, PlacedCopy};
-use verbund_model::{Accepted, Command, Refusal, SiteName, UnitName, WorkloadName, WrittenResource};
+use verbund_model::{
+    Accepted, Command, Refusal, SiteName, UnitName, WorkloadName, WrittenResource,
+};
 
 use crate::command::offer_form::between;
 use crate::command_context::{CommandContext, Decision, invalid, within};
@@ -29,7 +33,8 @@ impl State {
         self.statement(&(order.clone(), *month)).map(|held| &held.value)
     }
 
-    /// Returns the order's statement for the month of `now`, without storing the months that have ended before.
+    /// Returns the order's statement for the month of `now`, without storing the months that have
+    /// ended before.
     fn running_statement(&self, order: &OrderName, now: Millis) -> Option<MonthlyStatement> {
         let mut statement = self.open_statement(order)?.clone();
         self.cross_gaps(&mut statement);
@@ -53,22 +58,29 @@ impl CommandContext<'_> {
     /// Updates the meters of the orders that this entry affects.
     pub(crate) fn settle_meters(&mut self) {
         let orders = &self.state.index.orders;
-        if orders.open_months.is_empty() && !matches!(self.author.statement.command, Command::Order { .. }) {
+        if orders.open_months.is_empty()
+            && !matches!(self.author.statement.command, Command::Order { .. })
+        {
             return;
         }
 
         let mut names = BTreeSet::new();
-        let mut add = |workload: &WorkloadName| names.extend(orders.sharing.of(workload).update(workload.clone()));
+        let mut add = |workload: &WorkloadName| {
+            names.extend(orders.sharing.of(workload).update(workload.clone()))
+        };
         for event in &self.events {
             match &event.object {
                 Object::Order(held) => add(&held.value.name),
                 Object::Workload(held) => add(&held.value.name),
                 Object::Secret(held) => add(&held.value.workload),
                 Object::Placement(held) => add(&held.value.workload),
-                Object::Presence(held) => self.state.workloads_at(&held.value.site).for_each(|name| add(&name)),
+                Object::Presence(held) => {
+                    self.state.workloads_at(&held.value.site).for_each(|name| add(&name))
+                }
                 Object::NodeAbsence(held) => {
                     let node = self.state.node(&held.value.node).into_iter();
-                    node.flat_map(|node| self.state.workloads_at(&node.value.site)).for_each(|name| add(&name));
+                    node.flat_map(|node| self.state.workloads_at(&node.value.site))
+                        .for_each(|name| add(&name));
                 }
                 _ => {}
             }
@@ -107,7 +119,9 @@ impl CommandContext<'_> {
     }
 
     fn close_months(&mut self, order: &OrderName) {
-        while let Some(mut over) = self.state.open_statement(order).filter(|one| one.month.end() <= self.now).cloned() {
+        while let Some(mut over) =
+            self.state.open_statement(order).filter(|one| one.month.end() <= self.now).cloned()
+        {
             self.state.cross_gaps(&mut over);
             let next = over.close();
             self.put(over);
@@ -117,7 +131,10 @@ impl CommandContext<'_> {
 
     /// Returns a line for each price of the order's plan. Only the first plan charges `once`.
     fn lines_of(&self, order: &Order, is_first: bool) -> Vec<StatementLine> {
-        let plan = self.state.offer(&order.entry, &order.version).and_then(|offer| offer.plan(&order.plan).cloned());
+        let plan = self
+            .state
+            .offer(&order.entry, &order.version)
+            .and_then(|offer| offer.plan(&order.plan).cloned());
         let prices = plan.into_iter().flat_map(|plan| plan.prices);
         let lines = prices.filter_map(|price| {
             let is_once = Unit::named(&price.unit) == Some(Unit::Once);
@@ -141,16 +158,22 @@ impl CommandContext<'_> {
         let (service_until, storage_until) = match order.state {
             _ if order.activated.is_none() || !self.is_member(&order.provider) => return None,
             OrderState::Active => (None, None),
-            OrderState::Ending => (order.until, order.until.map(|until| until + self.retention(order))),
+            OrderState::Ending => {
+                (order.until, order.until.map(|until| until + self.retention(order)))
+            }
             OrderState::Retained => (Some(order.since), order.until),
             _ => return None,
         };
 
         let own = self.state.living(&order.name).ok();
         let copies = self.state.copies_of(&order.name);
-        let count = |roles: &[CopyRole]| copies.iter().filter(|copy| roles.contains(&copy.role)).count() as u64;
-        let (active, storing) = (count(&[CopyRole::Active]), count(&[CopyRole::Active, CopyRole::Standby]));
-        let amounts = own.map(|workload| workload.spec.requirements.amounts.clone()).unwrap_or_default();
+        let count = |roles: &[CopyRole]| {
+            copies.iter().filter(|copy| roles.contains(&copy.role)).count() as u64
+        };
+        let (active, storing) =
+            (count(&[CopyRole::Active]), count(&[CopyRole::Active, CopyRole::Standby]));
+        let amounts =
+            own.map(|workload| workload.spec.requirements.amounts.clone()).unwrap_or_default();
         let storage_bytes = match before {
             // The volumes stay after the workload is deleted.
             Some(before) if own.is_none() && !order.serves(self.now) => before.storage_bytes,
@@ -173,15 +196,22 @@ impl CommandContext<'_> {
     fn health_of(&self, order: &Order, before: Option<&Meter>) -> Health {
         let workload = order.shared_workload.as_ref().unwrap_or(&order.name);
         let is_up = |copy: &PlacedCopy| {
-            let is_gone = self.is_lost(&copy.cluster) || self.state.is_at_excluded_site(&copy.cluster);
+            let is_gone =
+                self.is_lost(&copy.cluster) || self.state.is_at_excluded_site(&copy.cluster);
             // No verdict shows that an exclusive copy stops while its site is away.
             let site = self.state.cluster(&copy.cluster).map(|cluster| &cluster.value.site);
-            let lacks_lease = copy.generation > 0 && site.is_some_and(|site| self.state.is_away(site, self.now));
-            copy.role == CopyRole::Active && copy.phase == CopyPhase::Ready && !is_gone && !lacks_lease
+            let lacks_lease =
+                copy.generation > 0 && site.is_some_and(|site| self.state.is_away(site, self.now));
+            copy.role == CopyRole::Active
+                && copy.phase == CopyPhase::Ready
+                && !is_gone
+                && !lacks_lease
         };
         // Deleting the workload must not hide an outage.
-        let was_measured = |before: &Meter| before.version == order.version && before.health != Health::Unmeasured;
-        let is_measured = self.state.workload(workload).is_some() || before.is_some_and(was_measured);
+        let was_measured =
+            |before: &Meter| before.version == order.version && before.health != Health::Unmeasured;
+        let is_measured =
+            self.state.workload(workload).is_some() || before.is_some_and(was_measured);
         match (is_measured, self.state.copies_of(workload).iter().any(is_up)) {
             (false, _) => Health::Unmeasured,
             (true, true) => Health::Up,
@@ -189,7 +219,8 @@ impl CommandContext<'_> {
         }
     }
 
-    /// Returns until when downtime is planned. A change or move of a running service allows some; a loss ends that.
+    /// Returns until when downtime is planned. A change or move of a running service allows some; a
+    /// loss ends that.
     fn planned_until(&self, before: &Meter) -> Millis {
         use Command as C;
         match self.author.statement.command {
@@ -210,11 +241,15 @@ impl CommandContext<'_> {
 
     /// Fails if the running statement could not take the lines of another plan.
     pub(super) fn check_room_for_lines(&self, order: &OrderName) -> Result<(), Refusal> {
-        let lines = self.state.running_statement(order, self.now).map_or(0, |statement| statement.lines.len());
+        let lines = self
+            .state
+            .running_statement(order, self.now)
+            .map_or(0, |statement| statement.lines.len());
         within(phrase::statement_lines, lines as u64 + MAX_PRICES, MAX_STATEMENT_LINES)
     }
 
-    /// Sets the quantity of a reported unit for a whole month. For a closed month, the running statement gets the difference.
+    /// Sets the quantity of a reported unit for a whole month. For a closed month, the running
+    /// statement gets the difference.
     pub(super) fn report_usage(
         &mut self,
         order: &Order,
@@ -232,7 +267,9 @@ impl CommandContext<'_> {
         let corrects = month.filter(|month| *month != running.month);
         let (mut line, billed) = self.reported_so_far(&running, unit, corrects)?;
         if billed == quantity.millionths() {
-            return Ok(Accepted::Unchanged { version: self.existing::<Order>(&order.name)?.version });
+            return Ok(Accepted::Unchanged {
+                version: self.existing::<Order>(&order.name)?.version,
+            });
         }
 
         line.corrects = corrects;
@@ -243,8 +280,15 @@ impl CommandContext<'_> {
         match at.and_then(|at| running.lines.get_mut(at)) {
             Some(found) => found.measure.0 += quantity.millionths() - billed,
             None => {
-                within(phrase::statement_lines, running.lines.len() as u64 + 1, MAX_STATEMENT_LINES)?;
-                running.lines.push(StatementLine { measure: Measure(quantity.millionths() - billed), ..line });
+                within(
+                    phrase::statement_lines,
+                    running.lines.len() as u64 + 1,
+                    MAX_STATEMENT_LINES,
+                )?;
+                running.lines.push(StatementLine {
+                    measure: Measure(quantity.millionths() - billed),
+                    ..line
+                });
             }
         }
 
@@ -252,7 +296,8 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    /// Returns the line that prices a reported unit in a month, and the month's quantity with all corrections in millionths.
+    /// Returns the line that prices a reported unit in a month, and the month's quantity with all
+    /// corrections in millionths.
     fn reported_so_far(
         &self,
         running: &MonthlyStatement,
@@ -262,38 +307,58 @@ impl CommandContext<'_> {
         let key = |month| (running.order.clone(), month);
         let month = closed.unwrap_or(running.month);
         let missing = || Refusal::NotFound { what: label::<MonthlyStatement>(&key(month)) };
-        let earlier =
-            (month < running.month).then(|| self.state.tables.statements.range(key(month)..key(running.month)));
+        let earlier = (month < running.month)
+            .then(|| self.state.tables.statements.range(key(month)..key(running.month)));
         let all: Vec<&MonthlyStatement> =
             earlier.into_iter().flatten().map(|(_, held)| &held.value).chain([running]).collect();
 
         let first = all.first().filter(|first| first.month == month).ok_or_else(missing)?;
         let reported = first.lines.iter().filter(|line| {
-            Unit::named(&line.unit).is_none() && line.corrects.is_none() && line.provider == running.provider
+            Unit::named(&line.unit).is_none()
+                && line.corrects.is_none()
+                && line.provider == running.provider
         });
         // A plan may have been changed and changed back, so its lines need not be the last ones.
-        let is_present =
-            |line: &&StatementLine| first.meter.as_ref().is_some_and(|meter| line.is_of(&first.provider, meter));
-        let line = reported.clone().filter(|line| line.unit == *unit).max_by_key(is_present).ok_or_else(|| {
-            let units: BTreeSet<&str> = reported.map(|line| line.unit.as_str()).collect();
-            let units = if units.is_empty() { "-".to_owned() } else { Vec::from_iter(units).join(", ") };
-            invalid("unit", phrase::unit_not_reported(unit, units))
-        })?;
+        let is_present = |line: &&StatementLine| {
+            first.meter.as_ref().is_some_and(|meter| line.is_of(&first.provider, meter))
+        };
+        let line =
+            reported.clone().filter(|line| line.unit == *unit).max_by_key(is_present).ok_or_else(
+                || {
+                    let units: BTreeSet<&str> = reported.map(|line| line.unit.as_str()).collect();
+                    let units = if units.is_empty() {
+                        "-".to_owned()
+                    } else {
+                        Vec::from_iter(units).join(", ")
+                    };
+                    invalid("unit", phrase::unit_not_reported(unit, units))
+                },
+            )?;
 
-        let lines =
-            all.iter().flat_map(|one| one.lines.iter().filter(|line| line.corrects.unwrap_or(one.month) == month));
+        let lines = all.iter().flat_map(|one| {
+            one.lines.iter().filter(|line| line.corrects.unwrap_or(one.month) == month)
+        });
         let own = lines.filter(|line| line.unit == *unit && line.provider == running.provider);
         Ok((line.clone(), own.map(|line| line.measure.0).sum()))
     }
 
     /// Does the next part of the work that time has made due.
     pub(crate) fn close_month(&mut self) -> Accepted {
-        let due = self.state.index.orders.due.iter().take_while(|(at, _)| *at <= self.now).take(CLOSING_BATCH);
+        let due = self
+            .state
+            .index
+            .orders
+            .due
+            .iter()
+            .take_while(|(at, _)| *at <= self.now)
+            .take(CLOSING_BATCH);
         let due: Vec<Due> = due.map(|(_, due)| due.clone()).collect();
         for one in &due {
             match one {
                 Due::Closing(order) => self.close_months(order),
-                Due::Statement(order, month) => self.delete::<MonthlyStatement>(&(order.clone(), *month)),
+                Due::Statement(order, month) => {
+                    self.delete::<MonthlyStatement>(&(order.clone(), *month))
+                }
                 Due::Order(name) => self.forget_order(name),
             }
         }
@@ -306,17 +371,27 @@ impl CommandContext<'_> {
         self.state.forget_counted_gaps();
 
         let is_unchanged = due.is_empty() && self.events.is_empty();
-        if is_unchanged { Accepted::Unchanged { version: self.state.federation().version } } else { self.changed() }
+        if is_unchanged {
+            Accepted::Unchanged { version: self.state.federation().version }
+        } else {
+            self.changed()
+        }
     }
 
     /// Deletes an order with everything that is left of it, so that its name is free again.
     fn forget_order(&mut self, name: &OrderName) {
         let Some(order) = self.state.order(name).map(|held| held.value.clone()) else { return };
         let later = self.state.tables.statements.range((name.clone(), Month::of(order.since))..);
-        let later: Vec<_> = later.map(|(key, _)| key.clone()).take_while(|(of, _)| of == name).collect();
+        let later: Vec<_> =
+            later.map(|(key, _)| key.clone()).take_while(|(of, _)| of == name).collect();
         later.iter().for_each(|key| self.delete::<MonthlyStatement>(key));
         if self.state.workload(name).is_none() {
-            self.state.index.incidents.of(name).iter().for_each(|incident| self.delete::<Incident>(incident));
+            self.state
+                .index
+                .incidents
+                .of(name)
+                .iter()
+                .for_each(|incident| self.delete::<Incident>(incident));
         }
         self.delete::<Order>(name);
         self.forget_versions(&order.entry);

@@ -16,20 +16,30 @@ impl State {
         self.order(name).map(|held| &held.value).filter(|order| !order.state.is_final())
     }
 
-    /// Fails if a workload has the name of an order, but not its parties, or does not keep the promises to its customers.
+    /// Fails if a workload has the name of an order, but not its parties, or does not keep the
+    /// promises to its customers.
     pub(crate) fn check_ordered(&self, workload: &Workload) -> Result<(), Refusal> {
         let name = &workload.name;
         self.check_shared(workload)?;
         let Some(order) = self.open_order(name) else { return Ok(()) };
-        if workload.organisation != order.provider || workload.customer.as_ref() != Some(&order.customer) {
-            return Err(conflict(phrase::workload_of_order(name, &order.provider, &order.customer)));
+        if workload.organisation != order.provider
+            || workload.customer.as_ref() != Some(&order.customer)
+        {
+            return Err(conflict(phrase::workload_of_order(
+                name,
+                &order.provider,
+                &order.customer,
+            )));
         }
         if matches!(order.state, OrderState::Waiting | OrderState::Retained) {
             return Err(super::not_possible(order));
         }
         // While a change is being made, the workload may have either version.
         let offers = order.versions().filter_map(|version| self.offer(&order.entry, version));
-        offers.map(|offer| check_promises(&order.entry, &offer, workload)).reduce(Result::or).unwrap_or(Ok(()))
+        offers
+            .map(|offer| check_promises(&order.entry, &offer, workload))
+            .reduce(Result::or)
+            .unwrap_or(Ok(()))
     }
 
     /// Fails if a workload breaks a promise to one of the orders that share it.
@@ -38,22 +48,32 @@ impl State {
         let orders = sharing.iter().filter_map(|name| self.open_order(name));
         let own = orders.filter(|order| order.provider == workload.organisation);
         let versions: BTreeSet<_> = own.map(|order| (&order.entry, &order.version)).collect();
-        let mut offers = versions.into_iter().filter_map(|(entry, version)| Some((entry, self.offer(entry, version)?)));
+        let mut offers = versions
+            .into_iter()
+            .filter_map(|(entry, version)| Some((entry, self.offer(entry, version)?)));
         offers.try_for_each(|(entry, offer)| check_promises(entry, &offer, workload))
     }
 
-    /// Returns the consent that a new workload gets from its order. That happens only while the order is being provided.
-    /// Otherwise the provider could restore a withdrawn consent by creating the workload again.
+    /// Returns the consent that a new workload gets from its order. That happens only while the
+    /// order is being provided. Otherwise the provider could restore a withdrawn consent by
+    /// creating the workload again.
     pub(crate) fn ordered_consent(&self, name: &WorkloadName) -> Option<Consent> {
         let order = self.open_order(name).filter(|order| order.state == OrderState::Providing)?;
-        let consent =
-            Consent { customer: order.customer.clone(), workload: name.clone(), sites: order.consent.clone() };
+        let consent = Consent {
+            customer: order.customer.clone(),
+            workload: name.clone(),
+            sites: order.consent.clone(),
+        };
         self.workload(name).is_none().then_some(consent)
     }
 }
 
 /// Fails with the first requirement of a workload that does not keep a promise of an offer.
-pub(crate) fn check_promises(entry: &CatalogueName, offer: &Offer, workload: &Workload) -> Result<(), Refusal> {
+pub(crate) fn check_promises(
+    entry: &CatalogueName,
+    offer: &Offer,
+    workload: &Workload,
+) -> Result<(), Refusal> {
     let (promises, requirements) = (&offer.promises, &workload.spec.requirements);
     let kept = [
         ("zone", requirements.zone == promises.zone),
@@ -64,14 +84,17 @@ pub(crate) fn check_promises(entry: &CatalogueName, offer: &Offer, workload: &Wo
         ("evidence", requirements.evidence.is_superset(&promises.evidence)),
     ];
     match kept.into_iter().find(|(_, kept)| !kept) {
-        Some((field, _)) => Err(invalid(&format!("spec.requirements.{field}"), phrase::breaks_promise(entry))),
+        Some((field, _)) => {
+            Err(invalid(&format!("spec.requirements.{field}"), phrase::breaks_promise(entry)))
+        }
         None => Ok(()),
     }
 }
 
 impl CommandContext<'_> {
-    /// Updates the orders of organisations that are no longer members. A customer's service continues after its provider
-    /// is excluded, because another operator may take the workload over.
+    /// Updates the orders of organisations that are no longer members. A customer's service
+    /// continues after its provider is excluded, because another operator may take the workload
+    /// over.
     pub(crate) fn end_orders_of(&mut self, organisations: &BTreeSet<OrgName>) {
         let names: BTreeSet<OrderName> =
             organisations.iter().flat_map(|one| self.state.index.orders.open.of(one)).collect();
@@ -94,8 +117,8 @@ impl CommandContext<'_> {
         }
     }
 
-    /// Deletes the workload of an order that its customer ends, if the provider is excluded and cannot do that. Returns
-    /// true if it did.
+    /// Deletes the workload of an order that its customer ends, if the provider is excluded and
+    /// cannot do that. Returns true if it did.
     pub(super) fn stop_orphaned_workload(&mut self, name: &OrderName) -> Result<bool, Refusal> {
         let is_orphaned = self.state.open_order(name).is_some_and(|order| order.provider_excluded);
         if !is_orphaned || self.living(name).is_err() {
@@ -109,17 +132,30 @@ impl CommandContext<'_> {
         Ok(true)
     }
 
-    /// Makes the new operator of a workload the provider of its order, and of the orders that share it. The former provider
-    /// knows the access data, so it is dropped.
-    pub(crate) fn hand_orders_over(&mut self, workload: &WorkloadName, from: &OrgName, to: &OrgName) {
+    /// Makes the new operator of a workload the provider of its order, and of the orders that share
+    /// it. The former provider knows the access data, so it is dropped.
+    pub(crate) fn hand_orders_over(
+        &mut self,
+        workload: &WorkloadName,
+        from: &OrgName,
+        to: &OrgName,
+    ) {
         for name in self.state.index.orders.sharing.of(workload).update(workload.clone()) {
-            if let Some(order) = self.state.open_order(&name).filter(|order| order.provider == *from) {
-                self.put(Order { provider: to.clone(), provider_excluded: false, access: None, ..order.clone() });
+            if let Some(order) =
+                self.state.open_order(&name).filter(|order| order.provider == *from)
+            {
+                self.put(Order {
+                    provider: to.clone(),
+                    provider_excluded: false,
+                    access: None,
+                    ..order.clone()
+                });
             }
         }
     }
 
-    /// Closes the order of a deleted workload if its provider was excluded, because nobody else could do that.
+    /// Closes the order of a deleted workload if its provider was excluded, because nobody else
+    /// could do that.
     pub(crate) fn close_orphaned_order(&mut self, name: &WorkloadName) {
         if let Some(order) = self.state.open_order(name).filter(|order| order.provider_excluded) {
             self.put_order(self.entering(order, OrderState::Closed, None));

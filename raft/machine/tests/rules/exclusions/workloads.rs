@@ -31,7 +31,10 @@ fn parallel_workload_moves_with_the_exclusion() {
         let placement = scenario.placement("w");
         assert_eq!(placement.cause, Cause::Excluded);
         assert_eq!(scenario.active("w")[0].cluster, name(&standby), "the standby must take over");
-        assert!(placement.copies.iter().all(|copy| copy.cluster != name(&old)), "the old copy must be gone");
+        assert!(
+            placement.copies.iter().all(|copy| copy.cluster != name(&old)),
+            "the old copy must be gone"
+        );
         assert_eq!(
             placement.copies.iter().filter(|copy| copy.role == Reserved).count(),
             1,
@@ -67,19 +70,22 @@ fn exclusive_workload_moves_after_its_lease_has_ended() {
     assert!(scenario.active("w").is_empty());
     assert!(scenario.copies("w").contains(&(old.clone(), Stopping, 1)));
 
-    // Neither the agent's receipt nor the operator's confirmation counts. No new lease is opened there.
+    // Neither the agent's receipt nor the operator's confirmation counts. No new lease is opened
+    // there.
     let agent = scenario.agent(&old);
     let receipt = Command::Receipt { cluster: name(&old), workload: workload("w"), epoch: 1 };
     assert!(matches!(scenario.refused_everywhere(&agent, receipt), Refusal::KeyRevoked { .. }));
 
-    let others: Vec<usize> = (0..3).filter(|n| ["nord", "site-b", "site-c"][*n] != site_of(&old)).collect();
+    let others: Vec<usize> =
+        (0..3).filter(|n| ["nord", "site-b", "site-c"][*n] != site_of(&old)).collect();
     let command = scenario.verdict(&ended(&old, 1), &others);
     let by = scenario.node(others[0]);
     scenario.federation.act(&by, command);
     let open = Command::OpenLease { cluster: name(&old), generation: 2, refusal: None };
     excluded(&scenario.refused_everywhere(&by, open), site_of(&old));
 
-    // The move is due without a decision by a person, because the threshold of coordinators ordered the exclusion.
+    // The move is due without a decision by a person, because the threshold of coordinators ordered
+    // the exclusion.
     assert!(scenario.federation.state.is_due(&workload("w"), scenario.federation.clock));
     scenario.federation.act(&by, Command::Replan { workload: workload("w") });
     assert_eq!(scenario.active("w")[0].cluster, name(&standby));
@@ -99,7 +105,8 @@ fn fence_level_agent_needs_a_coordinators_confirmation() {
     assert_eq!(told.workloads[0].protection, Protection::Confirmation);
 
     exclude(&mut scenario, order);
-    let others: Vec<usize> = (0..3).filter(|n| ["nord", "site-b", "site-c"][*n] != site_of(&old)).collect();
+    let others: Vec<usize> =
+        (0..3).filter(|n| ["nord", "site-b", "site-c"][*n] != site_of(&old)).collect();
     let command = scenario.verdict(&ended(&old, 1), &others);
     let by = scenario.node(others[0]);
     scenario.federation.act(&by, command);
@@ -130,12 +137,22 @@ fn workloads_leave_a_suspended_site() {
     let suspend = Command::SuspendSite { name: name(&site) };
     let ada = scenario.ada();
 
-    assert!(matches!(scenario.refused_everywhere(&ada, suspend.clone()), Refusal::NotAuthorised { .. }));
+    assert!(matches!(
+        scenario.refused_everywhere(&ada, suspend.clone()),
+        Refusal::NotAuthorised { .. }
+    ));
 
     scenario.federation.act(&coordinator, suspend.clone());
     assert!(matches!(scenario.federation.act(&coordinator, suspend), Accepted::Unchanged { .. }));
-    assert_eq!(scenario.federation.state.site(&name(&site)).unwrap().value.standing, Standing::Suspended);
-    assert_eq!(voter_plan(&scenario.federation.state).voters.len(), 3, "the suspended site must keep its vote");
+    assert_eq!(
+        scenario.federation.state.site(&name(&site)).unwrap().value.standing,
+        Standing::Suspended
+    );
+    assert_eq!(
+        voter_plan(&scenario.federation.state).voters.len(),
+        3,
+        "the suspended site must keep its vote"
+    );
 
     // The site's node and agent may still act, but nothing new is placed there.
     let number = ["nord", "site-b", "site-c"].iter().position(|other| *other == site).unwrap();
@@ -158,7 +175,10 @@ fn workloads_leave_a_suspended_site() {
     let resume = Command::ResumeSite { name: name(&site) };
     scenario.federation.act(&coordinator, resume.clone());
     assert!(matches!(scenario.federation.act(&coordinator, resume), Accepted::Unchanged { .. }));
-    assert_eq!(scenario.federation.state.site(&name(&site)).unwrap().value.standing, Standing::Active);
+    assert_eq!(
+        scenario.federation.state.site(&name(&site)).unwrap().value.standing,
+        Standing::Active
+    );
 
     let unknown = Command::SuspendSite { name: name("nirgends") };
     assert!(matches!(scenario.refused_everywhere(&coordinator, unknown), Refusal::NotFound { .. }));

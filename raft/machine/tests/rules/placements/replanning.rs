@@ -16,7 +16,12 @@ fn unplaceable_workload_waits_for_a_fitting_cluster() {
     let mut with_label = cluster_spec();
     with_label.labels.insert("tier".to_owned(), "gold".to_owned());
     let agent_key = scenario.agent("c-nord").key.clone();
-    let cluster = Command::ApplyCluster { name: name("c-nord"), site: name("nord"), spec: with_label, agent_key };
+    let cluster = Command::ApplyCluster {
+        name: name("c-nord"),
+        site: name("nord"),
+        spec: with_label,
+        agent_key,
+    };
     scenario.federation.act(&ada, cluster);
     assert_eq!(due(&scenario), [workload("w")]);
 
@@ -27,9 +32,17 @@ fn unplaceable_workload_waits_for_a_fitting_cluster() {
 
     // While a workload runs there, neither the label that it needs nor the cluster can be removed.
     let agent_key = scenario.agent("c-nord").key.clone();
-    let plain = Command::ApplyCluster { name: name("c-nord"), site: name("nord"), spec: cluster_spec(), agent_key };
+    let plain = Command::ApplyCluster {
+        name: name("c-nord"),
+        site: name("nord"),
+        spec: cluster_spec(),
+        agent_key,
+    };
     conflict(&scenario.federation.refused(&ada, plain), "spec.labels");
-    conflict(&scenario.federation.refused(&ada, Command::RemoveCluster { name: name("c-nord") }), "relocate");
+    conflict(
+        &scenario.federation.refused(&ada, Command::RemoveCluster { name: name("c-nord") }),
+        "relocate",
+    );
 }
 
 #[test]
@@ -94,7 +107,9 @@ fn changed_consent_makes_a_move_due() {
 
     let consent = |sites: &[&str]| {
         let sites = sites.iter().map(|site| name(site)).collect();
-        Command::GiveConsent { consent: Consent { customer: name("b"), workload: workload("p"), sites } }
+        Command::GiveConsent {
+            consent: Consent { customer: name("b"), workload: workload("p"), sites },
+        }
     };
     scenario.federation.act(&chef, consent(&["nord"]));
     scenario.federation.act(&node, Command::Replan { workload: workload("p") });
@@ -138,10 +153,17 @@ fn only_lasting_changes_of_a_place_affect_its_workloads() {
     assert_eq!(concerns(&ada, Command::ApplyEvidence { evidence }), ["p"]);
     assert_eq!(concerns(&ada, Command::DeleteEvidence { name: name("c5") }), ["p"]);
 
-    let veto = LicenceVeto { site: name("nord"), workload: workload("q"), reason: "Lizenz".to_owned() };
+    let veto =
+        LicenceVeto { site: name("nord"), workload: workload("q"), reason: "Lizenz".to_owned() };
     assert_eq!(concerns(&ada, Command::SetLicenceVeto { veto }), ["q"]);
-    assert_eq!(concerns(&ada, Command::LiftLicenceVeto { site: name("nord"), workload: workload("q") }), ["q"]);
-    assert_eq!(concerns(&ada, Command::CordonCluster { name: name("c-nord"), cordoned: true }), [""; 0]);
+    assert_eq!(
+        concerns(&ada, Command::LiftLicenceVeto { site: name("nord"), workload: workload("q") }),
+        ["q"]
+    );
+    assert_eq!(
+        concerns(&ada, Command::CordonCluster { name: name("c-nord"), cordoned: true }),
+        [""; 0]
+    );
 
     // Free capacity and readiness never move a running copy, but a new version of Kubernetes may.
     let mut seen = observation(true, "");

@@ -25,12 +25,16 @@ fn a_verdict_without_a_majority_is_refused() {
     changed.signature.0[5] ^= 1;
     for bad in [stolen, other, changed] {
         let command = with(vec![good.clone(), bad]);
-        assert!(matches!(scenario.refused_everywhere(&node, command), Refusal::BadSignature { .. }));
+        assert!(matches!(
+            scenario.refused_everywhere(&node, command),
+            Refusal::BadSignature { .. }
+        ));
     }
 
     // The same voters, but under a membership that is no longer in force (rule 7).
     let ids: Vec<NodeId> = scenario.nodes.iter().map(|(id, _)| *id).collect();
-    let before: Vec<_> = [0, 1].iter().map(|voter| scenario.signed(&finding, *voter, membership)).collect();
+    let before: Vec<_> =
+        [0, 1].iter().map(|voter| scenario.signed(&finding, *voter, membership)).collect();
     scenario.federation.members(&[&ids, &ids[..1]], &[]);
     scenario.federation.members(&[&ids[..1], &ids], &[]);
     scenario.federation.members(&[&ids], &[]);
@@ -48,7 +52,10 @@ fn a_verdict_without_a_majority_is_refused() {
 
     // Only nodes submit verdicts.
     let (ada, command) = (scenario.ada(), scenario.verdict(&finding, &[0, 2]));
-    assert!(matches!(scenario.refused_everywhere(&ada, command.clone()), Refusal::NotAuthorised { .. }));
+    assert!(matches!(
+        scenario.refused_everywhere(&ada, command.clone()),
+        Refusal::NotAuthorised { .. }
+    ));
     scenario.federation.act(&node, command);
 }
 
@@ -67,7 +74,10 @@ fn only_fabricated_entries_raise_an_alarm() {
     };
     let under = |scenario: &Scenario, membership: MembershipId| Command::SubmitVerdict {
         finding: finding.clone(),
-        statements: [0, 1].iter().map(|voter| scenario.signed(&finding, *voter, membership)).collect(),
+        statements: [0, 1]
+            .iter()
+            .map(|voter| scenario.signed(&finding, *voter, membership))
+            .collect(),
     };
 
     // No honest node submits these commands.
@@ -119,7 +129,8 @@ fn a_verdict_of_another_generation_or_presence_is_refused() {
 fn tolerating_one_liar_changes_nothing_for_three_voters() {
     let mut scenario = Scenario::new();
     let timings = Timings { one_liar: true, ..Timings::default() };
-    let propose = Command::Propose { action: verbund_model::resource::Action::SetTimings { timings } };
+    let propose =
+        Command::Propose { action: verbund_model::resource::Action::SetTimings { timings } };
     let coordinator = scenario.federation.coordinator(0);
     let Accepted::Waiting { subject, .. } = scenario.federation.act(&coordinator, propose) else {
         panic!("the proposal is not waiting")
@@ -138,15 +149,29 @@ fn early_activation_and_placement_without_cause_are_refused() {
     // Nothing is due here: the verdict does not exist, and the workload runs well.
     let next = Command::PlanNext { verdict: 7 };
     assert!(matches!(scenario.refused_everywhere(&node, next), Refusal::NotFound { .. }));
-    conflict(&scenario.refused_everywhere(&node, Command::Replan { workload: workload("w") }), "nothing is due");
+    conflict(
+        &scenario.refused_everywhere(&node, Command::Replan { workload: workload("w") }),
+        "nothing is due",
+    );
 
-    // Receipts are refused for a copy that is not being stopped, from another agent, and from a node.
-    let receipt = |cluster: &str, epoch| Command::Receipt { cluster: name(cluster), workload: workload("w"), epoch };
+    // Receipts are refused for a copy that is not being stopped, from another agent, and from a
+    // node.
+    let receipt = |cluster: &str, epoch| Command::Receipt {
+        cluster: name(cluster),
+        workload: workload("w"),
+        epoch,
+    };
     let agent = scenario.agent(&old);
     conflict(&scenario.refused_everywhere(&agent, receipt(&old, 1)), "is not being stopped");
     let other = scenario.agent(&standby);
-    assert!(matches!(scenario.refused_everywhere(&other, receipt(&old, 1)), Refusal::NotAuthorised { .. }));
-    assert!(matches!(scenario.refused_everywhere(&node, receipt(&old, 1)), Refusal::NotAuthorised { .. }));
+    assert!(matches!(
+        scenario.refused_everywhere(&other, receipt(&old, 1)),
+        Refusal::NotAuthorised { .. }
+    ));
+    assert!(matches!(
+        scenario.refused_everywhere(&node, receipt(&old, 1)),
+        Refusal::NotAuthorised { .. }
+    ));
 
     // Nodes cannot request moves that only people may request.
     let failover = Command::Failover { workload: workload("w"), to: None, accept_loss: true };
@@ -155,23 +180,33 @@ fn early_activation_and_placement_without_cause_are_refused() {
     // The loss of a site does not end its leases, so the exclusive workload stays.
     scenario.find(&unreachable(&site_of(&old), 0));
     assert_eq!(scenario.active("w")[0].cluster, name(&old));
-    conflict(&scenario.refused_everywhere(&node, Command::Replan { workload: workload("w") }), "nothing is due");
+    conflict(
+        &scenario.refused_everywhere(&node, Command::Replan { workload: workload("w") }),
+        "nothing is due",
+    );
     let done = scenario.federation.state.verdicts().next_back().unwrap().value.index;
-    conflict(&scenario.refused_everywhere(&node, Command::PlanNext { verdict: done }), "nothing is due");
+    conflict(
+        &scenario.refused_everywhere(&node, Command::PlanNext { verdict: done }),
+        "nothing is due",
+    );
 }
 
 #[test]
 fn lease_generations_open_in_order() {
     let (mut scenario, old, standby) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
     let node = scenario.node(0);
-    let open = |cluster: &str, generation, refusal| Command::OpenLease { cluster: name(cluster), generation, refusal };
+    let open = |cluster: &str, generation, refusal| Command::OpenLease {
+        cluster: name(cluster),
+        generation,
+        refusal,
+    };
 
     conflict(&scenario.refused_everywhere(&node, open(&old, 3, None)), "cannot be opened");
     conflict(&scenario.refused_everywhere(&node, open(&old, 1, None)), "cannot be opened");
     conflict(&scenario.refused_everywhere(&node, open(&old, 2, None)), "is open");
 
-    // If a voter refuses the open lease, the next lease replaces it directly. The copies continue under the new
-    // generation.
+    // If a voter refuses the open lease, the next lease replaces it directly. The copies continue
+    // under the new generation.
     let refusal = scenario.signed(&ended(&old, 1), 1, scenario.membership());
     let mut false_one = refusal.clone();
     false_one.node = scenario.nodes[2].0;
@@ -248,11 +283,17 @@ fn a_lost_voter_is_replaced_when_no_verdict_is_pending() {
     let fourth = scenario.federation.admit(&asking);
 
     let ids: Vec<NodeId> = scenario.nodes.iter().map(|(id, _)| *id).collect();
-    let voters = |scenario: &Scenario| voter_plan(&scenario.federation.state).voters.into_iter().collect::<Vec<_>>();
+    let voters = |scenario: &Scenario| {
+        voter_plan(&scenario.federation.state).voters.into_iter().collect::<Vec<_>>()
+    };
     assert_eq!(voters(&scenario), ids);
 
     scenario.find(&unreachable("site-b", 0));
-    assert_eq!(voters(&scenario), ids, "voters must not change before they have ended the site's lease");
+    assert_eq!(
+        voters(&scenario),
+        ids,
+        "voters must not change before they have ended the site's lease"
+    );
     scenario.find(&ended("c-site-b", 1));
     assert_eq!(voters(&scenario), [ids[0], ids[2], fourth]);
 
@@ -268,7 +309,11 @@ fn a_lost_voter_is_replaced_when_no_verdict_is_pending() {
 
     // The replacement stays when the lost voter returns.
     let signed = [0, 2].map(|v| {
-        scenario.signed(&VoterFinding::Returned { site: name("site-b"), presence: 1 }, v, scenario.membership())
+        scenario.signed(
+            &VoterFinding::Returned { site: name("site-b"), presence: 1 },
+            v,
+            scenario.membership(),
+        )
     });
     let finding = VoterFinding::Returned { site: name("site-b"), presence: 1 };
     let node = scenario.node(0);

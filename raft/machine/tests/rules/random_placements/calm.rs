@@ -1,5 +1,5 @@
-//! The leader's periodic work after the last fault: every site and agent lives, unless it is excluded. It follows
-//! `daemon/control`, and takes its decisions from the same functions.
+//! The leader's periodic work after the last fault: every site and agent lives, unless it is
+//! excluded. It follows `daemon/control`, and takes its decisions from the same functions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,13 +9,14 @@ use verbund_model::{Command, Outcome};
 
 use crate::scenario::Scenario;
 
-/// Runs one round of the leader. Fails if apply refuses a command, because the leader would repeat it permanently. `replans` is
-/// false in positive controls.
+/// Runs one round of the leader. Fails if apply refuses a command, because the leader would repeat
+/// it permanently. `replans` is false in positive controls.
 pub fn lead(scenario: &mut Scenario, replans: bool) -> Result<(), String> {
     let state = scenario.federation.state.clone();
     for presence in state.presences().map(|presence| &presence.value) {
         if presence.lost && !state.is_excluded_site(&presence.site) {
-            let finding = VoterFinding::Returned { site: presence.site.clone(), presence: presence.number };
+            let finding =
+                VoterFinding::Returned { site: presence.site.clone(), presence: presence.number };
             submit(scenario, verdict(scenario, &finding))?;
         }
     }
@@ -31,7 +32,8 @@ pub fn lead(scenario: &mut Scenario, replans: bool) -> Result<(), String> {
         submit(scenario, Command::PlanNext { verdict })?;
     }
 
-    let placed: BTreeSet<_> = scenario.federation.state.placed_after(None).filter(|_| replans).cloned().collect();
+    let placed: BTreeSet<_> =
+        scenario.federation.state.placed_after(None).filter(|_| replans).cloned().collect();
     for workload in scenario.federation.state.due_among(&placed, scenario.federation.clock) {
         // An earlier plan of this round may have taken the place.
         if scenario.federation.state.is_due(&workload, scenario.federation.clock) {
@@ -58,7 +60,9 @@ fn lease_command(scenario: &Scenario, cluster: &Cluster) -> Option<Command> {
 
     let cluster = cluster.name.clone();
     Some(match facts.step()? {
-        LeaseStep::Open(Generation(generation)) => Command::OpenLease { cluster, generation, refusal: None },
+        LeaseStep::Open(Generation(generation)) => {
+            Command::OpenLease { cluster, generation, refusal: None }
+        }
         LeaseStep::AskEnded(Generation(generation)) => {
             verdict(scenario, &VoterFinding::LeaseEnded { cluster, generation })
         }
@@ -68,13 +72,17 @@ fn lease_command(scenario: &Scenario, cluster: &Cluster) -> Option<Command> {
 /// Returns the verdict of all voters that are not excluded.
 fn verdict(scenario: &Scenario, finding: &VoterFinding) -> Command {
     let state = &scenario.federation.state;
-    let votes = |number: &usize| !state.is_excluded_site(&state.node(&scenario.nodes[*number].0).unwrap().value.site);
+    let votes = |number: &usize| {
+        !state.is_excluded_site(&state.node(&scenario.nodes[*number].0).unwrap().value.site)
+    };
     scenario.verdict(finding, &(0..scenario.nodes.len()).filter(votes).collect::<Vec<_>>())
 }
 
 fn submit(scenario: &mut Scenario, command: Command) -> Result<(), String> {
     match scenario.federation.try_to(&scenario.node(0), command.clone()) {
         Outcome::Accepted(_) => Ok(()),
-        Outcome::Refused(refusal) => Err(format!("the leader's {command:?} was refused: {refusal}")),
+        Outcome::Refused(refusal) => {
+            Err(format!("the leader's {command:?} was refused: {refusal}"))
+        }
     }
 }

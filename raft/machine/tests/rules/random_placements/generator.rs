@@ -1,5 +1,5 @@
-//! Random commands about placement. Most are meant to be accepted, and the others contain a fault. The state decides
-//! the actual outcome.
+//! Random commands about placement. Most are meant to be accepted, and the others contain a fault.
+//! The state decides the actual outcome.
 
 use std::collections::BTreeMap;
 
@@ -8,10 +8,10 @@ use verbund_machine::{Held, State};
 use verbund_model::instant::civil;
 use verbund_model::local::{Weekday, day_at};
 use verbund_model::resource::{
-    Cause, Consent, CopyPhase, CopyReport, CopyRole, Der, DirectiveAction, DirectiveSignature, DistanceClass, Evidence,
-    EvidenceKind, EvidenceSubject, FailoverAuthority, FenceLevel, Freeze, LicenceVeto, Maintenance, Mode, PlacedCopy,
-    Recipient, Sealed, SealedSecret, SignedDirective, SignedFinding, Standby, Standing, VoterFinding, Window, Workload,
-    WorkloadSpec,
+    Cause, Consent, CopyPhase, CopyReport, CopyRole, Der, DirectiveAction, DirectiveSignature,
+    DistanceClass, Evidence, EvidenceKind, EvidenceSubject, FailoverAuthority, FenceLevel, Freeze,
+    LicenceVeto, Maintenance, Mode, PlacedCopy, Recipient, Sealed, SealedSecret, SignedDirective,
+    SignedFinding, Standby, Standing, VoterFinding, Window, Workload, WorkloadSpec,
 };
 use verbund_model::{ClusterName, Command, Hash, KeyId, SecretName, SiteName, WorkloadName};
 
@@ -20,8 +20,8 @@ use crate::support::build::{START, name};
 use crate::support::keys::{Keyring, Signer};
 use crate::support::random::Random;
 
-/// The number of workloads that fit nowhere. One entry does not plan as many, so after a site's return some are left
-/// for the next entry.
+/// The number of workloads that fit nowhere. One entry does not plan as many, so after a site's
+/// return some are left for the next entry.
 const HOPELESS: usize = 66;
 const SITES: [&str; 3] = ["nord", "site-b", "site-c"];
 const KINDS: [EvidenceKind; 2] = [EvidenceKind::C5, EvidenceKind::Iso27001];
@@ -62,7 +62,8 @@ impl Generator {
         let signers = scenario.agents.values().map(|agent| (agent.id, agent.clone())).collect();
         let (calls, exclusion, resume, directives) = (0, 1_600, None, Vec::new());
         let (random, ring) = (Random::new(seed), Keyring::new(seed | 1 << 45));
-        let mut generator = Self { random, ring, counter: 0, signers, calls, exclusion, resume, directives };
+        let mut generator =
+            Self { random, ring, counter: 0, signers, calls, exclusion, resume, directives };
         let ada = scenario.ada();
         for number in 0..HOPELESS {
             let mut wanted = spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None);
@@ -84,7 +85,11 @@ impl Generator {
 
         if self.calls == self.exclusion {
             let site = *self.random.pick(&SITES[1..]).unwrap();
-            let order = scenario.federation.state.exclude_site_order(&name(site), "Schlüssel entwendet").unwrap();
+            let order = scenario
+                .federation
+                .state
+                .exclude_site_order(&name(site), "Schlüssel entwendet")
+                .unwrap();
             return (coordinator, self.directive(scenario, order));
         }
         if let Some((_, name)) = self.resume.take_if(|(at, _)| *at <= self.calls) {
@@ -102,8 +107,12 @@ impl Generator {
                     return (author, command);
                 }
                 // Another author submits the command.
-                let others =
-                    [scenario.ada(), scenario.chefs[1].clone(), scenario.node(0), scenario.federation.coordinator(2)];
+                let others = [
+                    scenario.ada(),
+                    scenario.chefs[1].clone(),
+                    scenario.node(0),
+                    scenario.federation.coordinator(2),
+                ];
                 return (self.random.pick(&others).unwrap().clone(), command);
             }
         }
@@ -114,7 +123,8 @@ impl Generator {
         let state = &scenario.federation.state;
         let federation = &state.federation().value;
         // A directive is only recorded if its author was allowed to submit it.
-        let mut recorded = self.directives.iter().rev().filter(|(_, hash, _)| state.directive(hash).is_some());
+        let mut recorded =
+            self.directives.iter().rev().filter(|(_, hash, _)| state.directive(hash).is_some());
         let last = recorded.next().map(|(number, hash, _)| (number + 1, *hash));
         let (number, predecessor) = last.unwrap_or((1, federation.id.0));
 
@@ -132,7 +142,10 @@ impl Generator {
 
         let payload = directive.to_payload();
         let message = Directive::message(&payload);
-        let sign = |signer: Signer| DirectiveSignature { key: signer.id, signature: Der(signer.sign(&message)) };
+        let sign = |signer: Signer| DirectiveSignature {
+            key: signer.id,
+            signature: Der(signer.sign(&message)),
+        };
         let signatures = [0, 2].map(|number| sign(scenario.federation.coordinator(number))).into();
         let signed = SignedDirective { payload: Der(payload), signatures };
 
@@ -150,7 +163,8 @@ impl Generator {
         (number, name(SITES[number]))
     }
 
-    /// Returns a workload that can run. Now and then, returns one that cannot, or that does not exist.
+    /// Returns a workload that can run. Now and then, returns one that cannot, or that does not
+    /// exist.
     fn workload(&mut self, state: &State) -> WorkloadName {
         let live: Vec<_> = live(state).map(|workload| workload.value.name.clone()).collect();
         match self.random.below(60) {
@@ -167,7 +181,8 @@ impl Generator {
 
     /// Returns the operator of a cluster's site.
     fn chef(scenario: &Scenario, cluster: &ClusterName) -> Signer {
-        let site = scenario.federation.state.cluster(cluster).map(|cluster| cluster.value.site.as_str());
+        let site =
+            scenario.federation.state.cluster(cluster).map(|cluster| cluster.value.site.as_str());
         let number = SITES.iter().position(|known| Some(*known) == site).unwrap_or(0);
         scenario.chefs[number].clone()
     }
@@ -183,7 +198,8 @@ impl Generator {
     }
 
     fn spec(&mut self) -> WorkloadSpec {
-        let fence = *self.random.pick(&[FenceLevel::Data, FenceLevel::Guard, FenceLevel::Agent]).unwrap();
+        let fence =
+            *self.random.pick(&[FenceLevel::Data, FenceLevel::Guard, FenceLevel::Agent]).unwrap();
         let mode = match self.random.below(3) {
             0 => Mode::Parallel { copies: 1 + self.random.below(2) as u8 },
             _ => Mode::Exclusive { fence },
@@ -193,7 +209,11 @@ impl Generator {
             1 => FailoverAuthority::Manual,
             _ => FailoverAuthority::Automatic,
         };
-        let class = if self.random.chance(70) { DistanceClass::Betriebsredundant } else { DistanceClass::Georedundant };
+        let class = if self.random.chance(70) {
+            DistanceClass::Betriebsredundant
+        } else {
+            DistanceClass::Georedundant
+        };
         let standby = self.random.chance(80).then_some(Standby { distance: class });
 
         let mut wanted = spec(mode, authority, standby);
@@ -220,7 +240,8 @@ impl Generator {
     /// Returns some sites as recipients. Now and then, one is invalid, excluded or unknown.
     fn recipients(&mut self, state: &State) -> BTreeMap<SiteName, Recipient> {
         let few = self.random.chance(30);
-        let chosen: Vec<&str> = SITES.into_iter().filter(|_| self.random.chance(if few { 40 } else { 85 })).collect();
+        let chosen: Vec<&str> =
+            SITES.into_iter().filter(|_| self.random.chance(if few { 40 } else { 85 })).collect();
         let excluded = self.random.chance(10);
 
         let mut recipients = BTreeMap::new();
@@ -229,7 +250,11 @@ impl Generator {
             if site.standing == Standing::Excluded && !excluded {
                 continue;
             }
-            let key = if self.random.chance(2) { site.issuing_key.clone() } else { site.sealing_key.clone() };
+            let key = if self.random.chance(2) {
+                site.issuing_key.clone()
+            } else {
+                site.sealing_key.clone()
+            };
             let sealed = Der(vec![7; if self.random.chance(2) { 144 } else { 145 }]);
             recipients.insert(site.name.clone(), Recipient { key, sealed });
         }
@@ -244,13 +269,21 @@ impl Generator {
 
     fn apply_secret(&mut self, state: &State) -> Command {
         let (workload, name) = (self.workload(state), self.secret());
-        let last = state.secret(&(workload.clone(), name.clone())).map_or(0, |old| old.value.sealed.revision);
+        let last = state
+            .secret(&(workload.clone(), name.clone()))
+            .map_or(0, |old| old.value.sealed.revision);
         let revision = if self.random.chance(4) { last + 2 } else { last + 1 };
         let keys = if self.random.chance(2) { [].into() } else { ["password".to_owned()].into() };
         let ciphertext = Der(vec![7; if self.random.chance(2) { 27 } else { 300 }]);
         let sealed = Sealed { revision, keys, ciphertext, recipients: self.recipients(state) };
         let same_values = self.random.chance(if last == 0 { 3 } else { 40 });
-        Command::ApplySecret { workload, name, sealed, same_values, delegated: self.random.chance(80) }
+        Command::ApplySecret {
+            workload,
+            name,
+            sealed,
+            same_values,
+            delegated: self.random.chance(80),
+        }
     }
 
     /// Mostly, the author operates a site that can open the secret.
@@ -258,8 +291,11 @@ impl Generator {
         let state = &scenario.federation.state;
         let all: Vec<_> = state.secrets().collect();
         let secret = self.random.pick(&all)?.value.clone();
-        let opens = |number: &usize| secret.sealed.recipients.contains_key(&name::<SiteName>(SITES[*number]));
-        let number = if self.random.chance(5) { self.random.below(3) } else { (0..3).find(opens)? };
+        let opens = |number: &usize| {
+            secret.sealed.recipients.contains_key(&name::<SiteName>(SITES[*number]))
+        };
+        let number =
+            if self.random.chance(5) { self.random.below(3) } else { (0..3).find(opens)? };
         let revision = secret.sealed.revision + u64::from(self.random.chance(4));
         let recipients = self.recipients(state);
         let (workload, name, site) = (secret.workload, secret.name, name(SITES[number]));
@@ -295,9 +331,13 @@ impl Generator {
             (true, 0..=2) => (vec![], vec![to_come, holds]),
             (true, _) => (vec![elsewhen], vec![]),
             (false, 0) => (vec![elsewhen, always], vec![to_come]),
-            (false, 1) => {
-                (vec![window(&Weekday::ALL, "12:00", "11:00"), window(&Weekday::ALL, "11:00", "12:00")], vec![])
-            }
+            (false, 1) => (
+                vec![
+                    window(&Weekday::ALL, "12:00", "11:00"),
+                    window(&Weekday::ALL, "11:00", "12:00"),
+                ],
+                vec![],
+            ),
             (false, 2) if self.random.chance(20) => (vec![], vec![wrong]),
             (false, 3) if self.random.chance(20) => (vec![window(&[], "10:00", "12:00")], vec![]),
             _ => (vec![], vec![]),
@@ -313,7 +353,8 @@ impl Generator {
         cause: Cause,
         to: Option<ClusterName>,
     ) -> Option<String> {
-        let dry = scenario.federation.state.move_dry_run(workload, cause, to, scenario.federation.clock);
+        let dry =
+            scenario.federation.state.move_dry_run(workload, cause, to, scenario.federation.clock);
         let closed = dry.is_ok_and(|dry| dry.closed.is_some());
         let urgent = self.random.chance(if closed { 70 } else { 4 });
         urgent.then(|| self.text())
@@ -332,7 +373,8 @@ impl Generator {
             175..=181 => self.reseal_secret(scenario)?,
             182..=187 => {
                 let secrets: Vec<_> = state.secrets().map(|secret| &secret.value).collect();
-                let SealedSecret { workload, name: secret, .. } = (*self.random.pick(&secrets)?).clone();
+                let SealedSecret { workload, name: secret, .. } =
+                    (*self.random.pick(&secrets)?).clone();
                 let name = if self.random.chance(5) { name("nichts") } else { secret };
                 (ada, Command::DeleteSecret { workload, name })
             }
@@ -354,24 +396,35 @@ impl Generator {
             }
             11..=13 => {
                 let names = clusters(state);
-                let extra: Vec<_> = names.iter().filter(|name| name.as_str().starts_with("x-")).cloned().collect();
-                // Mostly removes extra clusters, because nothing can be placed without the main ones.
+                let extra: Vec<_> =
+                    names.iter().filter(|name| name.as_str().starts_with("x-")).cloned().collect();
+                // Mostly removes extra clusters, because nothing can be placed without the main
+                // ones.
                 let main = self.random.chance(10) && names.len() > 4;
-                let name = if main { self.main_cluster() } else { self.random.pick(&extra)?.clone() };
+                let name =
+                    if main { self.main_cluster() } else { self.random.pick(&extra)?.clone() };
                 (Self::chef(scenario, &name), Command::RemoveCluster { name })
             }
             14..=17 => self.apply_evidence(scenario),
             18..=20 => {
-                let names: Vec<_> = state.evidence().map(|evidence| evidence.value.name.clone()).collect();
+                let names: Vec<_> =
+                    state.evidence().map(|evidence| evidence.value.name.clone()).collect();
                 let nothing = self.random.chance(5);
                 let name = if nothing { name("nichts") } else { self.random.pick(&names)?.clone() };
-                let site = state.evidence_named(&name).map(|evidence| evidence.value.subject.clone());
-                let number = SITES.iter().position(|s| site == Some(EvidenceSubject::Site(SiteName::new(*s).unwrap())));
+                let site =
+                    state.evidence_named(&name).map(|evidence| evidence.value.subject.clone());
+                let number = SITES
+                    .iter()
+                    .position(|s| site == Some(EvidenceSubject::Site(SiteName::new(*s).unwrap())));
                 (scenario.chefs[number.unwrap_or(0)].clone(), Command::DeleteEvidence { name })
             }
             21..=23 => {
                 let (number, site) = self.site();
-                let veto = LicenceVeto { site, workload: self.workload(state), reason: "Lizenz".to_owned() };
+                let veto = LicenceVeto {
+                    site,
+                    workload: self.workload(state),
+                    reason: "Lizenz".to_owned(),
+                };
                 (scenario.chefs[number].clone(), Command::SetLicenceVeto { veto })
             }
             24..=27 => {
@@ -414,12 +467,26 @@ impl Generator {
                 let (workload, reason) = (self.workload(state), self.text());
                 let first = state.exceptions().next().filter(|_| self.random.chance(5));
                 let fresh = self.fresh("ausnahme");
-                let name = first.map_or_else(|| name(&fresh), |exception| exception.value.name.clone());
-                (ada, Command::RequestException { name, rule: "georedundancy".to_owned(), workload, reason, until })
+                let name =
+                    first.map_or_else(|| name(&fresh), |exception| exception.value.name.clone());
+                (
+                    ada,
+                    Command::RequestException {
+                        name,
+                        rule: "georedundancy".to_owned(),
+                        workload,
+                        reason,
+                        until,
+                    },
+                )
             }
             73..=75 => {
-                let names: Vec<_> =
-                    state.exceptions().rev().take(3).map(|exception| exception.value.name.clone()).collect();
+                let names: Vec<_> = state
+                    .exceptions()
+                    .rev()
+                    .take(3)
+                    .map(|exception| exception.value.name.clone())
+                    .collect();
                 let coordinator = scenario.federation.coordinator(self.random.below(3));
                 (coordinator, Command::ApproveException { name: self.random.pick(&names)?.clone() })
             }
@@ -433,13 +500,15 @@ impl Generator {
             }
             79..=82 => {
                 let open = state.changes().map(|change| &change.value);
-                let open: Vec<_> = open.filter(|one| !one.closed || one.name.as_str().len() % 7 == 0).collect();
+                let open: Vec<_> =
+                    open.filter(|one| !one.closed || one.name.as_str().len() % 7 == 0).collect();
                 let name = self.random.pick(&open)?.name.clone();
                 (ada, Command::CloseChange { name, review: self.text() })
             }
             83..=86 => {
                 let any = self.random.chance(10);
-                let customers = state.workloads().filter(|workload| any || workload.value.customer.is_some());
+                let customers =
+                    state.workloads().filter(|workload| any || workload.value.customer.is_some());
                 let customers: Vec<_> = customers.collect();
                 let workload = self.random.pick(&customers)?.value.name.clone();
                 let sites = if self.random.chance(50) { [].into() } else { [self.site().1].into() };
@@ -447,24 +516,38 @@ impl Generator {
                 (ada, Command::GiveConsent { consent: Consent { customer, workload, sites } })
             }
             87..=88 => {
-                let names: Vec<_> = state.consents().map(|consent| consent.value.workload.clone()).collect();
+                let names: Vec<_> =
+                    state.consents().map(|consent| consent.value.workload.clone()).collect();
                 (ada, Command::WithdrawConsent { workload: self.random.pick(&names)?.clone() })
             }
             89..=95 => (node, self.verdict(scenario)?),
             96..=99 => (node, self.open_lease(scenario)),
             100..=102 => {
-                let pending = state.verdicts().map(|verdict| &verdict.value).filter(|one| !one.remaining.is_empty());
+                let pending = state
+                    .verdicts()
+                    .map(|verdict| &verdict.value)
+                    .filter(|one| !one.remaining.is_empty());
                 let pending: Vec<u64> = pending.map(|verdict| verdict.index).collect();
                 let last = state.verdicts().next_back().map(|verdict| verdict.value.index);
                 let done = last.filter(|_| self.random.chance(10));
-                (node, Command::PlanNext { verdict: done.or_else(|| self.random.pick(&pending).copied())? })
+                (
+                    node,
+                    Command::PlanNext {
+                        verdict: done.or_else(|| self.random.pick(&pending).copied())?,
+                    },
+                )
             }
             103..=108 | 138..=141 => {
-                // Mostly picks a workload with due work: it lacks something, or its place breaks a rule.
+                // Mostly picks a workload with due work: it lacks something, or its place breaks a
+                // rule.
                 let live = live(state).map(|workload| &workload.value.name);
-                let due: Vec<_> = live.filter(|name| state.is_due(name, scenario.federation.clock)).cloned().collect();
+                let due: Vec<_> = live
+                    .filter(|name| state.is_due(name, scenario.federation.clock))
+                    .cloned()
+                    .collect();
                 let any = self.random.chance(30);
-                let workload = if any { self.workload(state) } else { self.random.pick(&due)?.clone() };
+                let workload =
+                    if any { self.workload(state) } else { self.random.pick(&due)?.clone() };
                 (node, Command::Replan { workload })
             }
             109..=113 => {
@@ -479,14 +562,19 @@ impl Generator {
             114..=119 => self.report(state)?,
             126..=130 => (node, self.open_lease(scenario)),
             131..=133 => {
-                let names: Vec<_> = state.consents().map(|consent| consent.value.workload.clone()).collect();
+                let names: Vec<_> =
+                    state.consents().map(|consent| consent.value.workload.clone()).collect();
                 (ada, Command::WithdrawConsent { workload: self.random.pick(&names)?.clone() })
             }
             134..=137 => {
                 // Lost sites return soon. Otherwise, nothing could be placed.
-                let lost: Vec<_> = state.presences().filter(|presence| presence.value.lost).collect();
+                let lost: Vec<_> =
+                    state.presences().filter(|presence| presence.value.lost).collect();
                 let presence = &self.random.pick(&lost)?.value;
-                let finding = VoterFinding::Returned { site: presence.site.clone(), presence: presence.number };
+                let finding = VoterFinding::Returned {
+                    site: presence.site.clone(),
+                    presence: presence.number,
+                };
                 (node, scenario.verdict(&finding, &[0, 1]))
             }
             145..=148 => {
@@ -502,13 +590,19 @@ impl Generator {
             }
             149..=151 => {
                 // Sends an earlier directive again, or a new one about an unknown site.
-                let author = if self.random.chance(50) { node } else { scenario.federation.coordinator(1) };
+                let author =
+                    if self.random.chance(50) { node } else { scenario.federation.coordinator(1) };
                 if self.random.chance(60) && !self.directives.is_empty() {
                     let (_, _, signed) = self.random.pick(&self.directives)?.clone();
                     (author, Command::RecordDirective { directive: signed })
                 } else {
                     let (site, reason) = (name(&self.fresh("geist")), "nie dagewesen".to_owned());
-                    let order = DirectiveAction::ExcludeSite { site, nodes: [].into(), keys: [].into(), reason };
+                    let order = DirectiveAction::ExcludeSite {
+                        site,
+                        nodes: [].into(),
+                        keys: [].into(),
+                        reason,
+                    };
                     (author, self.directive(scenario, order))
                 }
             }
@@ -520,7 +614,10 @@ impl Generator {
                     return None;
                 }
                 let (cluster, epoch) = (copy.cluster, copy.epoch);
-                (scenario.federation.coordinator(0), Command::ConfirmFence { workload, cluster, epoch })
+                (
+                    scenario.federation.coordinator(0),
+                    Command::ConfirmFence { workload, cluster, epoch },
+                )
             }
             142..=144 => {
                 let cluster = self.any_cluster(state);
@@ -541,7 +638,8 @@ impl Generator {
             }
             161..=165 => {
                 let any: Vec<_> = state.incidents().map(|incident| &incident.value).collect();
-                let open: Vec<_> = any.iter().copied().filter(|incident| !incident.resolved).collect();
+                let open: Vec<_> =
+                    any.iter().copied().filter(|incident| !incident.resolved).collect();
                 let from = if self.random.chance(5) { &any } else { &open };
                 (ada, Command::CloseIncident { name: self.random.pick(from)?.name.clone() })
             }
@@ -554,8 +652,13 @@ impl Generator {
         })
     }
 
-    /// Returns a workload that can be moved, and its destination. Now and then, returns any workload.
-    fn movable(&mut self, scenario: &Scenario, cause: &Cause) -> (WorkloadName, Option<ClusterName>) {
+    /// Returns a workload that can be moved, and its destination. Now and then, returns any
+    /// workload.
+    fn movable(
+        &mut self,
+        scenario: &Scenario,
+        cause: &Cause,
+    ) -> (WorkloadName, Option<ClusterName>) {
         let state = &scenario.federation.state;
         let mut last = (self.workload(state), Some(self.main_cluster()));
         if self.random.chance(15) {
@@ -564,7 +667,12 @@ impl Generator {
         for _ in 0..12 {
             let asked = matches!(cause, Cause::Relocate | Cause::Failover);
             last = (self.workload(state), asked.then(|| self.main_cluster()));
-            let dry = state.move_dry_run(&last.0, cause.clone(), last.1.clone(), scenario.federation.clock);
+            let dry = state.move_dry_run(
+                &last.0,
+                cause.clone(),
+                last.1.clone(),
+                scenario.federation.clock,
+            );
             if dry.is_ok_and(|dry| dry.plan.changed) {
                 break;
             }
@@ -614,19 +722,26 @@ impl Generator {
         let agent_key = if self.random.chance(20) { self.new_key().key } else { kept };
         let site = if self.random.chance(4) { self.site().1 } else { old.site.clone() };
         let number = SITES.iter().position(|known| *known == site.as_str())?;
-        Some((scenario.chefs[number].clone(), Command::ApplyCluster { name, site, spec, agent_key }))
+        Some((
+            scenario.chefs[number].clone(),
+            Command::ApplyCluster { name, site, spec, agent_key },
+        ))
     }
 
     fn apply_evidence(&mut self, scenario: &Scenario) -> (Signer, Command) {
         let (number, site) = self.site();
         let of_cluster = self.random.chance(20);
-        let subject =
-            if of_cluster { EvidenceSubject::Cluster(name(&format!("c-{site}"))) } else { EvidenceSubject::Site(site) };
+        let subject = if of_cluster {
+            EvidenceSubject::Cluster(name(&format!("c-{site}")))
+        } else {
+            EvidenceSubject::Site(site)
+        };
         let kind = *self.random.pick(&KINDS).unwrap();
 
         let state = &scenario.federation.state;
         let again = self.random.chance(30) || state.evidence().count() > 40;
-        let known = state.evidence().map(|evidence| &evidence.value).filter(|one| one.subject == subject);
+        let known =
+            state.evidence().map(|evidence| &evidence.value).filter(|one| one.subject == subject);
         let names: Vec<_> = known.map(|evidence| evidence.name.clone()).collect();
         let old = self.random.pick(&names).filter(|_| again).cloned();
         let fresh = self.fresh("nachweis");
@@ -645,8 +760,10 @@ impl Generator {
     fn apply_workload(&mut self, scenario: &Scenario) -> (Signer, Command) {
         let state = &scenario.federation.state;
         let live: Vec<_> = live(state).map(|workload| &workload.value).collect();
-        let old = self.random.pick(&live).filter(|_| live.len() > 12 || self.random.chance(40)).copied();
-        let workload = old.map_or_else(|| name(&format!("w-{}", self.random.below(24))), |old| old.name.clone());
+        let old =
+            self.random.pick(&live).filter(|_| live.len() > 12 || self.random.chance(40)).copied();
+        let workload = old
+            .map_or_else(|| name(&format!("w-{}", self.random.below(24))), |old| old.name.clone());
         let mut wanted = self.spec();
         if let Some(old) = old {
             wanted.mode = old.spec.mode.clone();
@@ -657,8 +774,14 @@ impl Generator {
         let expect = self.random.chance(4).then_some(Hash([9; 32]));
         let organisation = name("kost");
         let emergency = self.random.chance(50).then(|| self.text());
-        let command =
-            Command::ApplyWorkload { name: workload, organisation, customer, spec: wanted, expect, emergency };
+        let command = Command::ApplyWorkload {
+            name: workload,
+            organisation,
+            customer,
+            spec: wanted,
+            expect,
+            emergency,
+        };
         (scenario.ada(), command)
     }
 
@@ -666,7 +789,8 @@ impl Generator {
         let (_, site) = self.site();
         let state = &scenario.federation.state;
         let presence = state.presence(&site).map(|presence| &presence.value);
-        let (number, lost) = presence.map_or((0, false), |presence| (presence.number, presence.lost));
+        let (number, lost) =
+            presence.map_or((0, false), |presence| (presence.number, presence.lost));
 
         let mut finding = if self.random.chance(35) {
             let cluster: ClusterName = name(&format!("c-{site}"));
@@ -684,7 +808,8 @@ impl Generator {
         if self.random.chance(5) {
             match &mut finding {
                 VoterFinding::LeaseEnded { generation, .. } => *generation += 1,
-                VoterFinding::Unreachable { presence, .. } | VoterFinding::Returned { presence, .. } => *presence += 1,
+                VoterFinding::Unreachable { presence, .. }
+                | VoterFinding::Returned { presence, .. } => *presence += 1,
             }
         }
 
@@ -711,17 +836,27 @@ impl Generator {
     fn open_lease(&mut self, scenario: &Scenario) -> Command {
         let state = &scenario.federation.state;
         let closed = state.leases().map(|lease| &lease.value).filter(|lease| !lease.open);
-        let closed: Vec<_> = closed.filter(|lease| state.cluster(&lease.cluster).is_some()).collect();
+        let closed: Vec<_> =
+            closed.filter(|lease| state.cluster(&lease.cluster).is_some()).collect();
         let cluster = match self.random.pick(&closed) {
             Some(lease) if self.random.chance(80) => lease.cluster.clone(),
             _ => self.any_cluster(state),
         };
-        let (last, open) = state.lease(&cluster).map_or((0, false), |lease| (lease.value.generation, lease.value.open));
+        let (last, open) = state
+            .lease(&cluster)
+            .map_or((0, false), |lease| (lease.value.generation, lease.value.open));
         let refuses = if open { self.random.chance(90) } else { self.random.chance(4) };
-        let finding =
-            VoterFinding::LeaseEnded { cluster: cluster.clone(), generation: last + u64::from(self.random.chance(5)) };
-        let refusal = refuses.then(|| scenario.signed(&finding, self.random.below(3), scenario.membership()));
-        Command::OpenLease { cluster, generation: last + 1 + u64::from(self.random.chance(3)), refusal }
+        let finding = VoterFinding::LeaseEnded {
+            cluster: cluster.clone(),
+            generation: last + u64::from(self.random.chance(5)),
+        };
+        let refusal =
+            refuses.then(|| scenario.signed(&finding, self.random.below(3), scenario.membership()));
+        Command::OpenLease {
+            cluster,
+            generation: last + 1 + u64::from(self.random.chance(3)),
+            refusal,
+        }
     }
 
     fn report(&mut self, state: &State) -> Option<(Signer, Command)> {

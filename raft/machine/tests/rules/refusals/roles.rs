@@ -5,7 +5,8 @@ use super::*;
 #[test]
 fn authors_without_the_needed_role_are_refused() {
     let (mut federation, author) = federation();
-    let (coordinator, node, ada) = (federation.coordinator(0), federation.founders.node.clone(), federation.ada());
+    let (coordinator, node, ada) =
+        (federation.coordinator(0), federation.founders.node.clone(), federation.ada());
     let key = federation.ring.p256().key;
     let user = name("chef");
     let in_amt = "a user with the role administrator in organisation amt";
@@ -14,22 +15,40 @@ fn authors_without_the_needed_role_are_refused() {
         (&author, organisation("neu", &key), "a coordinator"),
         (&node, Command::SuspendOrganisation { name: name("amt") }, "a coordinator"),
         (&author, Command::Approve { subject: sha256(b"x") }, "a coordinator"),
-        (&node, Command::Propose { action: Action::ReplaceVoter { lost: NodeId(1) } }, "a coordinator"),
-        (&ada, Command::CreateUser { organisation: name("amt"), user: name("neu"), key: key.clone() }, in_amt),
+        (
+            &node,
+            Command::Propose { action: Action::ReplaceVoter { lost: NodeId(1) } },
+            "a coordinator",
+        ),
+        (
+            &ada,
+            Command::CreateUser { organisation: name("amt"), user: name("neu"), key: key.clone() },
+            in_amt,
+        ),
         (&coordinator, Command::DeleteUser { organisation: name("amt"), user }, in_amt),
         (
             &node,
             Command::UpdateSite { site: name("nord"), land: name("DE-HH") },
             "a user with the role plattformbetreiber for site nord",
         ),
-        (&author, Command::RemoveNode { node: NodeId(1) }, "a user with the role plattformbetreiber for site nord"),
-        (&coordinator, Command::RemoveNode { node: NodeId(9) }, "a user with the role plattformbetreiber"),
+        (
+            &author,
+            Command::RemoveNode { node: NodeId(1) },
+            "a user with the role plattformbetreiber for site nord",
+        ),
+        (
+            &coordinator,
+            Command::RemoveNode { node: NodeId(9) },
+            "a user with the role plattformbetreiber",
+        ),
         (&coordinator, harmless(), "a user with the role cloud-service-anbieter"),
     ];
 
     for (who, command, wanted) in cases {
         match federation.refused(who, command.clone()) {
-            Refusal::NotAuthorised { needed, .. } => assert_eq!(needed.to_string(), wanted, "{command:?}"),
+            Refusal::NotAuthorised { needed, .. } => {
+                assert_eq!(needed.to_string(), wanted, "{command:?}")
+            }
             other => panic!("{command:?}: {other:?}"),
         }
     }
@@ -46,19 +65,32 @@ fn role_counts_only_where_it_was_given() {
     let eva = federation.ring.p256();
     let (organisation, user) = (name("amt"), name("eva"));
     federation.act(&author, Command::CreateUser { organisation, user, key: eva.key.clone() });
-    let move_to = |site: &str, land: &str| Command::UpdateSite { site: name(site), land: name(land) };
+    let move_to =
+        |site: &str, land: &str| Command::UpdateSite { site: name(site), land: name(land) };
 
-    assert!(matches!(federation.refused(&eva, move_to("west", "DE-HE")), Refusal::NotAuthorised { .. }));
+    assert!(matches!(
+        federation.refused(&eva, move_to("west", "DE-HE")),
+        Refusal::NotAuthorised { .. }
+    ));
 
     federation.bind(&author, "amt", "eva", UserRole::Plattformbetreiber, &["west"]);
     federation.act(&eva, move_to("west", "DE-HE"));
-    assert!(matches!(federation.refused(&eva, move_to("ost", "DE-HE")), Refusal::NotAuthorised { .. }));
+    assert!(matches!(
+        federation.refused(&eva, move_to("ost", "DE-HE")),
+        Refusal::NotAuthorised { .. }
+    ));
     federation.bind(&author, "amt", "eva", UserRole::Plattformbetreiber, &[]);
     federation.act(&eva, move_to("ost", "DE-HE"));
 
     let (organisation, user) = (name("amt"), name("eva"));
-    federation.act(&author, Command::UnbindRole { organisation, user, role: UserRole::Plattformbetreiber });
-    assert!(matches!(federation.refused(&eva, move_to("west", "DE-BY")), Refusal::NotAuthorised { .. }));
+    federation.act(
+        &author,
+        Command::UnbindRole { organisation, user, role: UserRole::Plattformbetreiber },
+    );
+    assert!(matches!(
+        federation.refused(&eva, move_to("west", "DE-BY")),
+        Refusal::NotAuthorised { .. }
+    ));
 
     // A role that is limited to sites does not count for the organisation as a whole.
     federation.bind(&author, "amt", "eva", UserRole::CloudServiceAnbieter, &["west"]);
@@ -115,7 +147,11 @@ fn user_roles_depend_on_the_organisations_roles() {
             let always = matches!(user_role, U::Administrator | U::Auditor);
             let outcome = federation.try_to(&administrator, bind);
             let accepted = matches!(outcome, Outcome::Accepted(_));
-            assert_eq!(accepted, always || may.contains(&user_role), "{role:?} gives {user_role:?}: {outcome:?}");
+            assert_eq!(
+                accepted,
+                always || may.contains(&user_role),
+                "{role:?} gives {user_role:?}: {outcome:?}"
+            );
         }
     }
 }

@@ -77,9 +77,13 @@ fn gap_of_100_days_is_split_between_its_months() {
         lose_quorum(&mut market, 100 * DAY);
         market.do_due_work();
 
-        let all = ["2027-04", "2027-05", "2027-06", "2027-07", "2027-08"].map(|text| market.statement(text));
+        let all = ["2027-04", "2027-05", "2027-06", "2027-07", "2027-08"]
+            .map(|text| market.statement(text));
         let lost = all.each_ref().map(|one| one.unmeasured_millis + one.downtime_millis);
-        assert_eq!((&lost[1..4], lost.iter().sum()), (&[31 * DAY, 30 * DAY, 31 * DAY][..], 100 * DAY));
+        assert_eq!(
+            (&lost[1..4], lost.iter().sum()),
+            (&[31 * DAY, 30 * DAY, 31 * DAY][..], 100 * DAY)
+        );
         assert_eq!((all[2].closed, all[2].availability), (true, availability));
     }
 }
@@ -112,7 +116,8 @@ fn quiet_federation_with_elections_has_no_gap() {
     let mut market = active(7, EXCLUSIVE);
     let (before, mut entries) = (market.statement("2027-04"), 0);
     for round in 0..1800 {
-        // The leader looks for due work every 2 s. Now and then, 40 s pass until there is a new leader.
+        // The leader looks for due work every 2 s. Now and then, 40 s pass until there is a new
+        // leader.
         market.scenario.federation.clock += if round % 89 == 88 { 40_000 } else { 2_000 };
         entries += market.do_due_work();
     }
@@ -169,14 +174,18 @@ fn many_orders_count_a_gap_in_batches() {
         let access = OrderStep::SetAccess { access: market.sealed(&["kost", "b"]) };
         for step in [market.placing("s", &[]), access, OrderStep::Provided {}] {
             let author = market.author(&step);
-            market.scenario.federation.act(&author, Command::Order { name: name(&format!("db-{number}")), step });
+            market
+                .scenario
+                .federation
+                .act(&author, Command::Order { name: name(&format!("db-{number}")), step });
         }
     }
     lose_quorum(&mut market, HOUR);
     assert_eq!(market.do_due_work(), 2);
 
     // The shared workload has no ready copy, but each statement must reach the end of the gap.
-    let all: Vec<_> = market.scenario.federation.state.statements().map(|held| missing(&held.value)).collect();
+    let all: Vec<_> =
+        market.scenario.federation.state.statements().map(|held| missing(&held.value)).collect();
     assert_eq!(all.len(), CLOSING_BATCH + 1);
     assert!(all.iter().all(|(unmeasured, down)| unmeasured + down >= HOUR), "{all:?}");
 }
@@ -188,7 +197,16 @@ fn statements_of_format_6_keep_their_bytes() {
     for one in [market.statement("2027-04"), market.statement("2027-05")] {
         let names = (&one.order, one.month, &one.customer, &one.provider, &one.entry);
         let times = (one.measured_millis, one.planned_downtime_millis, one.downtime_millis);
-        let fields = (names, one.closed, one.until, &one.lines, one.total, times, one.availability, &one.meter);
+        let fields = (
+            names,
+            one.closed,
+            one.until,
+            &one.lines,
+            one.total,
+            times,
+            one.availability,
+            &one.meter,
+        );
         let bytes = postcard::to_stdvec(&fields).unwrap();
         assert_eq!(postcard::to_stdvec(&one).unwrap(), bytes);
         assert_eq!(postcard::from_bytes::<MonthlyStatement>(&bytes).unwrap(), one);
@@ -215,12 +233,19 @@ fn announced_absence_is_planned_downtime_for_an_exclusive_workload() {
     for (mode, minutes) in [(EXCLUSIVE, 1), (PARALLEL, 0)] {
         let mut market = active(7, mode);
         let scenario = &mut market.scenario;
-        let placed =
-            scenario.federation.state.placements().flat_map(|held| &held.value.copies).find(|copy| copy.epoch > 0);
+        let placed = scenario
+            .federation
+            .state
+            .placements()
+            .flat_map(|held| &held.value.copies)
+            .find(|copy| copy.epoch > 0);
         let cluster = placed.unwrap().cluster.as_str();
-        let site = ["c-nord", "c-site-b", "c-site-c"].iter().position(|one| *one == cluster).unwrap();
+        let site =
+            ["c-nord", "c-site-b", "c-site-c"].iter().position(|one| *one == cluster).unwrap();
 
-        scenario.federation.act(&scenario.chefs[site].clone(), crate::absences::accepting(scenario, site, 5));
+        scenario
+            .federation
+            .act(&scenario.chefs[site].clone(), crate::absences::accepting(scenario, site, 5));
         scenario.federation.clock += 60_000;
         scenario.federation.act(&scenario.node(0), crate::absences::back(scenario, site));
 

@@ -2,13 +2,18 @@
 
 use std::collections::BTreeSet;
 
-use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyIdMethod, KeyUsagePurpose, SerialNumber};
+use rcgen::{
+    BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyIdMethod, KeyUsagePurpose,
+    SerialNumber,
+};
 use verbund_identity::batch::{build, leaf_hash};
 use verbund_identity::envelope::{BATCH_TYPE, STATEMENT_TYPE, pae};
 use verbund_identity::genesis::{FirstOrganisation, FirstSite};
 use verbund_identity::{Authentication, Envelope, Genesis, Precondition, Statement, sha256};
 use verbund_machine::{Entry, LogId};
-use verbund_model::resource::{Address, AdmissionRequest, CoordinatorSet, Der, Millis, OrgRole, Proofs};
+use verbund_model::resource::{
+    Address, AdmissionRequest, CoordinatorSet, Der, Millis, OrgRole, Proofs,
+};
 use verbund_model::{Command, Document, FederationId, KeyId, SiteName};
 
 use super::keys::Signer;
@@ -39,7 +44,8 @@ pub fn ca_params(common_name: &str, path_len: Option<u8>, end: i32) -> Certifica
     let mut params = CertificateParams::default();
     params.distinguished_name = rcgen::DistinguishedName::new();
     params.distinguished_name.push(DnType::CommonName, common_name);
-    params.is_ca = IsCa::Ca(path_len.map_or(BasicConstraints::Unconstrained, BasicConstraints::Constrained));
+    params.is_ca =
+        IsCa::Ca(path_len.map_or(BasicConstraints::Unconstrained, BasicConstraints::Constrained));
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
     params.serial_number = Some(SerialNumber::from(7_u64));
     params.key_identifier_method = KeyIdMethod::PreSpecified(vec![1; 20]);
@@ -92,7 +98,8 @@ pub const ALL_ROLES: [OrgRole; 9] = [
 ];
 
 impl Founders {
-    /// Returns a genesis with the organisation `kost`, its administrator `ada`, and the site `nord` in Niedersachsen.
+    /// Returns a genesis with the organisation `kost`, its administrator `ada`, and the site `nord`
+    /// in Niedersachsen.
     pub fn genesis(&self, threshold: u32) -> Genesis {
         Genesis {
             v: 1,
@@ -133,7 +140,14 @@ pub struct Statements {
 }
 
 impl Statements {
-    pub fn statement(&self, author: &KeyId, session: u64, sequence: u64, now: Millis, command: Command) -> Statement {
+    pub fn statement(
+        &self,
+        author: &KeyId,
+        session: u64,
+        sequence: u64,
+        now: Millis,
+        command: Command,
+    ) -> Statement {
         Statement::new((self.federation, 0), *author, (session, sequence), now + 60_000, command)
     }
 }
@@ -150,7 +164,8 @@ pub fn signed(author: &Signer, payload: Vec<u8>) -> Envelope {
 
 /// Returns each payload in an envelope, all under one signature.
 pub fn batch(author: &Signer, payloads: &[Vec<u8>]) -> Vec<Envelope> {
-    let leaves: Vec<_> = payloads.iter().map(|payload| leaf_hash(&pae(STATEMENT_TYPE, payload))).collect();
+    let leaves: Vec<_> =
+        payloads.iter().map(|payload| leaf_hash(&pae(STATEMENT_TYPE, payload))).collect();
     let (root, proofs) = build(&leaves).unwrap();
     let signature = author.sign(&pae(BATCH_TYPE, &root.0));
     let envelope = |(payload, proof): (&Vec<u8>, _)| Envelope {

@@ -35,7 +35,10 @@ impl Signer {
         scalar[31] = number;
         let secret = p256::ecdsa::SigningKey::from_slice(&scalar).unwrap();
         let point = secret.verifying_key().to_sec1_point(false);
-        Self::new(PublicKey::from_point(Algorithm::P256, point.as_bytes()).unwrap(), Secret::Real256(secret))
+        Self::new(
+            PublicKey::from_point(Algorithm::P256, point.as_bytes()).unwrap(),
+            Secret::Real256(secret),
+        )
     }
 
     /// Returns a real P-384 key that is derived from a small scalar.
@@ -44,7 +47,10 @@ impl Signer {
         scalar[47] = number;
         let secret = p384::ecdsa::SigningKey::from_slice(&scalar).unwrap();
         let point = secret.verifying_key().to_sec1_point(false);
-        Self::new(PublicKey::from_point(Algorithm::P384, point.as_bytes()).unwrap(), Secret::Real384(secret))
+        Self::new(
+            PublicKey::from_point(Algorithm::P384, point.as_bytes()).unwrap(),
+            Secret::Real384(secret),
+        )
     }
 
     /// Returns the signature as raw `r ‖ s`, with a low `s`.
@@ -67,7 +73,8 @@ impl Signer {
     }
 }
 
-/// Creates cheap keys. Each is the last point plus the generator, so all are on their curve and none is repeated.
+/// Creates cheap keys. Each is the last point plus the generator, so all are on their curve and
+/// none is repeated.
 pub struct Keyring {
     next256: p256::ProjectivePoint,
     next384: p384::ProjectivePoint,
@@ -84,22 +91,32 @@ impl Keyring {
     pub fn p256(&mut self) -> Signer {
         self.next256 += p256::ProjectivePoint::GENERATOR;
         let point = self.next256.to_affine().to_sec1_point(false);
-        Signer::new(PublicKey::from_point(Algorithm::P256, point.as_bytes()).unwrap(), Secret::Cheap)
+        Signer::new(
+            PublicKey::from_point(Algorithm::P256, point.as_bytes()).unwrap(),
+            Secret::Cheap,
+        )
     }
 
     pub fn p384(&mut self) -> Signer {
         self.next384 += p384::ProjectivePoint::GENERATOR;
         let point = self.next384.to_affine().to_sec1_point(false);
-        Signer::new(PublicKey::from_point(Algorithm::P384, point.as_bytes()).unwrap(), Secret::Cheap)
+        Signer::new(
+            PublicKey::from_point(Algorithm::P384, point.as_bytes()).unwrap(),
+            Secret::Cheap,
+        )
     }
 }
 
-/// Returns two hashes of key and message in the form of a signature. Both are below the order and not zero, and the
-/// second is below half the order.
+/// Returns two hashes of key and message in the form of a signature. Both are below the order and
+/// not zero, and the second is below half the order.
 fn cheap_signature(key: &PublicKey, message: &[u8]) -> Vec<u8> {
     let half = key.algorithm().coordinate_len();
     let part = |which: &[u8]| {
-        let digest = Sha256::new().chain_update(which).chain_update(key.point()).chain_update(message).finalize();
+        let digest = Sha256::new()
+            .chain_update(which)
+            .chain_update(key.point())
+            .chain_update(message)
+            .finalize();
         let mut part = vec![0x55; half];
         part[half - 31..].copy_from_slice(&digest[..31]);
         part[0] = 1;
@@ -108,8 +125,8 @@ fn cheap_signature(key: &PublicKey, message: &[u8]) -> Vec<u8> {
     [part(b"r"), part(b"s")].concat()
 }
 
-/// Verifies signatures of real keys with the reference verifier, and caches the results. Verifies signatures of cheap
-/// keys by their own rule.
+/// Verifies signatures of real keys with the reference verifier, and caches the results. Verifies
+/// signatures of cheap keys by their own rule.
 #[derive(Default)]
 pub struct TestVerifier {
     real: BTreeSet<KeyId>,
@@ -128,7 +145,9 @@ impl TestVerifier {
             hasher.update(part);
         }
         let mut known = self.known.lock().unwrap();
-        *known.entry(hasher.finalize().into()).or_insert_with(|| PureVerifier.verify(key, message, signature))
+        *known
+            .entry(hasher.finalize().into())
+            .or_insert_with(|| PureVerifier.verify(key, message, signature))
     }
 }
 
@@ -159,8 +178,12 @@ impl rcgen::SigningKey for Signer {
     fn sign(&self, message: &[u8]) -> Result<Vec<u8>, rcgen::Error> {
         let raw = Signer::sign(self, message);
         Ok(match self.key.algorithm() {
-            Algorithm::P256 => p256::ecdsa::Signature::from_slice(&raw).unwrap().to_der().as_bytes().to_vec(),
-            Algorithm::P384 => p384::ecdsa::Signature::from_slice(&raw).unwrap().to_der().as_bytes().to_vec(),
+            Algorithm::P256 => {
+                p256::ecdsa::Signature::from_slice(&raw).unwrap().to_der().as_bytes().to_vec()
+            }
+            Algorithm::P384 => {
+                p384::ecdsa::Signature::from_slice(&raw).unwrap().to_der().as_bytes().to_vec()
+            }
         })
     }
 }

@@ -1,4 +1,5 @@
-//! SplitMix64 (Steele, Lea, Flood 2014). It returns the same numbers on every platform and in every release.
+//! SplitMix64 (Steele, Lea, Flood 2014). It returns the same numbers on every platform and in every
+//! release.
 
 pub struct Random(u64);
 

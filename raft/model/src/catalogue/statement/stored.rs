@@ -1,7 +1,9 @@
-//! The two forms of a [`MonthlyStatement`]: JSON, and the binary form of snapshots and of the state's hash.
+//! The two forms of a [`MonthlyStatement`]: JSON, and the binary form of snapshots and of the
+//! state's hash.
 //!
-//! The binary form has no names of fields, so it cannot get optional ones. A statement with unmeasured time stores it in a
-//! third variant of its meter. All other statements keep their bytes.
+//! The binary form has no names of fields, so it cannot get optional ones. A statement with
+//! unmeasured time stores it in a third variant of its meter. All other statements keep their
+//! bytes.
 
 use std::borrow::Cow;
 

@@ -21,7 +21,9 @@ fn rejects_each_kind_of_downgrade() {
     let hybrid = profile(2, &[HYBRID]);
     assert_eq!(hybrid.rises_from(&default), Ok(()));
 
-    let refused = |new: &[Group], old: &CryptoProfile| profile(old.version + 1, new).rises_from(old).unwrap_err();
+    let refused = |new: &[Group], old: &CryptoProfile| {
+        profile(old.version + 1, new).rises_from(old).unwrap_err()
+    };
     let weaker = |added: Group, strongest: Group| NotUpwards::Weaker {
         field,
         added: added.to_string(),
@@ -29,15 +31,24 @@ fn rejects_each_kind_of_downgrade() {
     };
 
     assert_eq!(refused(&[HYBRID, P384], &hybrid), weaker(P384, HYBRID));
-    assert_eq!(refused(&[P384, P256], &default), NotUpwards::Dropped { field, dropped: HYBRID.to_string() });
+    assert_eq!(
+        refused(&[P384, P256], &default),
+        NotUpwards::Dropped { field, dropped: HYBRID.to_string() }
+    );
     assert_eq!(refused(&[], &default), NotUpwards::Empty { field });
     let wanted = vec![HYBRID.to_string(), P256.to_string()];
-    assert_eq!(refused(&[P256, HYBRID], &default), NotUpwards::Order { field, wanted: wanted.clone() });
+    assert_eq!(
+        refused(&[P256, HYBRID], &default),
+        NotUpwards::Order { field, wanted: wanted.clone() }
+    );
     assert_eq!(refused(&[HYBRID, HYBRID, P256], &default), NotUpwards::Order { field, wanted });
 
     for version in [0, 1, 3] {
         let refused = profile(version, &[HYBRID]).rises_from(&default).unwrap_err();
-        assert_eq!((refused.field(), &refused), ("version", &NotUpwards::Version { found: version, wanted: 2 }));
+        assert_eq!(
+            (refused.field(), &refused),
+            ("version", &NotUpwards::Version { found: version, wanted: 2 })
+        );
     }
 
     // A profile without the strongest group can get stronger, but not weaker.
@@ -49,13 +60,21 @@ fn rejects_each_kind_of_downgrade() {
 #[test]
 fn suites_and_author_keys_only_get_stronger() {
     let default = CryptoProfile::default();
-    let suites = |suites: &[Suite]| CryptoProfile { version: 2, suites: suites.to_vec(), ..default.clone() };
+    let suites =
+        |suites: &[Suite]| CryptoProfile { version: 2, suites: suites.to_vec(), ..default.clone() };
     assert_eq!(suites(&[Suite::Aes256]).rises_from(&default), Ok(()));
     assert_eq!(suites(&[Suite::Aes128]).rises_from(&default).unwrap_err().field(), "suites");
-    let authors = |authors: &[Algorithm]| CryptoProfile { version: 2, authors: authors.to_vec(), ..default.clone() };
+    let authors = |authors: &[Algorithm]| CryptoProfile {
+        version: 2,
+        authors: authors.to_vec(),
+        ..default.clone()
+    };
     assert_eq!(authors(&[Algorithm::P384, Algorithm::P256]).rises_from(&default), Ok(()));
     assert_eq!(authors(&[Algorithm::P384]).rises_from(&default), Ok(()));
-    assert_eq!(authors(&[]).rises_from(&default), Err(NotUpwards::Empty { field: ProfileField::Authors }));
+    assert_eq!(
+        authors(&[]).rises_from(&default),
+        Err(NotUpwards::Empty { field: ProfileField::Authors })
+    );
 }
 
 /// Returns every list of groups, including those in the wrong order.
@@ -70,8 +89,8 @@ fn lists() -> Vec<Vec<Group>> {
     lists
 }
 
-/// Follows every sequence of profiles that the rule allows, from every valid profile. No algorithm gets weaker, and none
-/// that was dropped returns.
+/// Follows every sequence of profiles that the rule allows, from every valid profile. No algorithm
+/// gets weaker, and none that was dropped returns.
 #[test]
 fn no_sequence_of_profiles_gets_weaker() {
     let (lists, mut walked, mut risen) = (lists(), 0_u32, 0_u32);
@@ -93,8 +112,12 @@ fn no_sequence_of_profiles_gets_weaker() {
                 assert!(list.iter().min() >= old.groups.iter().min(), "{way:?} {list:?}");
                 assert!(list.iter().max() >= old.groups.iter().max(), "{way:?} {list:?}");
                 for (at, before) in way.iter().enumerate() {
-                    let given_up = before.iter().filter(|one| way[at + 1..].iter().any(|later| !later.contains(one)));
-                    given_up.for_each(|one| assert!(!list.contains(one), "{one} returns: {way:?} {list:?}"));
+                    let given_up = before
+                        .iter()
+                        .filter(|one| way[at + 1..].iter().any(|later| !later.contains(one)));
+                    given_up.for_each(|one| {
+                        assert!(!list.contains(one), "{one} returns: {way:?} {list:?}")
+                    });
                 }
 
                 ways.push([way.clone(), vec![list.clone()]].concat());
@@ -120,6 +143,9 @@ fn names_parse_in_any_case() {
     let error = "x25519".parse::<Group>().unwrap_err().to_string();
     assert!(error.contains("x25519") && error.contains("secp384r1"), "{error}");
     assert!(
-        serde_json::from_str::<CryptoProfile>(r#"{"version":1,"groups":[],"suites":[],"authors":[],"x":1}"#).is_err()
+        serde_json::from_str::<CryptoProfile>(
+            r#"{"version":1,"groups":[],"suites":[],"authors":[],"x":1}"#
+        )
+        .is_err()
     );
 }

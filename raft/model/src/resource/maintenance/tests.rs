@@ -13,7 +13,11 @@ fn at(text: &str) -> Millis {
 }
 
 fn window(days: &[Weekday], from: &str, to: &str) -> Window {
-    Window { days: days.iter().copied().collect(), from: from.parse().unwrap(), to: to.parse().unwrap() }
+    Window {
+        days: days.iter().copied().collect(),
+        from: from.parse().unwrap(),
+        to: to.parse().unwrap(),
+    }
 }
 
 fn weekend() -> Window {
@@ -21,15 +25,19 @@ fn weekend() -> Window {
 }
 
 fn freeze(from: &str, to: &str) -> Freeze {
-    Freeze { from: from.parse().unwrap(), to: to.parse().unwrap(), reason: "Jahreswechsel".to_owned() }
+    Freeze {
+        from: from.parse().unwrap(),
+        to: to.parse().unwrap(),
+        reason: "Jahreswechsel".to_owned(),
+    }
 }
 
 fn open(windows: Vec<Window>, freezes: Vec<Freeze>) -> Maintenance {
     Maintenance { windows, freezes }
 }
 
-/// The windows here contain the whole hour that is skipped or doubled, so the local time alone decides whether they are
-/// open.
+/// The windows here contain the whole hour that is skipped or doubled, so the local time alone
+/// decides whether they are open.
 #[test]
 fn windows_follow_local_time() {
     let zone = TimeZoneDatabase::bundled().get("Europe/Berlin").unwrap();
@@ -39,7 +47,9 @@ fn windows_follow_local_time() {
     let mut counted = [0; 3];
 
     for time in (from..to).step_by(20 * 60_000) {
-        let shown = Timestamp::from_millisecond(i64::try_from(time).unwrap()).unwrap().to_zoned(zone.clone());
+        let shown = Timestamp::from_millisecond(i64::try_from(time).unwrap())
+            .unwrap()
+            .to_zoned(zone.clone());
         let (weekday, hour) = (shown.weekday().to_monday_zero_offset(), shown.hour());
         let wanted = [
             (matches!(weekday, 5 | 6) && hour >= 22) || (matches!(weekday, 6 | 0) && hour < 4),
@@ -65,7 +75,8 @@ fn window_with_the_skipped_hour_is_an_hour_shorter() {
         night.on(local::day_at(at("2026-03-28T12:00:00Z"))),
         Some((at("2026-03-28T21:00:00Z"), at("2026-03-29T02:00:00Z")))
     );
-    // A window that begins within the gap begins at its end. A window within the gap does not open in that week.
+    // A window that begins within the gap begins at its end. A window within the gap does not open
+    // in that week.
     let sunday = local::day_at(at("2026-03-29T12:00:00Z"));
     let begins = window(&[Weekday::Sun], "02:30", "04:00");
     assert_eq!(begins.on(sunday), Some((at("2026-03-29T01:00:00Z"), at("2026-03-29T02:00:00Z"))));
@@ -85,7 +96,8 @@ fn window_with_the_doubled_hour_is_an_hour_longer() {
         ("01:00", "04:00", "2026-10-24T23:00:00Z", "2026-10-25T03:00:00Z"),
         ("02:00", "03:00", "2026-10-25T00:00:00Z", "2026-10-25T02:00:00Z"),
         ("02:30", "04:00", "2026-10-25T00:30:00Z", "2026-10-25T03:00:00Z"),
-        // The window ends when the clock first shows its end, and does not open again when that time repeats.
+        // The window ends when the clock first shows its end, and does not open again when that
+        // time repeats.
         ("01:00", "02:30", "2026-10-24T23:00:00Z", "2026-10-25T00:30:00Z"),
         ("02:15", "02:45", "2026-10-25T00:15:00Z", "2026-10-25T00:45:00Z"),
     ];
@@ -93,7 +105,11 @@ fn window_with_the_doubled_hour_is_an_hour_longer() {
         let window = window(&[Weekday::Sun], from, to);
         assert_eq!(window.on(sunday), Some((at(begins), at(ends))), "{from} to {to}");
         for time in (at("2026-10-24T22:00:00Z")..at("2026-10-25T23:00:00Z")).step_by(60_000) {
-            assert_eq!(window.is_open(time), (at(begins)..at(ends)).contains(&time), "{from} to {to}");
+            assert_eq!(
+                window.is_open(time),
+                (at(begins)..at(ends)).contains(&time),
+                "{from} to {to}"
+            );
         }
     }
 }
@@ -111,7 +127,8 @@ fn freeze_includes_its_last_day() {
 #[test]
 fn next_open_satisfies_all_windows_and_freezes() {
     let workload = open(vec![weekend()], vec![]);
-    let organisation = open(vec![], vec![freeze("2026-12-18", "2027-01-06"), freeze("2027-01-07", "2027-01-09")]);
+    let organisation =
+        open(vec![], vec![freeze("2026-12-18", "2027-01-06"), freeze("2027-01-07", "2027-01-09")]);
     let site = open(vec![window(&[Weekday::Sun], "00:00", "06:00")], vec![]);
     let all = [&workload, &organisation, &site];
     let now = at("2026-12-20T12:00:00Z");
@@ -132,8 +149,10 @@ fn next_open_satisfies_all_windows_and_freezes() {
 /// Checks every minute before the returned time, also over changes of the clocks.
 #[test]
 fn next_open_is_the_earliest_open_time() {
-    let all =
-        open(vec![weekend(), window(&[Weekday::Wed], "02:30", "02:50")], vec![freeze("2026-10-24", "2026-10-24")]);
+    let all = open(
+        vec![weekend(), window(&[Weekday::Wed], "02:30", "02:50")],
+        vec![freeze("2026-10-24", "2026-10-24")],
+    );
     for start in ["2026-03-24T00:00:00Z", "2026-10-20T00:00:00Z", "2026-12-28T00:00:00Z"] {
         let mut time = at(start);
         let mut next = next_open(&[&all], time).unwrap();

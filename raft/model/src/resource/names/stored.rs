@@ -1,7 +1,7 @@
 //! The two forms of a [`DnsZone`]: JSON, and the binary form of snapshots and of the state's hash.
 //!
-//! The binary form has no names of fields, so it cannot get optional ones. A zone with ACME aliases stores them in a third
-//! variant of its `updates`. All other zones keep their bytes.
+//! The binary form has no names of fields, so it cannot get optional ones. A zone with ACME aliases
+//! stores them in a third variant of its `updates`. All other zones keep their bytes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -53,7 +53,8 @@ impl<'de> Deserialize<'de> for DnsZone {
             return Self::deserialize(deserializer);
         }
 
-        let Stored { name, organisations, network, servers, updates } = Stored::deserialize(deserializer)?;
+        let Stored { name, organisations, network, servers, updates } =
+            Stored::deserialize(deserializer)?;
         let (updates, acme_aliases) = match updates {
             StoredUpdates::None => (None, Aliases::new()),
             StoredUpdates::Some(updates) => (Some(updates), Aliases::new()),
@@ -63,8 +64,11 @@ impl<'de> Deserialize<'de> for DnsZone {
     }
 }
 
-/// Refuses an empty value. Earlier releases refuse the field even then, and all replicas must give the same answer.
-pub(super) fn some_aliases<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Aliases, D::Error> {
+/// Refuses an empty value. Earlier releases refuse the field even then, and all replicas must give
+/// the same answer.
+pub(super) fn some_aliases<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Aliases, D::Error> {
     let aliases = Aliases::deserialize(deserializer)?;
     if aliases.is_empty() {
         return Err(de::Error::custom("acmeAliases must not be empty; leave the field out"));

@@ -1,7 +1,8 @@
-//! The two forms of a [`WorkloadSpec`]: JSON, and the binary form of snapshots and of the state's hash.
+//! The two forms of a [`WorkloadSpec`]: JSON, and the binary form of snapshots and of the state's
+//! hash.
 //!
-//! The binary form has no names of fields, so it cannot get optional ones. A workload with `data` or `names` stores them in
-//! a third variant of its mode. All other workloads keep their bytes.
+//! The binary form has no names of fields, so it cannot get optional ones. A workload with `data`
+//! or `names` stores them in a third variant of its mode. All other workloads keep their bytes.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -43,9 +44,11 @@ impl Serialize for WorkloadSpec {
         }
 
         let mode = match self.mode {
-            _ if self.has_data_or_names() => {
-                StoredMode::Served(self.mode.clone(), Cow::Borrowed(&self.data), Cow::Borrowed(&self.names))
-            }
+            _ if self.has_data_or_names() => StoredMode::Served(
+                self.mode.clone(),
+                Cow::Borrowed(&self.data),
+                Cow::Borrowed(&self.names),
+            ),
             Mode::Exclusive { fence } => StoredMode::Exclusive(fence),
             Mode::Parallel { copies } => StoredMode::Parallel(copies),
         };
@@ -100,14 +103,22 @@ impl<'de> Deserialize<'de> for WorkloadSpec {
     }
 }
 
-// Earlier releases refuse the fields `data` and `names`, even if they are empty. All replicas must give the same answer, so
-// these two functions refuse empty values.
+// Earlier releases refuse the fields `data` and `names`, even if they are empty. All replicas must
+// give the same answer, so these two functions refuse empty values.
 
-pub(super) fn some_data<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Data>, D::Error> {
+pub(super) fn some_data<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Option<Data>, D::Error> {
     Data::deserialize(deserializer).map(Some)
 }
 
-pub(super) fn some_names<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<ServedName>, D::Error> {
+pub(super) fn some_names<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Vec<ServedName>, D::Error> {
     let names = Vec::deserialize(deserializer)?;
-    if names.is_empty() { Err(de::Error::custom("names must not be empty; leave the field out")) } else { Ok(names) }
+    if names.is_empty() {
+        Err(de::Error::custom("names must not be empty; leave the field out"))
+    } else {
+        Ok(names)
+    }
 }

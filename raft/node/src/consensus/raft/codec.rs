@@ -1,5 +1,5 @@
-//! The format of entries and of a snapshot's metadata, on disk and between nodes: a version byte, then postcard.
-//! Commands are stored as they are, without a copy through a serialiser.
+//! The format of entries and of a snapshot's metadata, on disk and between nodes: a version byte,
+//! then postcard. Commands are stored as they are, without a copy through a serialiser.
 
 use std::collections::BTreeSet;
 
@@ -82,8 +82,11 @@ pub(crate) fn encode(payload: &Payload) -> Bytes {
             out.into()
         }
         Body::Membership(change) => {
-            let stored =
-                StoredChange { configs: change.get_joint_config().clone(), nodes: nodes(change), basis: payload.basis };
+            let stored = StoredChange {
+                configs: change.get_joint_config().clone(),
+                nodes: nodes(change),
+                basis: payload.basis,
+            };
             let mut out = vec![MEMBERSHIP];
             // Serialising sets of numbers into a growing vector cannot fail.
             out.extend(postcard::to_stdvec(&stored).unwrap_or_default());
@@ -101,20 +104,23 @@ pub(crate) fn encode(payload: &Payload) -> Bytes {
     }
 }
 
-/// Decodes an entry's content. A command refers to `bytes` and keeps them in memory, so it must not be stored. The
-/// store copies what it caches.
+/// Decodes an entry's content. A command refers to `bytes` and keeps them in memory, so it must not
+/// be stored. The store copies what it caches.
 pub(crate) fn decode(bytes: &Bytes) -> Result<Payload, CodecError> {
     let what = "the log entry";
     match bytes.split_first() {
         Some((&BLANK, [])) => Ok(Payload { body: Body::Blank, basis: 0 }),
-        Some((&COMMAND, _)) => Ok(Payload { body: Body::Command(Command(bytes.slice(1..))), basis: 0 }),
+        Some((&COMMAND, _)) => {
+            Ok(Payload { body: Body::Command(Command(bytes.slice(1..))), basis: 0 })
+        }
         Some((&MEMBERSHIP, rest)) => {
             let stored: StoredChange = exact(rest).map_err(|e| CodecError::new(what, e))?;
             let change = membership(stored.configs, stored.nodes)?;
             Ok(Payload { body: Body::Membership(change), basis: stored.basis })
         }
         Some((&FOUNDING, rest)) => {
-            let StoredFounding { change, directive } = exact(rest).map_err(|e| CodecError::new(what, e))?;
+            let StoredFounding { change, directive } =
+                exact(rest).map_err(|e| CodecError::new(what, e))?;
             let membership = membership(change.configs, change.nodes)?;
             Ok(Payload { body: Body::Founding { membership, directive }, basis: change.basis })
         }
@@ -171,10 +177,15 @@ mod tests {
 
     fn founding() -> Body {
         use verbund_model::resource::{Der, DirectiveSignature};
-        let signature =
-            DirectiveSignature { key: verbund_model::KeyId(verbund_model::Hash([5; 32])), signature: Der(vec![6]) };
+        let signature = DirectiveSignature {
+            key: verbund_model::KeyId(verbund_model::Hash([5; 32])),
+            signature: Der(vec![6]),
+        };
         let directive = SignedDirective { payload: Der(vec![7, 8]), signatures: vec![signature] };
-        Body::Founding { membership: Membership::new_with_defaults(vec![BTreeSet::from([9])], []), directive }
+        Body::Founding {
+            membership: Membership::new_with_defaults(vec![BTreeSet::from([9])], []),
+            directive,
+        }
     }
 
     #[test]
@@ -194,7 +205,8 @@ mod tests {
     fn encoded_bytes_are_golden() {
         assert_eq!(encode(&Payload { body: Body::Blank, basis: 0 })[..], [1]);
         assert_eq!(
-            encode(&Payload { body: Body::Command(Command(Bytes::from_static(b"ab"))), basis: 0 })[..],
+            encode(&Payload { body: Body::Command(Command(Bytes::from_static(b"ab"))), basis: 0 })
+                [..],
             *b"\x02ab"
         );
         let bytes = encode(&Payload { body: Body::Membership(change()), basis: 300 });
@@ -213,7 +225,8 @@ mod tests {
         let longer = [&bytes[..], &[0]].concat();
         assert!(decode(&longer.into()).is_err());
         // A voter that is not a member.
-        let stored = StoredChange { configs: vec![BTreeSet::from([1])], nodes: BTreeSet::new(), basis: 0 };
+        let stored =
+            StoredChange { configs: vec![BTreeSet::from([1])], nodes: BTreeSet::new(), basis: 0 };
         let mut bytes = vec![MEMBERSHIP];
         bytes.extend(postcard::to_stdvec(&stored).unwrap());
         assert!(decode(&bytes.into()).is_err());

@@ -17,8 +17,8 @@ pub struct Timing {
     pub image_interval: Duration,
     /// The state is also written after this many entries, if that is earlier.
     pub snapshot_entries: u64,
-    /// The number of entries that stay in the log although the state on disk covers them, for followers that are
-    /// slightly behind.
+    /// The number of entries that stay in the log although the state on disk covers them, for
+    /// followers that are slightly behind.
     pub kept_entries: u64,
     /// The maximum number of entries in a message to a follower.
     pub batch_entries: u64,
@@ -58,8 +58,8 @@ impl Timing {
             heartbeat_interval: millis(self.heartbeat),
             election_timeout_min: millis(self.election_min),
             election_timeout_max: millis(self.election_max),
-            // A leader without a quorum stops its heartbeats after two election timeouts, so that the others elect a
-            // new one (CheckQuorum).
+            // A leader without a quorum stops its heartbeats after two election timeouts, so that
+            // the others elect a new one (CheckQuorum).
             quorum_loss_probe_interval: Some(2 * millis(self.election_max)),
             enable_pre_vote: Some(true),
             // A restarted leader must win a new election (design 4).

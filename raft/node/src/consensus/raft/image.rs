@@ -1,5 +1,6 @@
-//! The image: the state on disk, in rows. Raft treats it as the newest snapshot. Building a snapshot writes the rows
-//! that have changed since the last one, in one transaction. So the image always matches one position of the log.
+//! The image: the state on disk, in rows. Raft treats it as the newest snapshot. Building a
+//! snapshot writes the rows that have changed since the last one, in one transaction. So the image
+//! always matches one position of the log.
 
 use std::fs;
 use std::io;
@@ -17,7 +18,8 @@ use crate::local::counters::Counters;
 
 /// The version of the rows, which is that of the state machine's records.
 const VERSION: u32 = snapshot::FORMAT as u32;
-/// The state's hash is verified before a write if this many entries were applied since the last check.
+/// The state's hash is verified before a write if this many entries were applied since the last
+/// check.
 const CHECK: u64 = 20_000;
 
 /// Why the image was not written. The previous one is unchanged.
@@ -34,7 +36,8 @@ pub(crate) enum WriteError {
 }
 
 impl WriteError {
-    /// Returns true if the node can continue after this error, for example because the disk was only full.
+    /// Returns true if the node can continue after this error, for example because the disk was
+    /// only full.
     const fn is_passing(&self) -> bool {
         match self {
             Self::Image(error) => matches!(error, ImageError::NoRoom { .. }),
@@ -52,19 +55,22 @@ struct Inner {
     image: Image,
     archive: Arc<Archive>,
     held: Mutex<Option<Snapshot>>,
-    /// The number of entries in the last state whose hash was verified. The lock is held while the image is written.
+    /// The number of entries in the last state whose hash was verified. The lock is held while the
+    /// image is written.
     checked: Mutex<u64>,
 }
 
 impl Durable {
     /// Opens the image of a store.
     ///
-    /// The image may have come from a leader just before the process ended, and the log may still have entries that it
-    /// replaces. The image contains only committed entries, so such a log is discarded. Raft would not start with it.
+    /// The image may have come from a leader just before the process ended, and the log may still
+    /// have entries that it replaces. The image contains only committed entries, so such a log is
+    /// discarded. Raft would not start with it.
     pub(crate) fn open(store: &Store, federation: &FederationId) -> io::Result<Self> {
         if let Some(old) = store.old_snapshots() {
             if let Some((meta, state)) = newest(&old, federation)? {
-                write(store.image(), None, &Snapshot { meta, snapshot: Arc::new(state) }).map_err(io::Error::other)?;
+                write(store.image(), None, &Snapshot { meta, snapshot: Arc::new(state) })
+                    .map_err(io::Error::other)?;
             }
             store.has_image().map_err(io::Error::other)?;
         }
@@ -85,9 +91,11 @@ impl Durable {
         self.0.held.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// Writes a later state to disk, in one transaction. Does nothing if the image is as new. Blocks on the disk.
+    /// Writes a later state to disk, in one transaction. Does nothing if the image is as new.
+    /// Blocks on the disk.
     pub(crate) fn follow(&self, snapshot: &Snapshot) -> Result<(), WriteError> {
-        // A restart does not replay entries that the image covers, so their audit records must be on disk first.
+        // A restart does not replay entries that the image covers, so their audit records must be
+        // on disk first.
         self.0.archive.sync()?;
         let mut checked = self.0.checked.lock().unwrap_or_else(PoisonError::into_inner);
         let before = self.get();
@@ -108,7 +116,11 @@ impl Durable {
 }
 
 /// Writes the difference between `before`, which is in the image, and a later state.
-pub(crate) fn write(image: &Image, before: Option<&State>, snapshot: &Snapshot) -> Result<(), ImageError> {
+pub(crate) fn write(
+    image: &Image,
+    before: Option<&State>,
+    snapshot: &Snapshot,
+) -> Result<(), ImageError> {
     // Raft's metadata has the empty name, which sorts before all records.
     let meta = (Vec::new(), Some(codec::encode_meta(&snapshot.meta)));
     image.write(VERSION, std::iter::once(meta).chain(snapshot.snapshot.changed_records(before)))
@@ -141,7 +153,8 @@ fn read(image: &Image, federation: &FederationId) -> io::Result<Option<Snapshot>
     Ok(Some(Snapshot { meta, snapshot: Arc::new(state) }))
 }
 
-/// Reads the newest intact state from the snapshot files of formats before 4. Fails if all are damaged.
+/// Reads the newest intact state from the snapshot files of formats before 4. Fails if all are
+/// damaged.
 fn newest(dir: &Path, federation: &FederationId) -> io::Result<Option<(SnapshotMeta, State)>> {
     let entries = match fs::read_dir(dir) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
@@ -172,7 +185,8 @@ fn give_way(log: &LogStore, last: verbund_store::LogId) -> io::Result<()> {
         tracing::warn!(%last,
             "the log conflicts with the state received from the leader; discarding the log and continuing after that \
              state");
-        let cleared = log.truncate_after(None).and_then(|()| log.purge(last)).and_then(|()| log.flush());
+        let cleared =
+            log.truncate_after(None).and_then(|()| log.purge(last)).and_then(|()| log.flush());
         cleared.map_err(io::Error::other)?;
     }
     Ok(())
@@ -198,9 +212,12 @@ impl RaftSnapshotBuilder<Types> for Builder {
             }
             Err(error) if error.is_passing() => {
                 tracing::error!(%error, "cannot write the state to disk; keeping the log and retrying, check the disk");
-                // openraft stops the node at any error, but ignores a snapshot that is not newer. So return one without
-                // an index.
-                Ok(Snapshot { meta: SnapshotMeta::default(), snapshot: self.snapshot.snapshot.clone() })
+                // openraft stops the node at any error, but ignores a snapshot that is not newer.
+                // So return one without an index.
+                Ok(Snapshot {
+                    meta: SnapshotMeta::default(),
+                    snapshot: self.snapshot.snapshot.clone(),
+                })
             }
             Err(error) => Err(io::Error::other(error)),
         }
@@ -231,7 +248,11 @@ mod tests {
             fs::create_dir_all(to).unwrap();
             for path in fs::read_dir(from).unwrap().map(|entry| entry.unwrap().path()) {
                 let to = to.join(path.file_name().unwrap());
-                if path.is_dir() { copy(&path, &to) } else { fs::copy(&path, to).map(drop).unwrap() }
+                if path.is_dir() {
+                    copy(&path, &to)
+                } else {
+                    fs::copy(&path, to).map(drop).unwrap()
+                }
             }
         }
         let dir = tempfile::tempdir().unwrap();
@@ -247,7 +268,8 @@ mod tests {
     fn open(dir: &Path, fault: Option<&FaultDisk>) -> Result<(Store, Durable), String> {
         let header = Store::header_of(dir).unwrap().unwrap();
         let options = StoreOptions { fault: fault.cloned(), ..StoreOptions::default() };
-        let store = Store::open(dir, header, options).map_err(|error: OpenError| error.to_string())?;
+        let store =
+            Store::open(dir, header, options).map_err(|error: OpenError| error.to_string())?;
         let durable = Durable::open(&store, &FederationId(Hash(header.federation)));
         durable.map(|durable| (store, durable)).map_err(|error| error.to_string())
     }
@@ -257,7 +279,10 @@ mod tests {
         let Snapshot { meta, snapshot: state } = opened.1.get().unwrap();
         assert_eq!(state.recompute_hash(), state.head().state);
         assert_eq!(meta.last_membership.membership().voter_ids().count(), 3, "{meta:?}");
-        assert!(opened.0.log().read(0..200, 1 << 30).unwrap().len() > 90, "the log must be unchanged");
+        assert!(
+            opened.0.log().read(0..200, 1 << 30).unwrap().len() > 90,
+            "the log must be unchanged"
+        );
         state.applied().index
     }
 
@@ -270,12 +295,21 @@ mod tests {
         for old in [2, 3] {
             let dir = of_format(old);
             assert_eq!(index(&open(dir.path(), None).unwrap()), 96);
-            assert!(format(dir.path()) == "verbund-store 4" && !dir.path().join("snapshots").exists());
-            assert_eq!(index(&open(dir.path(), None).unwrap()), 96, "the upgraded directory must open again");
+            assert!(
+                format(dir.path()) == "verbund-store 4" && !dir.path().join("snapshots").exists()
+            );
+            assert_eq!(
+                index(&open(dir.path(), None).unwrap()),
+                96,
+                "the upgraded directory must open again"
+            );
         }
         let young = of_format(3);
         fs::remove_dir_all(young.path().join("snapshots")).unwrap();
-        assert!(open(young.path(), None).unwrap().1.get().is_none(), "a complete log needs no image");
+        assert!(
+            open(young.path(), None).unwrap().1.get().is_none(),
+            "a complete log needs no image"
+        );
     }
 
     #[test]
@@ -299,7 +333,8 @@ mod tests {
     fn upgrade_of_an_old_directory_is_atomic() {
         let mut interrupted = 0;
 
-        // Either the nth sync of a plain file or directory fails, or the power fails at the nth sync of the image.
+        // Either the nth sync of a plain file or directory fails, or the power fails at the nth
+        // sync of the image.
         for (nth, of_image) in (1..=10).flat_map(|nth| [(nth, false), (nth, true)]) {
             let (dir, disk) = (of_format(3), FaultDisk::new());
             if of_image {
@@ -311,7 +346,10 @@ mod tests {
             interrupted += usize::from(open(dir.path(), Some(&disk)).is_err());
 
             let is_old = format(dir.path()) == "verbund-store 3";
-            assert!(!is_old || dir.path().join("snapshots").exists(), "snapshots must stay until the image is durable");
+            assert!(
+                !is_old || dir.path().join("snapshots").exists(),
+                "snapshots must stay until the image is durable"
+            );
             let image = dir.path().join("state.redb");
             if of_image && image.exists() {
                 fs::write(&image, disk.image().after_power_loss(&image, nth).unwrap()).unwrap();
@@ -332,9 +370,13 @@ mod tests {
         assert_eq!(index(&open(dir.path(), None).unwrap()), 96);
 
         let dir = of_format(3);
-        fs::write(dir.path().join("snapshots").join(snapshot().file_name().unwrap()), &bytes).unwrap();
+        fs::write(dir.path().join("snapshots").join(snapshot().file_name().unwrap()), &bytes)
+            .unwrap();
         assert!(open(dir.path(), None).is_err());
-        assert!(format(dir.path()) == "verbund-store 3", "a directory that cannot be upgraded must be unchanged");
+        assert!(
+            format(dir.path()) == "verbund-store 3",
+            "a directory that cannot be upgraded must be unchanged"
+        );
     }
 
     #[test]

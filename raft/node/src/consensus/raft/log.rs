@@ -1,4 +1,5 @@
-//! openraft's log storage over `verbund-store`. One thread writes, and one commit covers many entries.
+//! openraft's log storage over `verbund-store`. One thread writes, and one commit covers many
+//! entries.
 
 use std::fmt::Debug;
 use std::io;
@@ -14,7 +15,8 @@ use verbund_store::{Archive, LogRecord, LogStore};
 use super::codec;
 use super::{Entry, LogId, Types, Vote};
 
-/// The maximum size in bytes of the entries in a message to a follower, well below the limit of gRPC messages.
+/// The maximum size in bytes of the entries in a message to a follower, well below the limit of
+/// gRPC messages.
 const MESSAGE_BYTES: usize = 2 * 1024 * 1024;
 /// The maximum size in bytes of the entries that are read together in order to apply them.
 const APPLY_BYTES: usize = 4 * 1024 * 1024;
@@ -61,7 +63,10 @@ fn encode_vote(vote: &Vote) -> [u8; 17] {
 
 /// Encodes the vote of a candidate that does not have a majority yet.
 pub(crate) fn candidacy(term: u64, node: u64) -> [u8; 17] {
-    encode_vote(&Vote { leader_id: openraft::impls::leader_id_adv::LeaderId { term, node_id: node }, committed: false })
+    encode_vote(&Vote {
+        leader_id: openraft::impls::leader_id_adv::LeaderId { term, node_id: node },
+        committed: false,
+    })
 }
 
 /// Returns the term of an encoded vote.
@@ -115,7 +120,10 @@ impl RaftLogReader<Types> for Log {
     }
 
     /// Reads the log in pieces, so that applying a long one needs little memory.
-    async fn entries_stream<RB>(&mut self, range: RB) -> impl Stream<Item = io::Result<Entry>> + OptionalSend
+    async fn entries_stream<RB>(
+        &mut self,
+        range: RB,
+    ) -> impl Stream<Item = io::Result<Entry>> + OptionalSend
     where
         RB: RangeBounds<u64> + Clone + Debug + OptionalSend,
     {
@@ -176,9 +184,14 @@ impl RaftLogStorage<Types> for Log {
         I: IntoIterator<Item = Entry> + OptionalSend,
         I::IntoIter: OptionalSend,
     {
-        let record = |entry: Entry| LogRecord { id: to_store(&entry.log_id), payload: codec::encode(&entry.payload) };
+        let record = |entry: Entry| LogRecord {
+            id: to_store(&entry.log_id),
+            payload: codec::encode(&entry.payload),
+        };
         let records: Vec<LogRecord> = entries.into_iter().map(record).collect();
-        let done = Box::new(move |result: Result<(), _>| callback.io_completed(result.map_err(io::Error::other)));
+        let done = Box::new(move |result: Result<(), _>| {
+            callback.io_completed(result.map_err(io::Error::other))
+        });
         self.store.append(records, done).map_err(io::Error::other)
     }
 
@@ -188,7 +201,8 @@ impl RaftLogStorage<Types> for Log {
 
     async fn purge(&mut self, upto: LogId) -> io::Result<()> {
         let archive = self.archive.clone();
-        let synced = tokio::task::spawn_blocking(move || archive.sync()).await.map_err(io::Error::other)?;
+        let synced =
+            tokio::task::spawn_blocking(move || archive.sync()).await.map_err(io::Error::other)?;
         synced.map_err(io::Error::other)?;
         self.store.purge(to_store(&upto)).map_err(io::Error::other)
     }

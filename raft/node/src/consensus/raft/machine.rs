@@ -1,5 +1,5 @@
-//! openraft's state machine. It applies entries to the replicated state, and passes on outcomes, audit records, events
-//! and heads.
+//! openraft's state machine. It applies entries to the replicated state, and passes on outcomes,
+//! audit records, events and heads.
 
 use std::io;
 use std::sync::Arc;
@@ -16,14 +16,16 @@ use verbund_store::Archive;
 use super::image::{Builder, Durable};
 use super::purge::Sending;
 use super::{
-    Body, Entry, LogId, Reply, Snapshot, SnapshotMeta, StoredMembership, Types, log_id_to_machine, to_machine,
+    Body, Entry, LogId, Reply, Snapshot, SnapshotMeta, StoredMembership, Types, log_id_to_machine,
+    to_machine,
 };
 use crate::local::Local;
 use crate::local::alarm::Alarm;
 use crate::local::events::Feed;
 use crate::local::ring::Ring;
 
-/// The maximum number of entries that are applied before the state is published and writers get their outcomes.
+/// The maximum number of entries that are applied before the state is published and writers get
+/// their outcomes.
 const BATCH: usize = 256;
 
 /// The parts of a node that receive the results of applied entries.
@@ -56,7 +58,13 @@ struct Batch {
 
 impl Machine {
     /// Begins with the genesis state. openraft then restores the image and replays the log.
-    pub(crate) fn new(local: Arc<Local>, outputs: Outputs, genesis: State, durable: Durable, sending: Sending) -> Self {
+    pub(crate) fn new(
+        local: Arc<Local>,
+        outputs: Outputs,
+        genesis: State,
+        durable: Durable,
+        sending: Sending,
+    ) -> Self {
         Self {
             local,
             outputs,
@@ -90,27 +98,42 @@ impl Machine {
         };
 
         let applied = self.state.apply(at, content, &*self.local.verifier);
-        if let Some(format) = applied.unknown_format.filter(|format| *format > self.local.known_format()) {
-            // The entry is not applied, and this error stops Raft. After an update the node continues here.
-            let alarm = Alarm::UnknownFormat { index: at.index, format, known: self.local.known_format() };
+        if let Some(format) =
+            applied.unknown_format.filter(|format| *format > self.local.known_format())
+        {
+            // The entry is not applied, and this error stops Raft. After an update the node
+            // continues here.
+            let alarm =
+                Alarm::UnknownFormat { index: at.index, format, known: self.local.known_format() };
             let error = io::Error::other(alarm.to_string());
             self.local.raise(alarm);
             return Err(error);
         }
-        if let (Body::Founding { .. }, Some(Outcome::Refused(refusal))) = (&entry.payload.body, &applied.outcome) {
-            // Raft has already adopted the members of the entry, although no valid directive orders them.
-            let error = io::Error::other(format!("invalid founding entry at index {}: {refusal}", at.index));
+        if let (Body::Founding { .. }, Some(Outcome::Refused(refusal))) =
+            (&entry.payload.body, &applied.outcome)
+        {
+            // Raft has already adopted the members of the entry, although no valid directive orders
+            // them.
+            let error = io::Error::other(format!(
+                "invalid founding entry at index {}: {refusal}",
+                at.index
+            ));
             let (index, leader) = (at.index, NodeId(at.node));
             self.local.raise(Alarm::UnauthorisedEntry { index, leader, what: refusal.to_string() });
             return Err(error);
         }
 
         self.applied = Some(entry.log_id);
-        self.outputs.archive.append(at.index, &applied.record.to_bytes()).map_err(io::Error::other)?;
+        self.outputs
+            .archive
+            .append(at.index, &applied.record.to_bytes())
+            .map_err(io::Error::other)?;
         if let Some(alarm) = &applied.alarm {
             let (index, leader, what) = (at.index, NodeId(at.node), alarm.to_string());
             self.local.raise(match alarm {
-                verbund_machine::Alarm::UnauthorisedEntry { .. } => Alarm::UnauthorisedEntry { index, leader, what },
+                verbund_machine::Alarm::UnauthorisedEntry { .. } => {
+                    Alarm::UnauthorisedEntry { index, leader, what }
+                }
                 verbund_machine::Alarm::FalseCause { author, .. } => {
                     Alarm::FalseCause { index, leader, author: *author, what }
                 }
@@ -126,7 +149,13 @@ impl Machine {
         self.local.counters.entries_applied.add(1);
 
         let transport = |event: &StateEvent| {
-            matches!(event.object, Object::Site(_) | Object::Node(_) | Object::Federation(_) | Object::CryptoProfile(_))
+            matches!(
+                event.object,
+                Object::Site(_)
+                    | Object::Node(_)
+                    | Object::Federation(_)
+                    | Object::CryptoProfile(_)
+            )
         };
         batch.members_changed |= applied.events.iter().any(transport);
         batch.events.extend(applied.events);
@@ -163,7 +192,8 @@ impl Machine {
     }
 
     fn builder(&self) -> Builder {
-        let meta = SnapshotMeta { last_log_id: self.applied, last_membership: self.membership.clone() };
+        let meta =
+            SnapshotMeta { last_log_id: self.applied, last_membership: self.membership.clone() };
         let snapshot = Snapshot { meta, snapshot: Arc::new(self.state.clone()) };
         Builder { snapshot, durable: self.durable.clone(), counters: self.local.counters.clone() }
     }

@@ -10,11 +10,12 @@ use openraft::OptionalSend;
 use openraft::base::{BoxFuture, BoxStream};
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::network::{
-    Backoff, NetBackoff, NetSnapshot, NetStreamAppend, NetTransferLeader, NetVote, RPCOption, RaftNetworkFactory,
+    Backoff, NetBackoff, NetSnapshot, NetStreamAppend, NetTransferLeader, NetVote, RPCOption,
+    RaftNetworkFactory,
 };
 use openraft::raft::{
-    SnapshotResponse, StreamAppendResult, TransferLeaderError, TransferLeaderRequest, TransferLeaderResponse,
-    VoteRequest, VoteResponse,
+    SnapshotResponse, StreamAppendResult, TransferLeaderError, TransferLeaderRequest,
+    TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use tonic::{Code, Status};
 use verbund_machine::State;
@@ -59,8 +60,8 @@ pub(crate) struct Client {
     target: NodeId,
 }
 
-/// Converts a failed call. tonic reports a lost connection as `Unknown` or `Cancelled`. openraft waits after this
-/// error, so that it does not retry a peer in a busy loop.
+/// Converts a failed call. tonic reports a lost connection as `Unknown` or `Cancelled`. openraft
+/// waits after this error, so that it does not retry a peer in a busy loop.
 fn unreachable(status: &Status) -> Unreachable<Types> {
     Unreachable::from_string(format!("{:?}: {}", status.code(), status.message()))
 }
@@ -88,10 +89,12 @@ impl Client {
         pre: bool,
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
         let mut client = self.peers.raft(self.target);
-        let request = self.peers.request(self.target, wire::vote_request(rpc), Some(option.hard_ttl()));
+        let request =
+            self.peers.request(self.target, wire::vote_request(rpc), Some(option.hard_ttl()));
         let reply = if pre { client.pre_vote(request).await } else { client.vote(request).await };
         let reply = reply.map_err(|status| self.failed(&status))?;
-        wire::read_vote_reply(reply.get_ref()).map_err(|error| RPCError::Unreachable(garbled(&error)))
+        wire::read_vote_reply(reply.get_ref())
+            .map_err(|error| RPCError::Unreachable(garbled(&error)))
     }
 }
 
@@ -126,27 +129,33 @@ impl NetTransferLeader<Types> for Client {
         option: RPCOption,
     ) -> Result<TransferLeaderResponse<Types>, RPCError<Types>> {
         let mut client = self.peers.raft(self.target);
-        let message = self.peers.request(self.target, wire::transfer(&request), Some(option.hard_ttl()));
+        let message =
+            self.peers.request(self.target, wire::transfer(&request), Some(option.hard_ttl()));
         let reply = client.transfer_leader(message).await.map_err(|status| self.failed(&status))?;
         Ok(match reply.into_inner().result {
             Some(proto::transfer_reply::Result::Done(_)) => Ok(()),
             // openraft only logs the reason, so the peer's text is not needed.
-            Some(proto::transfer_reply::Result::Refused(_)) | None => Err(TransferLeaderError::VoteChanged {
-                expected: *request.from_leader(),
-                actual: *request.from_leader(),
-            }),
+            Some(proto::transfer_reply::Result::Refused(_)) | None => {
+                Err(TransferLeaderError::VoteChanged {
+                    expected: *request.from_leader(),
+                    actual: *request.from_leader(),
+                })
+            }
         })
     }
 }
 
 impl NetStreamAppend<Types> for Client {
-    /// Waits for the first request **before** it calls the peer. openraft waits between attempts only in that stream.
-    /// Otherwise it would call a peer that refuses connections in a busy loop.
+    /// Waits for the first request **before** it calls the peer. openraft waits between attempts
+    /// only in that stream. Otherwise it would call a peer that refuses connections in a busy loop.
     fn stream_append<'s, S>(
         &'s mut self,
         mut input: S,
         _option: RPCOption,
-    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<StreamAppendResult<Types>, RPCError<Types>>>, RPCError<Types>>>
+    ) -> BoxFuture<
+        's,
+        Result<BoxStream<'s, Result<StreamAppendResult<Types>, RPCError<Types>>>, RPCError<Types>>,
+    >
     where
         S: Stream<Item = AppendEntries> + OptionalSend + Unpin + 'static,
     {
@@ -168,11 +177,14 @@ impl NetStreamAppend<Types> for Client {
 
             let mut client = self.peers.raft(self.target);
             let request = self.peers.request(self.target, requests, None);
-            let replies = client.append(request).await.map_err(|status| self.failed(&status))?.into_inner();
+            let replies =
+                client.append(request).await.map_err(|status| self.failed(&status))?.into_inner();
 
             let this = &*self;
             let replies: BoxStream<'s, _> = Box::pin(replies.map(move |reply| match reply {
-                Ok(reply) => wire::read_append_reply(&reply).map_err(|e| RPCError::Unreachable(garbled(&e))),
+                Ok(reply) => {
+                    wire::read_append_reply(&reply).map_err(|e| RPCError::Unreachable(garbled(&e)))
+                }
                 Err(status) => Err(this.failed(&status)),
             }));
             Ok(replies)
@@ -217,7 +229,11 @@ impl NetSnapshot<Types> for Client {
         let (parts, broken) = self.peers.local().tamper.break_snapshot(offset, parts);
         #[cfg(not(feature = "tamper"))]
         let broken = std::future::pending::<()>();
-        let request = self.peers.request(self.target, parts, Some(option.hard_ttl().max(Duration::from_secs(600))));
+        let request = self.peers.request(
+            self.target,
+            parts,
+            Some(option.hard_ttl().max(Duration::from_secs(600))),
+        );
         let reply = async {
             #[cfg(feature = "tamper")]
             super::tamper::delay_snapshot(self.peers.local(), last).await;
@@ -240,9 +256,12 @@ impl NetSnapshot<Types> for Client {
     }
 }
 
-/// Returns the messages of a snapshot from the head's offset on. A blocking thread encodes them as fast as the peer
-/// accepts them.
-fn parts(head: proto::SnapshotHead, snapshot: Snapshot) -> impl Stream<Item = proto::SnapshotPart> + Send + 'static {
+/// Returns the messages of a snapshot from the head's offset on. A blocking thread encodes them as
+/// fast as the peer accepts them.
+fn parts(
+    head: proto::SnapshotHead,
+    snapshot: Snapshot,
+) -> impl Stream<Item = proto::SnapshotPart> + Send + 'static {
     use proto::snapshot_part::Part;
     let (sender, receiver) = tokio::sync::mpsc::channel(2);
     let mut known = head.offset;
@@ -251,7 +270,9 @@ fn parts(head: proto::SnapshotHead, snapshot: Snapshot) -> impl Stream<Item = pr
             let skipped = known.min(piece.len() as u64);
             known -= skipped;
             let piece = Bytes::from(piece).slice(skipped as usize..);
-            let mut parts = (0..piece.len()).step_by(PART).map(|at| piece.slice(at..piece.len().min(at + PART)));
+            let mut parts = (0..piece.len())
+                .step_by(PART)
+                .map(|at| piece.slice(at..piece.len().min(at + PART)));
             parts.try_for_each(|part| sender.blocking_send(Part::Data(part)))
         };
         // It fails only if the receiver is gone.

@@ -1,4 +1,5 @@
-//! The content of log entries. A membership entry names the index of the state that justifies it (formats 8).
+//! The content of log entries. A membership entry names the index of the state that justifies it
+//! (formats 8).
 
 use std::fmt;
 
@@ -9,7 +10,8 @@ use verbund_model::resource::SignedDirective;
 
 use super::Membership;
 
-/// The bytes of a [`verbund_machine::Entry`], which consists of the leader's timestamp and an envelope.
+/// The bytes of a [`verbund_machine::Entry`], which consists of the leader's timestamp and an
+/// envelope.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub(crate) struct Command(pub(crate) Bytes);
@@ -40,7 +42,8 @@ pub(crate) enum Body {
     },
 }
 
-/// An entry's content. `basis` is the index whose state determines the voters. It is only used for membership entries.
+/// An entry's content. `basis` is the index whose state determines the voters. It is only used for
+/// membership entries.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Payload {
     pub(crate) body: Body,
@@ -59,7 +62,9 @@ impl fmt::Display for Payload {
         match &self.body {
             Body::Blank => f.write_str("blank"),
             Body::Command(command) => fmt::Display::fmt(command, f),
-            Body::Membership(membership) => write!(f, "membership {membership} by index {}", self.basis),
+            Body::Membership(membership) => {
+                write!(f, "membership {membership} by index {}", self.basis)
+            }
             Body::Founding { membership, .. } => write!(f, "founding by {membership}"),
         }
     }
@@ -84,7 +89,9 @@ impl RaftPayload for Payload {
 
     fn get_membership(&self) -> Option<Membership> {
         match &self.body {
-            Body::Membership(membership) | Body::Founding { membership, .. } => Some(membership.clone()),
+            Body::Membership(membership) | Body::Founding { membership, .. } => {
+                Some(membership.clone())
+            }
             Body::Blank | Body::Command(_) => None,
         }
     }

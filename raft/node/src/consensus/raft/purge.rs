@@ -1,4 +1,5 @@
-//! Removes log entries that a snapshot covers, except those that a member still needs after it has received one.
+//! Removes log entries that a snapshot covers, except those that a member still needs after it has
+//! received one.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -37,29 +38,41 @@ struct Transfer {
 pub(crate) struct Sending(Arc<Mutex<BTreeMap<u64, Transfer>>>);
 
 impl Sending {
-    /// Keeps the log entries after a snapshot. They stay until a while after the returned value was dropped.
+    /// Keeps the log entries after a snapshot. They stay until a while after the returned value was
+    /// dropped.
     pub(crate) fn begin(&self, target: u64, snapshot: &Snapshot) -> Sent {
         let mut sending = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let of_this = |known: &&mut Transfer| known.snapshot.as_ref().is_some_and(|known| known.meta == snapshot.meta);
+        let of_this = |known: &&mut Transfer| {
+            known.snapshot.as_ref().is_some_and(|known| known.meta == snapshot.meta)
+        };
         if let Some(known) = sending.get_mut(&target).filter(of_this) {
             known.over = None;
         } else {
             let last = snapshot.meta.last_log_id.map_or(0, |id| id.index);
-            let begun = Transfer { last, snapshot: Some(snapshot.clone()), reached: 0, idle: 0, over: None };
+            let begun = Transfer {
+                last,
+                snapshot: Some(snapshot.clone()),
+                reached: 0,
+                idle: 0,
+                over: None,
+            };
             sending.insert(target, begun);
         }
         Sent { sending: self.clone(), target }
     }
 
-    /// Returns an interrupted snapshot that can be resumed. A newer one would have to start from the beginning.
+    /// Returns an interrupted snapshot that can be resumed. A newer one would have to start from
+    /// the beginning.
     pub(crate) fn broken_off(&self) -> Option<Snapshot> {
         let sending = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let goes_on =
-            |transfer: &&Transfer| transfer.idle < TRIES && transfer.over.is_some_and(|over| over.elapsed() < CATCH_UP);
+        let goes_on = |transfer: &&Transfer| {
+            transfer.idle < TRIES && transfer.over.is_some_and(|over| over.elapsed() < CATCH_UP)
+        };
         sending.values().filter(goes_on).find_map(|transfer| transfer.snapshot.clone())
     }
 
-    /// Returns the last index that no target of a snapshot needs. `matched` returns how far a member's log matches.
+    /// Returns the last index that no target of a snapshot needs. `matched` returns how far a
+    /// member's log matches.
     fn free(&self, matched: impl Fn(u64) -> u64) -> u64 {
         let mut sending = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         sending.retain(|_, transfer| transfer.over.is_none_or(|over| over.elapsed() < CATCH_UP));
@@ -94,7 +107,9 @@ impl Sent {
     }
 
     fn note(&self, change: impl FnOnce(&mut Transfer)) {
-        if let Some(transfer) = self.sending.0.lock().unwrap_or_else(PoisonError::into_inner).get_mut(&self.target) {
+        if let Some(transfer) =
+            self.sending.0.lock().unwrap_or_else(PoisonError::into_inner).get_mut(&self.target)
+        {
             change(transfer);
         }
     }
@@ -106,14 +121,15 @@ impl Drop for Sent {
     }
 }
 
-/// Purges the log. openraft would only count entries. Under load, it would purge the entries after a snapshot before
-/// that snapshot has arrived, and the member would need one snapshot after another.
+/// Purges the log. openraft would only count entries. Under load, it would purge the entries after
+/// a snapshot before that snapshot has arrived, and the member would need one snapshot after
+/// another.
 pub(crate) struct Purge {
     pub(crate) raft: Raft,
     pub(crate) sending: Sending,
     pub(crate) disk: Arc<DiskWatch>,
-    /// The number of entries that stay in the log although a snapshot covers them, for members that are slightly
-    /// behind.
+    /// The number of entries that stay in the log although a snapshot covers them, for members that
+    /// are slightly behind.
     pub(crate) kept: u64,
 }
 
@@ -125,9 +141,15 @@ impl Purge {
             let metrics = self.raft.metrics().borrow_watched().clone();
             let index = |id: Option<LogId>| id.map_or(0, |id| id.index);
             let (snapshot, purged) = (index(metrics.snapshot), index(metrics.purged));
-            let matched = |node| metrics.replication.as_ref().and_then(|all| *all.get(&node)?).map_or(0, |id| id.index);
-            // If the disk is nearly full, do not wait for members: a full disk would stop this node, while a member can
-            // get another snapshot.
+            let matched = |node| {
+                metrics
+                    .replication
+                    .as_ref()
+                    .and_then(|all| *all.get(&node)?)
+                    .map_or(0, |id| id.index)
+            };
+            // If the disk is nearly full, do not wait for members: a full disk would stop this
+            // node, while a member can get another snapshot.
             let free = if self.disk.is_low() { u64::MAX } else { self.sending.free(matched) };
             let upto = snapshot.saturating_sub(self.kept).min(free);
             if upto >= purged + BATCH && self.raft.trigger().purge_log(upto).await.is_err() {

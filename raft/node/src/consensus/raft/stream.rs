@@ -1,5 +1,5 @@
-//! A state as a stream of bytes. Nodes send it to each other, and it is stored in a file where the audit archive
-//! begins.
+//! A state as a stream of bytes. Nodes send it to each other, and it is stored in a file where the
+//! audit archive begins.
 //!
 //! | bytes | what |
 //! |---|---|
@@ -84,14 +84,17 @@ impl Incoming {
         self.received
     }
 
-    /// Reads the next piece. Fails if the stream is invalid. Then the earlier pieces cannot be used either.
+    /// Reads the next piece. Fails if the stream is invalid. Then the earlier pieces cannot be used
+    /// either.
     pub(crate) fn push(&mut self, piece: &[u8]) -> io::Result<()> {
         self.held.extend_from_slice(piece);
         self.received += piece.len() as u64;
 
         let mut at = 0;
         if self.meta.is_none() {
-            let Some(meta) = self.held.get(BEGIN - 4..).map(part).transpose()?.flatten() else { return Ok(()) };
+            let Some(meta) = self.held.get(BEGIN - 4..).map(part).transpose()?.flatten() else {
+                return Ok(());
+            };
             if !self.held.starts_with(MAGIC) {
                 return Err(io::Error::other("not a snapshot of this format"));
             }
@@ -112,8 +115,8 @@ impl Incoming {
         Ok(())
     }
 
-    /// Returns the state and its metadata. Fails if the stream is incomplete or damaged, or the state belongs to
-    /// another federation.
+    /// Returns the state and its metadata. Fails if the stream is incomplete or damaged, or the
+    /// state belongs to another federation.
     pub(crate) fn finish(mut self, federation: &FederationId) -> io::Result<(SnapshotMeta, State)> {
         let wrong = |what: &str| io::Error::other(format!("invalid snapshot: {what}"));
         let (Some(meta), Ok(end)) = (self.meta, <[u8; END]>::try_from(&self.held[..])) else {
@@ -136,13 +139,19 @@ fn part(bytes: &[u8]) -> io::Result<Option<&[u8]>> {
     let Some((length, rest)) = bytes.split_first_chunk::<4>() else { return Ok(None) };
     let length = u32::from_le_bytes(*length) as usize;
     if length > MAX {
-        return Err(io::Error::other(format!("a record has {length} bytes; at most {MAX} are allowed")));
+        return Err(io::Error::other(format!(
+            "a record has {length} bytes; at most {MAX} are allowed"
+        )));
     }
     Ok(rest.get(..length))
 }
 
 /// Fails if the state belongs to another federation, or does not match the index in `meta`.
-pub(crate) fn check(state: &State, meta: &SnapshotMeta, federation: &FederationId) -> io::Result<()> {
+pub(crate) fn check(
+    state: &State,
+    meta: &SnapshotMeta,
+    federation: &FederationId,
+) -> io::Result<()> {
     if state.federation().value.id != *federation {
         return Err(io::Error::other("the state belongs to another federation"));
     }
@@ -154,8 +163,10 @@ pub(crate) fn check(state: &State, meta: &SnapshotMeta, federation: &FederationI
 
 /// Reads a state from a file.
 pub(crate) fn read(path: &Path, federation: &FederationId) -> io::Result<(SnapshotMeta, State)> {
-    let named = |error: io::Error| io::Error::new(error.kind(), format!("{}: {error}", path.display()));
-    let (mut file, mut incoming, mut piece) = (File::open(path).map_err(named)?, Incoming::new(), vec![0; 4 * PIECE]);
+    let named =
+        |error: io::Error| io::Error::new(error.kind(), format!("{}: {error}", path.display()));
+    let (mut file, mut incoming, mut piece) =
+        (File::open(path).map_err(named)?, Incoming::new(), vec![0; 4 * PIECE]);
     loop {
         match file.read(&mut piece).map_err(named)? {
             0 => return incoming.finish(federation).map_err(named),

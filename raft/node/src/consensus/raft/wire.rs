@@ -1,6 +1,8 @@
 //! Converts between openraft's types and the messages of the peer protocol.
 
-use openraft::raft::{StreamAppendError, StreamAppendResult, TransferLeaderRequest, VoteRequest, VoteResponse};
+use openraft::raft::{
+    StreamAppendError, StreamAppendResult, TransferLeaderRequest, VoteRequest, VoteResponse,
+};
 
 use super::codec::{self, CodecError};
 use super::{AppendEntries, Entry, LogId, Types, Vote};
@@ -33,12 +35,17 @@ pub(crate) fn read_log_id(id: &proto::LogId) -> LogId {
 }
 
 pub(crate) fn vote(vote: &Vote) -> proto::Vote {
-    proto::Vote { term: vote.leader_id.term, node: vote.leader_id.node_id, committed: vote.committed }
+    proto::Vote {
+        term: vote.leader_id.term,
+        node: vote.leader_id.node_id,
+        committed: vote.committed,
+    }
 }
 
 pub(crate) fn read_vote(vote: Option<&proto::Vote>) -> Result<Vote, WireError> {
     let vote = vote.ok_or(WireError::Missing("vote"))?;
-    let leader_id = openraft::impls::leader_id_adv::LeaderId { term: vote.term, node_id: vote.node };
+    let leader_id =
+        openraft::impls::leader_id_adv::LeaderId { term: vote.term, node_id: vote.node };
     Ok(Vote { leader_id, committed: vote.committed })
 }
 
@@ -50,8 +57,11 @@ pub(crate) fn vote_request(request: &VoteRequest<Types>) -> proto::VoteRequest {
     }
 }
 
-pub(crate) fn read_vote_request(request: &proto::VoteRequest) -> Result<VoteRequest<Types>, WireError> {
-    let mut read = VoteRequest::new(read_vote(request.vote.as_ref())?, request.last.as_ref().map(read_log_id));
+pub(crate) fn read_vote_request(
+    request: &proto::VoteRequest,
+) -> Result<VoteRequest<Types>, WireError> {
+    let mut read =
+        VoteRequest::new(read_vote(request.vote.as_ref())?, request.last.as_ref().map(read_log_id));
     read.leadership_transfer = request.transfer;
     Ok(read)
 }
@@ -70,7 +80,10 @@ pub(crate) fn read_vote_reply(reply: &proto::VoteReply) -> Result<VoteResponse<T
 }
 
 pub(crate) fn append(request: &AppendEntries) -> proto::AppendRequest {
-    let entry = |entry: &Entry| proto::Entry { id: Some(log_id(&entry.log_id)), body: codec::encode(&entry.payload) };
+    let entry = |entry: &Entry| proto::Entry {
+        id: Some(log_id(&entry.log_id)),
+        body: codec::encode(&entry.payload),
+    };
     proto::AppendRequest {
         vote: Some(vote(&request.vote)),
         previous: request.prev_log_id.as_ref().map(log_id),
@@ -110,7 +123,9 @@ pub(crate) fn append_reply(result: &StreamAppendResult<Types>) -> proto::AppendR
     proto::AppendReply { result: Some(result) }
 }
 
-pub(crate) fn read_append_reply(reply: &proto::AppendReply) -> Result<StreamAppendResult<Types>, WireError> {
+pub(crate) fn read_append_reply(
+    reply: &proto::AppendReply,
+) -> Result<StreamAppendResult<Types>, WireError> {
     use proto::append_reply::Result as Reply;
     match reply.result.as_ref().ok_or(WireError::Missing("result"))? {
         Reply::Matched(matched) => Ok(Ok(matched.last.as_ref().map(read_log_id))),
@@ -127,7 +142,9 @@ pub(crate) fn transfer(request: &TransferLeaderRequest<Types>) -> proto::Transfe
     }
 }
 
-pub(crate) fn read_transfer(request: &proto::TransferRequest) -> Result<TransferLeaderRequest<Types>, WireError> {
+pub(crate) fn read_transfer(
+    request: &proto::TransferRequest,
+) -> Result<TransferLeaderRequest<Types>, WireError> {
     let from = read_vote(request.from.as_ref())?;
     Ok(TransferLeaderRequest::new(from, request.to, request.last.as_ref().map(read_log_id)))
 }

@@ -1,14 +1,16 @@
-//! The rule by which a leader may answer a follower's read without asking a quorum: every majority must include one of
-//! the two.
+//! The rule by which a leader may answer a follower's read without asking a quorum: every majority
+//! must include one of the two.
 //!
-//! A read must see every write that was acknowledged before it. A leader alone cannot know whether there is a newer
-//! leader, so Raft makes it ask a quorum (read index, Raft 6.4). But the follower that asks is a voter too, and sends
-//! the vote that it held *after* its reader came. Assume that this is the leader's own vote, and that every majority
-//! includes one of the two. Then no newer leader was elected before the read, because one of them would have voted for
-//! it. So the leader knows every acknowledged write, once it has committed an entry of its own term. With three or four
-//! voters, reads at followers never need the other voters.
+//! A read must see every write that was acknowledged before it. A leader alone cannot know whether
+//! there is a newer leader, so Raft makes it ask a quorum (read index, Raft 6.4). But the follower
+//! that asks is a voter too, and sends the vote that it held *after* its reader came. Assume that
+//! this is the leader's own vote, and that every majority includes one of the two. Then no newer
+//! leader was elected before the read, because one of them would have voted for it. So the leader
+//! knows every acknowledged write, once it has committed an entry of its own term. With three or
+//! four voters, reads at followers never need the other voters.
 //!
-//! A follower that lies about its vote only misleads its own readers, to whom it could send any answer anyway.
+//! A follower that lies about its vote only misleads its own readers, to whom it could send any
+//! answer anyway.
 
 use openraft::RaftState;
 use verbund_model::NodeId;
@@ -35,8 +37,8 @@ impl Standing {
         }
     }
 
-    /// Returns the index that readers at `asker` must see, if node `me` can answer without a quorum. `asked` is the
-    /// vote that the asker held after its readers came.
+    /// Returns the index that readers at `asker` must see, if node `me` can answer without a
+    /// quorum. `asked` is the vote that the asker held after its readers came.
     pub(super) fn vouches(&self, me: NodeId, asker: NodeId, asked: &Vote) -> Option<u64> {
         let own = self.vote.leader_id;
         if !self.vote.committed || own.node_id != me.0 || asked.leader_id != own {
@@ -47,7 +49,8 @@ impl Standing {
             let both = voters.iter().filter(|voter| **voter == me.0 || **voter == asker.0).count();
             both > 0 && 2 * both >= voters.len()
         };
-        (!self.voters.is_empty() && self.voters.iter().all(in_every_majority)).then_some(committed.index)
+        (!self.voters.is_empty() && self.voters.iter().all(in_every_majority))
+            .then_some(committed.index)
     }
 }
 

@@ -30,8 +30,8 @@ type Sender = tokio::sync::mpsc::Sender<Result<proto::FetchReply, Status>>;
 /// Sends the records `first..=last`, as fast as the caller accepts them.
 fn send(archive: &Archive, first: u64, last: u64, sender: &Sender) {
     let fail = |error: &ArchiveError| {
-        // With this code, the caller gives up on the records, because they no longer exist anywhere. So no other error
-        // may use it.
+        // With this code, the caller gives up on the records, because they no longer exist
+        // anywhere. So no other error may use it.
         let forgotten = matches!(error, ArchiveError::Missing { .. });
         let code = if forgotten { Code::OutOfRange } else { Code::NotFound };
         // The caller may have cancelled the call.
@@ -53,7 +53,10 @@ fn send(archive: &Archive, first: u64, last: u64, sender: &Sender) {
         piece.push(record.into());
         if bytes >= MESSAGE {
             bytes = 0;
-            if sender.blocking_send(Ok(proto::FetchReply { records: std::mem::take(&mut piece) })).is_err() {
+            if sender
+                .blocking_send(Ok(proto::FetchReply { records: std::mem::take(&mut piece) }))
+                .is_err()
+            {
                 return;
             }
         }
@@ -68,7 +71,10 @@ fn send(archive: &Archive, first: u64, last: u64, sender: &Sender) {
 impl Calls for ArchiveService {
     type FetchStream = Messages;
 
-    async fn fetch(&self, request: Request<proto::FetchRequest>) -> Result<Response<Messages>, Status> {
+    async fn fetch(
+        &self,
+        request: Request<proto::FetchRequest>,
+    ) -> Result<Response<Messages>, Status> {
         self.gate.admit(&request, Service::Archive)?;
         let proto::FetchRequest { first, last } = request.into_inner();
         if last < first || last - first >= MOST {

@@ -28,7 +28,10 @@ pub(crate) struct ForwardService {
 
 #[tonic::async_trait]
 impl Calls for ForwardService {
-    async fn submit(&self, request: Request<proto::SubmitRequest>) -> Result<Response<proto::SubmitReply>, Status> {
+    async fn submit(
+        &self,
+        request: Request<proto::SubmitRequest>,
+    ) -> Result<Response<proto::SubmitReply>, Status> {
         self.gate.admit(&request, Service::Forward)?;
         let envelopes = request.into_inner().envelopes;
         if envelopes.len() > MOST {
@@ -42,15 +45,23 @@ impl Calls for ForwardService {
         // One task for each envelope, so that signatures are checked in parallel.
         let submit = |envelope: &bytes::Bytes| {
             // Copy it, because a slice would keep the buffer of the whole call in memory.
-            let (submitter, envelope) = (self.submitter.clone(), bytes::Bytes::copy_from_slice(envelope));
+            let (submitter, envelope) =
+                (self.submitter.clone(), bytes::Bytes::copy_from_slice(envelope));
             tokio::spawn(async move {
-                // Never forward them again: two nodes that take each other for the leader would do so endlessly.
-                if leads { submitter.submit_once(envelope).await } else { Err(SubmitError::NoLeader) }
+                // Never forward them again: two nodes that take each other for the leader would do
+                // so endlessly.
+                if leads {
+                    submitter.submit_once(envelope).await
+                } else {
+                    Err(SubmitError::NoLeader)
+                }
             })
         };
 
         let results = join_all(envelopes.iter().map(submit)).await;
-        let lost = |_| Err(SubmitError::OutcomeUnknown { why: "the leader stopped handling it".to_owned() });
+        let lost = |_| {
+            Err(SubmitError::OutcomeUnknown { why: "the leader stopped handling it".to_owned() })
+        };
         let results = results.into_iter().map(|joined| joined.unwrap_or_else(lost));
         Ok(Response::new(proto::SubmitReply { results: results.map(write_result).collect() }))
     }

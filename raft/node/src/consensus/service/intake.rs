@@ -1,4 +1,5 @@
-//! The checks of a follower before Raft receives an append: the sender, the timestamps, and proposed members.
+//! The checks of a follower before Raft receives an append: the sender, the timestamps, and
+//! proposed members.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -7,7 +8,9 @@ use verbund_machine::VetError;
 use verbund_model::NodeId;
 use verbund_store::DiskWatch;
 
-use crate::consensus::raft::{AppendEntries, Body, LogId, Raft, StoredMembership, node_of, to_machine};
+use crate::consensus::raft::{
+    AppendEntries, Body, LogId, Raft, StoredMembership, node_of, to_machine,
+};
 use crate::local::Local;
 use crate::local::alarm::Alarm;
 use crate::local::clock::MAX_AHEAD;
@@ -20,8 +23,8 @@ use crate::peers::gate::Gate;
 /// How long an append with a membership waits until its basis is applied.
 const HOLD: Duration = Duration::from_secs(5);
 
-/// Returns the timestamp of a command, or `None` if it is malformed. Malformed commands are refused when they are
-/// applied.
+/// Returns the timestamp of a command, or `None` if it is malformed. Malformed commands are refused
+/// when they are applied.
 fn stamp(command: &[u8]) -> Option<u64> {
     verbund_machine::Entry::from_bytes(command).ok().map(|entry| entry.stamp)
 }
@@ -32,10 +35,15 @@ struct LogPosition {
     members: StoredMembership,
 }
 
-/// Returns the members just before `index`. If the effective membership is at or above it, it is about to be
-/// overwritten, and the committed one counts.
-fn before<'a>(index: u64, effective: &'a StoredMembership, committed: &'a StoredMembership) -> &'a StoredMembership {
-    let is_before = |members: &StoredMembership| members.log_id().as_ref().is_none_or(|id| id.index < index);
+/// Returns the members just before `index`. If the effective membership is at or above it, it is
+/// about to be overwritten, and the committed one counts.
+fn before<'a>(
+    index: u64,
+    effective: &'a StoredMembership,
+    committed: &'a StoredMembership,
+) -> &'a StoredMembership {
+    let is_before =
+        |members: &StoredMembership| members.log_id().as_ref().is_none_or(|id| id.index < index);
     if is_before(effective) { effective } else { committed }
 }
 
@@ -44,14 +52,15 @@ fn before<'a>(index: u64, effective: &'a StoredMembership, committed: &'a Stored
 pub(crate) enum Verdict {
     /// The whole part.
     Append,
-    /// The part without its entries. This node's log lacks the previous entry, so a membership in the part cannot be
-    /// checked yet. Without the entries, Raft asks the leader to go further back, and appends nothing even if the
-    /// missing entries arrive meanwhile.
+    /// The part without its entries. This node's log lacks the previous entry, so a membership in
+    /// the part cannot be checked yet. Without the entries, Raft asks the leader to go further
+    /// back, and appends nothing even if the missing entries arrive meanwhile.
     Probe,
 }
 
-/// Checks the appends of one peer. A membership can only be checked once the entries up to its basis are applied. So an
-/// append is split before each membership, and each part is passed to Raft before the next one is checked.
+/// Checks the appends of one peer. A membership can only be checked once the entries up to its
+/// basis are applied. So an append is split before each membership, and each part is passed to Raft
+/// before the next one is checked.
 pub(crate) struct Intake {
     pub(crate) local: Arc<Local>,
     pub(crate) gate: Arc<Gate>,
@@ -65,7 +74,8 @@ impl Intake {
     /// Splits an append before each membership.
     pub(crate) fn parts(request: AppendEntries) -> Vec<AppendEntries> {
         let AppendEntries { vote, prev_log_id, entries, leader_commit } = request;
-        let mut parts = vec![AppendEntries { vote, prev_log_id, entries: Vec::new(), leader_commit }];
+        let mut parts =
+            vec![AppendEntries { vote, prev_log_id, entries: Vec::new(), leader_commit }];
         for entry in entries {
             let last = parts.len() - 1;
             let begun = !parts[last].entries.is_empty();
@@ -86,7 +96,8 @@ impl Intake {
         self.gate.speaks_for(self.peer, leader)?;
         self.gate.runs_once(self.peer)?;
         self.check_stamps(part)?;
-        let has_commands = part.entries.iter().any(|entry| matches!(entry.payload.body, Body::Command(_)));
+        let has_commands =
+            part.entries.iter().any(|entry| matches!(entry.payload.body, Body::Command(_)));
         if has_commands && self.local.alarms.writes_stopped() && self.defends_fork() {
             return Err(PeerRefusal::WritesStopped);
         }
@@ -122,9 +133,11 @@ impl Intake {
             let Body::Command(command) = &entry.payload.body else { continue };
             let ahead = stamp(&command.0).unwrap_or(0).saturating_sub(time);
             if ahead > MAX_AHEAD {
-                // The timestamp comes from the leader that created the entry, which may not be the one that sends it.
+                // The timestamp comes from the leader that created the entry, which may not be the
+                // one that sends it.
                 let node = NodeId(entry.log_id.leader_id.node_id);
-                // If this node created the entry itself, its own clock has been set back since then.
+                // If this node created the entry itself, its own clock has been set back since
+                // then.
                 if node != self.local.id {
                     self.local.raise(Alarm::ClockAhead { node, ahead, seen_by: self.local.id });
                 }
@@ -160,12 +173,19 @@ impl Intake {
         }
 
         if !self.local.published.wait_for(basis, HOLD).await {
-            return Err(PeerRefusal::BasisNotApplied { basis, applied: self.local.published.index() });
+            return Err(PeerRefusal::BasisNotApplied {
+                basis,
+                applied: self.local.published.index(),
+            });
         }
 
         if let Body::Founding { membership, directive } = &entry.payload.body {
             let state = self.local.published.state();
-            return match state.vet_founding(&to_machine(membership), directive, &*self.local.verifier) {
+            return match state.vet_founding(
+                &to_machine(membership),
+                directive,
+                &*self.local.verifier,
+            ) {
                 Ok(_) => Ok(Verdict::Append),
                 Err(error) => {
                     let why = error.to_string();
@@ -178,7 +198,9 @@ impl Intake {
         let current = to_machine(self.at(index).await?.members.membership());
         match self.local.published.state().vet_membership(&current, &to_machine(proposed), basis) {
             Ok(()) => Ok(Verdict::Append),
-            Err(VetError::BasisAhead { basis, applied }) => Err(PeerRefusal::BasisNotApplied { basis, applied }),
+            Err(VetError::BasisAhead { basis, applied }) => {
+                Err(PeerRefusal::BasisNotApplied { basis, applied })
+            }
             Err(error) => {
                 let why = error.to_string();
                 self.local.raise(Alarm::ForgedMembership { leader, index, why: why.clone() });
@@ -187,8 +209,8 @@ impl Intake {
         }
     }
 
-    /// Returns true if this node's log lacks the entry before this part. A leader finds the end of a follower's log by
-    /// probing from the middle.
+    /// Returns true if this node's log lacks the entry before this part. A leader finds the end of
+    /// a follower's log by probing from the middle.
     async fn lacks_previous(&self, part: &AppendEntries) -> Result<bool, PeerRefusal> {
         let Some(previous) = part.prev_log_id else { return Ok(false) };
         let state = self.local.published.state();
@@ -198,8 +220,8 @@ impl Intake {
         Ok(self.at(previous.index).await?.known != Some(previous))
     }
 
-    /// Returns the log's entry at `index`, and the members before it. Raft answers in order, so all earlier parts are
-    /// included.
+    /// Returns the log's entry at `index`, and the members before it. Raft answers in order, so all
+    /// earlier parts are included.
     async fn at(&self, index: u64) -> Result<LogPosition, PeerRefusal> {
         let position = self.raft.with_raft_state(move |raft| {
             let members = &raft.membership_state;
@@ -218,7 +240,10 @@ impl Intake {
         for entry in part.entries.iter().take_while(|entry| again(entry.log_id.index)) {
             let index = entry.log_id.index;
             if self.at(index).await?.known.is_some_and(|known| known != entry.log_id) {
-                let why = format!("entry {} would overwrite a committed entry at index {index}", entry.log_id);
+                let why = format!(
+                    "entry {} would overwrite a committed entry at index {index}",
+                    entry.log_id
+                );
                 return Err(PeerRefusal::NotAllowed(why));
             }
         }
@@ -263,7 +288,10 @@ mod tests {
 
     #[test]
     fn append_is_split_before_each_membership() {
-        let entry = |index, body| Entry { log_id: log_id(1, 1, index), payload: Payload { body, basis: 0 } };
+        let entry = |index, body| Entry {
+            log_id: log_id(1, 1, index),
+            payload: Payload { body, basis: 0 },
+        };
         let command = |index| entry(index, Body::Command(Command(bytes::Bytes::new())));
         let membership = |index| entry(index, Body::Membership(members(1).membership().clone()));
         let leader_id = openraft::impls::leader_id_adv::LeaderId { term: 1, node_id: 1 };
@@ -274,11 +302,18 @@ mod tests {
             leader_commit: Some(log_id(1, 1, 3)),
         };
 
-        let parts = Intake::parts(request(vec![command(5), command(6), membership(7), command(8), membership(9)]));
+        let parts = Intake::parts(request(vec![
+            command(5),
+            command(6),
+            membership(7),
+            command(8),
+            membership(9),
+        ]));
 
         let lengths: Vec<_> = parts.iter().map(|part| part.entries.len()).collect();
         assert_eq!(lengths, [2, 2, 1]);
-        let previous: Vec<_> = parts.iter().map(|part| part.prev_log_id.as_ref().unwrap().index).collect();
+        let previous: Vec<_> =
+            parts.iter().map(|part| part.prev_log_id.as_ref().unwrap().index).collect();
         assert_eq!(previous, [4, 6, 8]);
         assert!(parts.iter().all(|part| part.leader_commit == Some(log_id(1, 1, 3))));
 

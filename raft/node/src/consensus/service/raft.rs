@@ -39,8 +39,9 @@ pub(crate) struct RaftService {
     pub(crate) receiving: Receiving,
 }
 
-/// The received part of a snapshot, and the encoded metadata that identifies it. A transfer resumes there if the
-/// connection breaks. Only one is received at a time, because each needs as much memory as the state.
+/// The received part of a snapshot, and the encoded metadata that identifies it. A transfer resumes
+/// there if the connection breaks. Only one is received at a time, because each needs as much
+/// memory as the state.
 pub(crate) type Receiving = Arc<tokio::sync::Mutex<Option<(Bytes, Incoming)>>>;
 
 /// Drops an unfinished snapshot that makes no progress.
@@ -67,11 +68,16 @@ fn stopped(error: &impl ToString) -> Status {
 
 impl RaftService {
     /// Admits a call if it comes from a node, and `vote` is that node's own.
-    fn admit_vote<T>(&self, request: &Request<T>, vote: Option<&proto::Vote>) -> Result<NodeId, Status> {
+    fn admit_vote<T>(
+        &self,
+        request: &Request<T>,
+        vote: Option<&proto::Vote>,
+    ) -> Result<NodeId, Status> {
         let peer = self.gate.admit(request, Service::Raft)?;
         if !self.local.participation.has_heard() {
-            // Until this node has received the directives of other sites, a voter refuses all calls. Another node
-            // refuses only votes, because its other answers do not count towards a quorum.
+            // Until this node has received the directives of other sites, a voter refuses all
+            // calls. Another node refuses only votes, because its other answers do not count
+            // towards a quorum.
             return Err(PeerRefusal::NotYet.status());
         }
         self.check_speaker(peer, &wire::read_vote(vote).map_err(|e| malformed(&e))?)?;
@@ -84,8 +90,8 @@ impl RaftService {
         speaks.map_err(|refusal| self.gate.refuse(&refusal, Service::Raft))
     }
 
-    /// Fails if a snapshot ends in a later term than its leader's, or with another entry than the one that is applied
-    /// here at that index. openraft does not check either.
+    /// Fails if a snapshot ends in a later term than its leader's, or with another entry than the
+    /// one that is applied here at that index. openraft does not check either.
     async fn check_snapshot(&self, vote: &Vote, meta: &SnapshotMeta) -> Result<(), Status> {
         let Some(last) = meta.last_log_id else { return Err(malformed(&"the snapshot is empty")) };
         if last.leader_id > vote.leader_id {
@@ -95,10 +101,17 @@ impl RaftService {
         if end.index > applied.index {
             return Ok(());
         }
-        let known =
-            self.raft.with_raft_state(move |raft| raft.log_ids.get(last.index)).await.map_err(|e| stopped(&e))?;
-        if known.is_some_and(|known| known != last) || (end.term, end.node) > (applied.term, applied.node) {
-            let why = format!("the snapshot ends with {last}, but this node has another committed entry there");
+        let known = self
+            .raft
+            .with_raft_state(move |raft| raft.log_ids.get(last.index))
+            .await
+            .map_err(|e| stopped(&e))?;
+        if known.is_some_and(|known| known != last)
+            || (end.term, end.node) > (applied.term, applied.node)
+        {
+            let why = format!(
+                "the snapshot ends with {last}, but this node has another committed entry there"
+            );
             return Err(PeerRefusal::NotAllowed(why).status());
         }
         Ok(())
@@ -116,8 +129,8 @@ impl RaftService {
 
 type Replies = Pin<Box<dyn Stream<Item = Result<proto::AppendReply, Status>> + Send>>;
 
-/// The stream of requests for Raft. Each part is checked after the previous one. A refused part ends the stream, and
-/// `refused` keeps the reason.
+/// The stream of requests for Raft. Each part is checked after the previous one. A refused part
+/// ends the stream, and `refused` keeps the reason.
 struct Feeding {
     incoming: Streaming<proto::AppendRequest>,
     ready: std::vec::IntoIter<AppendEntries>,
@@ -139,11 +152,9 @@ impl Feeding {
     async fn step(&mut self) -> Result<Option<AppendEntries>, Status> {
         loop {
             if let Some(part) = self.ready.next() {
-                let verdict = self
-                    .intake
-                    .judge(&part)
-                    .await
-                    .map_err(|refusal| self.intake.gate.refuse_append(self.intake.peer, &refusal))?;
+                let verdict = self.intake.judge(&part).await.map_err(|refusal| {
+                    self.intake.gate.refuse_append(self.intake.peer, &refusal)
+                })?;
                 self.intake.local.published.touch();
                 return Ok(Some(match verdict {
                     Verdict::Append => part,
@@ -169,8 +180,8 @@ fn reached(begun: &Option<(Bytes, Incoming)>, meta: &Bytes) -> u64 {
     begun.as_ref().filter(|(named, _)| named == meta).map_or(0, |(_, incoming)| incoming.received())
 }
 
-/// Checks a received state and writes it to the image. The next start uses the image, even if Raft then rejects the
-/// snapshot.
+/// Checks a received state and writes it to the image. The next start uses the image, even if Raft
+/// then rejects the snapshot.
 fn take(
     incoming: Incoming,
     said: &SnapshotMeta,
@@ -189,14 +200,20 @@ fn take(
 
 #[tonic::async_trait]
 impl Calls for RaftService {
-    async fn vote(&self, request: Request<proto::VoteRequest>) -> Result<Response<proto::VoteReply>, Status> {
+    async fn vote(
+        &self,
+        request: Request<proto::VoteRequest>,
+    ) -> Result<Response<proto::VoteReply>, Status> {
         self.admit_vote(&request, request.get_ref().vote.as_ref())?;
         let rpc = wire::read_vote_request(request.get_ref()).map_err(|e| malformed(&e))?;
         let reply = self.raft.vote(rpc).await.map_err(|e| stopped(&e))?;
         Ok(Response::new(wire::vote_reply(&reply)))
     }
 
-    async fn pre_vote(&self, request: Request<proto::VoteRequest>) -> Result<Response<proto::VoteReply>, Status> {
+    async fn pre_vote(
+        &self,
+        request: Request<proto::VoteRequest>,
+    ) -> Result<Response<proto::VoteReply>, Status> {
         self.admit_vote(&request, request.get_ref().vote.as_ref())?;
         let rpc = wire::read_vote_request(request.get_ref()).map_err(|e| malformed(&e))?;
         let reply = self.raft.pre_vote(rpc).await.map_err(|e| stopped(&e))?;
@@ -233,7 +250,9 @@ impl Calls for RaftService {
             Err(fatal) => Err(stopped(&fatal)),
         });
         // If the stream ended early, the reason follows Raft's last answer.
-        let last = futures::stream::once(async move { refused.lock().unwrap_or_else(PoisonError::into_inner).take() });
+        let last = futures::stream::once(async move {
+            refused.lock().unwrap_or_else(PoisonError::into_inner).take()
+        });
         let output = output.chain(last.filter_map(|status| async move { status.map(Err) }));
         Ok(Response::new(Box::pin(output)))
     }
@@ -280,22 +299,32 @@ impl Calls for RaftService {
                 });
                 pushed.map(|()| begun)
             };
-            begun = tokio::task::spawn_blocking(push).await.map_err(|e| stopped(&e))?.map_err(|e| malformed(&e))?;
+            begun = tokio::task::spawn_blocking(push)
+                .await
+                .map_err(|e| stopped(&e))?
+                .map_err(|e| malformed(&e))?;
             self.local.published.touch();
         }
 
-        let Some((_, incoming)) = begun.take() else { return Err(malformed(&"the snapshot is empty")) };
+        let Some((_, incoming)) = begun.take() else {
+            return Err(malformed(&"the snapshot is empty"));
+        };
         let (federation, durable) = (self.local.federation, self.durable.clone());
-        let taken = tokio::task::spawn_blocking(move || take(incoming, &meta, &federation, &durable)).await;
+        let taken =
+            tokio::task::spawn_blocking(move || take(incoming, &meta, &federation, &durable)).await;
         let snapshot = taken.map_err(|e| stopped(&e))??;
 
         // The call shows the state to readers, who expect a count that includes it.
         self.local.counters.snapshots_installed.add(1);
-        let reply = self.raft.install_full_snapshot(vote, snapshot).await.map_err(|e| stopped(&e))?;
+        let reply =
+            self.raft.install_full_snapshot(vote, snapshot).await.map_err(|e| stopped(&e))?;
         Ok(Response::new(proto::SnapshotReply { vote: Some(wire::vote(&reply.vote)) }))
     }
 
-    async fn reached(&self, request: Request<proto::SnapshotHead>) -> Result<Response<proto::SnapshotReached>, Status> {
+    async fn reached(
+        &self,
+        request: Request<proto::SnapshotHead>,
+    ) -> Result<Response<proto::SnapshotReached>, Status> {
         self.gate.admit(&request, Service::Raft)?;
         // The previous attempt may still hold the lock for a moment.
         let offset = reached(&*self.receiving.lock().await, &request.get_ref().meta);

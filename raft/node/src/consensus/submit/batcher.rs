@@ -1,4 +1,5 @@
-//! Collects envelopes in batches. Appends them if this node leads, and otherwise forwards them to the leader.
+//! Collects envelopes in batches. Appends them if this node leads, and otherwise forwards them to
+//! the leader.
 
 use std::sync::Arc;
 
@@ -69,7 +70,11 @@ impl Batcher {
             self.lead(batch, permit).await;
             return;
         }
-        let forward = Forward { local: self.local.clone(), raft: self.raft.clone(), peers: self.peers.clone() };
+        let forward = Forward {
+            local: self.local.clone(),
+            raft: self.raft.clone(),
+            peers: self.peers.clone(),
+        };
         tokio::spawn(async move {
             forward.carry(batch).await;
             drop(permit);
@@ -82,11 +87,12 @@ impl Batcher {
             return;
         }
 
-        // Applying entries ensures increasing times. If the leader did so itself, its timestamps would stay wrong after
-        // its clock was corrected.
+        // Applying entries ensures increasing times. If the leader did so itself, its timestamps
+        // would stay wrong after its clock was corrected.
         let stamp = self.stamp();
         let command = |waiting: &Waiting| Entry { stamp, envelope: waiting.envelope.to_vec() };
-        let commands: Vec<Command> = batch.iter().map(|waiting| Command(command(waiting).to_bytes().into())).collect();
+        let commands: Vec<Command> =
+            batch.iter().map(|waiting| Command(command(waiting).to_bytes().into())).collect();
         self.local.counters.submit_batches.add(1);
         self.local.counters.submitted.add(commands.len() as u64);
 
@@ -97,7 +103,9 @@ impl Batcher {
                 Ok(results) => {
                     collect(&local, batch, results).await;
                 }
-                Err(_) => batch.into_iter().for_each(|waiting| waiting.finish(Err(SubmitError::Stopped))),
+                Err(_) => {
+                    batch.into_iter().for_each(|waiting| waiting.finish(Err(SubmitError::Stopped)))
+                }
             }
             drop(permit);
         });

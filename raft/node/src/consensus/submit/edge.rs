@@ -1,9 +1,11 @@
-//! Refuses envelopes that no replica would accept, so that strangers cannot fill the log, or cause an alarm against the
-//! leader. Every replica checks each entry again when it applies it.
+//! Refuses envelopes that no replica would accept, so that strangers cannot fill the log, or cause
+//! an alarm against the leader. Every replica checks each entry again when it applies it.
 
 use std::sync::Arc;
 
-use verbund_identity::{Authentication, Envelope, SignatureVerifier as _, Statement, is_fixed_form};
+use verbund_identity::{
+    Authentication, Envelope, SignatureVerifier as _, Statement, is_fixed_form,
+};
 use verbund_machine::State;
 use verbund_model::Refusal;
 use verbund_model::phrase::{self, Phrase};
@@ -21,10 +23,12 @@ pub(crate) struct Edge {
 }
 
 impl Edge {
-    /// Checks an envelope. If its key is unknown, this node first catches up, because the key may have been registered
-    /// a moment ago. Fails with [`SubmitError::Refused`], or if there is no leader to catch up with.
+    /// Checks an envelope. If its key is unknown, this node first catches up, because the key may
+    /// have been registered a moment ago. Fails with [`SubmitError::Refused`], or if there is no
+    /// leader to catch up with.
     pub(crate) async fn check(&self, bytes: &[u8]) -> Result<(), SubmitError> {
-        // Until this node has applied the recovery that began its generation, its state is that of the one before.
+        // Until this node has applied the recovery that began its generation, its state is that of
+        // the one before.
         if self.local.published.state().federation().value.generation < self.local.generation {
             self.reads.linearize().await.map_err(|_| SubmitError::NoLeader)?;
         }
@@ -47,14 +51,18 @@ impl Edge {
     fn judge(&self, state: &State, bytes: &[u8]) -> Result<(), Refusal> {
         let malformed = |reason: String| Refusal::Malformed { reason: Phrase::Text(reason) };
         let envelope = Envelope::from_bytes(bytes).map_err(|e| malformed(e.to_string()))?;
-        let statement = Statement::from_payload(&envelope.payload).map_err(|e| malformed(e.to_string()))?;
+        let statement =
+            Statement::from_payload(&envelope.payload).map_err(|e| malformed(e.to_string()))?;
 
         let federation = &state.federation().value;
         if statement.federation != federation.id {
             return Err(Refusal::WrongFederation { found: statement.federation });
         }
         if statement.generation != federation.generation {
-            return Err(Refusal::WrongGeneration { found: statement.generation, current: federation.generation });
+            return Err(Refusal::WrongGeneration {
+                found: statement.generation,
+                current: federation.generation,
+            });
         }
 
         let key = envelope.key;
@@ -63,7 +71,8 @@ impl Edge {
             return Err(Refusal::KeyRevoked { key });
         }
 
-        let (Authentication::Direct { signature } | Authentication::Batch { signature, .. }) = &envelope.authentication
+        let (Authentication::Direct { signature } | Authentication::Batch { signature, .. }) =
+            &envelope.authentication
         else {
             return Err(Refusal::NotEnabled { what: phrase::passkey_authors() });
         };
@@ -73,13 +82,16 @@ impl Edge {
         }
 
         State::check_statement_form(&envelope, &statement)?;
-        // Replicas would only report the envelope as malformed. Here the author gets a helpful reason.
+        // Replicas would only report the envelope as malformed. Here the author gets a helpful
+        // reason.
         if let Some(format) = state.lacks_format(&statement.command) {
             return Err(Refusal::NotEnabled { what: phrase::commands_of_format(format) });
         }
-        // Replicas would enable any later format. One that no release supports would halt all of them permanently.
+        // Replicas would enable any later format. One that no release supports would halt all of
+        // them permanently.
         let known = self.local.known_format();
-        if let Some(format) = state.switches_on(&statement.command).filter(|format| *format > known) {
+        if let Some(format) = state.switches_on(&statement.command).filter(|format| *format > known)
+        {
             let reason = phrase::unknown_format(format, known);
             return Err(Refusal::Invalid { field: "action.switchOn.format".to_owned(), reason });
         }

@@ -28,14 +28,17 @@ impl Forward {
         };
 
         self.local.counters.forwarded.add(batch.len() as u64);
-        let message = proto::SubmitRequest { envelopes: batch.iter().map(|w| w.envelope.clone()).collect() };
+        let message =
+            proto::SubmitRequest { envelopes: batch.iter().map(|w| w.envelope.clone()).collect() };
         let request = self.peers.request(leader, message, Some(OUTCOME_WAIT));
 
         match self.peers.forward(leader).submit(request).await {
             Ok(reply) => {
                 let mut results = reply.into_inner().results.into_iter();
                 for waiting in batch {
-                    let result = results.next().map_or_else(|| Err(unknown("the leader did not answer")), read_result);
+                    let result = results
+                        .next()
+                        .map_or_else(|| Err(unknown("the leader did not answer")), read_result);
                     waiting.finish(result);
                 }
             }
@@ -66,10 +69,13 @@ impl Forward {
     }
 }
 
-/// Returns true if the leader cannot have written anything, because it refused the call, or there was no connection.
-/// After any other error the batch may be in the log.
+/// Returns true if the leader cannot have written anything, because it refused the call, or there
+/// was no connection. After any other error the batch may be in the log.
 fn was_never_looked_at(status: &Status) -> bool {
-    if matches!(status.code(), Code::PermissionDenied | Code::FailedPrecondition | Code::InvalidArgument) {
+    if matches!(
+        status.code(),
+        Code::PermissionDenied | Code::FailedPrecondition | Code::InvalidArgument
+    ) {
         return true;
     }
     let mut source = status.source();
@@ -90,7 +96,9 @@ pub(crate) fn write_result(result: Result<Submitted, SubmitError>) -> proto::Sub
     let result = match result {
         Ok(Submitted { outcome, index }) => {
             let phrases = match &outcome {
-                Outcome::Refused(refusal) => serde_json::to_vec(&refusal.whole()).unwrap_or_default(),
+                Outcome::Refused(refusal) => {
+                    serde_json::to_vec(&refusal.whole()).unwrap_or_default()
+                }
                 Outcome::Accepted(_) => Vec::new(),
             };
             let outcome = bytes(postcard::to_stdvec(&outcome));
@@ -107,10 +115,12 @@ pub(crate) fn read_result(result: proto::SubmitResult) -> Result<Submitted, Subm
     match result.result.ok_or_else(garbled)? {
         Reply::Applied(applied) => {
             let outcome = match postcard::from_bytes(&applied.outcome).map_err(|_| garbled())? {
-                // A leader of another release may send no phrases, or unknown ones. Then its text is used.
-                Outcome::Refused(refusal) => {
-                    Outcome::Refused(refusal.with_phrases(serde_json::from_slice(&applied.phrases).unwrap_or_default()))
-                }
+                // A leader of another release may send no phrases, or unknown ones. Then its text
+                // is used.
+                Outcome::Refused(refusal) => Outcome::Refused(
+                    refusal
+                        .with_phrases(serde_json::from_slice(&applied.phrases).unwrap_or_default()),
+                ),
                 accepted => accepted,
             };
             Ok(Submitted { outcome, index: applied.index })

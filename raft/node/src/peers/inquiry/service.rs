@@ -23,7 +23,10 @@ pub(crate) struct InquiryService {
 
 #[tonic::async_trait]
 impl Calls for InquiryService {
-    async fn ask(&self, request: Request<proto::AskRequest>) -> Result<Response<proto::AskReply>, Status> {
+    async fn ask(
+        &self,
+        request: Request<proto::AskRequest>,
+    ) -> Result<Response<proto::AskReply>, Status> {
         let from = self.gate.admit(&request, Service::Forward)?;
         let Ok(_place) = self.places.try_acquire() else {
             return Err(Status::resource_exhausted(
@@ -33,7 +36,10 @@ impl Calls for InquiryService {
 
         let question = request.into_inner().question;
         if question.len() > MAX_QUESTION {
-            return Err(Status::invalid_argument(format!("the question is too long: {} bytes", question.len())));
+            return Err(Status::invalid_argument(format!(
+                "the question is too long: {} bytes",
+                question.len()
+            )));
         }
         let Some(inquiries) = self.inquiries.get() else {
             return Err(Status::unavailable("this node cannot answer questions yet"));
@@ -43,7 +49,10 @@ impl Calls for InquiryService {
         let question = bytes::Bytes::copy_from_slice(&question);
         let answer = inquiries.answer(from, question).await.map_err(Status::invalid_argument)?;
         if answer.len() > MAX_ANSWER {
-            return Err(Status::out_of_range(format!("the answer is too long: {} bytes", answer.len())));
+            return Err(Status::out_of_range(format!(
+                "the answer is too long: {} bytes",
+                answer.len()
+            )));
         }
         Ok(Response::new(proto::AskReply { answer }))
     }

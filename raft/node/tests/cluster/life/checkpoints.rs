@@ -8,7 +8,8 @@ async fn checkpoints_contain_heads_of_a_majority() {
     cluster.must(0, cluster.entry("last")).await;
     cluster.until_equal().await;
 
-    // The last entry gets a checkpoint after a quiet period. Only a restart applies the shorter period.
+    // The last entry gets a checkpoint after a quiet period. Only a restart applies the shorter
+    // period.
     let mut gone = Vec::new();
     for index in 0..3 {
         gone.push(cluster.kill(index).await);
@@ -47,7 +48,8 @@ async fn rapid_writes_skip_no_checkpoint() {
     cluster.leader().await;
     cluster.must(0, cluster.entry("first")).await;
     let first = cluster.node(0).read_stale().0.head().index;
-    // All are written between two exchanges of heads if the machine writes at least ten entries a second.
+    // All are written between two exchanges of heads if the machine writes at least ten entries a
+    // second.
     for number in 0..16 {
         cluster.must(0, cluster.entry(&format!("rush-{number}"))).await;
     }

@@ -70,7 +70,10 @@ async fn leader_with_a_nearly_full_disk_hands_over() {
 
     // If no node has free space, one of them keeps leading, so that reads still work.
     (0..3).for_each(|node| cluster.running(node).free.store(LITTLE, SeqCst));
-    until("all nodes have the alarm", || (0..3).all(|node| cluster.running(node).has_alarm("low-disk"))).await;
+    until("all nodes have the alarm", || {
+        (0..3).all(|node| cluster.running(node).has_alarm("low-disk"))
+    })
+    .await;
     let error = cluster.node(follower).submit(cluster.entry("no")).await.unwrap_err();
     assert!(matches!(error, SubmitError::LowDisk { .. }), "{error}");
     assert!(cluster.node(leader).read().await.is_ok(), "reads must still work");

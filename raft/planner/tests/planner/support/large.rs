@@ -11,7 +11,8 @@ use verbund_planner::{Inventory, Request};
 
 use super::state::{AmountsText, ClusterText, NOW, SiteText, WorkloadText, change, kind, name};
 
-const BEDARF: [Schutzbedarf; 3] = [Schutzbedarf::Normal, Schutzbedarf::Hoch, Schutzbedarf::SehrHoch];
+const BEDARF: [Schutzbedarf; 3] =
+    [Schutzbedarf::Normal, Schutzbedarf::Hoch, Schutzbedarf::SehrHoch];
 const STAGES: [Stage; 3] = [Stage::Production, Stage::Test, Stage::Development];
 
 /// Hashes a number, so that neighbours get different values.
@@ -22,22 +23,27 @@ fn mix(number: usize) -> usize {
     (x ^ (x >> 31)) as usize
 }
 
-/// Creates a federation with `sites` sites all over Germany and `clusters` clusters. With `one_group`, all clusters have the same
-/// zone, protection need and stage. Then each cluster is a candidate for every workload, which is the worst case. Otherwise,
-/// there are 27 groups.
+/// Creates a federation with `sites` sites all over Germany and `clusters` clusters. With
+/// `one_group`, all clusters have the same zone, protection need and stage. Then each cluster is a
+/// candidate for every workload, which is the worst case. Otherwise, there are 27 groups.
 pub fn federation(sites: usize, clusters: usize, one_group: bool) -> Inventory {
     let mut inventory = Inventory::default();
     let mut state = super::state::State::default();
     for number in 0..sites {
-        let at = [47.5 + (mix(number) % 7000) as f64 / 1000.0, 6.5 + (mix(number + 7) % 8000) as f64 / 1000.0];
+        let at = [
+            47.5 + (mix(number) % 7000) as f64 / 1000.0,
+            6.5 + (mix(number + 7) % 8000) as f64 / 1000.0,
+        ];
         let organisation = Some(name(&format!("org-{}", number / 2)));
-        state
-            .sites
-            .insert(name(&format!("site-{number}")), SiteText { organisation, at: Some(at), ..SiteText::default() });
+        state.sites.insert(
+            name(&format!("site-{number}")),
+            SiteText { organisation, at: Some(at), ..SiteText::default() },
+        );
     }
     state.put(&mut inventory);
 
-    let all_kinds: BTreeSet<String> = (0..60).map(|number| format!("group-{number}.de/v1/Kind{number}")).collect();
+    let all_kinds: BTreeSet<String> =
+        (0..60).map(|number| format!("group-{number}.de/v1/Kind{number}")).collect();
     for number in 0..clusters {
         let group = if one_group { 0 } else { number % 27 };
         let text = ClusterText {
@@ -59,8 +65,9 @@ pub fn federation(sites: usize, clusters: usize, one_group: bool) -> Inventory {
     inventory
 }
 
-/// Returns a workload of the large federation. One third of them are exclusive with a georedundant standby, one third are
-/// exclusive without one, and one third are parallel with two copies. Each group has 200 different shapes.
+/// Returns a workload of the large federation. One third of them are exclusive with a georedundant
+/// standby, one third are exclusive without one, and one third are parallel with two copies. Each
+/// group has 200 different shapes.
 pub fn workload(number: usize, one_group: bool) -> Workload {
     let group = if one_group { 0 } else { mix(number) % 27 };
     let shape = mix(number + 1) % 200;
@@ -73,7 +80,13 @@ pub fn workload(number: usize, one_group: bool) -> Workload {
         networks: BTreeSet::from([Network::ALL[shape % 5]]),
         kubernetes_min: Some(format!("1.{}", 20 + shape % 14)),
         storage_classes: BTreeSet::from(["standard".to_owned()]),
-        wants: AmountsText { cpu: 1 + (mix(number + 2) % 8) as u64, memory: 4, storage: 10, pods: 3, gpu: 0 },
+        wants: AmountsText {
+            cpu: 1 + (mix(number + 2) % 8) as u64,
+            memory: 4,
+            storage: 10,
+            pods: 3,
+            gpu: 0,
+        },
         exclusive: (number % 3 < 2).then_some(FenceLevel::Guard),
         standby: number.is_multiple_of(3).then_some(DistanceClass::Georedundant),
         copies: 2,
@@ -82,7 +95,9 @@ pub fn workload(number: usize, one_group: bool) -> Workload {
     };
 
     let mut workload = text.workload(&name(&format!("workload-{number}")));
-    let kinds = (0..8).map(|part| (shape + part * 7) % 60).map(|part| kind(&format!("group-{part}.de/v1/Kind{part}")));
+    let kinds = (0..8)
+        .map(|part| (shape + part * 7) % 60)
+        .map(|part| kind(&format!("group-{part}.de/v1/Kind{part}")));
     workload.spec.requirements.kinds = kinds.collect();
     workload
 }
@@ -116,5 +131,12 @@ impl CpuTime {
 
 /// Returns a request at the time of all tests.
 pub fn request(workload: &WorkloadName, cause: Cause) -> Request {
-    Request { workload: workload.clone(), cause, now: NOW, target: None, change: change(), held: false }
+    Request {
+        workload: workload.clone(),
+        cause,
+        now: NOW,
+        target: None,
+        change: change(),
+        held: false,
+    }
 }

@@ -71,7 +71,10 @@ pub fn why(report: &Report, out: &mut String) {
 
         for tried in &cluster.tried {
             for reason in &tried.reasons {
-                assert_eq!((reason.rule(), reason.standard()), (tried.rule, tried.standard.as_str()));
+                assert_eq!(
+                    (reason.rule(), reason.standard()),
+                    (tried.rule, tried.standard.as_str())
+                );
                 writeln!(out, "    {} ({})", word(&tried.rule), tried.standard).unwrap();
                 writeln!(out, "      {}", said(Lang::De, reason)).unwrap();
                 writeln!(out, "      {}", said(Lang::En, reason)).unwrap();
@@ -86,8 +89,15 @@ pub fn why(report: &Report, out: &mut String) {
 pub fn capacity(losses: &[SiteLoss], out: &mut String) {
     for loss in losses {
         let can = if loss.can_be_lost { "can be lost" } else { "CANNOT be lost" };
-        writeln!(out, "{} {can}: {} active, {} standby there", loss.site, loss.active, loss.standby).unwrap();
-        for (what, names) in [("would not fit", &loss.would_not_fit), ("without standby", &loss.without_standby)] {
+        writeln!(
+            out,
+            "{} {can}: {} active, {} standby there",
+            loss.site, loss.active, loss.standby
+        )
+        .unwrap();
+        for (what, names) in
+            [("would not fit", &loss.would_not_fit), ("without standby", &loss.without_standby)]
+        {
             if !names.is_empty() {
                 writeln!(out, "  {what}: {}", self::names(names.iter())).unwrap();
             }
@@ -96,9 +106,13 @@ pub fn capacity(losses: &[SiteLoss], out: &mut String) {
     out.push('\n');
 }
 
-/// Uses the wording in which the scenarios were written, so that better translations do not change them.
+/// Uses the wording in which the scenarios were written, so that better translations do not change
+/// them.
 fn said(lang: Lang, reason: &Reason) -> String {
-    verbund_texts::replace_messages(include_str!("../../words/en.ftl"), include_str!("../../words/de.ftl"));
+    verbund_texts::replace_messages(
+        include_str!("../../words/en.ftl"),
+        include_str!("../../words/de.ftl"),
+    );
     verbund_texts::phrase(lang, &reason.to_phrase(), &rfc3339)
 }
 
@@ -106,7 +120,9 @@ fn refusal(refused: &Refused, out: &mut String) {
     match refused {
         Refused::Unfit { cluster, reasons } => {
             writeln!(out, "  refused: {cluster} does not fit").unwrap();
-            reasons.iter().for_each(|reason| writeln!(out, "    {}", said(Lang::En, reason)).unwrap());
+            reasons
+                .iter()
+                .for_each(|reason| writeln!(out, "    {}", said(Lang::En, reason)).unwrap());
         }
         other => writeln!(out, "  refused: {}", word(other)).unwrap(),
     }

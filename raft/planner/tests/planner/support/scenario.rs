@@ -4,9 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 use serde::Deserialize;
-use verbund_model::resource::{Cause, CopyPhase, CopyRole, Lease, Placement, Presence, VoterFinding};
+use verbund_model::resource::{
+    Cause, CopyPhase, CopyRole, Lease, Placement, Presence, VoterFinding,
+};
 use verbund_model::{ClusterName, SiteName, WorkloadName};
-use verbund_planner::{Inventory, Plan, Request, capacity, check, excluded, lost, plan, plan_batch, why};
+use verbund_planner::{
+    Inventory, Plan, Request, capacity, check, excluded, lost, plan, plan_batch, why,
+};
 
 use super::render;
 use super::state::{NOW, SiteText, State, change};
@@ -107,7 +111,8 @@ fn run_step(step: &Step, inventory: &mut Inventory, out: &mut String) {
         Step::Batch { finding } => {
             let names = lost(inventory, finding);
             let cause = || Cause::Verdict { index: 7 };
-            let requests: Vec<Request> = names.iter().map(|name| request(name, cause(), None)).collect();
+            let requests: Vec<Request> =
+                names.iter().map(|name| request(name, cause(), None)).collect();
             writeln!(out, "concerned: {}", render::names(names.iter())).unwrap();
             for plan in plan_batch(inventory, &requests) {
                 let before = inventory.placement(&plan.placement.workload).cloned();
@@ -120,7 +125,8 @@ fn run_step(step: &Step, inventory: &mut Inventory, out: &mut String) {
             writeln!(out, "excluded: {}\n", render::names(names.iter())).unwrap();
             State { sites: sites.clone(), ..State::default() }.put(inventory);
             let concerned = excluded(inventory, &names);
-            let requests: Vec<Request> = concerned.iter().map(|name| request(name, Cause::Excluded, None)).collect();
+            let requests: Vec<Request> =
+                concerned.iter().map(|name| request(name, Cause::Excluded, None)).collect();
             writeln!(out, "concerned: {}", render::names(concerned.iter())).unwrap();
             for plan in plan_batch(inventory, &requests) {
                 let before = inventory.placement(&plan.placement.workload).cloned();
@@ -128,7 +134,9 @@ fn run_step(step: &Step, inventory: &mut Inventory, out: &mut String) {
                 settle(&plan, inventory);
             }
         }
-        Step::Why { workload } => render::why(&why(inventory, workload, NOW).expect("the workload is there"), out),
+        Step::Why { workload } => {
+            render::why(&why(inventory, workload, NOW).expect("the workload is there"), out)
+        }
         Step::Lose { site } => presence(site, true, inventory, out),
         Step::Return { site } => presence(site, false, inventory, out),
         Step::End { cluster } => lease(cluster, inventory, out, |lease| lease.open = false),
@@ -138,7 +146,9 @@ fn run_step(step: &Step, inventory: &mut Inventory, out: &mut String) {
         }),
         Step::Receipt { workload, cluster } => {
             writeln!(out, "a receipt for {workload} at {cluster}\n").unwrap();
-            change_placement(workload, inventory, |placement| placement.copies.retain(|c| c.cluster != *cluster));
+            change_placement(workload, inventory, |placement| {
+                placement.copies.retain(|c| c.cluster != *cluster)
+            });
         }
         Step::Ready { workload, cluster } => {
             writeln!(out, "{workload} is ready at {cluster}\n").unwrap();
@@ -159,7 +169,8 @@ fn run_step(step: &Step, inventory: &mut Inventory, out: &mut String) {
 fn settle(plan: &Plan, inventory: &mut Inventory) {
     if plan.changed {
         let placement = &plan.placement;
-        check(inventory, placement, NOW).unwrap_or_else(|violation| panic!("{violation}: {placement:#?}"));
+        check(inventory, placement, NOW)
+            .unwrap_or_else(|violation| panic!("{violation}: {placement:#?}"));
         inventory.put_placement(placement);
     }
 }
@@ -169,7 +180,12 @@ fn presence(site: &SiteName, lost: bool, inventory: &mut Inventory, out: &mut St
     inventory.put_presence(&Presence { site: site.clone(), number: 2, lost });
 }
 
-fn lease(cluster: &ClusterName, inventory: &mut Inventory, out: &mut String, change: impl Fn(&mut Lease)) {
+fn lease(
+    cluster: &ClusterName,
+    inventory: &mut Inventory,
+    out: &mut String,
+    change: impl Fn(&mut Lease),
+) {
     let mut lease = inventory.lease(cluster).cloned().expect("the cluster has a lease");
     change(&mut lease);
     let word = if lease.open { "open" } else { "ended" };
@@ -177,7 +193,11 @@ fn lease(cluster: &ClusterName, inventory: &mut Inventory, out: &mut String, cha
     inventory.put_lease(&lease);
 }
 
-fn change_placement(workload: &WorkloadName, inventory: &mut Inventory, change: impl Fn(&mut Placement)) {
+fn change_placement(
+    workload: &WorkloadName,
+    inventory: &mut Inventory,
+    change: impl Fn(&mut Placement),
+) {
     let mut placement = inventory.placement(workload).cloned().expect("the workload is placed");
     change(&mut placement);
     inventory.put_placement(&placement);

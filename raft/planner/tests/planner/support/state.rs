@@ -1,5 +1,5 @@
-//! Short descriptions of a state in YAML, which are converted to resources for the planner. Everything that is left out has a
-//! default value.
+//! Short descriptions of a state in YAML, which are converted to resources for the planner.
+//! Everything that is left out has a default value.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -69,8 +69,8 @@ pub struct ClusterText {
     pub kinds: BTreeSet<String>,
     pub storage_classes: BTreeSet<String>,
     pub ingress_classes: BTreeSet<String>,
-    /// The resources of the cluster's nodes: CPUs, GiB of memory, GiB of storage, pods and GPUs. `foreign` is the part that
-    /// others use.
+    /// The resources of the cluster's nodes: CPUs, GiB of memory, GiB of storage, pods and GPUs.
+    /// `foreign` is the part that others use.
     pub has: AmountsText,
     pub foreign: AmountsText,
     /// The last generation of the cluster's lease. 0 if there is none yet.
@@ -307,9 +307,14 @@ impl SiteText {
         inventory.remove_facts(site);
         if let Some([latitude, longitude]) = self.at {
             let micro = |degrees: f64| (degrees * 1e6).round() as i32;
-            let coordinates = Coordinates { latitude: micro(latitude), longitude: micro(longitude) };
-            let facts =
-                SiteFacts { coordinates, country: self.country.clone(), operator: self.operator, fallback: true };
+            let coordinates =
+                Coordinates { latitude: micro(latitude), longitude: micro(longitude) };
+            let facts = SiteFacts {
+                coordinates,
+                country: self.country.clone(),
+                operator: self.operator,
+                fallback: true,
+            };
             inventory.put_facts(site, &facts);
         }
 
@@ -381,7 +386,9 @@ impl WorkloadText {
             labels: self.labels.clone(),
         };
 
-        let mode = self.exclusive.map_or(Mode::Parallel { copies: self.copies }, |fence| Mode::Exclusive { fence });
+        let mode = self
+            .exclusive
+            .map_or(Mode::Parallel { copies: self.copies }, |fence| Mode::Exclusive { fence });
         Workload {
             name: name.clone(),
             organisation: self.organisation.clone(),
@@ -456,7 +463,9 @@ impl State {
         }
 
         self.workloads.iter().for_each(|(name, text)| inventory.put_workload(&text.workload(name)));
-        self.placements.iter().for_each(|(name, text)| inventory.put_placement(&text.placement(name)));
+        self.placements
+            .iter()
+            .for_each(|(name, text)| inventory.put_placement(&text.placement(name)));
         self.consents.iter().for_each(|consent| inventory.put_consent(consent));
         self.vetoes.iter().for_each(|veto| inventory.put_veto(veto));
         self.secrets.iter().for_each(|text| inventory.put_secret(&text.secret()));
@@ -468,7 +477,8 @@ impl State {
 
 impl SecretText {
     pub fn secret(&self) -> SealedSecret {
-        let for_key = |byte| Recipient { key: key_of(Algorithm::P384, byte), sealed: Der(vec![0; 145]) };
+        let for_key =
+            |byte| Recipient { key: key_of(Algorithm::P384, byte), sealed: Der(vec![0; 145]) };
         let to = self.to.iter().map(|site| (site.clone(), for_key(7)));
         let before = self.before.iter().map(|site| (site.clone(), for_key(8)));
         SealedSecret {

@@ -6,7 +6,9 @@ use std::sync::mpsc::{Receiver, channel};
 use std::sync::{Arc, Mutex};
 
 use verbund_store::fault::FaultDisk;
-use verbund_store::{Header, LogId, LogRecord, LogStore, OpenError, Store, StoreFailure, StoreOptions};
+use verbund_store::{
+    Header, LogId, LogRecord, LogStore, OpenError, Store, StoreFailure, StoreOptions,
+};
 
 pub fn header() -> Header {
     Header { node: 7, federation: [9; 32] }
@@ -63,7 +65,8 @@ pub fn watch_fatal(options: &mut StoreOptions) -> Arc<Mutex<Vec<StoreFailure>>> 
 /// All log files, oldest first.
 pub fn log_files(dir: &Path) -> Vec<PathBuf> {
     let names = std::fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path());
-    let mut files: Vec<PathBuf> = names.filter(|path| path.extension().is_some_and(|kind| kind == "seg")).collect();
+    let mut files: Vec<PathBuf> =
+        names.filter(|path| path.extension().is_some_and(|kind| kind == "seg")).collect();
     files.sort();
     files
 }
@@ -78,15 +81,17 @@ pub fn log_file(dir: &Path) -> PathBuf {
 /// A copy of the files that a killed process would leave behind now.
 pub fn copy_of(dir: &Path) -> tempfile::TempDir {
     let copy = tempfile::tempdir().unwrap();
-    for path in log_files(dir).into_iter().chain(["node.header", "log.state", "state.redb"].map(|name| dir.join(name)))
+    for path in log_files(dir)
+        .into_iter()
+        .chain(["node.header", "log.state", "state.redb"].map(|name| dir.join(name)))
     {
         std::fs::copy(&path, copy.path().join(path.file_name().unwrap())).unwrap();
     }
     copy
 }
 
-/// A copy of the directory as a power loss would leave it. Only the log loses unsynced writes. The commit number is missing,
-/// because it is never synced.
+/// A copy of the directory as a power loss would leave it. Only the log loses unsynced writes. The
+/// commit number is missing, because it is never synced.
 pub fn after_power_loss(disk: &FaultDisk, dir: &Path, seed: u64) -> tempfile::TempDir {
     let lost = tempfile::tempdir().unwrap();
     for name in ["node.header", "state.redb"] {

@@ -14,7 +14,8 @@ fn with_backups(mut site: Site, method: &str) -> Site {
         object("barmancloud.cnpg.io/v1", "ObjectStore", "store", json!({})),
     ];
 
-    site.copy.manifests = all.iter().map(|one| verbund_model::Document::from_value(one).unwrap()).collect();
+    site.copy.manifests =
+        all.iter().map(|one| verbund_model::Document::from_value(one).unwrap()).collect();
     site.created = Some("2026-01-02T03:04:05Z");
     site.run();
     assert!(names_of(&site, "ScheduledBackup").is_empty(), "the pod has no plugin yet");
@@ -25,7 +26,12 @@ fn with_backups(mut site: Site, method: &str) -> Site {
 }
 
 fn names_of<'a>(site: &'a Site, kind: &str) -> Vec<&'a str> {
-    site.toy.objects.keys().filter(|key| key.kind.kind == kind).map(|key| key.name.as_str()).collect()
+    site.toy
+        .objects
+        .keys()
+        .filter(|key| key.kind.kind == kind)
+        .map(|key| key.name.as_str())
+        .collect()
 }
 
 #[test]
@@ -40,7 +46,10 @@ fn first_database_keeps_the_names_of_its_backups() {
 fn each_copy_has_its_own_archive_and_schedule() {
     let mut site = with_backups(Site::standby(), "plugin");
     assert_eq!(site.spec()["plugins"][0]["parameters"]["serverName"], "db-alpha-20260102030405");
-    assert_eq!(site.spec()["backup"]["barmanObjectStore"]["serverName"], "akten-alpha-20260102030405");
+    assert_eq!(
+        site.spec()["backup"]["barmanObjectStore"]["serverName"],
+        "akten-alpha-20260102030405"
+    );
     assert_eq!(names_of(&site, "ObjectStore"), ["store"]);
 
     site.created = Some("2026-02-02T03:04:05Z");
@@ -60,5 +69,7 @@ fn schedule_stays_while_the_pod_is_away() {
 
 #[test]
 fn standby_takes_no_snapshots() {
-    assert!(names_of(&with_backups(Site::standby(), "volumeSnapshot"), "ScheduledBackup").is_empty());
+    assert!(
+        names_of(&with_backups(Site::standby(), "volumeSnapshot"), "ScheduledBackup").is_empty()
+    );
 }

@@ -9,7 +9,11 @@ fn receipt_of_a_planned_move_waits_until_the_log_has_the_token() {
 
     let actions = site.follow(DesiredRole::Stopping, 1, log("alpha", "beta"));
     let position = |name| acts(&actions).iter().position(|act| *act == name);
-    assert!(position("pods") < position("apply") && position("receipt").is_none(), "{:?}", acts(&actions));
+    assert!(
+        position("pods") < position("apply") && position("receipt").is_none(),
+        "{:?}",
+        acts(&actions)
+    );
     let spec = site.spec();
     assert_eq!(
         (&spec["replica"]["primary"], &spec["postgresql"]["synchronous"]),
@@ -37,7 +41,8 @@ fn late_demotion_is_given_up_only_if_the_standby_has_every_row() {
             "workload": "wohngeld", "lineage": 10, "standby": "beta", "upgrading": false,
             "skipsStandby": skips_standby, "hasOwnWalSize": false,
         });
-        let measuring = Measuring { check: serde_json::from_value(check).unwrap(), standby_has_lease: true };
+        let measuring =
+            Measuring { check: serde_json::from_value(check).unwrap(), standby_has_lease: true };
         site.copy.database.as_mut().unwrap().measuring = Some(measuring);
         site.follow(DesiredRole::Stopping, 1, Replication { state, ..log("alpha", "beta") });
 

@@ -5,8 +5,16 @@ use super::*;
 /// Returns a detached standby whose log says that it cannot catch up.
 fn stuck_standby() -> Site {
     let mut site = Site::standby();
-    site.seen = Seen { sample: Some(Sample { receiving: false, ..REPLICA }), hopeless: true, ..Seen::default() };
-    site.follow(DesiredRole::Standby, 0, Replication { state: ReplicaState::Detached, ..log("beta", "alpha") });
+    site.seen = Seen {
+        sample: Some(Sample { receiving: false, ..REPLICA }),
+        hopeless: true,
+        ..Seen::default()
+    };
+    site.follow(
+        DesiredRole::Standby,
+        0,
+        Replication { state: ReplicaState::Detached, ..log("beta", "alpha") },
+    );
     site
 }
 
@@ -43,10 +51,21 @@ fn stuck_replica_is_kept_without_a_proof() {
         assert!(reports(&site.run()).is_empty(), "log format 6 has no proofs");
 
         // The log does not count a copy that never received rows.
-        site.copy.database.as_mut().unwrap().replication.as_mut().unwrap().copies.remove(&cluster("alpha"));
+        site.copy
+            .database
+            .as_mut()
+            .unwrap()
+            .replication
+            .as_mut()
+            .unwrap()
+            .copies
+            .remove(&cluster("alpha"));
         let actions = site.compare(stuck);
 
         assert!(reports(&actions).is_empty() && site.live().is_some(), "{stuck:?}");
-        assert!(!matches!(phase(&actions), Some(CopyPhase::Ready)) && site.pods() == ["db-0"], "{stuck:?}");
+        assert!(
+            !matches!(phase(&actions), Some(CopyPhase::Ready)) && site.pods() == ["db-0"],
+            "{stuck:?}"
+        );
     }
 }

@@ -55,7 +55,8 @@ pub async fn drive<O: Operation>(clients: Vec<O>, span: Span, servers: &[u32]) -
     let from = Instant::now() + span.warm_up;
     let until = from + span.measured;
     let count = clients.len();
-    let tasks: Vec<_> = clients.into_iter().map(|client| tokio::spawn(work(client, from, until))).collect();
+    let tasks: Vec<_> =
+        clients.into_iter().map(|client| tokio::spawn(work(client, from, until))).collect();
     tokio::time::sleep_until(from).await;
     let before = cpu(servers)?;
     tokio::time::sleep_until(until).await;
@@ -125,7 +126,8 @@ fn cpu(servers: &[u32]) -> Result<(Duration, Duration)> {
     Ok((own, theirs))
 }
 
-/// Returns the percentile of sorted values by the nearest rank, converted from microseconds to milliseconds.
+/// Returns the percentile of sorted values by the nearest rank, converted from microseconds to
+/// milliseconds.
 fn percentile(sorted: &[u32], percent: usize) -> f64 {
     let rank = (sorted.len() * percent).div_ceil(100).max(1);
     sorted.get(rank - 1).map_or(f64::NAN, |micros| f64::from(*micros) / 1000.0)
@@ -157,7 +159,8 @@ mod tests {
     async fn errors_or_too_few_operations_void_a_run() {
         let span = |ms| Span { warm_up: Duration::ZERO, measured: Duration::from_millis(ms) };
         let pid = [std::process::id()];
-        let good = drive(vec![Sleep(false), Sleep(false), Sleep(false)], span(500), &pid).await.unwrap();
+        let good =
+            drive(vec![Sleep(false), Sleep(false), Sleep(false)], span(500), &pid).await.unwrap();
         assert_eq!(good.void, None);
         let bad = drive(vec![Sleep(false), Sleep(true)], span(500), &pid).await.unwrap();
         assert!(bad.void.unwrap().contains("broken"));

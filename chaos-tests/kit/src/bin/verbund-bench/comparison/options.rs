@@ -6,7 +6,8 @@ use clap::Args;
 
 use crate::comparison::load::Span;
 
-/// Verbund and etcd side by side: three nodes each on loopback, TLS, fsync, 256-byte values, the same kind of client.
+/// Verbund and etcd side by side: three nodes each on loopback, TLS, fsync, 256-byte values, the
+/// same kind of client.
 #[derive(Clone, Debug, Args)]
 pub struct Options {
     /// About one minute, one round of short runs: for development, its numbers prove nothing.

@@ -26,7 +26,11 @@ struct Cell {
 pub fn print(results: &Results) -> Vec<Row> {
     let mut rows = Vec::new();
     let parts = [
-        (Part::Single, "write, one signature each", "Writes at the leader, one signature for each write"),
+        (
+            Part::Single,
+            "write, one signature each",
+            "Writes at the leader, one signature for each write",
+        ),
         (
             Part::Batched,
             "write, signed in batches",
@@ -60,11 +64,15 @@ fn goal(part: Part, clients: usize) -> Option<Goal> {
 fn load_table(results: &Results, part: Part, name: &str, title: &str) -> Vec<Row> {
     let mut rows = Vec::new();
     let mut lines = Vec::new();
-    let all =
-        results.runs.keys().filter(|(p, _, side)| *p == part && *side == Side::Ours).map(|(_, clients, _)| *clients);
+    let all = results
+        .runs
+        .keys()
+        .filter(|(p, _, side)| *p == part && *side == Side::Ours)
+        .map(|(_, clients, _)| *clients);
     for clients in all {
         let peer_part = if part == Part::Batched { Part::Single } else { part };
-        let cell = |part, side| results.runs.get(&(part, clients, side)).and_then(|runs| median_of(runs));
+        let cell =
+            |part, side| results.runs.get(&(part, clients, side)).and_then(|runs| median_of(runs));
         let (ours, peer) = (cell(part, Side::Ours), cell(peer_part, Side::Peer));
         let (ours, peer) = (ours.as_ref(), peer.as_ref());
         let case = format!("{clients} clients");
@@ -74,8 +82,20 @@ fn load_table(results: &Results, part: Part, name: &str, title: &str) -> Vec<Row
         rows.push(rate);
         rows.push(Row::new(&format!("{name}: p50"), &case, "ms", pair(|c| c.p50), None));
         rows.push(Row::new(&format!("{name}: p99"), &case, "ms", pair(|c| c.p99), None));
-        rows.push(Row::new(&format!("{name}: client CPU"), &case, "cores", pair(|c| c.client_cpu), None));
-        rows.push(Row::new(&format!("{name}: server CPU, all"), &case, "cores", pair(|c| c.server_cpu), None));
+        rows.push(Row::new(
+            &format!("{name}: client CPU"),
+            &case,
+            "cores",
+            pair(|c| c.client_cpu),
+            None,
+        ));
+        rows.push(Row::new(
+            &format!("{name}: server CPU, all"),
+            &case,
+            "cores",
+            pair(|c| c.server_cpu),
+            None,
+        ));
         if part != Part::Read {
             let checks = (ours.and_then(|c| c.checks), None);
             rows.push(Row::new(
@@ -108,8 +128,8 @@ fn load_table(results: &Results, part: Part, name: &str, title: &str) -> Vec<Row
     rows
 }
 
-/// Returns the maximum rate of single writes that signature checks allow on this machine. `None` if single writes were not
-/// measured.
+/// Returns the maximum rate of single writes that signature checks allow on this machine. `None` if
+/// single writes were not measured.
 fn ceiling(results: &Results) -> Option<Row> {
     let checks = median(results.checks.clone())?;
     let most = checks / SITES as f64;
@@ -156,7 +176,13 @@ fn machine_table(results: &Results) -> Vec<Row> {
     let memory = |usage: &_| (most(usage, Side::Ours), most(usage, Side::Peer));
     if !results.idle.is_empty() {
         let goal = Some(Goal::Below(40.0));
-        rows.push(Row::new("resident memory", "idle, largest of three", "MiB", memory(&results.idle), goal));
+        rows.push(Row::new(
+            "resident memory",
+            "idle, largest of three",
+            "MiB",
+            memory(&results.idle),
+            goal,
+        ));
     }
     if !results.loaded.is_empty() {
         rows.push(Row::new(
@@ -169,7 +195,13 @@ fn machine_table(results: &Results) -> Vec<Row> {
     }
     for (starts, case) in results.starts.iter().zip(["a new federation", "after all load"]) {
         if let Some(took) = median(starts.iter().map(Duration::as_secs_f64).collect()) {
-            rows.push(Row::new("from start to serving", case, "s", (Some(took), None), Some(Goal::Below(0.3))));
+            rows.push(Row::new(
+                "from start to serving",
+                case,
+                "s",
+                (Some(took), None),
+                Some(Goal::Below(0.3)),
+            ));
         }
     }
     let line = |row: &Row| {
@@ -179,7 +211,10 @@ fn machine_table(results: &Results) -> Vec<Row> {
     };
     let lines: Vec<_> = rows.iter().map(line).collect();
     if !lines.is_empty() {
-        println!("{}", render("One daemon", &["", "unit", "verbund", "etcd", "goal", ""], &lines).trim_end());
+        println!(
+            "{}",
+            render("One daemon", &["", "unit", "verbund", "etcd", "goal", ""], &lines).trim_end()
+        );
     }
     for (side, usage) in &results.loaded {
         let text = |u: &verbund_kit::Usage| {
@@ -208,7 +243,8 @@ fn print_void(results: &Results) {
     }
 }
 
-/// Returns the medians of the runs, or `None` if any run is void, because leaving it out would distort the numbers.
+/// Returns the medians of the runs, or `None` if any run is void, because leaving it out would
+/// distort the numbers.
 fn median_of(runs: &[Run]) -> Option<Cell> {
     if runs.iter().any(|run| run.void.is_some()) {
         return None;
@@ -230,7 +266,11 @@ mod tests {
 
     #[test]
     fn void_run_leaves_no_median() {
-        let run = |rate, void: Option<&str>| Run { rate, void: void.map(str::to_owned), ..Run::default() };
+        let run = |rate, void: Option<&str>| Run {
+            rate,
+            void: void.map(str::to_owned),
+            ..Run::default()
+        };
         assert_eq!(median_of(&[run(1.0, None), run(3.0, None), run(2.0, None)]).unwrap().rate, 2.0);
         assert_eq!(median_of(&[run(1.0, None), run(3.0, Some("errors")), run(2.0, None)]), None);
         assert_eq!(median_of(&[]), None);

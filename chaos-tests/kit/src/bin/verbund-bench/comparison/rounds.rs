@@ -1,4 +1,5 @@
-//! The order of measurements: initial values, idle memory, then rounds in which both sides alternate.
+//! The order of measurements: initial values, idle memory, then rounds in which both sides
+//! alternate.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -78,7 +79,8 @@ impl Rounds {
         Ok(())
     }
 
-    /// Runs all loads with this number of clients. The side that starts changes from round to round.
+    /// Runs all loads with this number of clients. The side that starts changes from round to
+    /// round.
     async fn round(&mut self, round: usize, clients: usize) -> Result<()> {
         for turn in 0..2 {
             let side = if (round + turn).is_multiple_of(2) { Side::Ours } else { Side::Peer };
@@ -86,7 +88,9 @@ impl Rounds {
                 let wanted = match side {
                     Side::Ours => self.options.wants(part),
                     // etcd's writes are measured once, and compared with both of ours.
-                    Side::Peer if part == Part::Single => self.options.wants(part) || self.options.wants(Part::Batched),
+                    Side::Peer if part == Part::Single => {
+                        self.options.wants(part) || self.options.wants(Part::Batched)
+                    }
                     Side::Peer => part == Part::Read && self.options.wants(part),
                 };
                 if wanted {
@@ -106,8 +110,12 @@ impl Rounds {
             (Side::Peer, Part::Read) => {
                 drive(self.peer.at_follower(connections).await?.gets(clients), span, &servers).await
             }
-            (Side::Peer, _) => drive(self.peer.at_leader(connections).await?.puts(clients), span, &servers).await,
-            (Side::Ours, Part::Read) => drive(self.ours.readers(clients).await?, span, &servers).await,
+            (Side::Peer, _) => {
+                drive(self.peer.at_leader(connections).await?.puts(clients), span, &servers).await
+            }
+            (Side::Ours, Part::Read) => {
+                drive(self.ours.readers(clients).await?, span, &servers).await
+            }
             (Side::Ours, Part::Batched) => {
                 let clients = self.ours.batched(clients).await?;
                 self.counted(clients, span, &servers).await
@@ -119,7 +127,12 @@ impl Rounds {
         }
     }
 
-    async fn counted<O: Operation>(&self, clients: Vec<O>, span: Span, servers: &[u32]) -> Result<Run> {
+    async fn counted<O: Operation>(
+        &self,
+        clients: Vec<O>,
+        span: Span,
+        servers: &[u32],
+    ) -> Result<Run> {
         let before = self.ours.counts().await?;
         let run = drive(clients, span, servers).await?;
         let after = self.ours.counts().await?;

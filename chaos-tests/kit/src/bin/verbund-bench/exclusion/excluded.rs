@@ -26,7 +26,8 @@ const BEGIN: Duration = Duration::from_secs(60);
 pub struct Streams(Vec<JoinHandle<Instant>>);
 
 impl Streams {
-    /// Opens `count` watches at a site, distributed over the readers, and waits for the first message of each.
+    /// Opens `count` watches at a site, distributed over the readers, and waits for the first
+    /// message of each.
     pub async fn open(
         federation: &Federation,
         site: usize,
@@ -43,7 +44,9 @@ impl Streams {
                     watch.next().await?;
                     anyhow::Ok(watch)
                 };
-                let mut watch = tokio::time::timeout(BEGIN, begin).await.context("a watch did not start in time")??;
+                let mut watch = tokio::time::timeout(BEGIN, begin)
+                    .await
+                    .context("a watch did not start in time")??;
                 all.push(tokio::spawn(async move {
                     while watch.next().await.is_ok() {}
                     Instant::now()
@@ -53,7 +56,8 @@ impl Streams {
         Ok(Self(all))
     }
 
-    /// Waits until all streams have ended, and returns the time of the last end. Fails after `most`.
+    /// Waits until all streams have ended, and returns the time of the last end. Fails after
+    /// `most`.
     pub async fn ended(self, most: Duration) -> Result<Instant> {
         let all = futures::future::try_join_all(self.0);
         let ends = tokio::time::timeout(most, all).await.context("a stream stayed open")??;
@@ -66,14 +70,15 @@ impl Streams {
     }
 }
 
-/// A node of the excluded site that keeps connecting to one site, under its old id, with each form of its certificate in turn.
+/// A node of the excluded site that keeps connecting to one site, under its old id, with each form
+/// of its certificate in turn.
 pub struct Dialling {
     task: JoinHandle<[Dialled; FORMS]>,
     stop: watch::Sender<bool>,
 }
 
-/// The number of clients. One sends the original certificate and resumes its session if it can. The other one sends the same
-/// certificate in another encoding.
+/// The number of clients. One sends the original certificate and resumes its session if it can. The
+/// other one sends the same certificate in another encoding.
 const FORMS: usize = 2;
 
 /// Result of one form of the certificate.
@@ -103,13 +108,21 @@ impl Dialled {
 }
 
 impl Dialling {
-    /// Starts the node, and waits until a handshake has succeeded with each form of the certificate, because links may be slow.
-    pub async fn start(federation: &Federation, site: usize, out: usize, node: NodeId) -> Result<Self> {
+    /// Starts the node, and waits until a handshake has succeeded with each form of the
+    /// certificate, because links may be slow.
+    pub async fn start(
+        federation: &Federation,
+        site: usize,
+        out: usize,
+        node: NodeId,
+    ) -> Result<Self> {
         let keys = site_keys(&federation.sites[out])?;
         let (subject, now) = (Subject::Node(node), SystemTime::now().into());
-        let identity = keys.ca().issue_identity(subject, vec![], vec![], Duration::from_secs(3600), now)?;
+        let identity =
+            keys.ca().issue_identity(subject, vec![], vec![], Duration::from_secs(3600), now)?;
         let alpn = Alpn::Peer.as_str();
-        let clients: [_; FORMS] = [client(&identity, alpn)?, client_as(&identity, under_the_other_signature, alpn)?];
+        let clients: [_; FORMS] =
+            [client(&identity, alpn)?, client_as(&identity, under_the_other_signature, alpn)?];
         let address: SocketAddr = federation.sites[site].peer_address().parse()?;
         let (stop, mut stopped) = watch::channel(false);
         let (all, mut began) = watch::channel(false);
@@ -131,13 +144,16 @@ impl Dialling {
         Ok(Self { task, stop })
     }
 
-    /// Stops the node, and returns the time of the last successful handshake. Fails if it connected too rarely for a result, or
-    /// if a session was resumed.
+    /// Stops the node, and returns the time of the last successful handshake. Fails if it connected
+    /// too rarely for a result, or if a session was resumed.
     pub async fn stop(self) -> Result<Option<Instant>> {
         self.stop.send_replace(true);
         let dialled = self.task.await?;
         for one in &dialled {
-            ensure!(one.succeeded > 0 && one.refused > 0, "the excluded node connected too rarely: {dialled:?}");
+            ensure!(
+                one.succeeded > 0 && one.refused > 0,
+                "the excluded node connected too rarely: {dialled:?}"
+            );
             ensure!(one.resumed == 0, "a session was resumed: {dialled:?}");
         }
         Ok(dialled.iter().filter_map(|one| one.last).max())

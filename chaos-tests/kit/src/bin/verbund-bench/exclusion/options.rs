@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use clap::Parser;
 
-/// Measures the time from a directive's last signature to the last closed stream and handshake of the excluded site.
+/// Measures the time from a directive's last signature to the last closed stream and handshake of
+/// the excluded site.
 #[derive(Clone, Debug, Parser)]
 pub struct Options {
     /// Number of sites to exclude, one after the other.

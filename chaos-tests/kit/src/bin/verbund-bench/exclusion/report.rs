@@ -10,14 +10,20 @@ use crate::exclusion::run::Cut;
 /// Goal in seconds, from the last signature to the disconnection.
 const GOAL: f64 = 0.5;
 
-/// Prints a table and returns all rows. If one run is void, all numbers are void, because leaving runs out would
-/// distort them.
+/// Prints a table and returns all rows. If one run is void, all numbers are void, because leaving
+/// runs out would distort them.
 pub fn print(options: &Options, runs: &[Result<Cut, String>]) -> Vec<Row> {
     let Options { sites, streams, delayed, delay, .. } = options;
-    let case = format!("{sites} sites, {streams} streams at each, {delayed} links later by {delay} ms");
+    let case =
+        format!("{sites} sites, {streams} streams at each, {delayed} links later by {delay} ms");
     let good: Option<Vec<&Cut>> = runs.iter().map(|run| run.as_ref().ok()).collect();
     let of = |value: &dyn Fn(&Cut) -> Vec<Duration>| -> Option<Vec<f64>> {
-        let all = good.as_ref()?.iter().flat_map(|cut| value(cut)).map(|took| took.as_secs_f64()).collect::<Vec<_>>();
+        let all = good
+            .as_ref()?
+            .iter()
+            .flat_map(|cut| value(cut))
+            .map(|took| took.as_secs_f64())
+            .collect::<Vec<_>>();
         (!all.is_empty()).then_some(all)
     };
     let connected = of(&|cut| cut.connected.clone());
@@ -48,7 +54,9 @@ pub fn print(options: &Options, runs: &[Result<Cut, String>]) -> Vec<Row> {
     }
     let title = format!("Exclusion: {case}; {} runs, seconds", runs.len());
     println!("{}", render(&title, &["", "p50", "p99", "goal", ""], &lines).trim_end());
-    for (number, why) in runs.iter().enumerate().filter_map(|(at, run)| Some((at + 1, run.as_ref().err()?))) {
+    for (number, why) in
+        runs.iter().enumerate().filter_map(|(at, run)| Some((at + 1, run.as_ref().err()?)))
+    {
         println!("VOID: run {number}: {why}");
     }
     rows
@@ -60,9 +68,16 @@ mod tests {
     use clap::Parser as _;
 
     fn cut(millis: &[u64], late: u64) -> Result<Cut, String> {
-        let connected: Vec<_> = millis.iter().map(|millis| Duration::from_millis(*millis)).collect();
+        let connected: Vec<_> =
+            millis.iter().map(|millis| Duration::from_millis(*millis)).collect();
         let (heard, closed) = (connected.clone(), connected.clone());
-        Ok(Cut { connected, heard, closed, late: Duration::from_millis(late), recorded: Duration::from_secs(3) })
+        Ok(Cut {
+            connected,
+            heard,
+            closed,
+            late: Duration::from_millis(late),
+            recorded: Duration::from_secs(3),
+        })
     }
 
     #[test]

@@ -26,13 +26,17 @@ const AFTER: Duration = Duration::from_secs(4);
 /// Result of one run.
 #[derive(Clone, Debug)]
 pub struct Cut {
-    /// For each connected site, the time from the last signature to the last closed stream or successful handshake.
+    /// For each connected site, the time from the last signature to the last closed stream or
+    /// successful handshake.
     pub connected: Vec<Duration>,
-    /// For each of them, the time from the last signature until it received the directive, from its receipt.
+    /// For each of them, the time from the last signature until it received the directive, from its
+    /// receipt.
     pub heard: Vec<Duration>,
-    /// For each of them, the time from the last signature until it had closed everything, from its receipt.
+    /// For each of them, the time from the last signature until it had closed everything, from its
+    /// receipt.
     pub closed: Vec<Duration>,
-    /// The same as `connected` at the site that received the directive late, counted from that moment.
+    /// The same as `connected` at the site that received the directive late, counted from that
+    /// moment.
     pub late: Duration,
     /// Time from the last signature to the directive's record in the log.
     pub recorded: Duration,
@@ -42,8 +46,9 @@ pub struct Cut {
 pub async fn all(options: &Options, directory: &Path) -> Result<Vec<Result<Cut, String>>> {
     let sites = usize::from(options.sites);
     // The last sites are delayed, because the first one votes and serves the command line.
-    let delayed: BTreeMap<usize, Duration> =
-        (sites.saturating_sub(options.delayed)..sites).map(|site| (site, options.delay())).collect();
+    let delayed: BTreeMap<usize, Duration> = (sites.saturating_sub(options.delayed)..sites)
+        .map(|site| (site, options.delay()))
+        .collect();
     let settings = Settings { coordinators: 3, threshold: 2, delayed, ..Settings::default() };
     let mut federation = Federation::found(settings, Some(directory)).await?;
     eprintln!("growing to {sites} sites ...");
@@ -52,11 +57,15 @@ pub async fn all(options: &Options, directory: &Path) -> Result<Vec<Result<Cut, 
     let key = key.unlock(&Passphrase::new(PASSPHRASE.as_bytes().to_vec())?)?;
     let mut runs = Vec::new();
     for number in 1..=options.runs {
-        let run = once(&mut federation, sites, &key, options).await.map_err(|error| format!("{error:#}"));
+        let run =
+            once(&mut federation, sites, &key, options).await.map_err(|error| format!("{error:#}"));
         match &run {
             Ok(cut) => {
                 let worst = cut.connected.iter().max().copied().unwrap_or_default();
-                eprintln!("run {number}: {worst:.0?} at the last site, {:.0?} at the late one", cut.late);
+                eprintln!(
+                    "run {number}: {worst:.0?} at the last site, {:.0?} at the late one",
+                    cut.late
+                );
             }
             Err(why) => eprintln!("run {number}: VOID: {why}"),
         }
@@ -65,12 +74,18 @@ pub async fn all(options: &Options, directory: &Path) -> Result<Vec<Result<Cut, 
     Ok(runs)
 }
 
-async fn once(federation: &mut Federation, sites: usize, key: &SoftwareKey, options: &Options) -> Result<Cut> {
+async fn once(
+    federation: &mut Federation,
+    sites: usize,
+    key: &SoftwareKey,
+    options: &Options,
+) -> Result<Cut> {
     let out = federation.invite()?;
     federation.join(out).await?;
     let readers = readers(federation, out).await?;
     let node = federation.node_of(out, 0)?;
-    // Each run delays the directive for another site. It is never the first one, which distributes the directive.
+    // Each run delays the directive for another site. It is never the first one, which distributes
+    // the directive.
     let late = 1 + out % (sites - 1);
     let mut streams = BTreeMap::new();
     let mut dials = BTreeMap::new();
@@ -78,7 +93,10 @@ async fn once(federation: &mut Federation, sites: usize, key: &SoftwareKey, opti
         let federation: &Federation = federation;
         let known = || federation.reads(site, &readers[0]);
         until_async("the new site being known everywhere", MOST, known).await?;
-        streams.insert(site, Streams::open(federation, site, &readers, usize::from(options.streams)).await?);
+        streams.insert(
+            site,
+            Streams::open(federation, site, &readers, usize::from(options.streams)).await?,
+        );
         dials.insert(site, Dialling::start(federation, site, out, node).await?);
     }
     let (said, file) = federation.draw_up(out, &[])?;
@@ -105,7 +123,10 @@ async fn once(federation: &mut Federation, sites: usize, key: &SoftwareKey, opti
         let dialled_late = dials.remove(&late).context("the late site is dialled")?;
         let mut connected = Vec::new();
         for (site, dialling) in dials {
-            let last = dialling.stop().await.with_context(|| format!("the node that dials site {site}"))?;
+            let last = dialling
+                .stop()
+                .await
+                .with_context(|| format!("the node that dials site {site}"))?;
             let end = ends[&site].max(last.unwrap_or(begun));
             connected.push(end.saturating_duration_since(begun));
         }
@@ -121,8 +142,13 @@ async fn once(federation: &mut Federation, sites: usize, key: &SoftwareKey, opti
     let complete = || {
         let (mut connection, file) = (connection.clone(), file.clone());
         async move {
-            let view: Value = connection.post("/v1/directives/live", "application/json", file).await?.json()?;
-            ensure!(view["recorded"] == true && view["awaited"] == Value::Array(Vec::new()), "{}", view["awaited"]);
+            let view: Value =
+                connection.post("/v1/directives/live", "application/json", file).await?.json()?;
+            ensure!(
+                view["recorded"] == true && view["awaited"] == Value::Array(Vec::new()),
+                "{}",
+                view["awaited"]
+            );
             Ok(view)
         }
     };
@@ -130,8 +156,10 @@ async fn once(federation: &mut Federation, sites: usize, key: &SoftwareKey, opti
     let recorded = begun.elapsed();
     let receipts: Vec<SignedReceipt> = serde_json::from_value(view["receipts"].clone())?;
     let since = |millis: u64| Duration::from_millis(millis).saturating_sub(begun_at);
-    let (of_late, others): (Vec<_>, Vec<_>) =
-        receipts.iter().map(|signed| &signed.receipt).partition(|receipt| receipt.site.as_str() == name);
+    let (of_late, others): (Vec<_>, Vec<_>) = receipts
+        .iter()
+        .map(|signed| &signed.receipt)
+        .partition(|receipt| receipt.site.as_str() == name);
     let learned = since(of_late.first().context("the late site's receipt")?.heard);
     let late = end.saturating_duration_since(begun).saturating_sub(learned);
     let heard = others.iter().map(|receipt| since(receipt.heard)).collect();
@@ -140,11 +168,13 @@ async fn once(federation: &mut Federation, sites: usize, key: &SoftwareKey, opti
     Ok(Cut { connected, heard, closed, late, recorded })
 }
 
-/// Returns two readers of the site that will be excluded, because one alone may not open that many streams.
+/// Returns two readers of the site that will be excluded, because one alone may not open that many
+/// streams.
 async fn readers(federation: &Federation, out: usize) -> Result<Vec<Arc<LiveIdentity>>> {
     let first = federation.administrator_of(out).await?;
     let second = Author::new(federation.id)?;
-    let (context, organisation) = (federation.sites[out].name.as_str(), federation.sites[out].organisation.as_str());
+    let (context, organisation) =
+        (federation.sites[out].name.as_str(), federation.sites[out].organisation.as_str());
     let create = ["--context", context, "user", "create", "second", "--org", organisation];
     federation.cli.run(&[&create[..], &["--key", &second.public_key().to_string()]].concat())?;
     let second = verbund_kit::api::log_in(federation.sites[out].endpoint()?, &second).await?;

@@ -3,7 +3,8 @@
 use clap::Args;
 use verbund_kit::bench::Conditions;
 
-/// From the loss of a site to all its workloads ready elsewhere: three sites on loopback, kill -9 of daemon and agents.
+/// From the loss of a site to all its workloads ready elsewhere: three sites on loopback, kill -9
+/// of daemon and agents.
 #[derive(Clone, Debug, Args)]
 pub struct Options {
     /// Number of runs of each case. The output shows median and maximum.

@@ -37,7 +37,9 @@ pub fn print(cases: &[Case]) -> Vec<Row> {
     let title = "From the loss of a site to all its workloads ready elsewhere, seconds";
     println!("{}", render(title, &head, &lines).trim_end());
     for case in cases {
-        for (number, why) in case.runs.iter().enumerate().filter_map(|(at, run)| Some((at + 1, run.as_ref().err()?))) {
+        for (number, why) in
+            case.runs.iter().enumerate().filter_map(|(at, run)| Some((at + 1, run.as_ref().err()?)))
+        {
             println!("VOID: {}, run {number}: {why}", case.what);
         }
     }
@@ -55,8 +57,12 @@ struct Numbers {
 impl Numbers {
     /// Returns no numbers if a run is void, because leaving it out would distort them.
     fn of(case: &Case) -> Self {
-        let Ok(runs) = case.runs.iter().cloned().collect::<Result<Vec<Took>, String>>() else { return Self::default() };
-        let all = |value: fn(&Took) -> Duration| runs.iter().map(|run| value(run).as_secs_f64()).collect::<Vec<_>>();
+        let Ok(runs) = case.runs.iter().cloned().collect::<Result<Vec<Took>, String>>() else {
+            return Self::default();
+        };
+        let all = |value: fn(&Took) -> Duration| {
+            runs.iter().map(|run| value(run).as_secs_f64()).collect::<Vec<_>>()
+        };
         Self {
             verdict: median(all(|run| run.verdict)),
             planned: median(all(|run| run.planned)),
@@ -85,7 +91,13 @@ mod tests {
         assert_eq!(Numbers::of(&case(vec![took(3), Err("few".to_owned())])), Numbers::default());
         assert_eq!(Numbers::of(&case(vec![])), Numbers::default());
         let met = |rows: Vec<Row>| rows.iter().map(|row| row.met).collect::<Vec<_>>();
-        assert_eq!(met(print(&[case(vec![took(3), took(9), took(4)])])), [Some(true), Some(false), None, None]);
-        assert_eq!(met(print(&[case(vec![Err("few".to_owned())])])), [Some(false), Some(false), None, None]);
+        assert_eq!(
+            met(print(&[case(vec![took(3), took(9), took(4)])])),
+            [Some(true), Some(false), None, None]
+        );
+        assert_eq!(
+            met(print(&[case(vec![Err("few".to_owned())])])),
+            [Some(false), Some(false), None, None]
+        );
     }
 }

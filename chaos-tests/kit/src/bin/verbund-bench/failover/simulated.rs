@@ -12,7 +12,8 @@ use crate::failover::case::Case;
 use crate::failover::options::Options;
 use cluster::{Cluster, Lost};
 
-/// Maximum seconds until up to this many workloads are ready elsewhere, with each profile of timings.
+/// Maximum seconds until up to this many workloads are ready elsewhere, with each profile of
+/// timings.
 const STANDARD_GOALS: [(usize, f64); 2] = [(100, 12.0), (1000, 17.0)];
 const QUICK_GOALS: [(usize, f64); 2] = [(100, 6.0), (1000, 10.0)];
 
@@ -40,8 +41,12 @@ async fn run_under(condition: Condition, options: &Options, directory: &Path) ->
             for number in 1..=options.runs {
                 let run = cluster.lose(workloads, leads).await?;
                 match &run {
-                    Ok(lost) => eprintln!("{}, run {number}: {:.2?}", what(workloads, leads), lost.ready),
-                    Err(void) => eprintln!("{}, run {number}: VOID: {void}", what(workloads, leads)),
+                    Ok(lost) => {
+                        eprintln!("{}, run {number}: {:.2?}", what(workloads, leads), lost.ready)
+                    }
+                    Err(void) => {
+                        eprintln!("{}, run {number}: VOID: {void}", what(workloads, leads))
+                    }
                 }
                 runs.push(run);
             }
@@ -59,6 +64,10 @@ async fn run_under(condition: Condition, options: &Options, directory: &Path) ->
 }
 
 fn what(workloads: usize, leads: bool) -> String {
-    let workloads = if workloads == 1 { "1 workload".to_owned() } else { format!("{workloads} workloads") };
-    format!("{workloads}, {}", if leads { "the site that leads" } else { "a site that does not lead" })
+    let workloads =
+        if workloads == 1 { "1 workload".to_owned() } else { format!("{workloads} workloads") };
+    format!(
+        "{workloads}, {}",
+        if leads { "the site that leads" } else { "a site that does not lead" }
+    )
 }

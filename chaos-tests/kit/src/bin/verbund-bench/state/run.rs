@@ -20,8 +20,8 @@ const LARGE: usize = 60 * 1024;
 const WRITERS: u64 = 8;
 /// Pause before the daemon's memory is read.
 const REST: Duration = Duration::from_secs(5);
-/// Pause of a writer between two large entries while small ones are measured. Together, the writers write about 80 entries, or 5
-/// MB, a second.
+/// Pause of a writer between two large entries while small ones are measured. Together, the writers
+/// write about 80 entries, or 5 MB, a second.
 const PAUSE: Duration = Duration::from_millis(100);
 /// How long a restarted daemon may take to answer.
 const BACK: Duration = Duration::from_secs(120);
@@ -49,9 +49,14 @@ async fn found(directory: &Path) -> Result<(Federation, u64)> {
     Ok((federation, idle))
 }
 
-/// Measures everything with many entries and active orders. For `seconds`, it reports the usage of one order after the other.
-/// Also returns the seconds in which the command line lists all orders.
-pub async fn orders(entries: u32, orders: u32, seconds: u64, directory: &Path) -> Result<(Measured, f64)> {
+/// Measures everything with many entries and active orders. For `seconds`, it reports the usage of
+/// one order after the other. Also returns the seconds in which the command line lists all orders.
+pub async fn orders(
+    entries: u32,
+    orders: u32,
+    seconds: u64,
+    directory: &Path,
+) -> Result<(Measured, f64)> {
     let (federation, idle) = found(directory).await?;
     eprintln!("writing {entries} entries and {orders} orders ...");
     Market(&federation).crowd(entries, orders).await?;
@@ -59,7 +64,11 @@ pub async fn orders(entries: u32, orders: u32, seconds: u64, directory: &Path) -
     let mut writer = Writer::open_all(&federation, &author).await?.remove(0);
     let (start, mut writes) = (Instant::now(), Vec::new());
     for number in (1..).take_while(|_| start.elapsed().as_secs() < seconds) {
-        let step = OrderStep::Usage { unit: "restore".parse()?, quantity: number.to_string().parse()?, month: None };
+        let step = OrderStep::Usage {
+            unit: "restore".parse()?,
+            quantity: number.to_string().parse()?,
+            month: None,
+        };
         let began = Instant::now();
         writer.submit(Command::Order { name: order_name(number % orders)?, step }).await?;
         writes.push(began.elapsed().as_secs_f64());
@@ -108,7 +117,9 @@ pub async fn all(mib: u64, seconds: u64, directory: &Path) -> Result<Measured> {
         }
     };
     let mut writers = writers.into_iter();
-    let small = writers.next().map(|writer| tokio::spawn(small(writer, Duration::from_secs(seconds), stop.clone())));
+    let small = writers
+        .next()
+        .map(|writer| tokio::spawn(small(writer, Duration::from_secs(seconds), stop.clone())));
     together(writers.collect(), go_on).await?;
     let writes = match small {
         Some(small) => small.await??,
@@ -117,7 +128,12 @@ pub async fn all(mib: u64, seconds: u64, directory: &Path) -> Result<Measured> {
     restarts(federation, &author, idle, writes).await
 }
 
-async fn restarts(mut federation: Federation, author: &Author, idle: u64, writes: Vec<f64>) -> Result<Measured> {
+async fn restarts(
+    mut federation: Federation,
+    author: &Author,
+    idle: u64,
+    writes: Vec<f64>,
+) -> Result<Measured> {
     let full = federation.sites[0].process()?.usage()?.resident;
     federation.sites[0].terminate()?;
     let stopped = start_to_serving(&mut federation, author).await?;
@@ -160,7 +176,11 @@ async fn start_to_serving(federation: &mut Federation, author: &Author) -> Resul
     loop {
         let read = async {
             let identity = log_in(&endpoint, author).await?;
-            endpoint.connect(Some(&identity)).await?.get("/v1/catalogue?consistency=stale&limit=1").await
+            endpoint
+                .connect(Some(&identity))
+                .await?
+                .get("/v1/catalogue?consistency=stale&limit=1")
+                .await
         };
         match read.await {
             Ok(answer) if answer.status.is_success() => return Ok(start.elapsed().as_secs_f64()),
@@ -205,7 +225,8 @@ impl Writer {
             name: CatalogueName::new(name)?,
             organisation: OrgName::new("o1")?,
             schema_version: 1,
-            document: Document::from_value(&serde_json::json!({ "text": text })).context("no document")?,
+            document: Document::from_value(&serde_json::json!({ "text": text }))
+                .context("no document")?,
         };
         self.submit(command).await
     }
@@ -213,7 +234,9 @@ impl Writer {
     async fn submit(&mut self, command: Command) -> Result<()> {
         let statement = self.author.statement(self.session.take(), None, command);
         match self.stream.submit(&self.author.sign(&statement)?).await? {
-            StreamAnswer::Outcome { outcome: Outcome::Accepted(Accepted::Changed { .. }), .. } => Ok(()),
+            StreamAnswer::Outcome {
+                outcome: Outcome::Accepted(Accepted::Changed { .. }), ..
+            } => Ok(()),
             other => bail!("not written: {other:?}"),
         }
     }

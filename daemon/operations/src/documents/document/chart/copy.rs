@@ -1,4 +1,5 @@
-//! Makes a private copy of a chart, and computes its digest. Links are refused, and the size is limited.
+//! Makes a private copy of a chart, and computes its digest. Links are refused, and the size is
+//! limited.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -17,12 +18,13 @@ const MAX_DEPTH: usize = 16;
 pub struct Copied {
     /// The copied directory or packed file.
     pub path: PathBuf,
-    /// `sha256:` and the hash. It covers the bytes of a packed file, or the paths and contents of all files in a directory.
+    /// `sha256:` and the hash. It covers the bytes of a packed file, or the paths and contents of
+    /// all files in a directory.
     pub digest: String,
 }
 
-/// Copies the chart at `source` into `desk`. Fails if there is none, if it is too large, or if it contains anything but
-/// files and directories.
+/// Copies the chart at `source` into `desk`. Fails if there is none, if it is too large, or if it
+/// contains anything but files and directories.
 pub fn into(source: &Path, desk: &Path) -> Result<Copied, String> {
     let kind = fs::symlink_metadata(source).map_err(|error| unreadable(source, &error))?;
     if kind.is_file() {
@@ -42,7 +44,8 @@ pub fn into(source: &Path, desk: &Path) -> Result<Copied, String> {
             hash.update(part);
         }
         let to = path.join(name);
-        let made = to.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| fs::write(&to, bytes));
+        let made =
+            to.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| fs::write(&to, bytes));
         made.map_err(|error| unreadable(&to, &error))?;
     }
     Ok(Copied { path, digest: text(&hash.finalize()) })
@@ -66,7 +69,10 @@ fn gather(
     for entry in fs::read_dir(directory).map_err(|error| unreadable(directory, &error))? {
         let entry = entry.map_err(|error| unreadable(directory, &error))?;
         let at = entry.path();
-        let name = entry.file_name().into_string().map_err(|_| t!("chart-name", path = at.display().to_string()))?;
+        let name = entry
+            .file_name()
+            .into_string()
+            .map_err(|_| t!("chart-name", path = at.display().to_string()))?;
         let name = format!("{prefix}{name}");
         // This is the type of the entry itself, because links are not followed.
         let kind = entry.file_type().map_err(|error| unreadable(&at, &error))?;
@@ -91,7 +97,9 @@ fn contents(path: &Path, left: &mut u64) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::new();
     let file = open(path).map_err(|error| unreadable(path, &error))?;
     file.take(*left + 1).read_to_end(&mut bytes).map_err(|error| unreadable(path, &error))?;
-    *left = left.checked_sub(bytes.len() as u64).ok_or_else(|| t!("chart-large", most = MAX_BYTES >> 20))?;
+    *left = left
+        .checked_sub(bytes.len() as u64)
+        .ok_or_else(|| t!("chart-large", most = MAX_BYTES >> 20))?;
     Ok(bytes)
 }
 

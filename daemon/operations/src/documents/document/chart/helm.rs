@@ -1,4 +1,5 @@
-//! Finds the `helm` program and runs it with limits, because a chart is a program that somebody else wrote.
+//! Finds the `helm` program and runs it with limits, because a chart is a program that somebody
+//! else wrote.
 
 use std::ffi::OsStr;
 use std::io::Read;
@@ -32,32 +33,52 @@ impl Helm {
     /// Finds the program. Fails if it is missing, with a message that explains how to install it.
     pub fn find() -> Result<Self, String> {
         let found = if let Some(named) = std::env::var_os(PROGRAM).map(PathBuf::from) {
-            if named.is_file() { Ok(named) } else { Err(t!("chart-no-such-helm", found = named.display().to_string())) }
+            if named.is_file() {
+                Ok(named)
+            } else {
+                Err(t!("chart-no-such-helm", found = named.display().to_string()))
+            }
         } else {
             let path = std::env::var_os("PATH").unwrap_or_default();
             let mut all = std::env::split_paths(&path).map(|directory| directory.join("helm"));
             all.find(|file| file.is_file()).ok_or_else(|| t!("chart-no-helm"))
         };
         // The path must be absolute, because the program runs in another directory.
-        let program = std::path::absolute(found?).map_err(|error| t!("chart-helm", reason = error.to_string()))?;
+        let program = std::path::absolute(found?)
+            .map_err(|error| t!("chart-helm", reason = error.to_string()))?;
         Ok(Self { program })
     }
 
-    /// Runs the program and returns its output. It sees no settings, plugins, cluster or network. Its memory, time and
-    /// output are limited. Fails with its error output, or with the limit that it exceeded.
+    /// Runs the program and returns its output. It sees no settings, plugins, cluster or network.
+    /// Its memory, time and output are limited. Fails with its error output, or with the limit that
+    /// it exceeded.
     pub fn run(&self, home: &Path, arguments: &[&OsStr]) -> Result<String, String> {
         let failed = |error: &dyn std::fmt::Display| t!("chart-helm", reason = error.to_string());
-        let seconds = std::env::var(LIMIT).ok().and_then(|text| text.parse().ok()).unwrap_or(SECONDS);
+        let seconds =
+            std::env::var(LIMIT).ok().and_then(|text| text.parse().ok()).unwrap_or(SECONDS);
         let mut command = Command::new("/bin/sh");
-        command.args(["-c", &format!("ulimit -v {MAX_MEMORY} && exec \"$0\" \"$@\"")]).arg(&self.program);
+        command
+            .args(["-c", &format!("ulimit -v {MAX_MEMORY} && exec \"$0\" \"$@\"")])
+            .arg(&self.program);
         command.args(arguments).env_clear().current_dir(home);
-        for name in ["HOME", "TMPDIR", "HELM_CACHE_HOME", "HELM_CONFIG_HOME", "HELM_DATA_HOME", "HELM_PLUGINS"] {
+        for name in [
+            "HOME",
+            "TMPDIR",
+            "HELM_CACHE_HOME",
+            "HELM_CONFIG_HOME",
+            "HELM_DATA_HOME",
+            "HELM_PLUGINS",
+        ] {
             command.env(name, home);
         }
         for name in ["HTTP_PROXY", "HTTPS_PROXY"] {
             command.env(name, NOWHERE);
         }
-        command.env("KUBECONFIG", "/dev/null").stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        command
+            .env("KUBECONFIG", "/dev/null")
+            .stdin(Stdio::null())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped());
         let mut child = command.spawn().map_err(|error| failed(&error))?;
         let out = read(child.stdout.take(), MAX_OUTPUT + 1, false);
         let complaint = read(child.stderr.take(), MAX_COMPLAINT, true);
@@ -87,8 +108,8 @@ impl Helm {
     }
 }
 
-/// Reads at most `most` bytes of a pipe. With `drain`, the rest is read and discarded; without it, the program ends
-/// when it writes more.
+/// Reads at most `most` bytes of a pipe. With `drain`, the rest is read and discarded; without it,
+/// the program ends when it writes more.
 fn read(pipe: Option<impl Read + Send + 'static>, most: u64, drain: bool) -> JoinHandle<Vec<u8>> {
     thread::spawn(move || {
         let mut bytes = Vec::new();

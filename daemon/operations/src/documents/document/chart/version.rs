@@ -1,5 +1,6 @@
-//! The Kubernetes version and the kinds for which a chart is rendered. By default, Helm uses the version that it was
-//! built for, which is long outdated if `go install` built it, and knows only the kinds of Kubernetes itself.
+//! The Kubernetes version and the kinds for which a chart is rendered. By default, Helm uses the
+//! version that it was built for, which is long outdated if `go install` built it, and knows only
+//! the kinds of Kubernetes itself.
 
 use std::collections::BTreeSet;
 
@@ -8,16 +9,16 @@ use verbund_model::resource::{ApiKind, Cluster, KubernetesVersion, Observation, 
 /// The default version. Every cluster that is still maintained has at least this one.
 const OLDEST: KubernetesVersion = KubernetesVersion { major: 1, minor: 33 };
 
-/// Returns the version that the workload names, or the oldest one of the known clusters that may run it. Newer clusters
-/// also serve what an older version has.
+/// Returns the version that the workload names, or the oldest one of the known clusters that may
+/// run it. Newer clusters also serve what an older version has.
 pub fn oldest(wanted: &Requirements, clusters: &[Cluster]) -> KubernetesVersion {
     let found = || fitting(wanted, clusters).map(|observation| observation.kubernetes).min();
     wanted.kubernetes_min.or_else(found).unwrap_or(OLDEST)
 }
 
-/// Returns the API versions and kinds that all clusters have which may run the workload, in the form of
-/// `.Capabilities.APIVersions`: `apps/v1` and `apps/v1/Deployment`. Objects of other kinds could not be applied to all
-/// of these clusters.
+/// Returns the API versions and kinds that all clusters have which may run the workload, in the
+/// form of `.Capabilities.APIVersions`: `apps/v1` and `apps/v1/Deployment`. Objects of other kinds
+/// could not be applied to all of these clusters.
 pub fn api_versions(wanted: &Requirements, clusters: &[Cluster]) -> BTreeSet<String> {
     let mut all = fitting(wanted, clusters).map(|observation| &observation.kinds);
     let Some(first) = all.next() else { return BTreeSet::new() };
@@ -25,21 +26,31 @@ pub fn api_versions(wanted: &Requirements, clusters: &[Cluster]) -> BTreeSet<Str
     let shared = first.iter().filter(|kind| rest.iter().all(|kinds| kinds.contains(*kind)));
     let named = shared.map(ToString::to_string);
     named
-        .flat_map(|kind| [kind.rsplit_once('/').map_or_else(String::new, |(version, _)| version.to_owned()), kind])
+        .flat_map(|kind| {
+            [
+                kind.rsplit_once('/').map_or_else(String::new, |(version, _)| version.to_owned()),
+                kind,
+            ]
+        })
         .collect()
 }
 
 /// Returns the measurements of the clusters that may run the workload.
-fn fitting<'a>(wanted: &'a Requirements, clusters: &'a [Cluster]) -> impl Iterator<Item = &'a Observation> {
+fn fitting<'a>(
+    wanted: &'a Requirements,
+    clusters: &'a [Cluster],
+) -> impl Iterator<Item = &'a Observation> {
     let fits = |cluster: &&Cluster| {
         let spec = &cluster.spec;
-        (spec.zone, spec.schutzbedarf, spec.stage) == (wanted.zone, wanted.schutzbedarf, wanted.stage)
+        (spec.zone, spec.schutzbedarf, spec.stage)
+            == (wanted.zone, wanted.schutzbedarf, wanted.stage)
             && spec.confidentiality >= wanted.confidentiality
             && (wanted.sites.is_empty() || wanted.sites.contains(&cluster.site))
     };
     let within = |observation: &&Observation| {
         let found = observation.kubernetes;
-        wanted.kubernetes_min.is_none_or(|min| found >= min) && wanted.kubernetes_max.is_none_or(|max| found <= max)
+        wanted.kubernetes_min.is_none_or(|min| found >= min)
+            && wanted.kubernetes_max.is_none_or(|max| found <= max)
     };
     clusters.iter().filter(fits).filter_map(|cluster| cluster.observation.as_ref()).filter(within)
 }
@@ -51,8 +62,7 @@ mod tests {
     use super::*;
 
     fn cluster(minor: u16, more: &Value) -> Cluster {
-        let mut spec =
-            json!({ "zone": "internal", "schutzbedarf": "normal", "confidentiality": "internal", "stage": "test" });
+        let mut spec = json!({ "zone": "internal", "schutzbedarf": "normal", "confidentiality": "internal", "stage": "test" });
         spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
         serde_json::from_value(json!({
             "name": "c", "site": "nord", "spec": spec, "agent": "ab".repeat(32), "standing": "active", "incarnation": 0,
@@ -80,15 +90,23 @@ mod tests {
             cluster.observation.as_mut().unwrap().kinds = kinds.iter().map(kind).collect();
             cluster
         };
-        let (service, monitor, route) =
-            (("", "v1", "Service"), ("monitoring.coreos.com", "v1", "ServiceMonitor"), ("x.example", "v1", "Route"));
+        let (service, monitor, route) = (
+            ("", "v1", "Service"),
+            ("monitoring.coreos.com", "v1", "ServiceMonitor"),
+            ("x.example", "v1", "Route"),
+        );
         let clusters = [
             with(&[service, monitor, route], &json!({})),
             with(&[service, monitor], &json!({})),
             with(&[], &json!({ "stage": "production" })),
         ];
         let found = api_versions(&wanted(&json!({})), &clusters);
-        let all = ["monitoring.coreos.com/v1", "monitoring.coreos.com/v1/ServiceMonitor", "v1", "v1/Service"];
+        let all = [
+            "monitoring.coreos.com/v1",
+            "monitoring.coreos.com/v1/ServiceMonitor",
+            "v1",
+            "v1/Service",
+        ];
         assert_eq!(found, all.map(str::to_owned).into());
         assert!(api_versions(&wanted(&json!({})), &[]).is_empty());
     }
@@ -101,13 +119,23 @@ mod tests {
 
     #[test]
     fn defaults_to_the_oldest_suitable_cluster() {
-        let clusters =
-            [cluster(36, &json!({})), cluster(35, &json!({})), cluster(30, &json!({ "stage": "production" }))];
-        let version = |more: Value, clusters: &[Cluster]| oldest(&wanted(&more), clusters).to_string();
+        let clusters = [
+            cluster(36, &json!({})),
+            cluster(35, &json!({})),
+            cluster(30, &json!({ "stage": "production" })),
+        ];
+        let version =
+            |more: Value, clusters: &[Cluster]| oldest(&wanted(&more), clusters).to_string();
         assert_eq!(version(json!({}), &clusters), "1.35");
-        assert_eq!(version(json!({ "kubernetesMin": { "major": 1, "minor": 36 } }), &clusters), "1.36");
         assert_eq!(
-            version(json!({ "sites": ["sued"], "kubernetesMin": { "major": 1, "minor": 34 } }), &clusters),
+            version(json!({ "kubernetesMin": { "major": 1, "minor": 36 } }), &clusters),
+            "1.36"
+        );
+        assert_eq!(
+            version(
+                json!({ "sites": ["sued"], "kubernetesMin": { "major": 1, "minor": 34 } }),
+                &clusters
+            ),
             "1.34"
         );
         assert_eq!(version(json!({}), &[]), OLDEST.to_string());

@@ -1,4 +1,5 @@
-//! A restore drill: the data of an order is restored into a second workload, checked, and deleted again (DVS-014).
+//! A restore drill: the data of an order is restored into a second workload, checked, and deleted
+//! again (DVS-014).
 
 use std::collections::BTreeSet;
 use std::time::Instant;
@@ -25,7 +26,9 @@ use crate::services::{catalogue, order};
 impl Provider<'_> {
     /// Runs a drill, and records it in the order if the check succeeds.
     pub async fn drill(self, name: &OrderName) -> Result<Progress, Failure> {
-        [Job::Export, Job::Restore, Job::Check].into_iter().try_for_each(|job| self.delivery.job(job).map(drop))?;
+        [Job::Export, Job::Restore, Job::Check]
+            .into_iter()
+            .try_for_each(|job| self.delivery.job(job).map(drop))?;
         let (found, keys) = self.own(name).await?;
         let order = &found.order;
         let (Some(request), Some(access), true) =
@@ -34,9 +37,13 @@ impl Provider<'_> {
             return Ok(idle(order, None));
         };
         let (_, offer) = catalogue::offer(self.client, &order.entry, Some(&order.version)).await?;
-        let plan = offer.plan(&order.plan).ok_or_else(|| Failure::internal("the order's version lacks its plan"))?;
-        let second: WorkloadName = format!("drill-{}", sha256(name.as_str().as_bytes()).short()).parse()?;
-        // The customer's consent is for the order's workload only, so this one requires the same sites by itself.
+        let plan = offer
+            .plan(&order.plan)
+            .ok_or_else(|| Failure::internal("the order's version lacks its plan"))?;
+        let second: WorkloadName =
+            format!("drill-{}", sha256(name.as_str().as_bytes()).short()).parse()?;
+        // The customer's consent is for the order's workload only, so this one requires the same
+        // sites by itself.
         let original = self.original(order, &keys, &offer).await?;
         let mut document = self.delivery.document(&original, &second, plan, &request.parameters);
         document["spec"]["customer"] = Value::Null;
@@ -48,8 +55,9 @@ impl Provider<'_> {
         self.remove(&second, &keys.organisation).await?;
         let (began, parcel) = (Instant::now(), Parcel::new()?);
         self.delivery.run(Job::Export, name, &access, &parcel.data()).await?;
-        let restored =
-            self.restore(&second, &document, &self.delivery.secrets(&original, &Access::new()), &parcel).await;
+        let restored = self
+            .restore(&second, &document, &self.delivery.secrets(&original, &Access::new()), &parcel)
+            .await;
         let seconds = u32::try_from(began.elapsed().as_secs()).unwrap_or(u32::MAX);
         let removed = self.remove(&second, &keys.organisation).await;
         restored.and(removed)?;
@@ -70,7 +78,11 @@ impl Provider<'_> {
         self.delivery.run(Job::Check, second, &access, &parcel.data()).await
     }
 
-    async fn remove(self, second: &WorkloadName, owner: &verbund_model::OrgName) -> Result<(), Failure> {
+    async fn remove(
+        self,
+        second: &WorkloadName,
+        owner: &verbund_model::OrgName,
+    ) -> Result<(), Failure> {
         self.until(second, async || self.stop(second, owner).await).await?;
         self.until(second, async || self.clear(second).await).await
     }

@@ -1,4 +1,5 @@
-//! Starts, stops and clears the workload of an order. Each function returns what it still waits for, or `None`.
+//! Starts, stops and clears the workload of an order. Each function returns what it still waits
+//! for, or `None`.
 
 use std::path::Path;
 
@@ -24,7 +25,8 @@ use crate::workloads::secret::{SecretToSeal, recipients};
 use crate::workloads::silence::Silences;
 use crate::workloads::{placing, query, secret};
 
-/// After a change, the placement is still that of the earlier workload until the leader has planned and the agent has reported.
+/// After a change, the placement is still that of the earlier workload until the leader has planned
+/// and the agent has reported.
 const SETTLING: Millis = 3_000;
 
 impl Provider<'_> {
@@ -44,16 +46,22 @@ impl Provider<'_> {
         let read = client.get(Kind::Workload, name.as_str()).await?;
         let resource = read.ok_or_else(|| resource::none(Kind::Workload, name.as_str()))?.value;
         match self.seal(&from_resource(&resource)?, secrets, false).await {
-            Err(nowhere) if nowhere.exit() == Exit::NotPlaceable => return Ok(Some(t!("waiting-not-placeable"))),
+            Err(nowhere) if nowhere.exit() == Exit::NotPlaceable => {
+                return Ok(Some(t!("waiting-not-placeable")));
+            }
             sealed => sealed?,
         }
-        let Some(placement) = placing::placement(client, name).await? else { return Ok(Some(t!("copy-none"))) };
+        let Some(placement) = placing::placement(client, name).await? else {
+            return Ok(Some(t!("copy-none")));
+        };
         let silences = Silences::ask(client).await;
-        let is_ready =
-            |copy: &PlacedCopy| copy.phase == CopyPhase::Ready && silences.of_cluster(&copy.cluster).is_none();
-        let mut active = placement.copies.iter().filter(|copy| copy.role == CopyRole::Active).peekable();
-        let is_settled =
-            millis_of(&resource.metadata.changed).is_none_or(|changed| now().abs_diff(changed) >= SETTLING);
+        let is_ready = |copy: &PlacedCopy| {
+            copy.phase == CopyPhase::Ready && silences.of_cluster(&copy.cluster).is_none()
+        };
+        let mut active =
+            placement.copies.iter().filter(|copy| copy.role == CopyRole::Active).peekable();
+        let is_settled = millis_of(&resource.metadata.changed)
+            .is_none_or(|changed| now().abs_diff(changed) >= SETTLING);
         if !is_settled {
             return Ok(Some(t!("order-waits-starting")));
         }
@@ -62,7 +70,12 @@ impl Provider<'_> {
     }
 
     /// Seals the secrets that the workload lacks. With `renew`, seals all of them.
-    pub(super) async fn seal(self, workload: &Workload, secrets: &Secrets, renew: bool) -> Result<(), Failure> {
+    pub(super) async fn seal(
+        self,
+        workload: &Workload,
+        secrets: &Secrets,
+        renew: bool,
+    ) -> Result<(), Failure> {
         for (name, texts) in secrets {
             let old = secret::find(self.client, &workload.name, name).await?;
             if old.is_some() && !renew {
@@ -74,15 +87,23 @@ impl Provider<'_> {
             }
             let to = recipients::resolve(self.client, &workload.name, &[]).await?;
             // The provider does not keep the values, so the sites may seal them for further sites.
-            let to_seal = SecretToSeal { workload, name, values: &values, to: &to, same_values: false };
+            let to_seal =
+                SecretToSeal { workload, name, values: &values, to: &to, same_values: false };
             secret::put(self.client, &to_seal, true, old).await?;
         }
         Ok(())
     }
 
-    /// Deletes a workload of this organisation, and waits until it has stopped. Its data stays on the clusters.
-    pub(super) async fn stop(self, name: &WorkloadName, owner: &OrgName) -> Result<Option<String>, Failure> {
-        let Some(read) = self.client.get(Kind::Workload, name.as_str()).await? else { return Ok(None) };
+    /// Deletes a workload of this organisation, and waits until it has stopped. Its data stays on
+    /// the clusters.
+    pub(super) async fn stop(
+        self,
+        name: &WorkloadName,
+        owner: &OrgName,
+    ) -> Result<Option<String>, Failure> {
+        let Some(read) = self.client.get(Kind::Workload, name.as_str()).await? else {
+            return Ok(None);
+        };
         let workload: Workload = from_resource(&read.value)?;
         if !workload.deleting && workload.organisation == *owner {
             let about = t!("about-delete", what = format!("workloads/{name}"));
@@ -91,28 +112,43 @@ impl Provider<'_> {
         Ok(Some(t!("order-waits-stopping")))
     }
 
-    /// Deletes the data of a deleted workload, and waits until every cluster has confirmed that it has none.
+    /// Deletes the data of a deleted workload, and waits until every cluster has confirmed that it
+    /// has none.
     pub(super) async fn clear(self, name: &WorkloadName) -> Result<Option<String>, Failure> {
-        let answers = match self.client.ask_agents::<WorkloadData>(&Question::Data(name.clone()), None).await? {
+        let answers = match self
+            .client
+            .ask_agents::<WorkloadData>(&Question::Data(name.clone()), None)
+            .await?
+        {
             Ok(answers) => answers,
             // The order has ended before it had a workload.
             Err(error) if query::is_gone(&error) => return Ok(None),
             Err(error) => return Err(query::failure(error, name)),
         };
-        let (mut clusters, sites) =
-            (read_all::<Cluster>(self.client, Kind::Cluster).await?, secret::sites(self.client).await?);
+        let (mut clusters, sites) = (
+            read_all::<Cluster>(self.client, Kind::Cluster).await?,
+            secret::sites(self.client).await?,
+        );
         // The others never ran anything, or will never answer.
         clusters.retain(|one| {
-            let is_member = sites.iter().any(|site| site.name == one.site && site.standing.is_member());
+            let is_member =
+                sites.iter().any(|site| site.name == one.site && site.standing.is_member());
             is_member && one.observation.is_some()
         });
         let mut left = Vec::new();
-        for copy in answers.copies.iter().filter(|copy| clusters.iter().any(|one| one.name == copy.cluster)) {
+        for copy in
+            answers.copies.iter().filter(|copy| clusters.iter().any(|one| one.name == copy.cluster))
+        {
             let data = copy.found.iter().flatten().next();
             if let Some(data) = data.filter(|data| data.removing.is_none()) {
-                let clearing = Clearing { workload: name.clone(), cluster: copy.cluster.clone(), epoch: data.epoch };
+                let clearing = Clearing {
+                    workload: name.clone(),
+                    cluster: copy.cluster.clone(),
+                    epoch: data.epoch,
+                };
                 let answers: Answers<WorkloadData> =
-                    query::ask(self.client, &Question::Clear(clearing), Some(&copy.cluster)).await?;
+                    query::ask(self.client, &Question::Clear(clearing), Some(&copy.cluster))
+                        .await?;
                 crate::workloads::data::taken(answers).map_err(Failure::new)?;
             }
             left.extend((data.is_some() || copy.failed.is_some()).then_some(&copy.cluster));

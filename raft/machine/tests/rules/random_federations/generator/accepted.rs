@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use verbund_identity::key_id;
 use verbund_machine::State;
 use verbund_model::resource::{
-    Action, Admission, InvitationUse, Node, NodeStanding, OrgRole, Proposal, RoleBinding, Standing, UserRole,
+    Action, Admission, InvitationUse, Node, NodeStanding, OrgRole, Proposal, RoleBinding, Standing,
+    UserRole,
 };
 use verbund_model::{Command, Hash, KeyId};
 
@@ -67,25 +68,36 @@ impl Generator {
         let own = state.catalogue().filter(|entry| entry.value.organisation == person.organisation);
         let own: Vec<_> = own.map(|entry| (entry.version, entry.value.clone())).collect();
         let old = if self.random.chance(50) { self.random.pick(&own).cloned() } else { None };
-        let entry_name = old.as_ref().map_or_else(|| name(&self.fresh("dienst")), |(_, entry)| entry.name.clone());
+        let entry_name = old
+            .as_ref()
+            .map_or_else(|| name(&self.fresh("dienst")), |(_, entry)| entry.name.clone());
         let document = match &old {
             Some((_, entry)) if self.random.chance(10) => entry.document.clone(),
             _ => self.document(),
         };
 
         let organisation = person.organisation.clone();
-        let command = Command::ApplyCatalogueEntry { name: entry_name, organisation, schema_version: 1, document };
+        let command = Command::ApplyCatalogueEntry {
+            name: entry_name,
+            organisation,
+            schema_version: 1,
+            document,
+        };
         let (statement, stamp) = self.say(state, &person.key, command);
         let statement = self.condition(statement, old.map(|(version, _)| version));
 
         if self.random.chance(10) && statement.command != (Command::OpenSession {}) {
             // Some programs sign several statements together.
-            let Command::ApplyCatalogueEntry { organisation, .. } = statement.command.clone() else { return None };
+            let Command::ApplyCatalogueEntry { organisation, .. } = statement.command.clone()
+            else {
+                return None;
+            };
             let mut second = statement.clone();
             second.sequence += 1;
             second.precondition = None;
             let (name, document) = (name(&self.fresh("dienst")), self.document());
-            second.command = Command::ApplyCatalogueEntry { name, organisation, schema_version: 2, document };
+            second.command =
+                Command::ApplyCatalogueEntry { name, organisation, schema_version: 2, document };
             return self.in_batch(&person.key, vec![(statement, stamp), (second, stamp)]);
         }
         self.send((statement, stamp))
@@ -95,7 +107,8 @@ impl Generator {
         let people = self.people(state, UserRole::CloudServiceAnbieter);
         let entries: Vec<_> = state.catalogue().collect();
         let entry = *self.random.pick(&entries)?;
-        let owner = people.into_iter().find(|person| person.organisation == entry.value.organisation)?;
+        let owner =
+            people.into_iter().find(|person| person.organisation == entry.value.organisation)?;
         let command = Command::DeleteCatalogueEntry { name: entry.value.name.clone() };
         let (statement, stamp) = self.say(state, &owner.key, command);
         let statement = self.condition(statement, Some(entry.version));
@@ -114,7 +127,11 @@ impl Generator {
         let own = state.sites().filter(|site| site.value.organisation == person.organisation);
         let own: Vec<_> = own.map(|site| site.value.name.clone()).collect();
         let limited = role != UserRole::Administrator && self.random.chance(25);
-        let sites = if limited { self.random.pick(&own).cloned().into_iter().collect() } else { BTreeSet::new() };
+        let sites = if limited {
+            self.random.pick(&own).cloned().into_iter().collect()
+        } else {
+            BTreeSet::new()
+        };
         let command = Command::BindRole { organisation: person.organisation, user, role, sites };
         let said = self.say(state, &person.key, command);
         self.send(said)
@@ -122,12 +139,17 @@ impl Generator {
 
     fn unbind(&mut self, state: &State) -> Option<Step> {
         let person = self.person(state, UserRole::Administrator)?;
-        let own = state.role_bindings().filter(|binding| binding.value.organisation == person.organisation);
+        let own = state
+            .role_bindings()
+            .filter(|binding| binding.value.organisation == person.organisation);
         let rare = self.random.chance(10);
-        let own: Vec<_> = own.filter(|binding| rare || binding.value.role != UserRole::Administrator).collect();
+        let own: Vec<_> =
+            own.filter(|binding| rare || binding.value.role != UserRole::Administrator).collect();
         let binding = *self.random.pick(&own)?;
-        let (version, RoleBinding { organisation, user, role, .. }) = (binding.version, binding.value.clone());
-        let (statement, stamp) = self.say(state, &person.key, Command::UnbindRole { organisation, user, role });
+        let (version, RoleBinding { organisation, user, role, .. }) =
+            (binding.version, binding.value.clone());
+        let (statement, stamp) =
+            self.say(state, &person.key, Command::UnbindRole { organisation, user, role });
         let statement = self.condition(statement, Some(version));
         self.send((statement, stamp))
     }
@@ -147,14 +169,19 @@ impl Generator {
         if user == person.user && self.random.chance(90) {
             return None;
         }
-        let said = self.say(state, &person.key, Command::DeleteUser { organisation: person.organisation, user });
+        let said = self.say(
+            state,
+            &person.key,
+            Command::DeleteUser { organisation: person.organisation, user },
+        );
         self.send(said)
     }
 
     fn add_key(&mut self, state: &State) -> Option<Step> {
         let person = self.person(state, UserRole::Administrator)?;
         let user = self.user_of(state, &person.organisation)?;
-        let command = Command::AddUserKey { organisation: person.organisation, user, key: self.new256().key };
+        let command =
+            Command::AddUserKey { organisation: person.organisation, user, key: self.new256().key };
         let said = self.say(state, &person.key, command);
         self.send(said)
     }
@@ -166,11 +193,19 @@ impl Generator {
         if key == person.key && self.random.chance(90) {
             return None;
         }
-        let said = self.say(state, &person.key, Command::RevokeUserKey { organisation: person.organisation, key });
+        let said = self.say(
+            state,
+            &person.key,
+            Command::RevokeUserKey { organisation: person.organisation, key },
+        );
         self.send(said)
     }
 
-    pub(super) fn keys_of(&self, state: &State, organisation: &verbund_model::OrgName) -> Vec<KeyId> {
+    pub(super) fn keys_of(
+        &self,
+        state: &State,
+        organisation: &verbund_model::OrgName,
+    ) -> Vec<KeyId> {
         use verbund_model::resource::KeyOwner;
         let of = |owner: &KeyOwner| matches!(owner, KeyOwner::User { organisation: o, .. } if o == organisation);
         let keys = state.keys().filter(|key| of(&key.value.owner) && !key.value.revoked);
@@ -216,7 +251,8 @@ impl Generator {
     fn suspend_or_resume(&mut self, state: &State) -> Option<Step> {
         let coordinator = self.coordinator(state);
         let with = |standing| {
-            let organisations = state.organisations().filter(move |found| found.value.standing == standing);
+            let organisations =
+                state.organisations().filter(move |found| found.value.standing == standing);
             organisations.map(|found| (found.value.name.clone(), found.version))
         };
         let (active, suspended): (Vec<_>, Vec<_>) =
@@ -225,7 +261,11 @@ impl Generator {
         let resume = suspended.len() > 3 || self.random.chance(10);
         let organisations = if resume && !suspended.is_empty() { suspended } else { active };
         let (name, version) = self.random.pick(&organisations)?.clone();
-        let command = if resume { Command::ResumeOrganisation { name } } else { Command::SuspendOrganisation { name } };
+        let command = if resume {
+            Command::ResumeOrganisation { name }
+        } else {
+            Command::SuspendOrganisation { name }
+        };
         let (statement, stamp) = self.say(state, &coordinator, command);
         let statement = self.condition(statement, Some(version));
         self.send((statement, stamp))
@@ -236,7 +276,8 @@ impl Generator {
         let organisation = if self.random.chance(70) {
             self.person(state, UserRole::Plattformbetreiber)?.organisation
         } else {
-            let organisations: Vec<_> = state.organisations().map(|found| found.value.name.clone()).collect();
+            let organisations: Vec<_> =
+                state.organisations().map(|found| found.value.name.clone()).collect();
             self.random.pick(&organisations)?.clone()
         };
         let minutes = 1 + self.random.next() % 3000;
@@ -252,7 +293,9 @@ impl Generator {
 
     fn revoke_invitation(&mut self, state: &State) -> Option<Step> {
         let coordinator = self.coordinator(state);
-        let unused = state.invitations().filter(|found| !matches!(found.value.used, InvitationUse::Used { .. }));
+        let unused = state
+            .invitations()
+            .filter(|found| !matches!(found.value.used, InvitationUse::Used { .. }));
         let invitations: Vec<KeyId> = unused.map(|found| key_id(&found.value.key)).collect();
         let invitation = *self.random.pick(&invitations)?;
         let said = self.say(state, &coordinator, Command::RevokeInvitation { invitation });
@@ -272,13 +315,19 @@ impl Generator {
     fn approve(&mut self, state: &State) -> Option<Step> {
         let version = set(state).version;
         let late = self.random.chance(5);
-        let open = |admission: &Admission| admission.admitted.is_none() && (late || admission.refused.is_none());
+        let open = |admission: &Admission| {
+            admission.admitted.is_none() && (late || admission.refused.is_none())
+        };
         let admissions = state.admissions().filter(|found| open(&found.value));
-        let admissions = admissions.map(|found| (found.value.hash, found.version, found.value.approvals.clone()));
+        let admissions = admissions
+            .map(|found| (found.value.hash, found.version, found.value.approvals.clone()));
         let void = self.random.chance(5);
-        let open = |proposal: &Proposal| !proposal.done && (void || proposal.coordinator_set_version == version);
+        let open = |proposal: &Proposal| {
+            !proposal.done && (void || proposal.coordinator_set_version == version)
+        };
         let proposals = state.proposals().filter(|found| open(&found.value));
-        let proposals = proposals.map(|found| (found.value.hash, found.version, found.value.approvals.clone()));
+        let proposals =
+            proposals.map(|found| (found.value.hash, found.version, found.value.approvals.clone()));
         let mut subjects: Vec<(Hash, u64, BTreeSet<KeyId>)> =
             if self.random.chance(60) { proposals.collect() } else { admissions.collect() };
 
@@ -301,13 +350,17 @@ impl Generator {
 
     fn refuse(&mut self, state: &State) -> Option<Step> {
         let (again, late) = (self.random.chance(10), self.random.chance(3));
-        let fits = |request: &Admission| (late || request.admitted.is_none()) && (again || request.refused.is_none());
+        let fits = |request: &Admission| {
+            (late || request.admitted.is_none()) && (again || request.refused.is_none())
+        };
         let requests = state.admissions().filter(|found| fits(&found.value));
-        let requests: Vec<(Hash, u64)> = requests.map(|found| (found.value.hash, found.version)).collect();
+        let requests: Vec<(Hash, u64)> =
+            requests.map(|found| (found.value.hash, found.version)).collect();
         let (request, version) = *self.random.pick(&requests)?;
         let coordinator = self.coordinator(state);
         let reason = format!("Fingerabdruck passt nicht\n({})", self.random.below(100));
-        let (statement, stamp) = self.say(state, &coordinator, Command::RefuseAdmission { request, reason });
+        let (statement, stamp) =
+            self.say(state, &coordinator, Command::RefuseAdmission { request, reason });
         let statement = self.condition(statement, Some(version));
         self.send((statement, stamp))
     }
@@ -323,10 +376,13 @@ impl Generator {
                 Action::SetPolicy { name: name(&policy), document: self.document() }
             }
             34..=56 => {
-                let policies: Vec<_> = state.policies().map(|found| found.value.name.clone()).collect();
+                let policies: Vec<_> =
+                    state.policies().map(|found| found.value.name.clone()).collect();
                 Action::DeletePolicy { name: self.random.pick(&policies)?.clone() }
             }
-            57..=84 => Action::ReplaceVoter { lost: *self.random.pick(&Self::active_nodes(state))? },
+            57..=84 => {
+                Action::ReplaceVoter { lost: *self.random.pick(&Self::active_nodes(state))? }
+            }
             _ => {
                 let mut keys = set(state).keys.clone();
                 if !self.random.chance(5) {
@@ -372,12 +428,14 @@ impl Generator {
     fn update_node(&mut self, state: &State) -> Option<Step> {
         let (person, site) = self.operator(state)?;
         let rare = self.random.chance(5);
-        let fits = |node: &Node| node.site == site && (rare || node.standing == NodeStanding::Active);
+        let fits =
+            |node: &Node| node.site == site && (rare || node.standing == NodeStanding::Active);
         let nodes = state.nodes().filter(|found| fits(&found.value));
         let nodes: Vec<_> = nodes.map(|found| (found.value.id, found.version)).collect();
         let (node, version) = *self.random.pick(&nodes)?;
         let addresses = self.addresses();
-        let (statement, stamp) = self.say(state, &person.key, Command::UpdateNode { node, addresses });
+        let (statement, stamp) =
+            self.say(state, &person.key, Command::UpdateNode { node, addresses });
         let statement = self.condition(statement, Some(version));
         self.send((statement, stamp))
     }

@@ -3,7 +3,8 @@
 use verbund_identity::{appointment_binding, key_id};
 use verbund_machine::State;
 use verbund_model::resource::{
-    Appointment, CoordinatorSet, Der, KeyOwner, Millis, NodeStanding, SiteSignature, Standing, UserRole,
+    Appointment, CoordinatorSet, Der, KeyOwner, Millis, NodeStanding, SiteSignature, Standing,
+    UserRole,
 };
 use verbund_model::{Command, Hash, KeyId, PublicKey, SiteName};
 
@@ -12,7 +13,8 @@ use super::{Generator, Step, has_session, living, set};
 use crate::support::keys::Signer;
 
 const DAY: Millis = 24 * 3_600_000;
-/// How often a long time passes in one federation. There is a limit because the certificates expire.
+/// How often a long time passes in one federation. There is a limit because the certificates
+/// expire.
 pub(super) const SILENCES: u64 = 10;
 
 impl Generator {
@@ -21,8 +23,8 @@ impl Generator {
         living(state).len() < set(state).threshold as usize
     }
 
-    /// Now and then lets most of a year pass. More time passes a few entries later. The authors of those entries keep
-    /// valid keys.
+    /// Now and then lets most of a year pass. More time passes a few entries later. The authors of
+    /// those entries keep valid keys.
     pub(super) fn pass_time(&mut self) {
         if let Some(steps) = self.silence {
             self.silence = steps.checked_sub(1);
@@ -61,8 +63,10 @@ impl Generator {
     /// A node removes a coordinator's key. Mostly, the key is already removed or not due yet.
     pub(super) fn retire(&mut self, state: &State) -> Option<Step> {
         let keys = state.keys().filter(|key| key.value.owner == KeyOwner::Coordinator);
-        let gone: Vec<KeyId> = keys.filter(|key| key.value.revoked).map(|key| key.value.id).collect();
-        let mut overdue = state.coordinators().filter(|life| life.leaves <= state.time()).map(|life| life.key);
+        let gone: Vec<KeyId> =
+            keys.filter(|key| key.value.revoked).map(|key| key.value.id).collect();
+        let mut overdue =
+            state.coordinators().filter(|life| life.leaves <= state.time()).map(|life| life.key);
         let key = match self.random.below(20) {
             0 => self.coordinator(state),
             _ => overdue.next().or_else(|| self.random.pick(&gone).copied())?,
@@ -82,7 +86,9 @@ impl Generator {
     pub(super) fn appointment(&mut self, state: &State) -> Option<Step> {
         let all: Vec<Appointment> = state.appointments().map(|one| one.value.clone()).collect();
         let open: Vec<&Appointment> = all.iter().filter(|one| !one.stopped).collect();
-        let Some(appointment) = self.random.pick(&open).copied().cloned().filter(|_| !self.random.chance(4)) else {
+        let Some(appointment) =
+            self.random.pick(&open).copied().cloned().filter(|_| !self.random.chance(4))
+        else {
             return self.appoint(state, None);
         };
 
@@ -124,7 +130,8 @@ impl Generator {
             appointment.is_some_and(|one| signed(one) || (!back && one.withdrawn.contains(site)))
         };
         let sites = state.sites().filter(|site| site.value.standing != Standing::Excluded);
-        let sites: Vec<SiteName> = sites.map(|site| site.value.name.clone()).filter(|site| !signed(site)).collect();
+        let sites: Vec<SiteName> =
+            sites.map(|site| site.value.name.clone()).filter(|site| !signed(site)).collect();
 
         let binding = appointment_binding(&state.federation().value.id, 0, &coordinators);
         let mut signatures = Vec::new();
@@ -136,13 +143,15 @@ impl Generator {
         }
 
         let author = self.somebody(state).or_else(|| self.node(state))?;
-        let said = self.say(state, &author, Command::AppointCoordinators { coordinators, signatures });
+        let said =
+            self.say(state, &author, Command::AppointCoordinators { coordinators, signatures });
         self.send(said)
     }
 
     /// Returns the signer of a site's root.
     fn root_signer(&self, state: &State, site: &SiteName) -> Option<Signer> {
-        let anchors: Vec<KeyId> = anchors(&state.site(site)?.value).iter().map(|anchor| key_id(&anchor.key)).collect();
+        let anchors: Vec<KeyId> =
+            anchors(&state.site(site)?.value).iter().map(|anchor| key_id(&anchor.key)).collect();
         let of_authority = self.authorities.iter().flat_map(|(root, issuing)| [root, issuing]);
         let known = of_authority.chain(self.signers.values());
         let mut found = known.filter(|signer| anchors.contains(&signer.id));
@@ -153,12 +162,17 @@ impl Generator {
     fn next_set(&mut self, state: &State) -> CoordinatorSet {
         let set = set(state);
         let living = living(state);
-        let mut keys: Vec<PublicKey> = set.keys.iter().filter(|key| living.contains(&key_id(key))).cloned().collect();
+        let mut keys: Vec<PublicKey> =
+            set.keys.iter().filter(|key| living.contains(&key_id(key))).cloned().collect();
         for _ in 0..2 + self.random.below(2) {
             keys.push(self.new384().key);
         }
         let late = u64::from(self.random.chance(5));
-        CoordinatorSet { version: set.version + 1 + late, threshold: keys.len() as u32 / 2 + 1, keys }
+        CoordinatorSet {
+            version: set.version + 1 + late,
+            threshold: keys.len() as u32 / 2 + 1,
+            keys,
+        }
     }
 
     fn withdraw(&mut self, state: &State, all: &[Appointment]) -> Option<Step> {
@@ -172,7 +186,10 @@ impl Generator {
         let people = self.people(state, UserRole::Plattformbetreiber);
         let of = |site: &SiteName| {
             let owner = &state.site(site).unwrap().value.organisation;
-            let people = people.iter().filter(|person| person.organisation == *owner).map(|person| person.key);
+            let people = people
+                .iter()
+                .filter(|person| person.organisation == *owner)
+                .map(|person| person.key);
             people.map(|key| (site.clone(), key)).collect::<Vec<_>>()
         };
         let all: Vec<(SiteName, KeyId)> = names.iter().flat_map(of).collect();
@@ -180,7 +197,8 @@ impl Generator {
         // Prefers authors who already have a session.
         let there = all.iter().filter(|(_, key)| has_session(state, key));
         let there: Vec<(SiteName, KeyId)> = there.cloned().collect();
-        let (site, author) = self.random.pick(if there.is_empty() { &all } else { &there })?.clone();
+        let (site, author) =
+            self.random.pick(if there.is_empty() { &all } else { &there })?.clone();
 
         let command = Command::WithdrawAppointment { site, appointment: appointment.hash };
         let said = self.say(state, &author, command);
@@ -188,7 +206,8 @@ impl Generator {
     }
 
     fn object(&mut self, state: &State, all: &[Appointment]) -> Option<Step> {
-        // Mostly objects to appointments that are already stopped. Otherwise, none would ever take effect.
+        // Mostly objects to appointments that are already stopped. Otherwise, none would ever take
+        // effect.
         let stopped: Vec<Appointment> = all.iter().filter(|one| one.stopped).cloned().collect();
         let all = if self.random.chance(80) && !stopped.is_empty() { &stopped } else { all };
         let appointment = self.random.pick(all)?.hash;

@@ -3,8 +3,8 @@
 use verbund_identity::{Directive, key_id, sha256};
 use verbund_machine::State;
 use verbund_model::resource::{
-    Der, DirectiveAction, DirectiveSignature, ExcludedSite, NodeStanding, Organisation, SignedDirective, Site,
-    Standing, UserRole,
+    Der, DirectiveAction, DirectiveSignature, ExcludedSite, NodeStanding, Organisation,
+    SignedDirective, Site, Standing, UserRole,
 };
 use verbund_model::{Command, Hash, KeyId, OrgName, SiteName};
 
@@ -22,7 +22,8 @@ impl Generator {
         let resume = suspended.len() > 2 || self.random.chance(40);
         let sites = if resume && !suspended.is_empty() { suspended } else { active };
         let (name, version) = self.random.pick(&sites)?.clone();
-        let command = if resume { Command::ResumeSite { name } } else { Command::SuspendSite { name } };
+        let command =
+            if resume { Command::ResumeSite { name } } else { Command::SuspendSite { name } };
         let (statement, stamp) = self.say(state, &coordinator, command);
         let statement = self.condition(statement, Some(version));
         self.send((statement, stamp))
@@ -95,13 +96,18 @@ impl Generator {
         })
     }
 
-    /// Returns an order. Most orders name members that are already excluded or unknown. If many members were really
-    /// excluded, nobody could act.
+    /// Returns an order. Most orders name members that are already excluded or unknown. If many
+    /// members were really excluded, nobody could act.
     fn order(&mut self, state: &State) -> Option<DirectiveAction> {
         let reason = format!("Schlüssel entwendet ({})", self.random.below(1000));
-        let here = |site: &Site| site.standing != Standing::Excluded && site.name.as_str() != "nord";
+        let here =
+            |site: &Site| site.standing != Standing::Excluded && site.name.as_str() != "nord";
         let names = |fits: &dyn Fn(&Site) -> bool| -> Vec<SiteName> {
-            state.sites().filter(|site| fits(&site.value)).map(|site| site.value.name.clone()).collect()
+            state
+                .sites()
+                .filter(|site| fits(&site.value))
+                .map(|site| site.value.name.clone())
+                .collect()
         };
         let (sites, gone) = (names(&here), names(&|site| site.standing == Standing::Excluded));
 
@@ -111,27 +117,49 @@ impl Generator {
                 && organisation.parent.is_some()
         };
         let organisations = state.organisations().filter(|found| fits(&found.value));
-        let organisations: Vec<OrgName> = organisations.map(|found| found.value.name.clone()).collect();
+        let organisations: Vec<OrgName> =
+            organisations.map(|found| found.value.name.clone()).collect();
 
         match self.random.below(10) {
             0 if organisations.len() > 4 => {
                 let organisation = self.random.pick(&organisations)?.clone();
                 let (sites, keys) = (vec![], [].into());
-                Some(DirectiveAction::ExcludeOrganisation { organisation, below: [].into(), sites, keys, reason })
+                Some(DirectiveAction::ExcludeOrganisation {
+                    organisation,
+                    below: [].into(),
+                    sites,
+                    keys,
+                    reason,
+                })
             }
             1..=3 if sites.len() > 5 => {
                 let site = self.random.pick(&sites)?.clone();
-                let nodes = state.nodes().filter(|node| node.value.site == site).map(|node| node.value.id);
+                let nodes =
+                    state.nodes().filter(|node| node.value.site == site).map(|node| node.value.id);
                 let nodes = if self.random.chance(50) { nodes.collect() } else { [].into() };
-                Some(DirectiveAction::ExcludeSite { site, nodes, keys: [self.new256().id].into(), reason })
+                Some(DirectiveAction::ExcludeSite {
+                    site,
+                    nodes,
+                    keys: [self.new256().id].into(),
+                    reason,
+                })
             }
             4..=6 if !gone.is_empty() => {
                 let site = self.random.pick(&gone)?.clone();
-                Some(DirectiveAction::ExcludeSite { site, nodes: [].into(), keys: [].into(), reason })
+                Some(DirectiveAction::ExcludeSite {
+                    site,
+                    nodes: [].into(),
+                    keys: [].into(),
+                    reason,
+                })
             }
             7 => {
                 let organisation = name(&self.fresh("unbekannt"));
-                let site = ExcludedSite { site: name(&self.fresh("geist")), nodes: [].into(), keys: [].into() };
+                let site = ExcludedSite {
+                    site: name(&self.fresh("geist")),
+                    nodes: [].into(),
+                    keys: [].into(),
+                };
                 let below = [].into();
                 Some(DirectiveAction::ExcludeOrganisation {
                     organisation,
@@ -143,7 +171,12 @@ impl Generator {
             }
             _ => {
                 let (site, key) = (name(&self.fresh("geist")), self.new256().id);
-                Some(DirectiveAction::ExcludeSite { site, nodes: [].into(), keys: [key].into(), reason })
+                Some(DirectiveAction::ExcludeSite {
+                    site,
+                    nodes: [].into(),
+                    keys: [key].into(),
+                    reason,
+                })
             }
         }
     }
@@ -155,12 +188,13 @@ impl Generator {
             let signature = Der(self.signers.get(key)?.sign(&message));
             Some(DirectiveSignature { key: *key, signature })
         };
-        let signatures: Vec<DirectiveSignature> = signers.iter().map(sign).collect::<Option<_>>()?;
+        let signatures: Vec<DirectiveSignature> =
+            signers.iter().map(sign).collect::<Option<_>>()?;
         Some(SignedDirective { payload: Der(payload), signatures })
     }
 
-    /// Submits an invalid directive: too few signers, one of them twice, a stranger, another set of coordinators, or a
-    /// bad signature.
+    /// Submits an invalid directive: too few signers, one of them twice, a stranger, another set of
+    /// coordinators, or a bad signature.
     pub(super) fn bad_directive(&mut self, state: &State) -> Option<Step> {
         let mut directive = self.directive(state)?;
         let mut signers = self.enough(state);
@@ -214,7 +248,10 @@ impl Generator {
         let (key, expires) = (self.new256().key, state.time() + 3_600_000);
         let gone: Vec<SiteName> = state.distrust().sites.into_iter().collect();
         let site = self.random.pick(&gone)?.clone();
-        Some((self.coordinator(state), Command::Invite { key, site, organisation: name("kost"), expires }))
+        Some((
+            self.coordinator(state),
+            Command::Invite { key, site, organisation: name("kost"), expires },
+        ))
     }
 
     fn name_of_organisation(&mut self, state: &State) -> Option<(KeyId, Command)> {
@@ -229,7 +266,8 @@ impl Generator {
 
     fn key_of_excluded(&mut self, state: &State) -> Option<(KeyId, Command)> {
         let mut gone = self.signers.values().filter(|signer| {
-            signer.key.algorithm() == verbund_model::Algorithm::P256 && state.is_excluded_key(&signer.id)
+            signer.key.algorithm() == verbund_model::Algorithm::P256
+                && state.is_excluded_key(&signer.id)
         });
         let key = gone.next()?.key.clone();
         let person = self.person(state, UserRole::Administrator)?;
@@ -243,9 +281,12 @@ impl Generator {
         let sites: Vec<(SiteName, OrgName)> =
             sites.map(|site| (site.value.name.clone(), site.value.organisation.clone())).collect();
         let mut people = self.people(state, UserRole::Plattformbetreiber);
-        people.retain(|person| sites.iter().any(|(_, organisation)| *organisation == person.organisation));
+        people.retain(|person| {
+            sites.iter().any(|(_, organisation)| *organisation == person.organisation)
+        });
         let person = self.random.pick(&people)?.clone();
-        let site = sites.into_iter().find(|(_, organisation)| *organisation == person.organisation)?.0;
+        let site =
+            sites.into_iter().find(|(_, organisation)| *organisation == person.organisation)?.0;
         Some((person.key, Command::UpdateSite { site, land: self.land() }))
     }
 }

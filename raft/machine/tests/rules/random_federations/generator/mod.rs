@@ -1,5 +1,5 @@
-//! Random entries from random authors. Most are meant to be accepted. Each of the others is meant to get one kind of
-//! refusal. The state decides the actual outcome.
+//! Random entries from random authors. Most are meant to be accepted. Each of the others is meant
+//! to get one kind of refusal. The state decides the actual outcome.
 
 mod accepted;
 mod appointment;
@@ -13,8 +13,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use verbund_identity::{Precondition, Statement, key_id};
 use verbund_machine::{Entry, State};
 use verbund_model::resource::{
-    Address, AdmissionRequest, CoordinatorSet, InvitationUse, KeyOwner, Millis, NodeStanding, SignedDirective,
-    Standing, UserRole,
+    Address, AdmissionRequest, CoordinatorSet, InvitationUse, KeyOwner, Millis, NodeStanding,
+    SignedDirective, Standing, UserRole,
 };
 use verbund_model::{Command, Document, KeyId, NodeId, OrgName, SiteName, UserId};
 
@@ -79,7 +79,13 @@ pub struct Person {
 }
 
 impl Generator {
-    pub fn new(seed: u64, signers: Vec<Signer>, issuing: Signer, root: Signer, greedy: KeyId) -> Self {
+    pub fn new(
+        seed: u64,
+        signers: Vec<Signer>,
+        issuing: Signer,
+        root: Signer,
+        greedy: KeyId,
+    ) -> Self {
         let mut random = Random::new(seed);
         let silences = if random.chance(45) { appointment::SILENCES } else { 0 };
         Self {
@@ -154,12 +160,17 @@ impl Generator {
 
     fn document(&mut self) -> Document {
         let number = self.random.next() % 1_000_000;
-        build::document(&format!(r#"{{"title":"Dienst {number}","price":{}.25,"tags":["a",{number}]}}"#, number % 97))
+        build::document(&format!(
+            r#"{{"title":"Dienst {number}","price":{}.25,"tags":["a",{number}]}}"#,
+            number % 97
+        ))
     }
 
     fn addresses(&mut self) -> Vec<Address> {
         let number = self.random.below(4);
-        (0..number).map(|i| build::address(&format!("net{i}=10.0.{i}.{}:7100", self.random.below(200)))).collect()
+        (0..number)
+            .map(|i| build::address(&format!("net{i}=10.0.{i}.{}:7100", self.random.below(200))))
+            .collect()
     }
 
     /// Returns a stamp, mostly a little ahead of the log's time.
@@ -178,7 +189,8 @@ impl Generator {
         }
     }
 
-    /// Returns a statement in the key's open session. Returns the statement that opens one if there is none.
+    /// Returns a statement in the key's open session. Returns the statement that opens one if there
+    /// is none.
     fn say(&mut self, state: &State, key: &KeyId, command: Command) -> (Statement, Millis) {
         let stamp = self.stamp(state);
         let now = stamp.max(state.time());
@@ -190,7 +202,9 @@ impl Generator {
         let Some(session) = state.last_session(key).filter(|session| now < session.until) else {
             return (self.opening(state, key, now), stamp);
         };
-        let sequence = session.highest.unwrap() + 1 + if self.random.chance(5) { self.random.next() % 40 } else { 0 };
+        let sequence = session.highest.unwrap()
+            + 1
+            + if self.random.chance(5) { self.random.next() % 40 } else { 0 };
         (statements.statement(key, session.number, sequence, now, command), stamp)
     }
 
@@ -207,7 +221,8 @@ impl Generator {
         let payload = statement.to_payload();
         let envelope = if self.random.chance(10) {
             let others = self.random.below(6);
-            let mut payloads: Vec<Vec<u8>> = (0..others).map(|i| format!("other {i}").into_bytes()).collect();
+            let mut payloads: Vec<Vec<u8>> =
+                (0..others).map(|i| format!("other {i}").into_bytes()).collect();
             let place = self.random.below(others + 1);
             payloads.insert(place, payload);
             build::batch(&signer, &payloads).swap_remove(place)
@@ -217,13 +232,19 @@ impl Generator {
         Some(Step { statement, fault: None, bytes: build::entry(stamp, &envelope) })
     }
 
-    /// Signs several statements of one author together. Returns the first one and queues the others.
+    /// Signs several statements of one author together. Returns the first one and queues the
+    /// others.
     fn in_batch(&mut self, key: &KeyId, statements: Vec<(Statement, Millis)>) -> Option<Step> {
         let signer = self.signers.get(key)?.clone();
-        let payloads: Vec<Vec<u8>> = statements.iter().map(|(statement, _)| statement.to_payload()).collect();
+        let payloads: Vec<Vec<u8>> =
+            statements.iter().map(|(statement, _)| statement.to_payload()).collect();
         let envelopes = build::batch(&signer, &payloads);
         for (envelope, (statement, stamp)) in envelopes.into_iter().zip(statements) {
-            self.queue.push_back(Step { statement, fault: None, bytes: build::entry(stamp, &envelope) });
+            self.queue.push_back(Step {
+                statement,
+                fault: None,
+                bytes: build::entry(stamp, &envelope),
+            });
         }
         self.queue.pop_front()
     }
@@ -238,14 +259,19 @@ impl Generator {
 
     /// Returns the users with this role and a valid key, in organisations that may act.
     fn people(&self, state: &State, role: UserRole) -> Vec<Person> {
-        let active =
-            |name: &OrgName| state.organisation(name).is_some_and(|found| found.value.standing == Standing::Active);
+        let active = |name: &OrgName| {
+            state.organisation(name).is_some_and(|found| found.value.standing == Standing::Active)
+        };
         let mut people = Vec::new();
         for key in state.keys().map(|key| &key.value) {
             let KeyOwner::User { organisation, user } = &key.owner else { continue };
             let bound = state.role_binding(&(organisation.clone(), user.clone(), role)).is_some();
             if bound && !key.revoked && active(organisation) {
-                people.push(Person { organisation: organisation.clone(), user: user.clone(), key: key.id });
+                people.push(Person {
+                    organisation: organisation.clone(),
+                    user: user.clone(),
+                    key: key.id,
+                });
             }
         }
         people
@@ -256,12 +282,18 @@ impl Generator {
         self.random.pick(&people).cloned()
     }
 
-    /// Returns a coordinator, mostly one whose key has not lapsed. Returns a former coordinator if the set is empty.
+    /// Returns a coordinator, mostly one whose key has not lapsed. Returns a former coordinator if
+    /// the set is empty.
     fn coordinator(&mut self, state: &State) -> KeyId {
         let living: Vec<KeyId> = living(state).into_iter().collect();
         let all: Vec<KeyId> = set(state).keys.iter().map(key_id).collect();
         let some = if self.random.chance(90) && !living.is_empty() { living } else { all };
-        let ever = || state.keys().find(|key| key.value.owner == KeyOwner::Coordinator).map(|key| key.value.id);
+        let ever = || {
+            state
+                .keys()
+                .find(|key| key.value.owner == KeyOwner::Coordinator)
+                .map(|key| key.value.id)
+        };
         // There have been coordinators since genesis.
         self.random.pick(&some).copied().or_else(ever).unwrap()
     }
@@ -271,10 +303,12 @@ impl Generator {
         let mut pairs = Vec::new();
         let rare = self.random.chance(15);
         for person in self.people(state, UserRole::Plattformbetreiber) {
-            let place = (person.organisation.clone(), person.user.clone(), UserRole::Plattformbetreiber);
+            let place =
+                (person.organisation.clone(), person.user.clone(), UserRole::Plattformbetreiber);
             let limits = &state.role_binding(&place).unwrap().value.sites;
             for site in state.sites().map(|site| &site.value) {
-                let stays = site.standing == Standing::Active || (rare && site.standing == Standing::Suspended);
+                let stays = site.standing == Standing::Active
+                    || (rare && site.standing == Standing::Suspended);
                 let bound = limits.is_empty() || limits.contains(&site.name);
                 if stays && bound && site.organisation == person.organisation {
                     pairs.push((person.clone(), site.name.clone()));
@@ -298,7 +332,8 @@ impl Generator {
 
     fn open_invitations(state: &State) -> Vec<KeyId> {
         let usable = state.invitations().map(|invitation| &invitation.value);
-        let usable = usable.filter(|one| one.used == InvitationUse::Open && one.expires > state.time() + 60_000);
+        let usable = usable
+            .filter(|one| one.used == InvitationUse::Open && one.expires > state.time() + 60_000);
         usable.map(|one| key_id(&one.key)).collect()
     }
 
@@ -352,7 +387,8 @@ impl Generator {
         node: &Signer,
         issuing: &Signer,
     ) -> Option<Step> {
-        let proofs = build::proofs(&state.federation().value.id, invitation, &request, node, issuing);
+        let proofs =
+            build::proofs(&state.federation().value.id, invitation, &request, node, issuing);
         let said = self.say(state, invitation, Command::RequestAdmission { request, proofs });
         self.send(said)
     }
@@ -367,7 +403,9 @@ impl Generator {
             return statement;
         }
         match version {
-            Some(version) if self.random.chance(70) => build::with(statement, Precondition::Version(version)),
+            Some(version) if self.random.chance(70) => {
+                build::with(statement, Precondition::Version(version))
+            }
             Some(_) => build::with(statement, Precondition::Exists),
             None => build::with(statement, Precondition::Absent),
         }

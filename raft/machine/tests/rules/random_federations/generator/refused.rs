@@ -1,11 +1,16 @@
-//! Entries that are meant to be refused, each for a different reason. Some are accepted nevertheless.
+//! Entries that are meant to be refused, each for a different reason. Some are accepted
+//! nevertheless.
 
 use std::collections::BTreeSet;
 
 use verbund_identity::envelope::{STATEMENT_TYPE, pae};
-use verbund_identity::{Authentication, Envelope, Precondition, Statement, key_id, node_binding, sha256};
+use verbund_identity::{
+    Authentication, Envelope, Precondition, Statement, key_id, node_binding, sha256,
+};
 use verbund_machine::{Entry, State};
-use verbund_model::resource::{Action, Address, Der, InvitationUse, KeyOwner, NodeStanding, Standing, UserRole};
+use verbund_model::resource::{
+    Action, Address, Der, InvitationUse, KeyOwner, NodeStanding, Standing, UserRole,
+};
 use verbund_model::{Command, FederationId, Hash, KeyId, NodeId, SiteName};
 
 use super::{Generator, Person, Step, has_session};
@@ -96,7 +101,12 @@ impl Generator {
     }
 
     /// Returns the step with another payload, correctly signed.
-    fn with_payload(&self, step: Step, payload: Vec<u8>, fault: Option<&'static str>) -> Option<Step> {
+    fn with_payload(
+        &self,
+        step: Step,
+        payload: Vec<u8>,
+        fault: Option<&'static str>,
+    ) -> Option<Step> {
         let signer = self.signers.get(&step.statement.key)?;
         let envelope = build::signed(signer, payload);
         Some(Self::with_envelope(step, &envelope, fault))
@@ -108,9 +118,19 @@ impl Generator {
         let open = &text[..text.len() - 1];
 
         match self.random.below(8) {
-            0 => self.with_payload(step, format!("{open},\"v\":1}}").into_bytes(), Some("malformed")),
-            1 => self.with_payload(step, format!("{open},\"extra\":1}}").into_bytes(), Some("malformed")),
-            2 => self.with_payload(step, text.replacen("\"v\":1", "\"v\":2", 1).into_bytes(), Some("malformed")),
+            0 => {
+                self.with_payload(step, format!("{open},\"v\":1}}").into_bytes(), Some("malformed"))
+            }
+            1 => self.with_payload(
+                step,
+                format!("{open},\"extra\":1}}").into_bytes(),
+                Some("malformed"),
+            ),
+            2 => self.with_payload(
+                step,
+                text.replacen("\"v\":1", "\"v\":2", 1).into_bytes(),
+                Some("malformed"),
+            ),
             3 => self.with_payload(step, open.as_bytes().to_vec(), Some("malformed")),
             4 => {
                 let envelope = Envelope { key: KeyId(sha256(b"nobody")), ..envelope };
@@ -134,7 +154,8 @@ impl Generator {
     }
 
     fn too_large(&mut self, state: &State) -> Option<Step> {
-        let many: Vec<Address> = (1..=17).map(|i| build::address(&format!("10.0.0.{i}:1"))).collect();
+        let many: Vec<Address> =
+            (1..=17).map(|i| build::address(&format!("10.0.0.{i}:1"))).collect();
 
         match self.random.below(20) {
             0 => {
@@ -146,7 +167,12 @@ impl Generator {
                 let person = self.person(state, UserRole::CloudServiceAnbieter)?;
                 let document = build::document(&format!(r#"{{"x":"{}"}}"#, "x".repeat(65_536)));
                 let (name, organisation) = (name(&self.fresh("dienst")), person.organisation);
-                let command = Command::ApplyCatalogueEntry { name, organisation, schema_version: 1, document };
+                let command = Command::ApplyCatalogueEntry {
+                    name,
+                    organisation,
+                    schema_version: 1,
+                    document,
+                };
                 let said = self.say(state, &person.key, command);
                 self.send(said)
             }
@@ -181,7 +207,11 @@ impl Generator {
                 return self.with_payload(step, statement.to_payload(), Some("not-enabled"));
             }
         };
-        Some(Self::with_envelope(step, &Envelope { authentication, ..envelope }, Some("not-enabled")))
+        Some(Self::with_envelope(
+            step,
+            &Envelope { authentication, ..envelope },
+            Some("not-enabled"),
+        ))
     }
 
     fn wrong_federation(&mut self, state: &State, federation: bool) -> Option<Step> {
@@ -204,7 +234,8 @@ impl Generator {
     }
 
     fn revoked_key(&mut self, state: &State) -> Option<Step> {
-        let revoked: Vec<KeyId> = state.keys().filter(|key| key.value.revoked).map(|key| key.value.id).collect();
+        let revoked: Vec<KeyId> =
+            state.keys().filter(|key| key.value.revoked).map(|key| key.value.id).collect();
         let key = *self.random.pick(&revoked)?;
         let command = self.harmless();
         let said = self.say(state, &key, command);
@@ -222,7 +253,8 @@ impl Generator {
                 let mut proof = proof.clone();
                 proof.index = proof.index.wrapping_add(1) % 7;
                 proof.path.push(Hash::default());
-                envelope.authentication = Authentication::Batch { signature: signature.clone(), proof };
+                envelope.authentication =
+                    Authentication::Batch { signature: signature.clone(), proof };
                 return Some(Self::with_envelope(step, &envelope, None));
             }
             _ => return None,
@@ -306,8 +338,13 @@ impl Generator {
 
     fn not_authorised(&mut self, state: &State) -> Option<Step> {
         let invitations = Self::open_invitations(state);
-        let key = if self.random.chance(15) { *self.random.pick(&invitations)? } else { self.somebody(state)? };
-        let organisations: Vec<_> = state.organisations().map(|found| found.value.name.clone()).collect();
+        let key = if self.random.chance(15) {
+            *self.random.pick(&invitations)?
+        } else {
+            self.somebody(state)?
+        };
+        let organisations: Vec<_> =
+            state.organisations().map(|found| found.value.name.clone()).collect();
         let organisation = self.random.pick(&organisations)?.clone();
         let user = name("chef");
 
@@ -338,8 +375,15 @@ impl Generator {
                 schema_version: 1,
                 document: self.document(),
             },
-            11 => Command::RefuseAdmission { request: sha256(b"nothing"), reason: "nein".to_owned() },
-            _ => Command::BindRole { organisation, user, role: UserRole::Auditor, sites: BTreeSet::new() },
+            11 => {
+                Command::RefuseAdmission { request: sha256(b"nothing"), reason: "nein".to_owned() }
+            }
+            _ => Command::BindRole {
+                organisation,
+                user,
+                role: UserRole::Auditor,
+                sites: BTreeSet::new(),
+            },
         };
 
         let said = self.say(state, &key, command);
@@ -363,7 +407,8 @@ impl Generator {
 
     fn other_version(&mut self, state: &State) -> Option<Step> {
         let (key, command) = if self.random.chance(50) {
-            let organisations: Vec<_> = state.organisations().map(|found| found.value.name.clone()).collect();
+            let organisations: Vec<_> =
+                state.organisations().map(|found| found.value.name.clone()).collect();
             let name = self.random.pick(&organisations)?.clone();
             (self.coordinator(state), Command::SuspendOrganisation { name })
         } else {
@@ -379,7 +424,8 @@ impl Generator {
     }
 
     fn existing(&mut self, state: &State) -> Option<Step> {
-        let organisations: Vec<_> = state.organisations().map(|found| found.value.name.clone()).collect();
+        let organisations: Vec<_> =
+            state.organisations().map(|found| found.value.name.clone()).collect();
         let sites: Vec<SiteName> = state.sites().map(|site| site.value.name.clone()).collect();
 
         let (key, mut command, absent) = match self.random.below(4) {
@@ -388,14 +434,22 @@ impl Generator {
                 let site = self.random.pick(&sites)?.clone();
                 let (key, expires) = (self.new256().key, state.time() + 3_600_000);
                 let organisation = name("kost");
-                (self.coordinator(state), Command::Invite { key, site, organisation, expires }, false)
+                (
+                    self.coordinator(state),
+                    Command::Invite { key, site, organisation, expires },
+                    false,
+                )
             }
             2 => {
                 let person = self.person(state, UserRole::Administrator)?;
                 let known = self.anybody(state)?;
                 let key = state.key(&known).unwrap().value.key.clone();
                 let user = name(&self.fresh("user"));
-                (person.key, Command::CreateUser { organisation: person.organisation, user, key }, false)
+                (
+                    person.key,
+                    Command::CreateUser { organisation: person.organisation, user, key },
+                    false,
+                )
             }
             _ => {
                 let name = self.random.pick(&organisations)?.clone();
@@ -420,13 +474,34 @@ impl Generator {
 
         let (key, command, exists) = match self.random.below(10) {
             0 => (person.key, Command::DeleteUser { organisation, user: nobody }, false),
-            1 => (person.key, Command::AddUserKey { organisation, user: nobody, key: self.new256().key }, false),
+            1 => (
+                person.key,
+                Command::AddUserKey { organisation, user: nobody, key: self.new256().key },
+                false,
+            ),
             2 => {
                 let sites = BTreeSet::new();
-                (person.key, Command::BindRole { organisation, user: nobody, role: UserRole::Auditor, sites }, false)
+                (
+                    person.key,
+                    Command::BindRole {
+                        organisation,
+                        user: nobody,
+                        role: UserRole::Auditor,
+                        sites,
+                    },
+                    false,
+                )
             }
-            3 => (person.key, Command::UnbindRole { organisation, user: nobody, role: UserRole::Auditor }, false),
-            4 => (person.key, Command::RevokeUserKey { organisation, key: KeyId(sha256(b"no key")) }, false),
+            3 => (
+                person.key,
+                Command::UnbindRole { organisation, user: nobody, role: UserRole::Auditor },
+                false,
+            ),
+            4 => (
+                person.key,
+                Command::RevokeUserKey { organisation, key: KeyId(sha256(b"no key")) },
+                false,
+            ),
             5 => (self.coordinator(state), Command::Approve { subject: sha256(b"nothing") }, false),
             6 => {
                 let missing = name(&self.fresh("none"));
@@ -442,7 +517,11 @@ impl Generator {
             }
             _ => {
                 let (operator, _) = self.operator(state)?;
-                (operator.key, Command::UpdateSite { site: name("nirgends"), land: self.land() }, false)
+                (
+                    operator.key,
+                    Command::UpdateSite { site: name("nirgends"), land: self.land() },
+                    false,
+                )
             }
         };
 
@@ -463,7 +542,10 @@ impl Generator {
             0 => (person.key, Command::AddUserKey { organisation, user, key: self.new384().key }),
             1 => {
                 let role = UserRole::Administrator;
-                (person.key, Command::BindRole { organisation, user, role, sites: [name("nord")].into() })
+                (
+                    person.key,
+                    Command::BindRole { organisation, user, role, sites: [name("nord")].into() },
+                )
             }
             2 => (coordinator, self.new_organisation(BTreeSet::new())),
             3 => {
@@ -472,21 +554,31 @@ impl Generator {
             }
             4 => {
                 let keys = vec![self.new384().key, self.new384().key];
-                (coordinator, Command::Propose { action: Action::SetCoordinators { keys, threshold: 1 } })
+                (
+                    coordinator,
+                    Command::Propose { action: Action::SetCoordinators { keys, threshold: 1 } },
+                )
             }
             5 => return self.invalid_opening(state),
             6 => return self.invalid_request(state),
             7 => return self.foreign_site(state),
             8 => {
                 let open = state.admissions().map(|request| &request.value);
-                let open = open.filter(|request| request.admitted.is_none() && request.refused.is_none());
+                let open =
+                    open.filter(|request| request.admitted.is_none() && request.refused.is_none());
                 let open: Vec<_> = open.map(|request| request.hash).collect();
                 let reason = [" ", "a\u{7}b", ""][self.random.below(3)].to_owned();
-                (coordinator, Command::RefuseAdmission { request: *self.random.pick(&open)?, reason })
+                (
+                    coordinator,
+                    Command::RefuseAdmission { request: *self.random.pick(&open)?, reason },
+                )
             }
             _ => {
                 let keys = vec![self.new256().key];
-                (coordinator, Command::Propose { action: Action::SetCoordinators { keys, threshold: 1 } })
+                (
+                    coordinator,
+                    Command::Propose { action: Action::SetCoordinators { keys, threshold: 1 } },
+                )
             }
         };
 
@@ -512,7 +604,8 @@ impl Generator {
         let sites: Vec<SiteName> = sites.map(|site| site.value.name.clone()).collect();
         let site = self.random.pick(&sites)?.clone();
         let Person { organisation, user, key } = person;
-        let command = Command::BindRole { organisation, user, role: UserRole::Auditor, sites: [site].into() };
+        let command =
+            Command::BindRole { organisation, user, role: UserRole::Auditor, sites: [site].into() };
         let said = self.say(state, &key, command);
         self.send(said)
     }
@@ -567,7 +660,8 @@ impl Generator {
 
         let invitation = *self.random.pick(&open)?;
         let (request, node, issuing) = self.request(state, &invitation);
-        let mut proofs = build::proofs(&state.federation().value.id, &invitation, &request, &node, &issuing);
+        let mut proofs =
+            build::proofs(&state.federation().value.id, &invitation, &request, &node, &issuing);
         if self.random.chance(50) {
             proofs.node.0[9] ^= 4;
         } else {
@@ -612,16 +706,25 @@ impl Generator {
             }
             1 | 2 => {
                 let person = self.person(state, UserRole::CloudServiceAnbieter)?;
-                let others = state.catalogue().filter(|entry| entry.value.organisation != person.organisation);
+                let others = state
+                    .catalogue()
+                    .filter(|entry| entry.value.organisation != person.organisation);
                 let others: Vec<_> = others.map(|entry| entry.value.name.clone()).collect();
                 let (name, document) = (self.random.pick(&others)?.clone(), self.document());
                 let organisation = person.organisation;
-                let command = Command::ApplyCatalogueEntry { name, organisation, schema_version: 1, document };
+                let command = Command::ApplyCatalogueEntry {
+                    name,
+                    organisation,
+                    schema_version: 1,
+                    document,
+                };
                 let said = self.say(state, &person.key, command);
                 self.send(said)
             }
             3 => {
-                let used = state.invitations().filter(|found| matches!(found.value.used, InvitationUse::Used { .. }));
+                let used = state
+                    .invitations()
+                    .filter(|found| matches!(found.value.used, InvitationUse::Used { .. }));
                 let used: Vec<KeyId> = used.map(|found| key_id(&found.value.key)).collect();
                 let invitation = *self.random.pick(&used)?;
                 let coordinator = self.coordinator(state);
@@ -629,11 +732,16 @@ impl Generator {
                 self.send(said)
             }
             4 => {
-                let removed = state.nodes().filter(|node| node.value.standing == NodeStanding::Removed);
+                let removed =
+                    state.nodes().filter(|node| node.value.standing == NodeStanding::Removed);
                 let removed: Vec<NodeId> = removed.map(|node| node.value.id).collect();
                 let lost = *self.random.pick(&removed)?;
                 let coordinator = self.coordinator(state);
-                let said = self.say(state, &coordinator, Command::Propose { action: Action::ReplaceVoter { lost } });
+                let said = self.say(
+                    state,
+                    &coordinator,
+                    Command::Propose { action: Action::ReplaceVoter { lost } },
+                );
                 self.send(said)
             }
             _ => {
@@ -652,9 +760,13 @@ impl Generator {
     }
 }
 
-/// Returns the highest sequence number in a statement's session. Returns `None` for the opening of a session.
+/// Returns the highest sequence number in a statement's session. Returns `None` for the opening of
+/// a session.
 fn highest(state: &State, statement: &Statement) -> Option<u64> {
-    state.last_session(&statement.key).filter(|session| session.number == statement.session)?.highest
+    state
+        .last_session(&statement.key)
+        .filter(|session| session.number == statement.session)?
+        .highest
 }
 
 /// Returns the same signature with the other valid `s`.

@@ -12,7 +12,9 @@ impl Generator {
     /// Returns the signer that holds a CA's key.
     pub(super) fn holder(&self, key: &PublicKey) -> Option<Signer> {
         let id = key_id(key);
-        let of_authority = || self.authorities.iter().flat_map(|(root, issuing)| [root, issuing]).find(|s| s.id == id);
+        let of_authority = || {
+            self.authorities.iter().flat_map(|(root, issuing)| [root, issuing]).find(|s| s.id == id)
+        };
         self.signers.get(&id).or_else(of_authority).cloned()
     }
 
@@ -20,8 +22,11 @@ impl Generator {
         let (person, name) = self.operator(state)?;
         let site = state.site(&name).unwrap().value.clone();
         let wrong = self.random.chance(8);
-        let others: Vec<(KeyId, AuthorityPhase)> =
-            site.authorities.iter().map(|authority| (key_id(&authority.key), authority.phase)).collect();
+        let others: Vec<(KeyId, AuthorityPhase)> = site
+            .authorities
+            .iter()
+            .map(|authority| (key_id(&authority.key), authority.phase))
+            .collect();
 
         if self.random.chance(15)
             && let Some(step) = self.drop_root(&site)
@@ -31,7 +36,10 @@ impl Generator {
         }
 
         let is_prepared = others.iter().any(|(_, phase)| *phase == AuthorityPhase::Prepared);
-        if others.is_empty() || (!is_prepared && self.random.chance(25)) || (is_prepared && self.random.chance(3)) {
+        if others.is_empty()
+            || (!is_prepared && self.random.chance(25))
+            || (is_prepared && self.random.chance(3))
+        {
             return self.prepare(state, &person.key, &site);
         }
 
@@ -63,7 +71,8 @@ impl Generator {
         let proves = !self.random.chance(5);
         let proof = Der(next.sign(if proves { &binding } else { b"something else" }));
         let step = AuthorityStep::Prepare { proof, certificate };
-        let said = self.say(state, author, Command::RotateAuthority { site: site.name.clone(), step });
+        let said =
+            self.say(state, author, Command::RotateAuthority { site: site.name.clone(), step });
         self.send(said)
     }
 }

@@ -1,5 +1,5 @@
-//! A new trust anchor replaces a site's old one. It is proposed and trusted by nodes. Then the old anchor is dropped,
-//! or the new one is withdrawn.
+//! A new trust anchor replaces a site's old one. It is proposed and trusted by nodes. Then the old
+//! anchor is dropped, or the new one is withdrawn.
 
 use verbund_identity::{CaCertificate, authority_binding, key_id};
 use verbund_machine::State;
@@ -18,9 +18,12 @@ impl Generator {
     /// Returns the root that issues a site's next CA.
     pub(super) fn root_of(&mut self, site: &Site) -> Option<Ca> {
         let rare = self.random.chance(5);
-        let roots: Vec<CaCertificate> = anchors(site).into_iter().filter(|ca| ca.path_len != Some(0)).collect();
+        let roots: Vec<CaCertificate> =
+            anchors(site).into_iter().filter(|ca| ca.path_len != Some(0)).collect();
         let next = |ca: &&CaCertificate| {
-            site.succession.as_ref().is_none_or(|succession| rare || succession.anchor == key_id(&ca.key))
+            site.succession
+                .as_ref()
+                .is_none_or(|succession| rare || succession.anchor == key_id(&ca.key))
         };
         let root = self.holder(&roots.iter().find(next)?.key)?;
         let of_nord = self.authorities[0].0.id == root.id;
@@ -30,8 +33,10 @@ impl Generator {
 
     pub(super) fn replace_anchor(&mut self, state: &State) -> Option<Step> {
         let rare = self.random.chance(8);
-        let fits = |site: &Site| rare || (site.standing == Standing::Active && site.succession.is_none());
-        let sites: Vec<Site> = state.sites().filter(|site| fits(&site.value)).map(|site| site.value.clone()).collect();
+        let fits =
+            |site: &Site| rare || (site.standing == Standing::Active && site.succession.is_none());
+        let sites: Vec<Site> =
+            state.sites().filter(|site| fits(&site.value)).map(|site| site.value.clone()).collect();
         let site = self.random.pick(&sites)?.clone();
 
         let next = self.new384();
@@ -46,10 +51,16 @@ impl Generator {
             None => {
                 let name = format!("issuing {}", next.id);
                 let certificate = Ca::own(ca_params(&name, Some(0), 2039), next.clone()).der;
-                let binding = authority_binding(&state.federation().value.id, &site.name, &certificate);
-                let sign = |signer: &Signer, holds: bool| Der(signer.sign(if holds { &binding } else { b"other" }));
+                let binding =
+                    authority_binding(&state.federation().value.id, &site.name, &certificate);
+                let sign = |signer: &Signer, holds: bool| {
+                    Der(signer.sign(if holds { &binding } else { b"other" }))
+                };
                 let present = self.holder(&site.issuing_key)?;
-                let voucher = Voucher::Authority { endorsement: sign(&present, vouches), proof: sign(&next, proves) };
+                let voucher = Voucher::Authority {
+                    endorsement: sign(&present, vouches),
+                    proof: sign(&next, proves),
+                };
                 (certificate, voucher)
             }
         };

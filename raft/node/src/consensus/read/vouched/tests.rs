@@ -1,5 +1,5 @@
-//! Tests the rule with examples, and with every history of small federations. No answer is stale, unless a condition of
-//! the rule is left out.
+//! Tests the rule with examples, and with every history of small federations. No answer is stale,
+//! unless a condition of the rule is left out.
 
 use std::collections::{HashSet, VecDeque};
 
@@ -15,13 +15,19 @@ fn vote(term: u64, node: u64) -> Vote {
 fn standing(term: u64, node: u64, committed: (u64, u64, u64), voters: &[&[u64]]) -> Standing {
     let (of_term, of_node, index) = committed;
     let voters = voters.iter().map(|set| set.to_vec()).collect();
-    Standing { vote: vote(term, node), committed: Some(codec::log_id(of_term, of_node, index)), voters }
+    Standing {
+        vote: vote(term, node),
+        committed: Some(codec::log_id(of_term, of_node, index)),
+        voters,
+    }
 }
 
 #[test]
 fn every_majority_must_include_leader_or_asker() {
     let leads = standing(3, 1, (3, 1, 40), &[&[1, 2, 3]]);
-    let asks = |standing: &Standing, asker: u64, asked: Vote| standing.vouches(NodeId(1), NodeId(asker), &asked);
+    let asks = |standing: &Standing, asker: u64, asked: Vote| {
+        standing.vouches(NodeId(1), NodeId(asker), &asked)
+    };
 
     assert_eq!(asks(&leads, 2, vote(3, 1)), Some(40));
     assert_eq!(
@@ -39,10 +45,21 @@ fn every_majority_must_include_leader_or_asker() {
         "the leader has committed no entry of its term"
     );
 
-    assert_eq!(asks(&standing(3, 2, (3, 2, 40), &[&[1, 2, 3]]), 3, vote(3, 2)), None, "another node leads");
+    assert_eq!(
+        asks(&standing(3, 2, (3, 2, 40), &[&[1, 2, 3]]), 3, vote(3, 2)),
+        None,
+        "another node leads"
+    );
     let elected = Standing { vote: Vote { committed: false, ..vote(3, 1) }, ..leads };
     assert_eq!(asks(&elected, 2, vote(3, 1)), None, "the node is only a candidate");
-    assert_eq!(asks(&Standing { committed: None, ..standing(3, 1, (3, 1, 1), &[&[1, 2, 3]]) }, 2, vote(3, 1)), None);
+    assert_eq!(
+        asks(
+            &Standing { committed: None, ..standing(3, 1, (3, 1, 1), &[&[1, 2, 3]]) },
+            2,
+            vote(3, 1)
+        ),
+        None
+    );
 }
 
 #[test]
@@ -88,7 +105,8 @@ struct World {
     members: Vec<Member>,
     /// The number of entries that were acknowledged to their authors.
     acknowledged: usize,
-    /// A pending question: the asker, the leader, the asker's vote, and the index that the reader must see.
+    /// A pending question: the asker, the leader, the asker's vote, and the index that the reader
+    /// must see.
     asked: Option<(u8, u8, (u8, u8), usize)>,
 }
 
@@ -101,7 +119,8 @@ struct Search {
 
 impl Search {
     fn start(&self) -> World {
-        let member = Member { term: 0, leader: 0, leads: false, log: vec![], committed: 0, matches: vec![] };
+        let member =
+            Member { term: 0, leader: 0, leads: false, log: vec![], committed: 0, matches: vec![] };
         World { members: vec![member; self.nodes.into()], acknowledged: 0, asked: None }
     }
 
@@ -111,14 +130,16 @@ impl Search {
         (1..self.nodes).fold(elected, |world, to| replicate(&world, 0, to).unwrap())
     }
 
-    /// Explores every history from there on. Returns whether any answer was stale, and the number of answers.
+    /// Explores every history from there on. Returns whether any answer was stale, and the number
+    /// of answers.
     fn run(&self, first: World) -> (bool, u64) {
         let (mut seen, mut line) = (HashSet::from([first.clone()]), VecDeque::from([first]));
         let mut answers = 0;
 
         while let Some(world) = line.pop_front() {
             if let Some((asker, leader, asked, wanted)) = world.asked
-                && let Some(index) = self.answer(&world.members[usize::from(leader)], leader, asker, asked)
+                && let Some(index) =
+                    self.answer(&world.members[usize::from(leader)], leader, asker, asked)
             {
                 answers += 1;
                 if index < wanted {
@@ -142,18 +163,28 @@ impl Search {
             0 => None,
             committed if self.without == Without::OwnTerm => Some((leader.term, me, committed)),
             // An entry of this leader's term was created by this leader.
-            committed if leader.log[committed - 1] == leader.term => Some((leader.term, me, committed)),
+            committed if leader.log[committed - 1] == leader.term => {
+                Some((leader.term, me, committed))
+            }
             committed => Some((leader.log[committed - 1], u8::MAX, committed)),
         };
-        let own = Vote { committed: leader.leads, ..vote(leader.term.into(), leader.leader.into()) };
+        let own =
+            Vote { committed: leader.leads, ..vote(leader.term.into(), leader.leader.into()) };
         let voters = match self.without {
             Without::Quorum => vec![me.into(), asker.into()],
             _ => (0..self.nodes).map(u64::from).collect(),
         };
-        let committed = of.map(|(term, node, index)| codec::log_id(term.into(), node.into(), index as u64));
-        let asked = if self.without == Without::SameVote { own } else { vote(asked.0.into(), asked.1.into()) };
+        let committed =
+            of.map(|(term, node, index)| codec::log_id(term.into(), node.into(), index as u64));
+        let asked = if self.without == Without::SameVote {
+            own
+        } else {
+            vote(asked.0.into(), asked.1.into())
+        };
         let standing = Standing { vote: own, committed, voters: vec![voters] };
-        standing.vouches(NodeId(me.into()), NodeId(asker.into()), &asked).map(|index| index as usize)
+        standing
+            .vouches(NodeId(me.into()), NodeId(asker.into()), &asked)
+            .map(|index| index as usize)
     }
 
     fn steps(&self, world: &World) -> Vec<World> {
@@ -168,13 +199,19 @@ impl Search {
                 if member.log.len() < self.entries {
                     next.push(append(world.clone(), node));
                 }
-                next.extend((0..self.nodes).filter(|to| *to != node).filter_map(|to| replicate(world, node, to)));
+                next.extend(
+                    (0..self.nodes)
+                        .filter(|to| *to != node)
+                        .filter_map(|to| replicate(world, node, to)),
+                );
             }
 
             if world.asked.is_none() && member.term > 0 {
-                // A reader comes now, and the node reads its vote. It chose the leader to ask earlier.
+                // A reader comes now, and the node reads its vote. It chose the leader to ask
+                // earlier.
                 next.extend((0..self.nodes).filter(|leader| *leader != node).map(|leader| {
-                    let asked = Some((node, leader, (member.term, member.leader), world.acknowledged));
+                    let asked =
+                        Some((node, leader, (member.term, member.leader), world.acknowledged));
                     World { asked, ..world.clone() }
                 }));
             }
@@ -220,7 +257,8 @@ fn append(mut world: World, leader: u8) -> World {
     world
 }
 
-/// Replicates the leader's log to a follower. Newly committed entries count as acknowledged to their authors.
+/// Replicates the leader's log to a follower. Newly committed entries count as acknowledged to
+/// their authors.
 fn replicate(world: &World, leader: u8, to: u8) -> Option<World> {
     let mut world = world.clone();
     let from = world.members[usize::from(leader)].clone();

@@ -68,7 +68,10 @@ async fn connect(tls: &Arc<ClientConfig>, port: u16) -> Result<Channel> {
         }
     });
     let endpoint = Endpoint::from_shared(format!("http://localhost:{port}"))?;
-    endpoint.connect_with_connector(dial).await.with_context(|| format!("connecting to etcd at port {port}"))
+    endpoint
+        .connect_with_connector(dial)
+        .await
+        .with_context(|| format!("connecting to etcd at port {port}"))
 }
 
 async fn unary<Q, A>(grpc: &mut Grpc<Channel>, request: Q, path: &'static str) -> Result<A>
@@ -79,9 +82,15 @@ where
     let call = async {
         grpc.ready().await?;
         let codec = ProstCodec::<Q, A>::default();
-        Ok::<_, anyhow::Error>(grpc.unary(tonic::Request::new(request), PathAndQuery::from_static(path), codec).await?)
+        Ok::<_, anyhow::Error>(
+            grpc.unary(tonic::Request::new(request), PathAndQuery::from_static(path), codec)
+                .await?,
+        )
     };
-    Ok(tokio::time::timeout(DEADLINE, call).await.with_context(|| format!("{path}: no answer"))??.into_inner())
+    Ok(tokio::time::timeout(DEADLINE, call)
+        .await
+        .with_context(|| format!("{path}: no answer"))??
+        .into_inner())
 }
 
 /// Writes one value after the other.
@@ -95,8 +104,12 @@ impl Operation for Put {
     async fn run(&mut self, number: u64) -> Result<()> {
         let key = Bytes::from(workload::key(self.client, self.clients, number));
         let value = Bytes::from(workload::value());
-        let answer: wire::PutResponse = unary(&mut self.grpc, wire::PutRequest { key, value }, wire::PUT).await?;
-        ensure!(answer.header.is_some_and(|h| h.revision > 0), "etcd answered a put without a revision");
+        let answer: wire::PutResponse =
+            unary(&mut self.grpc, wire::PutRequest { key, value }, wire::PUT).await?;
+        ensure!(
+            answer.header.is_some_and(|h| h.revision > 0),
+            "etcd answered a put without a revision"
+        );
         Ok(())
     }
 }
@@ -111,9 +124,17 @@ pub struct Get {
 impl Operation for Get {
     async fn run(&mut self, number: u64) -> Result<()> {
         let key = Bytes::from(workload::stored_key(self.client, self.clients, number));
-        let answer: wire::RangeResponse = unary(&mut self.grpc, wire::RangeRequest { key }, wire::RANGE).await?;
-        ensure!(answer.kvs.len() == 1, "etcd found {} values where one was written", answer.kvs.len());
-        ensure!(answer.kvs[0].value.len() == workload::VALUE, "etcd gave a value of another length");
+        let answer: wire::RangeResponse =
+            unary(&mut self.grpc, wire::RangeRequest { key }, wire::RANGE).await?;
+        ensure!(
+            answer.kvs.len() == 1,
+            "etcd found {} values where one was written",
+            answer.kvs.len()
+        );
+        ensure!(
+            answer.kvs[0].value.len() == workload::VALUE,
+            "etcd gave a value of another length"
+        );
         Ok(())
     }
 }

@@ -7,7 +7,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
-use rcgen::{BasicConstraints, CertificateParams, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair, KeyUsagePurpose};
+use rcgen::{
+    BasicConstraints, CertificateParams, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
+    KeyUsagePurpose,
+};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer};
 use rustls::{ClientConfig, RootCertStore};
 use verbund_kit::{Ports, Process, until_async};
@@ -34,25 +37,29 @@ struct Authority {
 }
 
 impl Cluster {
-    /// Starts three members below `directory`, and waits for a leader. Fails if `etcd` is not on the path.
+    /// Starts three members below `directory`, and waits for a leader. Fails if `etcd` is not on
+    /// the path.
     pub async fn start(directory: &Path) -> Result<Self> {
         fs::create_dir_all(directory)?;
         let authority = Authority::new()?;
         fs::write(directory.join("ca.pem"), authority.certificate.pem())?;
         let ports = (0..2 * MEMBERS).map(|_| Ports::free()).collect::<Result<Vec<_>>>()?;
         let (client_ports, peer_ports) = ports.split_at(MEMBERS);
-        let members = peer_ports.iter().enumerate().map(|(i, port)| format!("m{i}=https://127.0.0.1:{port}"));
+        let members =
+            peer_ports.iter().enumerate().map(|(i, port)| format!("m{i}=https://127.0.0.1:{port}"));
         let members = members.collect::<Vec<_>>().join(",");
         let mut processes = Vec::new();
         for member in 0..MEMBERS {
             authority.write_leaf(directory, member)?;
-            let mut command = command(directory, member, client_ports[member], peer_ports[member], &members);
+            let mut command =
+                command(directory, member, client_ports[member], peer_ports[member], &members);
             let log = directory.join(format!("m{member}.log"));
             let process = Process::spawn(&format!("etcd {member}"), &mut command, &log);
             processes.push(process.context("`make bench` builds etcd and names it in PATH")?);
         }
         let tls = Arc::new(authority.client()?);
-        let mut cluster = Self { processes, client_ports: client_ports.to_vec(), tls, version: String::new() };
+        let mut cluster =
+            Self { processes, client_ports: client_ports.to_vec(), tls, version: String::new() };
         cluster.version = cluster.wait_for_leader().await?;
         Ok(cluster)
     }
@@ -112,8 +119,17 @@ fn command(directory: &Path, member: usize, client: u16, peer: u16, members: &st
     command.args(["--initial-advertise-peer-urls", &format!("https://127.0.0.1:{peer}")]);
     command.args(["--initial-cluster", members, "--initial-cluster-token", "verbund-bench"]);
     for prefix in ["--", "--peer-"] {
-        command.args([format!("{prefix}cert-file"), certificate.clone(), format!("{prefix}key-file"), key.clone()]);
-        command.args([format!("{prefix}trusted-ca-file"), ca.clone(), format!("{prefix}client-cert-auth")]);
+        command.args([
+            format!("{prefix}cert-file"),
+            certificate.clone(),
+            format!("{prefix}key-file"),
+            key.clone(),
+        ]);
+        command.args([
+            format!("{prefix}trusted-ca-file"),
+            ca.clone(),
+            format!("{prefix}client-cert-auth"),
+        ]);
     }
     command.args(["--logger", "zap", "--log-level", "warn"]);
     command
@@ -132,9 +148,11 @@ impl Authority {
 
     fn leaf(&self, name: &str) -> Result<(rcgen::Certificate, KeyPair)> {
         let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
-        let mut params = CertificateParams::new(vec!["localhost".to_owned(), "127.0.0.1".to_owned()])?;
+        let mut params =
+            CertificateParams::new(vec!["localhost".to_owned(), "127.0.0.1".to_owned()])?;
         params.distinguished_name.push(rcgen::DnType::CommonName, name);
-        params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
+        params.extended_key_usages =
+            vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
         Ok((params.signed_by(&key, &self.issuer)?, key))
     }
 
@@ -151,10 +169,12 @@ impl Authority {
         roots.add(CertificateDer::from(self.certificate.der().to_vec()))?;
         let key = PrivateKeyDer::Pkcs8(PrivatePkcs8KeyDer::from(key.serialize_der()));
         let chain = vec![certificate.der().clone()];
-        let mut config = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::aws_lc_rs::default_provider()))
-            .with_safe_default_protocol_versions()?
-            .with_root_certificates(roots)
-            .with_client_auth_cert(chain, key)?;
+        let mut config = ClientConfig::builder_with_provider(Arc::new(
+            rustls::crypto::aws_lc_rs::default_provider(),
+        ))
+        .with_safe_default_protocol_versions()?
+        .with_root_certificates(roots)
+        .with_client_auth_cert(chain, key)?;
         config.alpn_protocols = vec![b"h2".to_vec()];
         Ok(config)
     }

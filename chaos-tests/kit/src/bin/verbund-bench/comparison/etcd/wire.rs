@@ -1,4 +1,5 @@
-//! The part of etcd's protocol that the benchmark uses, with the field numbers of etcd's `rpc.proto` (API version 3).
+//! The part of etcd's protocol that the benchmark uses, with the field numbers of etcd's
+//! `rpc.proto` (API version 3).
 
 /// `ResponseHeader`, in part.
 #[derive(Clone, PartialEq, prost::Message)]

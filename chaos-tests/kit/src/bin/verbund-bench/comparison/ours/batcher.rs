@@ -32,8 +32,12 @@ pub struct Batched {
 pub fn batched(author: &Author, lanes: &[Arc<Lane>], clients: usize) -> Vec<Batched> {
     let (jobs, waiting) = mpsc::channel(clients.max(1));
     tokio::spawn(sign(author.clone(), waiting));
-    let client =
-        |client: usize| Batched { jobs: jobs.clone(), lane: lanes[client % lanes.len()].clone(), client, clients };
+    let client = |client: usize| Batched {
+        jobs: jobs.clone(),
+        lane: lanes[client % lanes.len()].clone(),
+        client,
+        clients,
+    };
     (0..clients).map(client).collect()
 }
 
@@ -50,7 +54,8 @@ impl Operation for Batched {
 async fn sign(author: Author, mut waiting: mpsc::Receiver<Job>) {
     let mut jobs = Vec::with_capacity(MOST);
     while waiting.recv_many(&mut jobs, MOST).await > 0 {
-        // Answers arrive in groups. A client that was answered first sends its next write a moment later.
+        // Answers arrive in groups. A client that was answered first sends its next write a moment
+        // later.
         for _ in 0..4 {
             tokio::task::yield_now().await;
         }
@@ -65,7 +70,8 @@ async fn sign(author: Author, mut waiting: mpsc::Receiver<Job>) {
 }
 
 fn send(author: &Author, jobs: &mut Vec<Job>) -> Result<()> {
-    let statement = |job: &Job| author.statement(job.lane.session.take(), None, job.command.clone());
+    let statement =
+        |job: &Job| author.statement(job.lane.session.take(), None, job.command.clone());
     let statements: Vec<_> = jobs.iter().map(statement).collect();
     for (job, envelope) in jobs.drain(..).zip(author.sign_batch(&statements)?) {
         // The client may have ended with its run.

@@ -82,7 +82,9 @@ impl Cluster {
             connections.push(endpoint.connect(Some(&identity)).await?);
         }
         let connection = |client: usize| connections[client % connections.len()].clone();
-        Ok((0..clients).map(|client| Get { connection: connection(client), client, clients }).collect())
+        Ok((0..clients)
+            .map(|client| Get { connection: connection(client), client, clients })
+            .collect())
     }
 
     async fn lanes_at_leader(&mut self, clients: usize) -> Result<Vec<Arc<Lane>>> {
@@ -98,7 +100,8 @@ impl Cluster {
         Ok(self.lanes[..workload::connections(clients)].to_vec())
     }
 
-    /// Stops a follower in an orderly way, starts it again, and measures the time from its start to its first stale read.
+    /// Stops a follower in an orderly way, starts it again, and measures the time from its start to
+    /// its first stale read.
     pub async fn start_to_serving(&mut self) -> Result<Duration> {
         let site = (self.federation.leader(0)? + 1) % SITES;
         let endpoint = self.federation.sites[site].endpoint()?.clone();
@@ -114,8 +117,12 @@ impl Cluster {
             };
             match read.await {
                 Ok(answer) if answer.status.is_success() => break,
-                Ok(answer) if start.elapsed() > BACK => bail!("still {} after {BACK:?}", answer.status),
-                Err(error) if start.elapsed() > BACK => return Err(error).context(self.federation.logs()),
+                Ok(answer) if start.elapsed() > BACK => {
+                    bail!("still {} after {BACK:?}", answer.status)
+                }
+                Err(error) if start.elapsed() > BACK => {
+                    return Err(error).context(self.federation.logs());
+                }
                 _ => {
                     self.federation.sites[site].process()?.expect_running()?;
                     tokio::time::sleep(Duration::from_millis(2)).await;

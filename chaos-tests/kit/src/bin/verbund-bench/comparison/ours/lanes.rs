@@ -18,7 +18,11 @@ pub struct Lane {
 }
 
 /// Opens a lane for each session.
-pub async fn open(endpoint: &ApiEndpoint, author: &Author, sessions: &[Arc<Session>]) -> Result<Vec<Arc<Lane>>> {
+pub async fn open(
+    endpoint: &ApiEndpoint,
+    author: &Author,
+    sessions: &[Arc<Session>],
+) -> Result<Vec<Arc<Lane>>> {
     let identity = log_in(endpoint, author).await?;
     let mut lanes = Vec::with_capacity(sessions.len());
     for session in sessions {
@@ -61,7 +65,9 @@ pub fn command(client: usize, clients: usize, number: u64) -> Result<Command> {
 /// Fails unless the answer confirms the write.
 pub fn check(answer: StreamAnswer) -> Result<()> {
     match answer {
-        StreamAnswer::Outcome { outcome: Outcome::Accepted(Accepted::Changed { .. }), .. } => Ok(()),
+        StreamAnswer::Outcome { outcome: Outcome::Accepted(Accepted::Changed { .. }), .. } => {
+            Ok(())
+        }
         other => bail!("not written: {other:?}"),
     }
 }

@@ -15,8 +15,12 @@ pub struct Counts {
 /// Reads the counters from the metrics listener at 127.0.0.1:`port`.
 pub async fn counts(port: u16) -> Result<Counts> {
     let page = metrics::read(port).await?;
-    let value = |name| metrics::value(&page, name).with_context(|| format!("the metrics have no {name}"));
-    Ok(Counts { checked: value("verbund_signatures_checked_total")?, applied: value("verbund_entries_applied_total")? })
+    let value =
+        |name| metrics::value(&page, name).with_context(|| format!("the metrics have no {name}"));
+    Ok(Counts {
+        checked: value("verbund_signatures_checked_total")?,
+        applied: value("verbund_entries_applied_total")?,
+    })
 }
 
 /// Returns the average number of checked signatures per applied entry between two readings.
@@ -33,7 +37,8 @@ mod tests {
     #[test]
     fn averages_checks_over_applied_entries() {
         let counts = |checked, applied| Counts { checked, applied };
-        let (before, after) = ([counts(1.0, 10.0), counts(0.0, 0.0)], [counts(3.0, 20.0), counts(3.0, 10.0)]);
+        let (before, after) =
+            ([counts(1.0, 10.0), counts(0.0, 0.0)], [counts(3.0, 20.0), counts(3.0, 10.0)]);
         assert_eq!(checks_per_entry(&before, &after), Some(0.25));
         assert_eq!(checks_per_entry(&before, &before), None);
     }

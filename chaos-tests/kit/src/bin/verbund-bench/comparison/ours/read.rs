@@ -21,7 +21,10 @@ impl Operation for Get {
         let answer = self.connection.get(&format!("/v1/catalogue/{name}")).await?;
         let text = || String::from_utf8_lossy(&answer.body);
         ensure!(answer.status == StatusCode::OK, "{name}: {}: {}", answer.status, text());
-        ensure!(answer.headers.get("verbund-consistency").is_some_and(|v| v == "linearizable"), "not linearizable");
+        ensure!(
+            answer.headers.get("verbund-consistency").is_some_and(|v| v == "linearizable"),
+            "not linearizable"
+        );
         ensure!(answer.body.len() > workload::VALUE, "{name}: {}", text());
         Ok(())
     }

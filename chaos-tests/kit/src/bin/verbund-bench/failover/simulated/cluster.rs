@@ -18,7 +18,8 @@ use super::records::Records;
 pub const SITES: usize = 3;
 /// How long any step may take before the run is aborted.
 const BOUND: Duration = Duration::from_secs(180);
-/// The extra time to prepare each workload. The leader finds standbys one after the other, each with its own commit.
+/// The extra time to prepare each workload. The leader finds standbys one after the other, each
+/// with its own commit.
 const BOUND_PER_WORKLOAD: Duration = Duration::from_millis(500);
 
 /// A federation of three sites with a simulated cluster each.
@@ -43,7 +44,12 @@ impl Cluster {
     /// Founds the federation below `directory`.
     pub async fn start(directory: &Path, Condition { timings, delay }: Condition) -> Result<Self> {
         let delayed = (0..SITES).filter(|_| !delay.is_zero()).map(|site| (site, delay)).collect();
-        let settings = Settings { extra: "log: {level: warn}".to_owned(), delayed, timings, ..Settings::default() };
+        let settings = Settings {
+            extra: "log: {level: warn}".to_owned(),
+            delayed,
+            timings,
+            ..Settings::default()
+        };
         let mut federation = Federation::found(settings, Some(directory)).await?;
         federation.grow(SITES).await?;
         federation.simulate_clusters().await?;
@@ -51,29 +57,43 @@ impl Cluster {
         Ok(Self { federation, operator })
     }
 
-    /// Runs `workloads` workloads at one site, loses it, waits until all are ready elsewhere, and restores the site. If the run
-    /// is void, the inner result contains the reason.
+    /// Runs `workloads` workloads at one site, loses it, waits until all are ready elsewhere, and
+    /// restores the site. If the run is void, the inner result contains the reason.
     pub async fn lose(&mut self, workloads: usize, leads: bool) -> Result<Result<Lost, String>> {
         self.federation.settle().await?;
         self.federation.forget_losses()?;
         let leader = self.federation.leader(0)?;
         let site = if leads { leader } else { (leader + 1) % SITES };
-        let watcher = (0..SITES).find(|other| *other != site && *other != leader).context("there are three sites")?;
-        let mut placements = Placements::follow(&self.federation, watcher, &self.operator.author).await?;
+        let watcher = (0..SITES)
+            .find(|other| *other != site && *other != leader)
+            .context("there are three sites")?;
+        let mut placements =
+            Placements::follow(&self.federation, watcher, &self.operator.author).await?;
         self.settle_at(&mut placements, workloads, site, watcher).await?;
 
         let cluster = self.federation.sites[site].clusters[0].name.clone();
-        let there = placements.all().values().filter(|placed| placed.ready().any(|at| at == cluster)).count();
+        let there = placements
+            .all()
+            .values()
+            .filter(|placed| placed.ready().any(|at| at == cluster))
+            .count();
         if there < workloads {
-            return Ok(Err(format!("only {there} of {workloads} workloads were active at the site before the loss")));
+            return Ok(Err(format!(
+                "only {there} of {workloads} workloads were active at the site before the loss"
+            )));
         }
         if self.federation.leader(watcher)? != leader {
             return Ok(Err("another site leads than when the run began".to_owned()));
         }
         let (wall, before) = (now(), self.federation.lose(site)?);
         let gone = |all: &All| {
-            let missing = all.values().filter(|placed| !placed.ready().any(|at| at != cluster)).count();
-            ensure!(missing == 0 && all.len() >= workloads, "{missing} of {} are not ready elsewhere", all.len());
+            let missing =
+                all.values().filter(|placed| !placed.ready().any(|at| at != cluster)).count();
+            ensure!(
+                missing == 0 && all.len() >= workloads,
+                "{missing} of {} are not ready elsewhere",
+                all.len()
+            );
             Ok(())
         };
         let seen = placements.until("all workloads ready elsewhere", BOUND, gone).await;
@@ -101,7 +121,8 @@ impl Cluster {
         watcher: usize,
     ) -> Result<()> {
         let site = &self.federation.sites[site];
-        let workload = |number| Workload::new(&format!("register-{number}"), Mode::Parallel { copies: 1 });
+        let workload =
+            |number| Workload::new(&format!("register-{number}"), Mode::Parallel { copies: 1 });
         let all = (1..=workloads).map(workload).collect::<Result<Vec<_>>>()?;
         let only_there = all.iter().map(|workload| workload.clone().only_at(&[&site.name]));
         let only_there = only_there.collect::<Result<Vec<_>>>()?;
@@ -115,11 +136,16 @@ impl Cluster {
                     && placed.of(CopyRole::Standby).count() == 1
             };
             let resting = all.values().filter(rests).count();
-            ensure!(resting == workloads, "{resting} of {workloads} are ready at {cluster} with a standby elsewhere");
+            ensure!(
+                resting == workloads,
+                "{resting} of {workloads} are ready at {cluster} with a standby elsewhere"
+            );
             Ok(())
         };
         let bound = BOUND + BOUND_PER_WORKLOAD * u32::try_from(workloads)?;
-        let settled = placements.until("workloads running at the site that is to be lost", bound, settled).await;
+        let settled = placements
+            .until("workloads running at the site that is to be lost", bound, settled)
+            .await;
         settled.with_context(|| self.federation.logs()).map(drop)
     }
 

@@ -1,5 +1,5 @@
-//! Checks the records of each loss. Every move must have one, and must be based on a majority's verdict about that
-//! site.
+//! Checks the records of each loss. Every move must have one, and must be based on a majority's
+//! verdict about that site.
 
 use std::time::Duration;
 
@@ -20,8 +20,8 @@ impl Records {
         Ok(Self(Replay::of(export).context("carrying the records out again")?))
     }
 
-    /// Returns the times of a loss. If the loss is void, returns the reason, which is a move without a record or a
-    /// proven cause.
+    /// Returns the times of a loss. If the loss is void, returns the reason, which is a move
+    /// without a record or a proven cause.
     pub fn judge(&self, lost: &Lost) -> Run {
         self.times(lost).map_err(|error| format!("{error:#}"))
     }
@@ -31,14 +31,21 @@ impl Records {
         for (workload, at) in &lost.now_at {
             times.push(self.moved(workload, at, &lost.site)?.time);
         }
-        let since = |time: Option<&Millis>| Duration::from_millis(time.map_or(0, |time| time.saturating_sub(lost.at)));
-        Ok(Took { verdict: since(times.iter().min()), planned: since(times.iter().max()), ready: lost.ready })
+        let since = |time: Option<&Millis>| {
+            Duration::from_millis(time.map_or(0, |time| time.saturating_sub(lost.at)))
+        };
+        Ok(Took {
+            verdict: since(times.iter().min()),
+            planned: since(times.iter().max()),
+            ready: lost.ready,
+        })
     }
 
     fn moved(&self, workload: &str, (cluster, epoch): &(String, u64), site: &str) -> Result<&Move> {
         let is = |moved: &&Move| moved.cluster.as_str() == cluster && moved.epoch == *epoch;
         let moved = self.0.moves_of(workload).find(is);
-        let moved = moved.with_context(|| format!("no record shows that {workload} moved to {cluster}"))?;
+        let moved =
+            moved.with_context(|| format!("no record shows that {workload} moved to {cluster}"))?;
         let finding = self.0.finding(moved, SITES)?;
         let proven = matches!(finding, Some(VoterFinding::Unreachable { site: lost, .. }) if lost.as_str() == site);
         ensure!(proven, "{workload} moved because of {finding:?}, and not because {site} was lost");

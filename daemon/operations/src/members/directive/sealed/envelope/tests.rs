@@ -15,7 +15,8 @@ struct Scene {
 
 impl Scene {
     fn new() -> Self {
-        let keys: Vec<_> = (0..3).map(|_| SoftwareKey::generate(Algorithm::P384).unwrap()).collect();
+        let keys: Vec<_> =
+            (0..3).map(|_| SoftwareKey::generate(Algorithm::P384).unwrap()).collect();
         let public: Vec<_> = keys.iter().map(|key| key.public_key().clone()).collect();
         let federation = json!({
             "id": "ab".repeat(32), "name": "dvc", "generation": 0,
@@ -38,7 +39,11 @@ impl Scene {
             order: DirectiveAction::ExcludeSite { site, nodes: [].into(), keys: [].into(), reason },
             accept_quorum_loss: false,
         };
-        Content::new(SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() }).unwrap()
+        Content::new(SignedDirective {
+            payload: Der(directive.to_payload()),
+            signatures: Vec::new(),
+        })
+        .unwrap()
     }
 
     fn opener(&self, coordinator: usize) -> Box<dyn Opener> {
@@ -47,7 +52,10 @@ impl Scene {
 
     fn sign(&self, content: &mut Content, signer: usize, readers: &[usize]) -> SealedSignature {
         sign_directive(&self.authors[signer], &mut content.directive).unwrap();
-        let to = readers.iter().map(|at| (self.authors[*at].id(), self.opener(*at).public_key().clone())).collect();
+        let to = readers
+            .iter()
+            .map(|at| (self.authors[*at].id(), self.opener(*at).public_key().clone()))
+            .collect();
         seal(content, &self.federation, self.authors[signer].id(), &to).unwrap()
     }
 
@@ -76,7 +84,8 @@ fn only_recipients_can_open_a_draft() {
 #[test]
 fn length_does_not_depend_on_site_or_reason() {
     let scene = Scene::new();
-    let length = |site, reason: &str| scene.sign(&mut scene.draft(site, reason), 0, &[0]).ciphertext.0.len();
+    let length =
+        |site, reason: &str| scene.sign(&mut scene.draft(site, reason), 0, &[0]).ciphertext.0.len();
     assert_eq!(length("ost", "sold"), length("nordrhein-westfalen", &"ä".repeat(1_000)));
 }
 
@@ -84,7 +93,8 @@ fn length_does_not_depend_on_site_or_reason() {
 fn simultaneous_signatures_are_merged() {
     let scene = Scene::new();
     let first = [scene.sign(&mut scene.draft("ost", "sold"), 0, &[0, 1, 2])];
-    let [second, third] = [1, 2].map(|at| scene.sign(&mut scene.open(&first, at).unwrap(), at, &[0, 1, 2]));
+    let [second, third] =
+        [1, 2].map(|at| scene.sign(&mut scene.open(&first, at).unwrap(), at, &[0, 1, 2]));
     assert_eq!(scene.signers(&[first[0].clone(), second, third], 0), [0, 1, 2]);
 }
 
@@ -105,13 +115,16 @@ fn another_directive_under_the_same_name_is_ignored() {
     // A coordinator seals another directive, and binds it to the name of the first.
     let mut other = Content { salt: content.salt, ..scene.draft("west", "sold") };
     let mut forged = SealedSignature { draft: honest.draft, ..scene.sign(&mut other, 1, &[2]) };
-    let (key, context) = (SoftwareKey::generate(Algorithm::P384).unwrap(), context(&scene.federation, &honest.draft));
-    let sealed = |to, info, bytes: &[u8]| Der(verbund_keys::seal(to, info, &context, bytes).unwrap());
+    let (key, context) = (
+        SoftwareKey::generate(Algorithm::P384).unwrap(),
+        context(&scene.federation, &honest.draft),
+    );
+    let sealed =
+        |to, info, bytes: &[u8]| Der(verbund_keys::seal(to, info, &context, bytes).unwrap());
     let reader = scene.opener(2);
-    forged
-        .recipients
-        .values_mut()
-        .for_each(|one| one.sealed = sealed(reader.public_key(), CONTENT_KEY, &key.scalar().unwrap()));
+    forged.recipients.values_mut().for_each(|one| {
+        one.sealed = sealed(reader.public_key(), CONTENT_KEY, &key.scalar().unwrap())
+    });
     let with = |content: &Content| {
         let ciphertext = sealed(key.public_key(), CONTENT, &serde_json::to_vec(content).unwrap());
         SealedSignature { ciphertext, ..forged.clone() }
