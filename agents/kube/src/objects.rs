@@ -456,10 +456,10 @@ impl Objects {
         let kind = kind.clone();
         match scope {
             Scope::Namespaced => {
-                drop(self.lock_namespaced().entry(workload.clone()).or_default().kinds.insert(kind))
+                self.lock_namespaced().entry(workload.clone()).or_default().kinds.insert(kind)
             }
-            Scope::Cluster => drop(self.lock_cluster().kinds.insert(kind)),
-        }
+            Scope::Cluster => self.lock_cluster().kinds.insert(kind),
+        };
     }
 
     fn traced(&self, workload: &WorkloadName, kind: &ApiKind) -> bool {

@@ -48,7 +48,7 @@ pub fn amounts(resources: &Value) -> Amounts {
             "memory" => sum.memory_bytes = quantity.whole(),
             "pods" => sum.pods = quantity.whole(),
             extended if extended.contains('/') => {
-                drop(sum.extended.insert(extended.to_owned(), quantity.whole()))
+                sum.extended.insert(extended.to_owned(), quantity.whole());
             }
             _ => {}
         }

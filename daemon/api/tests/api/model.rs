@@ -291,12 +291,17 @@ fn directive() -> SignedDirective {
     SignedDirective { payload: der(), signatures: vec![signature] }
 }
 
-fn orders() -> Vec<Order> {
+fn orders() -> Vec<DirectiveAction> {
     let (nodes, keys) = (BTreeSet::from([NodeId::mint(0, 2)]), BTreeSet::from([KeyId::default()]));
     let site = ExcludedSite { site: name("s"), nodes: nodes.clone(), keys: keys.clone() };
     vec![
-        Order::ExcludeSite { site: name("s"), nodes, keys: keys.clone(), reason: "r".into() },
-        Order::ExcludeOrganisation {
+        DirectiveAction::ExcludeSite {
+            site: name("s"),
+            nodes,
+            keys: keys.clone(),
+            reason: "r".into(),
+        },
+        DirectiveAction::ExcludeOrganisation {
             organisation: name("o"),
             below: [name("p")].into(),
             sites: vec![site],
@@ -308,8 +313,8 @@ fn orders() -> Vec<Order> {
 }
 
 /// Returns a recovery of a federation with three nodes.
-pub fn recovery() -> Order {
-    Order::Recover(Recovery {
+pub fn recovery() -> DirectiveAction {
+    DirectiveAction::Recover(Recovery {
         survivor: NodeId::mint(0, 1),
         ends: vec![SignedLogEnd {
             end: LogEnd {

@@ -88,7 +88,8 @@ fn situation_decides_the_risks() {
     let lost = || Err(Impossible::SitesLost(name("fach")));
 
     type Situation<'a> = &'a [fn(&mut Facts)];
-    let table: [(&str, Situation<'_>, Result<Vec<Risk>, Impossible>); _] = [
+    type Expected = Result<Vec<Risk>, Impossible>;
+    let table: [(&str, Situation<'_>, Expected); _] = [
         ("relocate", &[], Ok(vec![])),
         // A planned move waits for the last rows.
         ("relocate", &[standby_lags], Ok(vec![])),

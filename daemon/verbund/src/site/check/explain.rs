@@ -10,11 +10,11 @@ use crate::app::App;
 
 /// The manual's pages with a row for each number, or for each name.
 const ENGLISH: [&str; 2] = [
-    include_str!("../../../../../deploy/docs/en/checking.md"),
+    include_str!("../../../../../deploy/docs/en/requirements.md"),
     include_str!("../../../../../deploy/docs/en/failures.md"),
 ];
 const GERMAN: [&str; 2] = [
-    include_str!("../../../../../deploy/docs/de/pruefen.md"),
+    include_str!("../../../../../deploy/docs/de/voraussetzungen.md"),
     include_str!("../../../../../deploy/docs/de/stoerungen.md"),
 ];
 
