@@ -2,16 +2,24 @@
 //! exclusion.
 
 pub mod admission;
+pub mod appointment;
 pub mod coordinators;
+pub mod crypto;
 pub mod directive;
+pub mod evidence;
 pub mod exception;
 pub mod exclusion;
+pub mod finding;
 pub mod fingerprint;
 pub mod former;
+pub mod hand_over;
 pub mod leaving;
 pub mod node;
+pub mod policy;
 pub mod proposal;
+pub mod recovery;
 pub mod review;
 pub mod suspension;
 pub mod task;
+pub mod timings;
 pub mod upgrade;

@@ -6,8 +6,10 @@
 //! **Never in this crate**: tables, questions to the user, standard output, and actions that need
 //! only the API. Those are in [`verbund_operations`].
 
+pub mod appointment;
 pub mod backup;
 pub mod check;
+pub mod finding;
 pub mod first_context;
 pub mod found;
 pub mod init;
@@ -19,5 +21,6 @@ pub mod new_site;
 pub mod next_step;
 pub mod node;
 pub mod passphrases;
+pub mod recovery;
 pub mod service;
 pub mod unlocking;

@@ -1,16 +1,21 @@
-//! Names of coordinators. The log contains their keys, and the display name that each has chosen.
+//! Coordinators: their names, and the proof that they still have their keys. The log contains their
+//! keys, and the display name that each has chosen.
+
+pub mod lost;
+pub mod next;
 
 use std::borrow::Borrow;
 use std::collections::BTreeMap;
 
 use verbund_client::failure::Failure;
 use verbund_client::{Change, from_resource};
-use verbund_model::resource::{CoordinatorName, CoordinatorSet};
+use verbund_model::resource::CoordinatorName;
 use verbund_model::view::{Kind, Resource};
-use verbund_model::{Command, KeyId, PublicKey, WrittenResource};
+use verbund_model::{Command, KeyId, WrittenResource};
 use verbund_texts::t;
 
 use crate::cache::lists::Lists;
+use crate::changes::change;
 
 #[derive(Clone, Debug, Default)]
 pub struct CoordinatorNames(BTreeMap<KeyId, CoordinatorName>);
@@ -59,29 +64,21 @@ pub fn called(name: Option<&str>, number: Option<usize>, key: &KeyId) -> String 
 #[must_use]
 pub fn name(named: CoordinatorName) -> Change {
     let about = t!("about-coordinator-name", name = named.display_name.as_str());
-    let command = Command::Apply { resource: WrittenResource::CoordinatorName(named) };
-    Change { about, command, precondition: None }
+    change(about, Command::Apply { resource: WrittenResource::CoordinatorName(named) })
 }
 
-/// Returns the coordinators' keys with the one at `number` replaced. Numbers start at 1.
-pub fn replaced(
-    now: &CoordinatorSet,
-    number: usize,
-    key: PublicKey,
-) -> Result<Vec<PublicKey>, Failure> {
-    let mut keys = now.keys.clone();
-    let old = number
-        .checked_sub(1)
-        .and_then(|at| keys.get_mut(at))
-        .ok_or_else(|| no_number(number, now.keys.len()))?;
-    *old = key;
-    Ok(keys)
+/// Returns the change with which a coordinator extends the validity of its key.
+#[must_use]
+pub fn prove() -> Change {
+    change(t!("about-prove"), Command::ProveCoordinator {})
 }
 
-/// Returns the failure for a number that no coordinator has.
-pub fn no_number(number: usize, count: usize) -> Failure {
-    Failure::usage(t!("coordinator-no-number", number = number, count = count))
-        .remedy(t!("coordinator-no-number-remedy"))
+/// Returns the position of a coordinator in a list of `count`. Numbers start at 1.
+fn position(number: usize, count: usize) -> Result<usize, Failure> {
+    number.checked_sub(1).filter(|at| *at < count).ok_or_else(|| {
+        Failure::usage(t!("coordinator-no-number", number = number, count = count))
+            .remedy(t!("coordinator-no-number-remedy"))
+    })
 }
 
 #[cfg(test)]

@@ -1,10 +1,65 @@
 //! Exceptions to a standard. They count once two coordinators have approved them.
 
 use verbund_client::failure::Failure;
-use verbund_client::from_resource;
+use verbund_client::{Change, Client, from_resource};
 use verbund_machine::planner::EXCEPTION_APPROVALS as APPROVALS;
-use verbund_model::resource::Exception;
-use verbund_model::view::Resource;
+use verbund_model::resource::{Exception, Millis};
+use verbund_model::view::{Kind, Resource};
+use verbund_model::{Accepted, Command, ExceptionName, WorkloadName};
+use verbund_texts::t;
+
+use crate::changes::change;
+use crate::resource::none;
+
+/// An exception that a user asks for.
+#[derive(Clone, Debug)]
+pub struct Request {
+    pub name: ExceptionName,
+    pub rule: String,
+    pub workload: WorkloadName,
+    pub reason: String,
+    pub until: Millis,
+}
+
+/// An approval that the log has accepted.
+#[derive(Debug)]
+pub struct Approved {
+    pub about: String,
+    pub accepted: Accepted,
+    /// The number of approvals, if the exception needs more.
+    pub waits_with: Option<usize>,
+}
+
+/// Reads an exception. Fails if there is none with this name.
+pub async fn find(client: &Client, name: &ExceptionName) -> Result<Resource, Failure> {
+    let found = client.get(Kind::Exception, name.as_str()).await?;
+    Ok(found.ok_or_else(|| none(Kind::Exception, name.as_str()))?.value)
+}
+
+#[must_use]
+pub fn request(Request { name, rule, workload, reason, until }: Request) -> Change {
+    let about = t!("about-exception", name = name.to_string());
+    change(about, Command::RequestException { name, rule, workload, reason, until })
+}
+
+/// Approves an exception with the context's key.
+pub async fn approve(client: &Client, name: &ExceptionName) -> Result<Approved, Failure> {
+    let about = t!("about-approve-exception", name = name.to_string());
+    let command = Command::ApproveException { name: name.clone() };
+    let accepted = client.write(about.clone(), command).await?;
+
+    // The answer is the same for each approval, so the exception shows whether others are missing.
+    let after = client.get(Kind::Exception, name.as_str()).await?;
+    let waits_with = after.map(|read| waiting(&read.value)).transpose()?.flatten();
+    Ok(Approved { about, accepted, waits_with })
+}
+
+/// Ends an exception. One that is not yet in force is thereby rejected.
+#[must_use]
+pub fn end(name: ExceptionName, reason: String) -> Change {
+    let about = t!("about-end-exception", name = name.to_string());
+    change(about, Command::EndException { name, reason })
+}
 
 /// Returns the number of approvals of an exception that needs more. Returns `None` if it is in
 /// force or has expired.
@@ -33,6 +88,7 @@ mod tests {
             });
             waiting(&serde_json::from_value(resource).unwrap()).unwrap()
         };
+
         let later = "2999-01-01T00:00:00.000Z";
         assert_eq!(
             [exception(0, later), exception(1, later), exception(2, later)],

@@ -1,27 +1,107 @@
 //! Decisions that several coordinators make together.
 
 use verbund_client::failure::Failure;
-use verbund_client::{Client, from_resource};
+use verbund_client::{Change, Client, from_resource};
 use verbund_identity::{CaCertificate, key_id};
 use verbund_join::counted;
 use verbund_model::resource::{Action, Admission, Federation, Proposal};
-use verbund_model::view::Kind;
-use verbund_model::{Accepted, Command, Hash, OrgName};
+use verbund_model::view::{Kind, Resource};
+use verbund_model::{Accepted, Command, Hash, KeyId, OrgName};
 use verbund_texts::{listed, t};
 
+use crate::changes::change;
+use crate::documents::prefix::HashPrefix;
 use crate::members::directive as directives;
+use crate::members::directive::sealed::Draft;
 use crate::members::fingerprint::fingerprint;
+use crate::resource::by_prefix;
 
-/// Returns the command with which the context's key agrees to a proposal. The organisation that
-/// takes over a workload has a command of its own for that.
-pub async fn agreement(client: &Client, proposal: &Proposal) -> Result<Command, Failure> {
+/// An approval that the log has accepted.
+#[derive(Debug)]
+pub struct Approved {
+    pub about: String,
+    /// [`Accepted::Waiting`] while the proposal waits, also after a repeated approval.
+    pub accepted: Accepted,
+    /// The organisation that still has to take over a workload, if enough coordinators agreed.
+    pub taker: Option<OrgName>,
+}
+
+/// Returns the change that proposes an action to the coordinators.
+pub(crate) fn propose(about: String, action: Action) -> Change {
+    change(about, Command::Propose { action })
+}
+
+/// Finds the proposal whose hash has this prefix, or opens the sealed exclusion with such a name.
+pub async fn find(client: &Client, hash: &HashPrefix) -> Result<(Resource, Proposal), Failure> {
+    let drafts = Draft::read(client).await?;
+    let resource = match drafts.iter().find(|draft| hash.fits(&draft.metadata.name)) {
+        // A coordinator can claim any name for a draft, so it must not hide a proposal.
+        Some(draft)
+            if !client
+                .list_stale(Kind::Proposal)
+                .await?
+                .iter()
+                .any(|one| hash.fits(&one.metadata.name)) =>
+        {
+            draft.open(client, &federation(client).await?).await?
+        }
+        _ => by_prefix(client, Kind::Proposal, hash).await?,
+    };
+    let proposal = from_resource(&resource)?;
+    Ok((resource, proposal))
+}
+
+/// Fails if a proposed directive can no longer be signed. The error contains the command that
+/// creates it again.
+pub async fn check_not_overtaken(client: &Client, proposal: &Proposal) -> Result<(), Failure> {
+    match directives::overtaken(proposal, &directives::recorded(client).await) {
+        Some((what, command)) => Err(Failure::new(t!("proposal-overtaken", what = what))
+            .remedy(t!("proposal-overtaken-remedy", command = command))),
+        None => Ok(()),
+    }
+}
+
+/// Approves a proposal with the context's key.
+pub async fn approve(client: &Client, proposal: &Proposal) -> Result<Approved, Failure> {
+    let approval = approval(client, proposal).await?;
+    let about = approval.about.clone();
+    let accepted = still_waiting(client, proposal.hash, client.write_if(approval).await?).await?;
+
+    let taker = match accepted {
+        Accepted::Waiting { .. } => awaits_taker(client, proposal.hash).await?,
+        _ => None,
+    };
+    Ok(Approved { about, accepted, taker })
+}
+
+/// Returns the change with which the context's key approves a proposal. The organisation that takes
+/// over a workload has a command of its own for that.
+pub async fn approval(client: &Client, proposal: &Proposal) -> Result<Change, Failure> {
+    let about = t!("about-approve", hash = proposal.hash.short());
     if matches!(proposal.action, Action::HandOverWorkload { .. }) {
         let (me, federation) = (client.author().await?.id(), federation(client).await?);
         if !federation.coordinators.keys.iter().any(|key| key_id(key) == me) {
-            return Ok(Command::TakeWorkload { proposal: proposal.hash });
+            return Ok(change(about, Command::TakeWorkload { proposal: proposal.hash }));
         }
     }
-    Ok(Command::Approve { subject: proposal.hash })
+    Ok(change(about, Command::Approve { subject: proposal.hash }))
+}
+
+/// Returns the change that withdraws the user's approval or signature.
+pub async fn withdraw(client: &Client, proposal: Hash) -> Result<Change, Failure> {
+    let about = t!("about-withdraw-approval", hash = proposal.short());
+    Ok(change(about, directives::proposed::withdrawal(client, proposal).await?))
+}
+
+/// Fails if the key `own` has not approved the proposal: there is nothing to withdraw, and the
+/// proposal keeps waiting.
+pub fn check_withdrawable(proposal: &Proposal, own: Option<KeyId>) -> Result<(), Failure> {
+    let approved = own.is_none_or(|own| proposal.approvals.contains(&own));
+    if approved || proposal.done || directives::drafted(proposal).is_some() {
+        return Ok(());
+    }
+    Err(Failure::new(t!("reject-not-approved", hash = proposal.hash.short()))
+        .remedy(t!("reject-not-approved-remedy")))
 }
 
 /// Returns the number of approvals, and the number that is required. A workload that is handed over
@@ -42,7 +122,7 @@ pub fn tally(federation: &Federation, proposal: &Proposal) -> (usize, usize) {
 
 /// Returns the organisation that still has to take over a workload, if enough coordinators have
 /// agreed.
-pub async fn awaits_taker(client: &Client, subject: Hash) -> Result<Option<OrgName>, Failure> {
+async fn awaits_taker(client: &Client, subject: Hash) -> Result<Option<OrgName>, Failure> {
     let Some(read) = client.get(Kind::Proposal, &subject.to_string()).await? else {
         return Ok(None);
     };
@@ -69,6 +149,7 @@ pub async fn still_waiting(
     if !matches!(accepted, Accepted::Unchanged { .. }) {
         return Ok(accepted);
     }
+
     let name = subject.to_string();
     let federation = federation(client).await?;
     let waits = if let Some(read) = client.get(Kind::Admission, &name).await? {
@@ -82,6 +163,7 @@ pub async fn still_waiting(
     } else {
         None
     };
+
     let Some((have, need)) = waits else { return Ok(accepted) };
     let count = |n: usize| u32::try_from(n).unwrap_or(u32::MAX);
     Ok(Accepted::Waiting { subject, have: count(have), need: count(need) })

@@ -10,6 +10,12 @@ use verbund_model::view::Resource;
 use verbund_model::{Command, EvidenceName};
 use verbund_texts::t;
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Decision {
+    Accept,
+    Reject,
+}
+
 /// The state of evidence in the coordinators' review.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reviewed {
@@ -62,13 +68,13 @@ pub fn find(
 
 /// Returns the change with which a coordinator reviews evidence. `version` is the resource version
 /// that the coordinator saw.
-pub fn saying(name: EvidenceName, version: u64, accepted: bool, reason: String) -> Change {
-    let about = if accepted {
-        t!("about-accept-evidence", name = name.to_string())
-    } else {
-        t!("about-reject-evidence", name = name.to_string())
+#[must_use]
+pub fn decide(name: EvidenceName, version: u64, decision: Decision, reason: String) -> Change {
+    let about = match decision {
+        Decision::Accept => t!("about-accept-evidence", name = name.to_string()),
+        Decision::Reject => t!("about-reject-evidence", name = name.to_string()),
     };
-    let command = Command::ReviewEvidence { name, accepted, reason };
+    let command = Command::ReviewEvidence { name, accepted: decision == Decision::Accept, reason };
     Change { about, command, precondition: Some(Precondition::Version(version)) }
 }
 

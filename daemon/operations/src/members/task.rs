@@ -3,9 +3,9 @@
 use verbund_client::failure::Failure;
 use verbund_client::{Change, from_resource, now};
 use verbund_identity::Precondition;
-use verbund_model::resource::Task;
+use verbund_model::resource::{Millis, Task};
 use verbund_model::view::{Kind, Metadata, Resource};
-use verbund_model::{Command, TaskName, WrittenResource};
+use verbund_model::{Command, OrgName, TaskName, WrittenResource};
 use verbund_texts::{local, t};
 
 use crate::cache::lists::Lists;
@@ -40,14 +40,22 @@ pub fn whose(task: &Task) -> String {
     task.organisation.as_ref().map_or_else(|| t!("task-coordinators"), ToString::to_string)
 }
 
-/// Returns a name that no task has, for a task that follows from a directive.
-#[must_use]
-pub fn free_name(number: u64, taken: impl Fn(&str) -> bool) -> Option<TaskName> {
-    (1..=u64::MAX)
-        .map(|count| format!("directive-{number}-{count}"))
-        .find(|name| !taken(name))?
-        .parse()
-        .ok()
+/// Creates a task that follows from a directive, under a name that is not `taken`. Returns the name
+/// and the change, which is refused if another user takes the name in the meantime.
+pub fn after_directive(
+    number: u64,
+    organisation: Option<OrgName>,
+    summary: String,
+    due: Millis,
+    taken: impl Fn(&str) -> bool,
+) -> Result<(TaskName, Change), Failure> {
+    let mut names = (1..=u64::MAX).map(|count| format!("directive-{number}-{count}"));
+    let free = names.find(|name| !taken(name));
+    let name: TaskName = free.ok_or_else(|| Failure::internal("every name is taken"))?.parse()?;
+
+    let directive = Some(number);
+    let task = Task { name: name.clone(), organisation, summary, due, directive, done: None };
+    Ok((name, Change { precondition: Some(Precondition::Absent), ..set(task) }))
 }
 
 /// Returns the open tasks, ordered by due date. `decides` is true if the reader is a coordinator.
@@ -58,11 +66,13 @@ pub async fn open(lists: &impl Lists, decides: bool) -> Result<Vec<Waits>, Failu
     }
     all.retain(|(task, _)| task.done.is_none());
     all.sort_by_key(|(task, _)| task.due);
+
     let own = if all.iter().any(|(task, _)| task.organisation.is_some()) {
         lists.own_organisation().await
     } else {
         None
     };
+
     let waits = |(task, metadata): (Task, Metadata)| {
         let (summary, due, whose) = (task.summary.as_str(), local(task.due), whose(&task));
         let text = if task.due <= now() {
@@ -85,13 +95,12 @@ mod tests {
     use std::sync::Arc;
 
     use serde_json::json;
-    use verbund_model::OrgName;
 
     use super::*;
 
-    struct Known(Vec<Arc<Resource>>);
+    struct Tasks(Vec<Arc<Resource>>);
 
-    impl Lists for Known {
+    impl Lists for Tasks {
         async fn all(&self, _: Kind) -> Result<Vec<Arc<Resource>>, Failure> {
             Ok(self.0.clone())
         }
@@ -114,7 +123,7 @@ mod tests {
     #[tokio::test]
     async fn open_tasks_wait_for_their_organisation() {
         let (soon, later) = ("2999-01-01T00:00:00.000Z", "2999-02-01T00:00:00.000Z");
-        let known = Known(
+        let tasks = Tasks(
             [
                 resource("later", None, later, None),
                 resource("theirs", Some("lgln"), "2020-01-01T00:00:00.000Z", None),
@@ -124,7 +133,7 @@ mod tests {
             .map(Arc::new)
             .to_vec(),
         );
-        let open = open(&known, false).await.unwrap();
+        let open = open(&tasks, false).await.unwrap();
         let told: Vec<_> = open.iter().map(|one| (one.name.as_str(), one.mine)).collect();
         assert_eq!(told, [("theirs", false), ("own", true), ("later", false)]);
         assert!(open[0].text.contains("overdue") && !open[1].text.contains("overdue"), "{open:?}");
@@ -139,6 +148,13 @@ mod tests {
             panic!()
         };
         assert_eq!((task.name.as_str(), task.done.as_deref()), ("bsi", Some("rung up")));
-        assert_eq!(free_name(3, |name| name == "directive-3-1").unwrap().as_str(), "directive-3-2");
+    }
+
+    #[test]
+    fn task_after_a_directive_replaces_no_other() {
+        let taken = |name: &str| name == "directive-3-1";
+        let (name, change) = after_directive(3, None, "inform the BSI".into(), 1, taken).unwrap();
+        assert_eq!(name.as_str(), "directive-3-2");
+        assert_eq!(change.precondition, Some(Precondition::Absent));
     }
 }

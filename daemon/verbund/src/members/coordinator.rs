@@ -2,23 +2,22 @@
 //! until when, extend the validity of your key, and replace coordinators.
 
 pub mod appoint;
-mod lost;
-pub mod next;
 
 use clap::Subcommand;
+use verbund_client::context::Context;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource, say};
-use verbund_model::resource::{CoordinatorName, Federation};
+use verbund_model::resource::{Address, CoordinatorName, Federation};
 use verbund_model::view::Kind;
-use verbund_model::{Command, OrgName, PublicKey, SiteName};
-use verbund_operations::changes::change;
+use verbund_model::{OrgName, PublicKey, SiteName};
 use verbund_operations::documents::values::public_key;
-use verbund_operations::members::coordinators::{self, CoordinatorNames};
+use verbund_operations::members::appointment::effective;
+use verbund_operations::members::coordinators::{self, CoordinatorNames, lost, next};
 use verbund_operations::members::directive::sealed::{self, Readers};
-use verbund_texts::t;
+use verbund_texts::{local_of, t};
 use verbund_view::Paint;
-use verbund_view::coordinators::{Shown, shown, sum, table};
+use verbund_view::coordinators::{Shown, compare, shown, sum, table};
 
 use self::appoint::{AppointCommand, CoordinatorAppoint};
 use crate::app::App;
@@ -67,11 +66,7 @@ pub enum CoordinatorCommand {
 
 pub async fn run(app: &App, command: CoordinatorCommand) -> Result<Exit, Failure> {
     match command {
-        CoordinatorCommand::Prove => {
-            let client = app.client()?;
-
-            app.change(&client, change(t!("about-prove"), Command::ProveCoordinator {})).await
-        }
+        CoordinatorCommand::Prove => app.change(&*app.client()?, coordinators::prove()).await,
         CoordinatorCommand::SealingKey => {
             let client = app.client()?;
             app.change(&client, sealed::register(&client).await?).await
@@ -83,35 +78,76 @@ pub async fn run(app: &App, command: CoordinatorCommand) -> Result<Exit, Failure
             app.change(&client, coordinators::name(named)).await
         }
         CoordinatorCommand::Replace { number, key, confirm } => {
-            next::replace(app, &*app.client()?, number, key, &confirm).await
+            propose(app, next::Request::Replace { number, key }, &confirm).await
         }
         CoordinatorCommand::DeclareLost { numbers, site, confirm } => {
-            lost::declare(app, &*app.client()?, &numbers, site, &confirm).await
+            declare_lost(app, &numbers, site, &confirm).await
         }
         CoordinatorCommand::Set { keys, threshold, confirm } => {
-            next::propose(app, &*app.client()?, keys, threshold, &confirm).await
+            propose(app, next::Request::Set { keys, threshold }, &confirm).await
         }
         CoordinatorCommand::Appoint(OwnOr::Own(args)) => appoint::appoint(app, args).await,
         CoordinatorCommand::Appoint(OwnOr::Subcommand(command)) => appoint::run(app, command).await,
     }
 }
 
-pub async fn get_coordinators(app: &App) -> Result<Exit, Failure> {
-    list(app, &*app.client()?).await
+/// Compares the next set of coordinators with the current one, and proposes it.
+async fn propose(app: &App, request: next::Request, confirm: &Confirm) -> Result<Exit, Failure> {
+    let client = app.client()?;
+    let preview = next::preview(&client, request).await?;
+
+    let next::Preview { current, keys, threshold } = &preview;
+    say(&compare(current, &CoordinatorNames::read(&*client).await, keys, *threshold));
+    app.confirm(&t!("confirm-coordinators", m = *threshold, n = keys.len()), confirm.yes)?;
+
+    let exit = app.change(&client, preview.change()).await?;
+    if preview.adds_coordinator() {
+        say(&context_hint(client.context()));
+    }
+    Ok(exit)
 }
 
-async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
+/// Describes how a new coordinator adds a context for the federation, with the values of the
+/// current context.
+fn context_hint(context: &Context) -> String {
+    let addresses: Vec<_> = context.addresses.iter().map(Address::authority).collect();
+    t!(
+        "found-next-others",
+        federation = context.federation.to_string(),
+        pin = context.pin.to_string(),
+        api = addresses.join(" --address ")
+    )
+}
+
+async fn declare_lost(
+    app: &App,
+    numbers: &[usize],
+    site: Option<SiteName>,
+    confirm: &Confirm,
+) -> Result<Exit, Failure> {
+    let client = app.client()?;
+    let preview = lost::preview(&client, numbers).await?;
+
+    say(&t!("lost-means", keys = preview.names.as_str()));
+    app.confirm(&t!("confirm-lost"), confirm.yes)?;
+    app.change(&client, preview.change(site)).await
+}
+
+pub async fn get_coordinators(app: &App) -> Result<Exit, Failure> {
+    let client: &Client = &*app.client()?;
     let status = client.status().await?;
     let resources = client.list_stale(Kind::Federation).await?;
     let federation = resources.first().map(from_resource::<Federation>).transpose()?;
     let keys = federation.as_ref().map(|one| one.coordinators.keys.clone()).unwrap_or_default();
     let appointments = client.list_stale(Kind::Appointment).await?;
     let names = CoordinatorNames::read(client).await;
+
     let shown = Shown {
         appointments,
         ..shown(&status.coordinators, (&keys, client.known_key()), &names, status.now)
     };
     app.output.value(&shown, || screen(&shown, app.output.paint()))?;
+
     if let Some(federation) = &federation
         && let Some(who) = Readers::read(client, federation).await?.lacking(None)
     {
@@ -122,13 +158,14 @@ async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
 
 fn screen(shown: &Shown, paint: Paint) -> String {
     let mut text = format!("{}\n{}\n", table(shown).painted(paint), sum(shown));
+
     for appointment in &shown.appointments {
         let hash: String = appointment.metadata.name.chars().take(12).collect();
         let sites = appointment.status["sites"]
             .as_object()
             .map(|sites| sites.keys().cloned().collect::<Vec<_>>());
         let sites = sites.unwrap_or_default().join(", ");
-        text += &match appoint::effective(appointment) {
+        text += &match effective(appointment).map(local_of) {
             Some(effective) => {
                 t!("appoint-listed", hash = hash, sites = sites, effective = effective)
             }
@@ -167,9 +204,11 @@ mod tests {
             threshold: 2,
             keys: vec![key(0xaa, 400), key(0xbb, 150), key(0xcc, 100)],
         };
+
         let shown = shown(&coordinators, (&[], None), &CoordinatorNames::default(), 100 * DAY);
         let standings: Vec<Standing> = shown.coordinators.iter().map(|one| one.standing).collect();
         assert_eq!(standings, [Standing::Lives, Standing::Expires, Standing::Lapsed]);
+
         let text = screen(&shown, Paint::new(false));
         let lines: Vec<&str> = text.lines().collect();
         assert!(lines[1].starts_with("1 ") && lines[1].contains("aaaaaaaaaaaa"), "{text}");
@@ -181,6 +220,7 @@ mod tests {
             text.contains(&t!("coordinator-sum", living = 2_usize, all = 3_usize, need = 2_u32)),
             "{text}"
         );
+
         let value = serde_json::to_value(&shown).unwrap();
         assert_eq!(value["coordinators"][2]["standing"], "lapsed");
         assert_eq!(value["coordinators"][2]["expires"], 100 * DAY);

@@ -3,22 +3,16 @@
 
 mod words;
 
-use std::collections::BTreeSet;
-
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCandidates;
-use serde::Serialize;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, from_resource, say};
+use verbund_client::{Client, say};
 use verbund_model::crypto::CryptoPlan;
-use verbund_model::resource::{
-    Action, CryptoAbility, CryptoProfile, Group, Node, NodeStanding, NotUpwards, Suite,
-};
-use verbund_model::view::Kind;
-use verbund_model::{Algorithm, Command, NodeId, SiteName};
-use verbund_operations::changes::change;
+use verbund_model::resource::{Group, NotUpwards, Suite};
+use verbund_model::{Algorithm, NodeId};
 use verbund_operations::documents::values;
+use verbund_operations::members::crypto::{self, Impossible, NodeSupport, Overview, Request};
 use verbund_texts::{listed, t};
 use verbund_view::Table;
 
@@ -56,25 +50,6 @@ pub struct FederationSetCrypto {
     pub confirm: Confirm,
 }
 
-/// The profile in force, and what each node supports.
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-struct Shown {
-    profile: CryptoProfile,
-    /// Log index at which the profile took effect. `None` if it has applied since the founding.
-    since: Option<u64>,
-    nodes: Vec<ShownNode>,
-}
-
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-struct ShownNode {
-    node: NodeId,
-    site: SiteName,
-    /// `None` if the node has not reported it.
-    can: Option<CryptoAbility>,
-}
-
 pub async fn run(app: &App, command: CryptoCommand) -> Result<Exit, Failure> {
     let client = app.client()?;
     match command {
@@ -83,8 +58,9 @@ pub async fn run(app: &App, command: CryptoCommand) -> Result<Exit, Failure> {
 }
 
 pub async fn describe_crypto(app: &App) -> Result<Exit, Failure> {
-    let client = app.client()?;
-    show(app, &client).await
+    let shown = crypto::overview(&*app.client()?).await?;
+    app.output.value(&shown, || screen(&shown))?;
+    Ok(Exit::Ok)
 }
 
 pub async fn set_crypto(app: &App, wanted: FederationSetCrypto) -> Result<Exit, Failure> {
@@ -96,42 +72,10 @@ pub async fn set_crypto(app: &App, wanted: FederationSetCrypto) -> Result<Exit, 
     }
 }
 
-/// Returns the profile in force, and the log index at which it took effect. `None` if it has
-/// applied since the founding.
-async fn current(client: &Client) -> Result<(CryptoProfile, Option<u64>), Failure> {
-    let mut found = (CryptoProfile::default(), None);
-    for resource in client.list(Kind::CryptoProfile).await?.value {
-        let profile: CryptoProfile = from_resource(&resource)?;
-        if profile.version > found.0.version {
-            found = (profile, Some(resource.metadata.resource_version));
-        }
-    }
-    Ok(found)
-}
-
-async fn show(app: &App, client: &Client) -> Result<Exit, Failure> {
-    let (profile, since) = current(client).await?;
-    let mut abilities = Vec::new();
-    for resource in client.list(Kind::CryptoAbility).await?.value {
-        abilities.push(from_resource::<CryptoAbility>(&resource)?);
-    }
-    let mut nodes = Vec::new();
-    for resource in client.list(Kind::Node).await?.value {
-        let node: Node = from_resource(&resource)?;
-        if node.standing == NodeStanding::Active {
-            let can = abilities.iter().find(|ability| ability.node == node.id).cloned();
-            nodes.push(ShownNode { node: node.id, site: node.site, can });
-        }
-    }
-    let shown = Shown { profile, since, nodes };
-    app.output.value(&shown, || screen(&shown))?;
-    Ok(Exit::Ok)
-}
-
-fn screen(shown: &Shown) -> String {
+fn screen(shown: &Overview) -> String {
     let mut text = words::profile(&shown.profile, shown.since);
     let mut table = Table::new(vec![t!("column-node"), t!("column-site"), t!("crypto-can")]);
-    for ShownNode { node, site, can } in &shown.nodes {
+    for NodeSupport { node, site, can } in &shown.nodes {
         let can =
             can.as_ref().map_or_else(|| t!("crypto-silent"), |can| listed(can.groups.iter().rev()));
         table.row(vec![node.to_string(), site.to_string(), can]);
@@ -140,24 +84,18 @@ fn screen(shown: &Shown) -> String {
     text + &table.render()
 }
 
-/// Returns the next profile, with the wanted changes. Fails if there are none.
-fn next(old: &CryptoProfile, wanted: CryptoChange) -> Result<CryptoProfile, Failure> {
-    let CryptoChange { groups, suites, authors } = wanted;
+/// Fails if no option names a change.
+fn request(CryptoChange { groups, suites, authors }: CryptoChange) -> Result<Request, Failure> {
     if groups.is_empty() && suites.is_empty() && authors.is_empty() {
         return Err(
             Failure::usage(t!("crypto-nothing-named")).remedy(t!("crypto-nothing-named-remedy"))
         );
     }
-    Ok(CryptoProfile {
-        version: old.version.saturating_add(1),
-        groups: if groups.is_empty() { old.groups.clone() } else { groups },
-        suites: if suites.is_empty() { old.suites.clone() } else { suites },
-        authors: if authors.is_empty() { old.authors.clone() } else { authors },
-    })
+    Ok(Request { groups, suites, authors })
 }
 
 async fn plan(app: &App, client: &Client, wanted: CryptoChange) -> Result<Exit, Failure> {
-    let plan = client.plan_crypto(&next(&current(client).await?.0, wanted)?).await?.value;
+    let plan = crypto::preview(client, request(wanted)?).await?;
     app.output.value(&plan, || words::plan(&plan))?;
     Ok(exit_of(&plan))
 }
@@ -174,39 +112,28 @@ const fn exit_of(plan: &CryptoPlan) -> Exit {
 }
 
 async fn apply(app: &App, client: &Client, wanted: FederationSetCrypto) -> Result<Exit, Failure> {
-    let plan = client.plan_crypto(&next(&current(client).await?.0, wanted.change)?).await?.value;
-    if let Some(why) = &plan.downwards {
-        return Err(Failure::new(words::downwards(why)).exit_with(Exit::CheckFailed));
+    let plan = crypto::preview(client, request(wanted.change)?).await?;
+    if plan.downwards.is_none() {
+        say(&words::plan(&plan));
     }
-    say(&words::plan(&plan));
-    let leave_behind: BTreeSet<NodeId> = wanted.leave_behind.into_iter().collect();
-    check(&plan, &leave_behind)?;
+
+    let leave_behind = wanted.leave_behind.into_iter().collect();
+    let proposal = crypto::propose(plan, leave_behind).map_err(explain)?;
     app.confirm(&t!("confirm-crypto"), wanted.confirm.yes)?;
-    let about = t!("about-crypto", version = plan.to.version);
-    let action = Action::SetCryptoProfile { profile: plan.to, leave_behind };
-    app.change(client, change(about, Command::Propose { action })).await
+    app.change(client, proposal).await
 }
 
-/// Fails if the change would cut off a node that is not in `leave_behind`. The state machine checks
-/// the same, but only once other coordinators have approved.
-fn check(plan: &CryptoPlan, leave_behind: &BTreeSet<NodeId>) -> Result<(), Failure> {
-    if !plan.quorum {
-        return Err(Failure::new(t!("crypto-no-quorum")).exit_with(Exit::CheckFailed));
-    }
-    let unnamed: Vec<String> = plan
-        .stragglers
-        .iter()
-        .filter(|straggler| !leave_behind.contains(&straggler.node))
-        .map(|straggler| straggler.node.to_string())
-        .collect();
-    if unnamed.is_empty() {
-        return Ok(());
-    }
-    let flags =
-        unnamed.iter().map(|node| format!("--leave-behind {node}")).collect::<Vec<_>>().join(" ");
-    Err(Failure::new(t!("crypto-cut-off", nodes = unnamed.join(", ")))
-        .remedy(t!("crypto-cut-off-remedy", flags = flags))
-        .exit_with(Exit::CheckFailed))
+fn explain(impossible: Impossible) -> Failure {
+    let failure = match impossible {
+        Impossible::NotStronger(why) => Failure::new(words::downwards(&why)),
+        Impossible::NoQuorum => Failure::new(t!("crypto-no-quorum")),
+        Impossible::CutsOff(nodes) => {
+            let flags: Vec<_> = nodes.iter().map(|node| format!("--leave-behind {node}")).collect();
+            Failure::new(t!("crypto-cut-off", nodes = listed(&nodes)))
+                .remedy(t!("crypto-cut-off-remedy", flags = flags.join(" ")))
+        }
+    };
+    failure.exit_with(Exit::CheckFailed)
 }
 
 #[cfg(test)]

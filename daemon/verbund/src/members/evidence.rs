@@ -7,9 +7,10 @@ pub mod review;
 use clap::{Args, Subcommand};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
+use verbund_model::EvidenceName;
 use verbund_model::view::Kind;
-use verbund_model::{Command, EvidenceName};
-use verbund_operations::changes::change;
+use verbund_operations::members::evidence;
+use verbund_operations::members::review::Decision;
 use verbund_texts::t;
 
 use crate::app::App;
@@ -47,13 +48,8 @@ pub async fn run(app: &App, command: EvidenceCommand) -> Result<Exit, Failure> {
             Ok(exit)
         }
         EvidenceCommand::Delete { name, confirm } => {
-            let what = format!("evidence/{name}");
-            app.confirm(&t!("confirm-delete", what = what.as_str()), confirm.yes)?;
-            app.change(
-                &client,
-                change(t!("about-delete", what = what), Command::DeleteEvidence { name }),
-            )
-            .await
+            app.confirm(&t!("confirm-delete", what = format!("evidence/{name}")), confirm.yes)?;
+            app.change(&client, evidence::delete(name)).await
         }
     }
 }
@@ -72,7 +68,7 @@ pub struct ApproveEvidence {
 pub async fn approve_evidence(app: &App, args: ApproveEvidence) -> Result<Exit, Failure> {
     let ApproveEvidence { name, reason, confirm } = args;
     let client = app.client()?;
-    review::decide(app, &client, name, (true, reason.unwrap_or_default()), &confirm).await
+    review::decide(app, &client, name, Decision::Accept, reason.unwrap_or_default(), &confirm).await
 }
 
 /// `reject evidence`
@@ -89,5 +85,5 @@ pub struct RejectEvidence {
 pub async fn reject_evidence(app: &App, args: RejectEvidence) -> Result<Exit, Failure> {
     let RejectEvidence { name, reason, confirm } = args;
     let client = app.client()?;
-    review::decide(app, &client, name, (false, reason), &confirm).await
+    review::decide(app, &client, name, Decision::Reject, reason, &confirm).await
 }

@@ -8,12 +8,10 @@ use verbund_client::failure::Failure;
 use verbund_client::say;
 use verbund_machine::planner::EXCEPTION_APPROVALS as APPROVALS;
 use verbund_model::view::Kind;
-use verbund_model::{Command, ExceptionName, WorkloadName};
-use verbund_operations::changes::change;
+use verbund_model::{ExceptionName, WorkloadName};
 use verbund_operations::documents::moment::Until;
 use verbund_operations::documents::yaml;
-use verbund_operations::members::exception::waiting;
-use verbund_operations::resource::none;
+use verbund_operations::members::exception::{self, Approved, Request};
 use verbund_texts::t;
 
 use crate::app::App;
@@ -53,18 +51,12 @@ pub async fn approve_exception(app: &App, args: ApproveException) -> Result<Exit
     let ApproveException { name, confirm } = args;
     let client = app.client()?;
 
-    let found = client.get(Kind::Exception, name.as_str()).await?;
-    let resource = found.ok_or_else(|| none(Kind::Exception, name.as_str()))?.value;
     // Coordinators read the exception before they approve it.
-    say(&yaml::text(&resource.spec)?);
+    say(&yaml::text(&exception::find(&client, &name).await?.spec)?);
     app.confirm(&t!("confirm-approve"), confirm.yes)?;
 
-    let about = t!("about-approve-exception", name = name.to_string());
-    let accepted =
-        client.write(about.clone(), Command::ApproveException { name: name.clone() }).await?;
-    // The answer is the same for each approval, so the exception shows whether others are missing.
-    let now = client.get(Kind::Exception, name.as_str()).await?;
-    match now.as_ref().map(|read| waiting(&read.value)).transpose()?.flatten() {
+    let Approved { about, accepted, waits_with } = exception::approve(&client, &name).await?;
+    match waits_with {
         None => app.tell(&about, &accepted, None),
         Some(have) => {
             let command = format!("verbund approve exception {name}");
@@ -95,10 +87,8 @@ pub async fn create_exception(app: &App, args: CreateException) -> Result<Exit, 
     let CreateException { name, workload, rule, reason, expires } = args;
     let client = app.client()?;
 
-    let about = t!("about-exception", name = name.to_string());
-    let command =
-        Command::RequestException { name: name.clone(), rule, workload, reason, until: expires.0 };
-    let exit = app.change(&client, change(about, command)).await?;
+    let request = Request { name: name.clone(), rule, workload, reason, until: expires.0 };
+    let exit = app.change(&client, exception::request(request)).await?;
     say(&t!(
         "exception-next",
         need = APPROVALS,
@@ -122,10 +112,7 @@ pub async fn reject_exception(app: &App, args: RejectException) -> Result<Exit, 
     let RejectException { name, reason, confirm } = args;
     let client = app.client()?;
 
-    let found = client.get(Kind::Exception, name.as_str()).await?;
-    let resource = found.ok_or_else(|| none(Kind::Exception, name.as_str()))?.value;
-    say(&yaml::text(&resource.spec)?);
+    say(&yaml::text(&exception::find(&client, &name).await?.spec)?);
     app.confirm(&t!("confirm-end-exception", name = name.to_string()), confirm.yes)?;
-    let about = t!("about-end-exception", name = name.to_string());
-    app.change(&client, change(about, Command::EndException { name, reason })).await
+    app.change(&client, exception::end(name, reason)).await
 }

@@ -4,20 +4,14 @@
 use clap::Subcommand;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, from_resource, say};
+use verbund_client::{Client, say};
 use verbund_model::Accepted;
 use verbund_model::resource::{Federation, Proposal};
 use verbund_model::view::{Kind, Resource};
-use verbund_operations::changes::change;
 use verbund_operations::documents::prefix::HashPrefix;
 use verbund_operations::members::coordinators::CoordinatorNames;
 use verbund_operations::members::directive;
-use verbund_operations::members::directive::proposed::withdrawal;
-use verbund_operations::members::directive::sealed::Draft;
-use verbund_operations::members::proposal::{
-    act, agreement, awaits_taker, federation, heard, still_waiting,
-};
-use verbund_operations::resource::by_prefix;
+use verbund_operations::members::proposal::{self, Approved, act, federation, find, heard};
 use verbund_texts::t;
 use verbund_view::proposals::{details, facts};
 
@@ -55,40 +49,9 @@ pub async fn run(app: &App, command: ProposalCommand) -> Result<Exit, Failure> {
             crate::resources::get::print_list(app, &client, Kind::Proposal).await
         }
         ProposalCommand::Show { hash } => show(app, &client, &hash).await,
-        ProposalCommand::Approve { hash, confirm } => {
-            let (resource, proposal) = find(&client, &hash).await?;
-            if !proposal.done
-                && client.known_key().is_some_and(|own| proposal.approvals.contains(&own))
-            {
-                say(&t!("approve-again"));
-            }
-            if directive::drafted(&proposal).is_some() {
-                not_overtaken(&client, &proposal).await?;
-                return proposed::approve(
-                    app,
-                    &client,
-                    &federation(&client).await?,
-                    &proposal,
-                    &confirm,
-                )
-                .await;
-            }
-            say(&describe(&client, &resource, &proposal).await?);
-            if !proposal.done {
-                app.confirm(&t!("confirm-approve"), confirm.yes)?;
-            }
-            approve(app, &client, &proposal).await
-        }
+        ProposalCommand::Approve { hash, confirm } => approve(app, &client, &hash, &confirm).await,
         ProposalCommand::Withdraw { hash, confirm } => {
-            let (_, proposal) = find(&client, &hash).await?;
-            let question = if directive::drafted(&proposal).is_some() {
-                t!("confirm-withdraw-signature", what = act(&proposal.action)?)
-            } else {
-                t!("confirm-withdraw-approval", what = act(&proposal.action)?)
-            };
-            app.confirm(&question, confirm.yes)?;
-            let about = t!("about-withdraw-approval", hash = proposal.hash.short());
-            app.change(&client, change(about, withdrawal(&client, proposal.hash).await?)).await
+            withdraw(app, &client, &hash, &confirm).await
         }
     }
 }
@@ -104,66 +67,63 @@ async fn show(app: &App, client: &Client, hash: &HashPrefix) -> Result<Exit, Fai
 }
 
 /// Approves a proposal, and prints whether it was carried out or still waits.
-async fn approve(app: &App, client: &Client, proposal: &Proposal) -> Result<Exit, Failure> {
-    let (subject, what) = (proposal.hash, act(&proposal.action)?);
-    let about = t!("about-approve", hash = subject.short());
-    let accepted = client.write(about.clone(), agreement(client, proposal).await?).await?;
-    let accepted = still_waiting(client, subject, accepted).await?;
-    if matches!(accepted, Accepted::Waiting { .. }) {
-        if let Some(organisation) = awaits_taker(client, subject).await? {
-            let command = format!("verbund approve {}", subject.short());
-            let text = || {
-                t!("hand-over-taker", organisation = organisation.to_string(), command = command)
-                    + "\n"
-            };
-            return app.output.value(&accepted, text).map(|()| Exit::Waiting);
-        }
-        return app.tell(&about, &accepted, None);
+async fn approve(
+    app: &App,
+    client: &Client,
+    hash: &HashPrefix,
+    confirm: &Confirm,
+) -> Result<Exit, Failure> {
+    let (resource, proposal) = find(client, hash).await?;
+    if !proposal.done && client.known_key().is_some_and(|own| proposal.approvals.contains(&own)) {
+        say(&t!("approve-again"));
     }
-    app.output.value(&accepted, || t!("proposal-carried-out", what = what) + "\n")?;
-    Ok(Exit::Ok)
-}
-
-/// Fails if the context's key has not approved the proposal: there is nothing to withdraw, and the
-/// proposal keeps waiting.
-pub async fn check_withdrawable(client: &Client, hash: &HashPrefix) -> Result<(), Failure> {
-    let (_, proposal) = find(client, hash).await?;
-    let approved = client.known_key().is_none_or(|own| proposal.approvals.contains(&own));
-    if approved || proposal.done || directive::drafted(&proposal).is_some() {
-        return Ok(());
+    if directive::drafted(&proposal).is_some() {
+        proposal::check_not_overtaken(client, &proposal).await?;
+        return proposed::approve(app, client, &federation(client).await?, &proposal, confirm)
+            .await;
     }
-    Err(Failure::new(t!("reject-not-approved", hash = proposal.hash.short()))
-        .remedy(t!("reject-not-approved-remedy")))
-}
 
-/// Finds the proposal whose hash has this prefix, or opens the sealed exclusion with such a name.
-async fn find(client: &Client, hash: &HashPrefix) -> Result<(Resource, Proposal), Failure> {
-    let drafts = Draft::read(client).await?;
-    let resource = match drafts.iter().find(|draft| hash.fits(&draft.metadata.name)) {
-        // A coordinator can claim any name for a draft, so it must not hide a proposal.
-        Some(draft)
-            if !client
-                .list_stale(Kind::Proposal)
-                .await?
-                .iter()
-                .any(|one| hash.fits(&one.metadata.name)) =>
-        {
-            draft.open(client, &federation(client).await?).await?
+    let what = act(&proposal.action)?;
+    say(&describe(client, &resource, &proposal).await?);
+    if !proposal.done {
+        app.confirm(&t!("confirm-approve"), confirm.yes)?;
+    }
+
+    let Approved { about, accepted, taker } = proposal::approve(client, &proposal).await?;
+    let (text, exit) = match (taker, &accepted) {
+        (Some(taker), _) => {
+            let command = format!("verbund approve {}", proposal.hash.short());
+            let text = t!("hand-over-taker", organisation = taker.to_string(), command = command);
+            (text, Exit::Waiting)
         }
-        _ => by_prefix(client, Kind::Proposal, hash).await?,
+        (None, Accepted::Waiting { .. }) => return app.tell(&about, &accepted, None),
+        (None, _) => (t!("proposal-carried-out", what = what), Exit::Ok),
     };
-    let proposal = from_resource(&resource)?;
-    Ok((resource, proposal))
+    app.output.value(&accepted, || text + "\n")?;
+    Ok(exit)
 }
 
-/// Fails if a proposed directive can no longer be signed. The error contains the command that
-/// creates it again.
-async fn not_overtaken(client: &Client, proposal: &Proposal) -> Result<(), Failure> {
-    match directive::overtaken(proposal, &directive::recorded(client).await) {
-        Some((what, command)) => Err(Failure::new(t!("proposal-overtaken", what = what))
-            .remedy(t!("proposal-overtaken-remedy", command = command))),
-        None => Ok(()),
-    }
+async fn withdraw(
+    app: &App,
+    client: &Client,
+    hash: &HashPrefix,
+    confirm: &Confirm,
+) -> Result<Exit, Failure> {
+    let (_, proposal) = find(client, hash).await?;
+
+    let what = act(&proposal.action)?;
+    let question = match directive::drafted(&proposal) {
+        Some(_) => t!("confirm-withdraw-signature", what = what),
+        None => t!("confirm-withdraw-approval", what = what),
+    };
+    app.confirm(&question, confirm.yes)?;
+
+    app.change(client, proposal::withdraw(client, proposal.hash).await?).await
+}
+
+/// Fails if the context's key has no approval to withdraw.
+pub async fn check_withdrawable(client: &Client, hash: &HashPrefix) -> Result<(), Failure> {
+    proposal::check_withdrawable(&find(client, hash).await?.1, client.known_key())
 }
 
 /// Describes a proposal in full, so that coordinators can read it before they sign.
@@ -195,6 +155,7 @@ fn text(
 #[cfg(test)]
 mod tests {
     use serde_json::json;
+    use verbund_client::from_resource;
     use verbund_identity::key_id;
     use verbund_model::KeyId;
     use verbund_view::capitals;
@@ -241,6 +202,7 @@ mod tests {
             )
             .unwrap()
         };
+
         let one = shown(&[id(1)], false);
         assert!(one.contains("0.3") && !one.contains("lost"), "{one}");
         assert!(one.contains(&t!("proposal-waiting", have = 1_usize, need = 2_usize)), "{one}");
@@ -248,6 +210,7 @@ mod tests {
             one.contains(&capitals(&t!("column-proposer"))) && one.contains(&id(1).0.short()),
             "{one}"
         );
+
         // Approvals of former coordinators do not count.
         let stranger = shown(&[id(0), KeyId::default()], false);
         assert!(
@@ -255,6 +218,7 @@ mod tests {
             "{stranger}"
         );
         assert!(!stranger.contains(&KeyId::default().0.short()), "{stranger}");
+
         let both = shown(&[id(0), id(2)], true);
         assert!(both.contains(&id(0).0.short()) && both.contains(&id(2).0.short()), "{both}");
         assert!(!both.contains(&t!("proposal-waiting", have = 2_usize, need = 2_usize)), "{both}");

@@ -4,10 +4,7 @@ use clap::{Args, Subcommand};
 use verbund_api::port::Formats;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_model::Command;
-use verbund_model::resource::Action;
-use verbund_operations::changes::change;
-use verbund_operations::members::upgrade::{changes, lacking, possible, proposed, waits};
+use verbund_operations::members::upgrade::{changes, possible, preview, waits};
 use verbund_texts::t;
 use verbund_view::Table;
 
@@ -38,31 +35,15 @@ pub struct FederationUpgrade {
 }
 
 pub async fn upgrade(app: &App, args: FederationUpgrade) -> Result<Exit, Failure> {
-    let FederationUpgrade { dry_run, confirm } = args;
     let client = app.client()?;
-    let formats = client.formats().await?;
-
-    if dry_run {
-        return plan(app, &formats);
+    if args.dry_run {
+        return plan(app, &client.formats().await?);
     }
 
-    let Some(format) = formats.next() else {
-        return Err(Failure::new(t!("upgrade-nothing", format = formats.switched_on)));
-    };
-    if let Some(problem) = lacking(&formats, format) {
-        return Err(Failure::new(problem).remedy(t!("upgrade-lacking-remedy")));
-    }
-    if let Some(open) = proposed(&client, format).await? {
-        let command = format!("verbund approve {}", open.short());
-        let waits = Failure::new(t!("upgrade-proposed", format = format, command = command));
-        return Err(waits.exit_with(Exit::Waiting));
-    }
-
-    let question = described(&formats, format) + &t!("confirm-upgrade", format = format);
-    app.confirm(&question, confirm.yes)?;
-    let action = Action::SwitchOn { format };
-    app.change(&client, change(t!("about-upgrade", format = format), Command::Propose { action }))
-        .await
+    let preview = preview(&client).await??;
+    let question = t!("confirm-upgrade", format = preview.format);
+    app.confirm(&(described(&preview.formats, preview.format) + &question), args.confirm.yes)?;
+    app.change(&client, preview.change()).await
 }
 
 fn plan(app: &App, formats: &Formats) -> Result<Exit, Failure> {
@@ -111,11 +92,11 @@ mod tests {
     fn next_format_waits_for_every_node() {
         let ready = formats(1, [Some(2), Some(2)]);
         assert!(
-            lacking(&ready, 2).is_none() && screen(&ready).contains("verbund federation upgrade")
+            possible(&ready) == Some(2) && screen(&ready).contains("verbund federation upgrade")
         );
         for known in [Some(1), None] {
             let waiting = formats(1, [Some(2), known]);
-            assert!(lacking(&waiting, 2).is_some_and(|text| text.contains(": 0.2 (nord)")));
+            assert!(possible(&waiting).is_none() && screen(&waiting).contains(": 0.2 (nord)"));
             assert!(!screen(&waiting).contains("verbund federation upgrade"));
         }
     }

@@ -8,13 +8,12 @@ use serde_json::json;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource, say};
-use verbund_model::resource::{Action, Placement, Workload};
+use verbund_model::resource::{Placement, Workload};
 use verbund_model::view::{API_VERSION, Kind, Resource};
-use verbund_model::{ClusterName, Command, OrgName, WorkloadName};
-use verbund_operations::changes::change;
+use verbund_model::{ClusterName, OrgName, WorkloadName};
 use verbund_operations::documents::document::{self, Described, Origin};
 use verbund_operations::documents::yaml::text as yaml;
-use verbund_operations::members::proposal::federation;
+use verbund_operations::members::hand_over;
 use verbund_operations::resource::none;
 use verbund_operations::workloads::progress::Goal;
 use verbund_operations::workloads::silence::Silences;
@@ -58,7 +57,6 @@ pub async fn run(app: &App, command: WorkloadCommand) -> Result<Exit, Failure> {
         WorkloadCommand::Render(of) => render(app, &of).await,
         WorkloadCommand::List => {
             let client = app.client()?;
-
             list(app, &client).await
         }
         WorkloadCommand::Show { name, watch: false } => {
@@ -114,40 +112,22 @@ pub struct UpdateWorkload {
     pub confirm: Confirm,
 }
 
+/// Proposes another operator for the workload of an excluded organisation.
 pub async fn update_workload(app: &App, args: UpdateWorkload) -> Result<Exit, Failure> {
     let UpdateWorkload { name, organisation, confirm } = args;
-    hand_over(app, name, organisation, &confirm).await
-}
-
-/// Proposes another operator for the workload of an excluded organisation.
-async fn hand_over(
-    app: &App,
-    name: WorkloadName,
-    to: OrgName,
-    confirm: &Confirm,
-) -> Result<Exit, Failure> {
     let client = app.client()?;
-    let secrets = secrets_of(&client, &name).await?;
-    let (workload, organisation) = (name.to_string(), to.to_string());
-    let need = federation(&client).await?.coordinators.threshold;
-    let (of, to_whom) = (workload.as_str(), organisation.as_str());
+    let preview = hand_over::preview(&client, &name).await?;
+
     say(&t!(
         "hand-over-means",
-        workload = of,
-        organisation = to_whom,
-        secrets = secrets,
-        need = need
+        workload = name.as_str(),
+        organisation = organisation.as_str(),
+        secrets = preview.secrets,
+        need = preview.approvals
     ));
     app.confirm(&t!("confirm-hand-over"), confirm.yes)?;
-    let about = t!("about-hand-over", workload = workload, organisation = organisation);
-    let action = Action::HandOverWorkload { workload: name, organisation: to };
-    app.change(&client, change(about, Command::Propose { action })).await
-}
 
-/// Returns the number of a workload's secrets. Its operator decides which programs get them.
-pub async fn secrets_of(client: &Client, name: &WorkloadName) -> Result<usize, Failure> {
-    let secrets = client.list(Kind::Secret).await?.value;
-    Ok(secrets.iter().filter(|secret| secret.spec["workload"] == name.as_str()).count())
+    app.change(&client, hand_over::propose(name, organisation)).await
 }
 
 /// Prints workloads as they would be applied, with all manifests. Asks the federation only for the
@@ -159,6 +139,7 @@ async fn render(app: &App, of: &Render) -> Result<Exit, Failure> {
         say(&t!("chart-not-asked", reason = failure.to_string()));
         Vec::new()
     });
+
     let origin = Origin {
         directory: Path::new("."),
         organisation: of.organisation.as_ref(),
@@ -168,6 +149,7 @@ async fn render(app: &App, of: &Render) -> Result<Exit, Failure> {
     if workloads.is_empty() {
         return Err(Failure::usage(t!("plan-nothing")));
     }
+
     for Described { workload, .. } in &workloads {
         let document = json!({
             "apiVersion": API_VERSION, "kind": Kind::Workload, "metadata": { "name": workload.name },
@@ -184,6 +166,7 @@ async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
     if app.output.format() != Format::Table {
         return crate::resources::get::print_list(app, client, Kind::Workload).await;
     }
+
     let workloads = client.list(Kind::Workload).await?.value;
     let placements = client.list(Kind::Placement).await?.value;
     let silences = Silences::ask(client).await;
@@ -191,6 +174,7 @@ async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
         say(&t!("resource-empty", kind = Kind::Workload.plural()));
         return Ok(Exit::Ok);
     }
+
     let mut table = Table::new(vec![
         t!("column-name"),
         t!("column-organisation"),
@@ -198,6 +182,7 @@ async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
         t!("column-priority"),
         t!("column-runs"),
     ]);
+
     for resource in &workloads {
         let workload: Workload = from_resource(resource)?;
         let placed =
@@ -232,6 +217,7 @@ async fn show(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, F
         None => Vec::new(),
     };
     let found = verbund_operations::workloads::data::everywhere(client, name).await;
+
     let value = json!({
         "resource": resource, "placement": placement, "unconfirmed": stopping, "incidents": incidents,
         "data": found.as_ref().ok(),
@@ -258,10 +244,12 @@ fn screen(
             text += &format!("{}\n", placing::waiting(waiting));
         }
     }
+
     text += &volumes::note(&workload);
     for copy in stopping {
         text += &format!("{}\n", copy.text(&workload.name));
     }
+
     for incident in incidents {
         let cell = |field: &str| incident.spec[field].as_str().unwrap_or("-").to_owned();
         let (name, cluster) = (incident.metadata.name.clone(), cell("cluster"));

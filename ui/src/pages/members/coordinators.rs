@@ -2,18 +2,19 @@
 
 use verbund_client::failure::Failure;
 use verbund_identity::key_id;
-use verbund_model::resource::{Action, CoordinatorName, Federation, Organisation};
+use verbund_model::resource::{CoordinatorName, Federation, Organisation};
 use verbund_model::view::Kind;
-use verbund_model::{Command, PublicKey};
-use verbund_operations::changes::change;
 use verbund_operations::documents::values::public_key;
-use verbund_operations::members::{coordinators, directive, upgrade};
+use verbund_operations::members::coordinators::{self, lost, next};
+use verbund_operations::members::upgrade::Impossible;
+use verbund_operations::members::{directive, upgrade};
 use verbund_texts::t;
 
 use crate::WebUi;
 use crate::html::{Block, Field, Form, FormKind, Page, Section};
+use crate::pages::gone;
 use crate::parts::coordinators::{federation, names, sealing};
-use crate::parts::{decides, line, listing, section};
+use crate::parts::{decides, line, listing, path, section};
 use crate::server::input::Input;
 
 /// Shows the coordinators' keys and how long they are valid, with forms for coordinators.
@@ -161,25 +162,20 @@ pub async fn name(ui: &WebUi, form: &Input) -> Result<String, Failure> {
     Ok("/coordinators".to_owned())
 }
 
-/// Returns the coordinators' keys as they would be after the replacement.
-fn replaced(
-    ui: &WebUi,
-    form: &Input,
-) -> Result<(std::sync::Arc<Federation>, Vec<PublicKey>), Failure> {
-    let federation = federation(ui)?;
+fn replacement(form: &Input) -> Result<next::Request, Failure> {
     let key = public_key(form.get("key")).map_err(Failure::usage)?;
-    let keys = coordinators::replaced(&federation.coordinators, form.get("number").parse()?, key)?;
-    Ok((federation, keys))
+    Ok(next::Request::Replace { number: form.get("number").parse()?, key })
 }
 
 /// Shows which coordinators a replacement would add, remove and keep.
 pub fn look(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
-    let (federation, keys) = replaced(ui, form)?;
-    let now = &federation.coordinators;
+    let next::Preview { current, keys, threshold } =
+        next::Preview::of(federation(ui)?.coordinators.clone(), replacement(form)?)?;
     let (table, rule) =
-        verbund_view::coordinators::comparison(now, &names(ui), &keys, now.threshold);
+        verbund_view::coordinators::comparison(&current, &names(ui), &keys, threshold);
     let title = t!("page-replace-key");
     let table = listing(title.clone(), table);
+
     let fields = vec![
         Field::Hidden("number", form.get("number").to_owned()),
         Field::Hidden("key", form.get("key").to_owned()),
@@ -187,6 +183,7 @@ pub fn look(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
     ];
     let (action, button) = ("/coordinators/replace/do".to_owned(), t!("page-replace-propose"));
     let propose = Form { action, fields, button, ..Form::default() };
+
     let blocks = vec![Block::Table(table), Block::Text(rule), Block::Form(propose)];
     Ok(Page {
         title: title.clone(),
@@ -198,9 +195,7 @@ pub fn look(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
 /// Proposes the replacement that the page showed.
 pub async fn replace(ui: &WebUi, form: &Input) -> Result<String, Failure> {
     form.sure()?;
-    let (federation, keys) = replaced(ui, form)?;
-    let action = Action::SetCoordinators { keys, threshold: federation.coordinators.threshold };
-    ui.write_if(change(t!("about-coordinators"), Command::Propose { action })).await?;
+    ui.write_if(next::preview(&ui.client, replacement(form)?).await?.change()).await?;
     ui.live.hurry();
     Ok("/".to_owned())
 }
@@ -208,25 +203,25 @@ pub async fn replace(ui: &WebUi, form: &Input) -> Result<String, Failure> {
 /// Declares a coordinator's key lost.
 pub async fn lost(ui: &WebUi, form: &Input) -> Result<String, Failure> {
     form.sure()?;
-    let federation = federation(ui)?;
-    let (number, all): (usize, _) = (form.get("number").parse()?, &federation.coordinators.keys);
-    let key = number
-        .checked_sub(1)
-        .and_then(|at| all.get(at))
-        .ok_or_else(|| coordinators::no_number(number, all.len()))?;
-    let key = key_id(key);
-    let command = Command::DeclareLost { keys: [key].into(), site: None };
-    ui.write_if(change(t!("about-lost", keys = key.0.short()), command)).await?;
+    let preview = lost::preview(&ui.client, &[form.get("number").parse()?]).await?;
+    ui.write_if(preview.change(None)).await?;
     ui.live.hurry();
     Ok("/coordinators".to_owned())
 }
 
-/// Proposes to switch on a log format.
+/// Proposes to switch on the log format that the page showed. If it is proposed already, leads to
+/// that proposal.
 pub async fn upgrade(ui: &WebUi, form: &Input) -> Result<String, Failure> {
-    let format = form.get("format").parse()?;
-    let action = Action::SwitchOn { format };
-    ui.write(t!("about-upgrade", format = format), Command::Propose { action }).await?;
-    Ok("/".to_owned())
+    let shown: u32 = form.get("format").parse()?;
+    match upgrade::preview(&ui.client).await? {
+        Ok(preview) if preview.format == shown => {
+            ui.write_if(preview.change()).await?;
+            Ok("/".to_owned())
+        }
+        Ok(_) => Err(gone()),
+        Err(Impossible::Proposed { proposal, .. }) => Ok(path("/proposals", &proposal.to_string())),
+        Err(impossible) => Err(impossible.into()),
+    }
 }
 
 /// Registers the user's key for sealed directives.
@@ -237,6 +232,6 @@ pub async fn register_sealing_key(ui: &WebUi) -> Result<String, Failure> {
 
 /// Proves that the user still has a coordinator's key.
 pub async fn prove(ui: &WebUi) -> Result<String, Failure> {
-    ui.write(t!("about-prove"), Command::ProveCoordinator {}).await?;
+    ui.write_if(coordinators::prove()).await?;
     Ok("/coordinators".to_owned())
 }

@@ -8,9 +8,10 @@ use verbund_model::resource::{
     Cluster, Evidence, EvidenceKind, EvidenceSubject, Exception, Site, Workload,
 };
 use verbund_model::view::Kind;
-use verbund_model::{Command, EvidenceName};
+use verbund_model::{EvidenceName, ExceptionName};
 use verbund_operations::documents::moment::Until;
-use verbund_operations::members::review::saying;
+use verbund_operations::members::review::{self, Decision};
+use verbund_operations::members::{self, exception};
 use verbund_operations::resource;
 use verbund_texts::t;
 
@@ -23,7 +24,7 @@ use crate::server::rejections::is_rejected;
 
 /// Lists all evidence and exceptions, expired ones first.
 pub fn list(ui: &WebUi) -> Page {
-    let exceptions = vec![Block::Table(exceptions(ui)), asking(ui)];
+    let exceptions = vec![Block::Table(exceptions(ui)), requesting(ui)];
     let sections = vec![
         section(
             "evidence",
@@ -112,13 +113,14 @@ fn registering(ui: &WebUi) -> Block {
 }
 
 /// Returns the form that requests an exception.
-fn asking(ui: &WebUi) -> Block {
+fn requesting(ui: &WebUi) -> Block {
     let workloads = ui.live.typed::<Workload>(Kind::Workload);
     let options: Vec<_> =
         workloads.iter().map(|one| (one.name.to_string(), one.name.to_string())).collect();
     if options.is_empty() {
         return Block::Text(t!("page-no-workloads"));
     }
+
     let fields = vec![
         line("exception", t!("column-name"), t!("page-exception-name-hint")),
         Field::Choice {
@@ -131,6 +133,7 @@ fn asking(ui: &WebUi) -> Block {
         line("reason", t!("column-reason"), t!("page-exception-reason-hint")),
         line("expires", t!("column-until"), t!("page-date-hint")),
     ];
+
     let form = Form {
         action: "/exceptions".to_owned(),
         fields,
@@ -216,41 +219,41 @@ pub async fn register(ui: &WebUi, form: &Input) -> Result<String, Failure> {
         document: form.digest("document").ok_or_else(|| Failure::usage(t!("page-no-document")))?,
         valid_until: form.get("until").parse::<Until>().map_err(Failure::usage)?.0,
     };
-    ui.write(format!("evidence/{name}"), Command::ApplyEvidence { evidence }).await?;
+
+    ui.write_if(members::evidence::register(evidence)).await?;
     Ok(path("/evidence", name.as_str()))
 }
 
 /// Withdraws evidence. Returns the path of the page to show next.
 pub async fn withdraw(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failure> {
     form.sure()?;
-    let about = t!("about-delete", what = format!("evidence/{name}"));
-    ui.write(about, Command::DeleteEvidence { name: name.parse()? }).await?;
+    ui.write_if(members::evidence::delete(name.parse()?)).await?;
     Ok("/evidence".to_owned())
 }
 
 /// Requests an exception. Returns the path of its page.
 pub async fn ask(ui: &WebUi, form: &Input) -> Result<String, Failure> {
-    let name = form.get("exception").to_owned();
-    let command = Command::RequestException {
-        name: name.parse()?,
+    let name: ExceptionName = form.get("exception").parse()?;
+    let request = exception::Request {
+        name: name.clone(),
         rule: form.get("rule").to_owned(),
         workload: form.get("workload").parse()?,
         reason: form.get("reason").to_owned(),
         until: form.get("expires").parse::<Until>().map_err(Failure::usage)?.0,
     };
-    ui.write(t!("about-exception", name = name.as_str()), command).await?;
-    Ok(path("/exceptions", &name))
+    ui.write_if(exception::request(request)).await?;
+    Ok(path("/exceptions", name.as_str()))
 }
 
 /// Accepts or rejects the version of the evidence that the page showed. Returns the path of its
 /// page.
 pub async fn review(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failure> {
-    let accepted = form.get("says") == "accepted";
-    if !accepted {
+    let decision = if form.get("says") == "accepted" { Decision::Accept } else { Decision::Reject };
+    if decision == Decision::Reject {
         form.sure()?;
     }
     let (version, reason) = (form.get("version").parse()?, form.get("reason").to_owned());
-    ui.write_if(saying(name.parse()?, version, accepted, reason)).await?;
+    ui.write_if(review::decide(name.parse()?, version, decision, reason)).await?;
     ui.live.hurry();
     Ok(path("/evidence", name))
 }

@@ -3,14 +3,13 @@
 use verbund_client::failure::Failure;
 use verbund_client::{from_resource, now};
 use verbund_machine::planner::EXCEPTION_APPROVALS;
-use verbund_model::Command;
 use verbund_model::resource::Exception;
 use verbund_model::view::Kind;
-use verbund_operations::members::exception;
+use verbund_operations::members::exception::{self, Approved};
 use verbund_texts::{local, t};
 
 use crate::WebUi;
-use crate::html::{Block, Cell, Field, Form, FormKind, Page, Section};
+use crate::html::{Block, Cell, Field, Form, FormKind, Page, Section, Tone};
 use crate::parts::{decides, exceptions, line, path, section};
 use crate::server::input::Input;
 use crate::server::rejections::is_rejected;
@@ -74,24 +73,29 @@ fn ending(ui: &WebUi, exception: &Exception) -> Option<Section> {
 
 /// Approves an exception.
 pub async fn approve(ui: &WebUi, name: &str) -> Result<String, Failure> {
-    let about = t!("about-approve-exception", name = name);
-    ui.write(about, Command::ApproveException { name: name.parse()? }).await?;
+    let Approved { about, waits_with, .. } = exception::approve(&ui.client, &name.parse()?).await?;
+    match waits_with {
+        Some(have) => ui.results.tell(
+            Tone::Info,
+            t!("page-done-waits", about = about, have = have, need = EXCEPTION_APPROVALS),
+        ),
+        None => ui.results.tell(Tone::Good, t!("page-done", about = about)),
+    }
     Ok(format!("/exceptions/{name}"))
 }
 
 /// Rejects or ends an exception. Returns the path of its page.
 pub async fn end(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failure> {
     form.sure()?;
-    let command =
-        Command::EndException { name: name.parse()?, reason: form.get("reason").to_owned() };
-    let exception = ui.live.one_typed::<Exception>(Kind::Exception, name);
-    let is_requested = exception.is_some_and(|one| one.approvals.len() < EXCEPTION_APPROVALS);
-    let about = if is_requested {
-        t!("about-reject-exception", name = name)
-    } else {
-        t!("about-end-exception", name = name)
-    };
-    ui.write(about, command).await?;
+    let mut change = exception::end(name.parse()?, form.get("reason").to_owned());
+
+    // The message uses the word of the button.
+    let shown = ui.live.one_typed::<Exception>(Kind::Exception, name);
+    if shown.is_some_and(|one| one.approvals.len() < EXCEPTION_APPROVALS) {
+        change.about = t!("about-reject-exception", name = name);
+    }
+
+    ui.write_if(change).await?;
     ui.live.hurry();
     Ok(path("/exceptions", name))
 }

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use verbund_client::failure::Failure;
-use verbund_model::resource::{Action, Organisation, Proposal, Workload};
+use verbund_model::OrgName;
+use verbund_model::resource::{Organisation, Proposal, Workload};
 use verbund_model::view::Kind;
-use verbund_model::{Command, OrgName, WorkloadName};
-use verbund_operations::changes::change;
+use verbund_operations::members::hand_over::{self, workload_of};
 use verbund_operations::members::proposal;
 use verbund_texts::t;
 
@@ -18,13 +18,6 @@ use crate::parts::waiting::ToDo;
 use crate::parts::{decides, path, section};
 use crate::server::input::Input;
 
-fn workload_of(proposal: &Proposal) -> Option<&WorkloadName> {
-    match &proposal.action {
-        Action::HandOverWorkload { workload, .. } => Some(workload),
-        _ => None,
-    }
-}
-
 /// Shows coordinators the form that proposes a new owner for the workloads of former members.
 pub fn orphans(ui: &WebUi) -> Option<Section> {
     let (members, former): (Vec<Arc<Organisation>>, Vec<_>) = ui
@@ -32,11 +25,11 @@ pub fn orphans(ui: &WebUi) -> Option<Section> {
         .typed::<Organisation>(Kind::Organisation)
         .into_iter()
         .partition(|one| one.standing.is_member());
-    let mut all = if former.is_empty() || !decides(ui) {
+    if former.is_empty() || !decides(ui) {
         return None;
-    } else {
-        ui.live.typed::<Workload>(Kind::Workload)
-    };
+    }
+
+    let mut all = ui.live.typed::<Workload>(Kind::Workload);
     all.retain(|one| !one.deleting && former.iter().any(|owner| owner.name == one.organisation));
     let proposals = ui.live.typed::<Proposal>(Kind::Proposal);
     let proposed: BTreeSet<_> =
@@ -81,15 +74,9 @@ pub async fn propose(ui: &WebUi, form: &Input) -> Result<String, Failure> {
             return Err(Failure::usage(t!("page-not-chosen", field = label)));
         }
     }
+
     let organisation: OrgName = form.get("organisation").parse()?;
-    let propose = |name: &str| {
-        let action = Action::HandOverWorkload {
-            workload: name.parse()?,
-            organisation: organisation.clone(),
-        };
-        let about = t!("about-hand-over", workload = name, organisation = organisation.as_str());
-        Ok(change(about, Command::Propose { action }))
-    };
+    let propose = |name: &str| Ok(hand_over::propose(name.parse()?, organisation.clone()));
     let changes = form.all("workload").map(propose).collect::<Result<Vec<_>, Failure>>()?;
     let done =
         t!("page-hand-over-proposed", count = changes.len(), organisation = organisation.as_str());
@@ -110,6 +97,7 @@ pub fn proposed(to_do: &ToDo) -> Option<Section> {
             Some(Cell::link(workload_of(one)?.as_str(), path("/proposals", &one.hash.to_string())))
         };
         blocks.push(Block::Links(all.iter().filter_map(link).collect()));
+
         let hashes = all.iter().map(|one| Field::Hidden("proposal", one.hash.to_string()));
         let fields = hashes
             .chain([Field::Tick { name: "sure", label: t!("page-hand-over-means") }])
@@ -130,8 +118,7 @@ pub async fn approve(ui: &WebUi, form: &Input) -> Result<String, Failure> {
             .one_typed::<Proposal>(Kind::Proposal, hash)
             .filter(|one| workload_of(one).is_some());
         let found = found.ok_or_else(gone)?;
-        let about = t!("about-approve", hash = found.hash.short());
-        changes.push(change(about, proposal::agreement(&ui.client, &found).await?));
+        changes.push(proposal::approval(&ui.client, &found).await?);
     }
     let done = t!("page-hand-over-approved", count = changes.len());
     ui.write_all(changes, done).await?;

@@ -4,9 +4,11 @@ use std::sync::Arc;
 
 use verbund_client::failure::Failure;
 use verbund_client::from_resource;
+use verbund_model::Accepted;
 use verbund_model::resource::{Federation, Proposal};
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::members::directive::sealed::Draft;
+use verbund_operations::members::proposal::Approved;
 use verbund_operations::members::{directive, proposal};
 use verbund_texts::t;
 use verbund_view::proposals;
@@ -89,7 +91,7 @@ async fn ordinary(
     }
 
     Ok(Page {
-        title: heading(&verbund_operations::members::proposal::act(&proposal.action)?),
+        title: heading(&proposal::act(&proposal.action)?),
         lead,
         sections,
         ..Page::default()
@@ -101,11 +103,16 @@ pub async fn approve(ui: &WebUi, hash: &str, form: &Input) -> Result<String, Fai
     let (proposal, federation) = proposed(ui, hash).await?.ok_or_else(gone)?;
     let proposal: Proposal = from_resource(&proposal)?;
     if directive::drafted(&proposal).is_some() {
+        proposal::check_not_overtaken(&ui.client, &proposal).await?;
         return signing::sign(ui, &federation, &proposal, form).await;
     }
 
-    let about = t!("about-approve", hash = proposal.hash.short());
-    let agreement = proposal::agreement(&ui.client, &proposal).await?;
-    ui.write(about, agreement).await?;
+    let Approved { about, accepted, .. } = proposal::approve(&ui.client, &proposal).await?;
+    match accepted {
+        Accepted::Waiting { have, need, .. } => ui
+            .results
+            .tell(Tone::Info, t!("page-done-waits", about = about, have = have, need = need)),
+        _ => ui.results.tell(Tone::Good, t!("page-done", about = about)),
+    }
     Ok(format!("/proposals/{hash}"))
 }

@@ -1,12 +1,10 @@
 //! Tasks: what is to be done by a date, and what was done.
 
-use verbund_client::Change;
 use verbund_client::failure::Failure;
-use verbund_identity::Precondition;
 use verbund_model::resource::Task;
 use verbund_model::view::Kind;
 use verbund_operations::documents::moment::Until;
-use verbund_operations::members::task::{finish, free_name, set, whose};
+use verbund_operations::members::task::{after_directive, finish, whose};
 use verbund_texts::t;
 
 use crate::WebUi;
@@ -40,24 +38,16 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
 /// Adds a task that follows from a directive. Returns the path of its page.
 pub async fn add(ui: &WebUi, form: &Input) -> Result<String, Failure> {
     let number: u64 = form.get("directive").parse()?;
-    let name = free_name(number, |name| ui.live.one(Kind::Task, name).is_some());
-    let name = name.ok_or_else(|| Failure::internal("every name is taken"))?;
     let organisation = Some(form.get("organisation"))
         .filter(|name| !name.is_empty())
         .map(str::parse)
         .transpose()?;
     let due: Until = form.get("due").parse().map_err(Failure::usage)?;
     let summary = form.get("summary").to_owned();
-    let task = Task {
-        name: name.clone(),
-        organisation,
-        summary,
-        due: due.0,
-        directive: Some(number),
-        done: None,
-    };
-    // Another user may have taken the name in the meantime.
-    ui.write_if(Change { precondition: Some(Precondition::Absent), ..set(task) }).await?;
+
+    let taken = |name: &str| ui.live.one(Kind::Task, name).is_some();
+    let (name, change) = after_directive(number, organisation, summary, due.0, taken)?;
+    ui.write_if(change).await?;
     ui.live.hurry();
     Ok(path("/tasks", name.as_str()))
 }

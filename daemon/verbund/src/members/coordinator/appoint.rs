@@ -7,22 +7,15 @@ use clap::{Args, Subcommand};
 use serde_json::json;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, from_resource, read_argument, say};
+use verbund_client::{read_argument, say};
 use verbund_config::files;
 use verbund_identity::{AppointmentFile, sha256};
-use verbund_keys::SiteKeys;
-use verbund_machine::limits::MAX_SITE_SIGNATURES;
-use verbund_model::resource::{CoordinatorSet, Der, Federation, SiteSignature};
-use verbund_model::view::{Kind, Resource};
-use verbund_model::{Accepted, Command, Hash, PublicKey, SiteName};
-use verbund_operations::changes::change;
+use verbund_model::resource::{CoordinatorSet, SiteSignature};
+use verbund_model::{Accepted, PublicKey, SiteName};
 use verbund_operations::documents::prefix::HashPrefix;
 use verbund_operations::documents::values::public_key;
+use verbund_operations::members::appointment::{self, Submitted};
 use verbund_operations::members::fingerprint::fingerprint;
-use verbund_operations::resource::by_prefix;
-use verbund_operations::status::DECLARED_LOST;
-use verbund_site::local_site::LocalSite;
-use verbund_site::unlocking::Unlocking;
 use verbund_texts::{groups, local_of, t};
 use verbund_view::Table;
 
@@ -54,7 +47,9 @@ pub async fn run(app: &App, command: AppointCommand) -> Result<Exit, Failure> {
         AppointCommand::Submit { file } => {
             submit(app, &file, &read_argument(&file, MAX_FILE)?).await
         }
-        AppointCommand::Withdraw { hash, site } => withdraw(app, &hash, site).await,
+        AppointCommand::Withdraw { hash, site } => {
+            reject_appointment(app, RejectAppointment { hash, site: Some(site) }).await
+        }
     }
 }
 
@@ -70,8 +65,22 @@ pub struct ApproveAppointment {
 }
 
 pub fn approve_appointment(app: &App, args: ApproveAppointment) -> Result<Exit, Failure> {
-    let ApproveAppointment { file, site, confirm } = args;
-    sign(app, &file, &site.local()?, confirm.yes)
+    let (path, local) = (&args.file, args.site.local()?);
+    let mut file = parse(path, &read_argument(path, MAX_FILE)?)?;
+
+    say(&describe(&file));
+    app.confirm(&t!("appoint-question"), args.confirm.yes)?;
+
+    let source = app.passphrases().of_site(local.config.as_ref(), &mut say);
+    let site = verbund_site::appointment::sign(&mut file, &local, source)?;
+    files::replace(path, &file.to_bytes())?;
+
+    let (name, count) = (path.display().to_string(), file.signatures.len());
+    app.output.value(&file, || {
+        t!("appoint-signed", file = name.as_str(), site = site.to_string(), count = count) + "\n"
+    })?;
+    say(&t!("appoint-next", command = format!("verbund submit {name}")));
+    Ok(Exit::Ok)
 }
 
 /// `coordinator appoint`
@@ -87,7 +96,16 @@ pub struct CoordinatorAppoint {
 
 pub async fn appoint(app: &App, args: CoordinatorAppoint) -> Result<Exit, Failure> {
     let CoordinatorAppoint { keys, threshold, out } = args;
-    new(app, keys, threshold, out.as_deref()).await
+    let file = appointment::draft(&*app.client()?, keys, threshold).await?;
+
+    let version = file.coordinators.version;
+    let out = out.unwrap_or_else(|| format!("appointment-{version}.json").into());
+    files::create(&out, &file.to_bytes())?;
+
+    let path = out.display().to_string();
+    app.output.value(&file, || describe(&file))?;
+    say(&t!("appoint-drawn", file = path.as_str(), command = format!("verbund approve {path}")));
+    Ok(Exit::Waiting)
 }
 
 /// `reject appointment`
@@ -100,154 +118,40 @@ pub struct RejectAppointment {
 }
 
 pub async fn reject_appointment(app: &App, args: RejectAppointment) -> Result<Exit, Failure> {
-    let RejectAppointment { hash, site } = args;
-    match site {
-        Some(site) => withdraw(app, &hash, site).await,
-        None => object(app, &hash).await,
-    }
-}
-
-/// Creates the file of an appointment. It refers to the current set of coordinators, so that it
-/// cannot be used later.
-async fn new(
-    app: &App,
-    keys: Vec<PublicKey>,
-    threshold: u32,
-    out: Option<&Path>,
-) -> Result<Exit, Failure> {
     let client = app.client()?;
-    let found = client.list(Kind::Federation).await?.value;
-    let found = found.first().ok_or_else(|| Failure::new(t!("invite-no-federation")))?;
-    let federation: Federation = from_resource(found)?;
-    let status = client.status().await?;
-    let living = status.coordinators.keys.iter().filter(|life| life.lives(status.now)).count();
-    let need = federation.coordinators.threshold;
-    if living >= need as usize {
-        let is_declared = status.alarms.iter().any(|alarm| alarm.name == DECLARED_LOST);
-        return Err(Failure::new(t!("appoint-needless", living = living, need = need))
-            .remedy(if is_declared {
-                t!("appoint-later-remedy")
-            } else {
-                t!("appoint-needless-remedy")
-            })
-            .exit_with(Exit::CheckFailed));
+    let hash = appointment::find(&client, &args.hash).await?;
+    if let Some(site) = args.site {
+        return app.change(&client, appointment::withdraw(hash, site)).await;
     }
-    let version = federation.coordinators.version.saturating_add(1);
-    let coordinators = CoordinatorSet { version, keys, threshold };
-    if !coordinators.is_sound() {
-        return Err(Failure::usage(t!(
-            "appoint-unsound",
-            n = coordinators.keys.len(),
-            m = threshold
-        )));
-    }
-    let (federation, generation) = (federation.id, federation.generation);
-    let file = AppointmentFile { federation, generation, coordinators, signatures: Vec::new() };
-    let default = format!("appointment-{version}.json");
-    let out = out.unwrap_or_else(|| Path::new(&default));
-    files::create(out, &file.to_bytes())?;
-    let path = out.display().to_string();
-    app.output.value(&file, || describe(&file))?;
-    say(&t!("appoint-drawn", file = path.as_str(), command = format!("verbund approve {path}")));
-    Ok(Exit::Waiting)
-}
 
-/// Signs with the root in a directory. Needs no network, because the directory may be on an offline
-/// medium with only the root.
-fn sign(app: &App, path: &Path, local: &LocalSite, yes: bool) -> Result<Exit, Failure> {
-    let mut file = read(path)?;
-    say(&describe(&file));
-    app.confirm(&t!("appoint-question"), yes)?;
-    let keys = local.keys();
-    let unlocking = Unlocking::of_root(
-        app.passphrases().of_site(local.config.as_ref(), &mut say),
-        &keys,
-        None,
-    )?;
-    let (domain, signature) =
-        SiteKeys::sign_for_site(&keys, &file.binding(), &unlocking.as_stored())?;
-    file.add(SiteSignature { site: domain.site.clone(), signature: Der(signature) });
-    files::replace(path, &file.to_bytes())?;
-    let (name, count) = (path.display().to_string(), file.signatures.len());
-    app.output.value(&file, || {
-        t!("appoint-signed", file = name.as_str(), site = domain.site.to_string(), count = count)
-            + "\n"
-    })?;
-    say(&t!("appoint-next", command = format!("verbund submit {name}")));
-    Ok(Exit::Ok)
+    let objection = appointment::object(hash);
+    let accepted = client.write_if(objection.clone()).await?;
+    let command = format!("verbund reject appointment {}", hash.short());
+    app.tell(&objection.about, &accepted, Some(command))
 }
 
 /// Submits the text of an appointment's file.
 pub async fn submit(app: &App, path: &Path, text: &str) -> Result<Exit, Failure> {
     let file = parse(path, text)?;
-    let client = app.client()?;
-    if file.federation != client.context().federation {
-        return Err(Failure::new(t!("appoint-other-federation", context = app.context()?.0)));
-    }
-    if file.signatures.is_empty() {
-        return Err(Failure::usage(t!("appoint-unsigned")));
-    }
-    let about = t!("about-appoint");
-    let mut last = None;
-    // Every replica verifies each signature, so the log accepts only some at a time.
-    for some in file.signatures.chunks(usize::try_from(MAX_SITE_SIGNATURES).unwrap_or(1)) {
-        let (coordinators, signatures) = (file.coordinators.clone(), some.to_vec());
-        last = Some(
-            client
-                .write(about.clone(), Command::AppointCoordinators { coordinators, signatures })
-                .await?,
-        );
-    }
-    let hash = sha256(&file.binding());
-    let found = client.get(Kind::Appointment, &hash.to_string()).await?.map(|read| read.value);
-    let effective = found.as_ref().and_then(effective);
-    let text = match (&last, &effective) {
-        (_, Some(effective)) => t!("appoint-noticed", effective = effective.as_str()),
-        (Some(Accepted::Waiting { have, need, .. }), None) => {
-            t!("appoint-waiting", have = *have, need = *need)
+    let Submitted { hash, accepted, resource } =
+        appointment::submit(&*app.client()?, &app.context()?.0, &file).await?;
+
+    let (text, exit) = match (resource.as_ref().and_then(appointment::effective), &accepted) {
+        (Some(at), _) => (t!("appoint-noticed", effective = local_of(at)), Exit::Ok),
+        (None, Accepted::Waiting { have, need, .. }) => {
+            (t!("appoint-waiting", have = *have, need = *need), Exit::Waiting)
         }
-        _ => t!("appoint-known"),
+        (None, _) => (t!("appoint-known"), Exit::Waiting),
     };
-    app.output
-        .value(&json!({ "appointment": hash, "accepted": last, "resource": found }), || {
-            text + "\n"
-        })?;
-    Ok(if effective.is_some() { Exit::Ok } else { Exit::Waiting })
-}
-
-async fn withdraw(app: &App, hash: &HashPrefix, site: SiteName) -> Result<Exit, Failure> {
-    let client = app.client()?;
-    let appointment = find(&client, hash).await?;
-    let about = t!("about-withdraw-appointment", site = site.to_string());
-    app.change(&client, change(about, Command::WithdrawAppointment { site, appointment })).await
-}
-
-async fn object(app: &App, hash: &HashPrefix) -> Result<Exit, Failure> {
-    let client = app.client()?;
-    let appointment = find(&client, hash).await?;
-    let about = t!("about-object-appointment");
-    let accepted =
-        client.write(about.clone(), Command::ObjectToAppointment { appointment }).await?;
-    app.tell(&about, &accepted, Some(format!("verbund reject appointment {}", appointment.short())))
-}
-
-async fn find(client: &Client, hash: &HashPrefix) -> Result<Hash, Failure> {
-    Ok(by_prefix(client, Kind::Appointment, hash).await?.metadata.name.parse()?)
-}
-
-fn read(path: &Path) -> Result<AppointmentFile, Failure> {
-    parse(path, &read_argument(path, MAX_FILE)?)
+    let value = json!({ "appointment": hash, "accepted": accepted, "resource": resource });
+    app.output.value(&value, || text + "\n")?;
+    Ok(exit)
 }
 
 fn parse(path: &Path, text: &str) -> Result<AppointmentFile, Failure> {
     AppointmentFile::from_bytes(text.as_bytes()).map_err(|reason| {
         Failure::new(t!("appoint-form", path = path.display().to_string(), reason = reason))
     })
-}
-
-/// Returns when the appointment takes effect, as a text.
-pub fn effective(appointment: &Resource) -> Option<String> {
-    appointment.status["effective"].as_str().map(local_of)
 }
 
 /// Describes everything that is signed, so that users can read it before they sign.
@@ -272,7 +176,8 @@ fn describe(file: &AppointmentFile) -> String {
 #[cfg(test)]
 mod tests {
     use verbund_keys::{Signer as _, SoftwareKey};
-    use verbund_model::{Algorithm, FederationId};
+    use verbund_model::resource::Der;
+    use verbund_model::{Algorithm, FederationId, Hash};
 
     use super::*;
 
@@ -289,11 +194,10 @@ mod tests {
             signatures: Vec::new(),
         };
         file.add(SiteSignature { site: "nord".parse().unwrap(), signature: Der(vec![1]) });
+
         let text = describe(&file);
-        let is_shown = |key: &PublicKey| {
-            text.contains(&key.to_string())
-                && text.contains(&verbund_operations::members::fingerprint::fingerprint(key))
-        };
+        let is_shown =
+            |key: &PublicKey| text.contains(&key.to_string()) && text.contains(&fingerprint(key));
         assert!(keys.iter().all(is_shown), "{text}");
         assert!(
             text.contains("abab abab") && text.contains("nord") && text.contains('4'),

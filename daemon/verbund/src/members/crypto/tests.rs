@@ -1,12 +1,8 @@
 use verbund_model::Algorithm;
 use verbund_model::crypto::{Obstacle, RetiringKey, Straggler};
-use verbund_model::resource::{Group, KeyOwner};
+use verbund_model::resource::{CryptoProfile, Group, KeyOwner};
 
 use super::*;
-
-fn hybrid() -> CryptoChange {
-    CryptoChange { groups: vec![Group::Secp256r1MlKem768], ..CryptoChange::default() }
-}
 
 fn straggler() -> Straggler {
     let obstacles = vec![Obstacle::Groups { can: [Group::Secp256r1].into() }];
@@ -15,7 +11,7 @@ fn straggler() -> Straggler {
 
 fn plan_of(stragglers: Vec<Straggler>) -> CryptoPlan {
     let from = CryptoProfile::default();
-    let to = next(&from, hybrid()).unwrap();
+    let to = CryptoProfile { version: 2, groups: vec![Group::Secp256r1MlKem768], ..from.clone() };
     CryptoPlan {
         downwards: to.rises_from(&from).err(),
         from,
@@ -27,12 +23,8 @@ fn plan_of(stragglers: Vec<Straggler>) -> CryptoPlan {
 }
 
 #[test]
-fn settings_without_an_option_stay_the_same() {
-    let old = CryptoProfile::default();
-    let new = next(&old, hybrid()).unwrap();
-    assert_eq!((new.version, &new.suites, &new.authors), (2, &old.suites, &old.authors));
-    assert_eq!(new.groups, [Group::Secp256r1MlKem768]);
-    assert_eq!(next(&old, CryptoChange::default()).unwrap_err().exit(), Exit::Usage);
+fn change_needs_an_option() {
+    assert_eq!(request(CryptoChange::default()).unwrap_err().exit(), Exit::Usage);
 }
 
 #[test]
@@ -50,13 +42,18 @@ fn nodes_without_support_need_leave_behind() {
     let plan = plan_of(vec![straggler()]);
     let text = words::plan(&plan);
     assert!(text.contains("0.3") && text.contains("west") && text.contains("secp256r1"), "{text}");
-    let refused = check(&plan, &BTreeSet::new()).unwrap_err();
+
+    let propose = |plan: &CryptoPlan, nodes: &[NodeId]| {
+        crypto::propose(plan.clone(), nodes.iter().copied().collect()).map_err(explain)
+    };
+    let refused = propose(&plan, &[]).unwrap_err();
     assert_eq!(refused.exit(), Exit::CheckFailed);
     assert!(refused.to_string().contains("--leave-behind 0.3"), "{refused}");
-    check(&plan, &[NodeId::mint(0, 3)].into()).unwrap();
+    propose(&plan, &[NodeId::mint(0, 3)]).unwrap();
+
     // Without a quorum, `--leave-behind` does not help.
     let lost = CryptoPlan { quorum: false, ..plan };
-    assert_eq!(check(&lost, &[NodeId::mint(0, 3)].into()).unwrap_err().exit(), Exit::CheckFailed);
+    assert_eq!(propose(&lost, &[NodeId::mint(0, 3)]).unwrap_err().exit(), Exit::CheckFailed);
 }
 
 #[test]

@@ -40,6 +40,7 @@ pub fn plan(plan: &CryptoPlan) -> String {
             return text;
         }
     }
+
     let mut table = Table::new(vec![String::new(), t!("crypto-now"), t!("crypto-then")]);
     table.row(vec![
         t!("crypto-version"),
@@ -56,6 +57,7 @@ pub fn plan(plan: &CryptoPlan) -> String {
     let algorithms = |of: &CryptoProfile| listed(of.authors.iter().map(|one| one.as_str()));
     row(t!("crypto-authors"), algorithms(&plan.from), algorithms(&plan.to));
     text += &table.render();
+
     if plan.from.groups != plan.to.groups || plan.from.suites != plan.to.suites {
         text += &format!("\n{}\n", t!("crypto-handshakes"));
     }
@@ -67,6 +69,7 @@ pub fn plan(plan: &CryptoPlan) -> String {
     if !plan.quorum {
         text += &format!("\n{}\n", t!("crypto-no-quorum"));
     }
+
     if !plan.retiring.is_empty() {
         let mut table =
             Table::new(vec![t!("column-key"), t!("column-owner"), t!("crypto-algorithm")]);

@@ -6,7 +6,7 @@ use verbund_client::{Client, say};
 use verbund_model::EvidenceName;
 use verbund_model::view::Kind;
 use verbund_operations::documents::yaml;
-use verbund_operations::members::review::{Reviewed, find, saying};
+use verbund_operations::members::review::{self, Decision, Reviewed, find};
 use verbund_operations::resource::none;
 use verbund_texts::t;
 use verbund_view::Table;
@@ -20,20 +20,23 @@ pub async fn decide(
     app: &App,
     client: &Client,
     name: EvidenceName,
-    (accepted, reason): (bool, String),
+    decision: Decision,
+    reason: String,
     confirm: &Confirm,
 ) -> Result<Exit, Failure> {
     let found = client.get(Kind::Evidence, name.as_str()).await?;
     let resource = found.ok_or_else(|| none(Kind::Evidence, name.as_str()))?.value;
+
     // Coordinators read the evidence before they decide.
     say(&yaml::text(&resource.spec)?);
-    let question = if accepted {
-        t!("confirm-accept-evidence", name = name.to_string())
-    } else {
-        t!("confirm-reject-evidence", name = name.to_string())
+    let question = match decision {
+        Decision::Accept => t!("confirm-accept-evidence", name = name.to_string()),
+        Decision::Reject => t!("confirm-reject-evidence", name = name.to_string()),
     };
     app.confirm(&question, confirm.yes)?;
-    app.change(client, saying(name, resource.metadata.resource_version, accepted, reason)).await
+
+    let version = resource.metadata.resource_version;
+    app.change(client, review::decide(name, version, decision, reason)).await
 }
 
 /// Prints the coordinators' decisions about evidence as text. Programs read them as resources of

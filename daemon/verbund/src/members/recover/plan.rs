@@ -28,6 +28,7 @@ pub fn ends(found: &Assessment) -> String {
         t!("column-chain"),
         t!("column-signed"),
     ]);
+
     for view in &found.answered {
         let end = &view.signed.end;
         table.row(vec![
@@ -47,6 +48,7 @@ pub fn missing(found: &Assessment) -> String {
     if found.missing.is_empty() {
         return String::new();
     }
+
     let mut table = Table::new(vec![
         t!("column-absent"),
         t!("column-node"),
@@ -54,6 +56,7 @@ pub fn missing(found: &Assessment) -> String {
         t!("column-signed-to"),
         t!("column-recovery-lost"),
     ]);
+
     let last = found.longest().index;
     for one in &found.missing {
         let lost = match one.seen {

@@ -75,6 +75,7 @@ pub fn assess(mut views: Vec<LogEndView>) -> Option<Assessment> {
     views.sort_by_key(|view| {
         (std::cmp::Reverse(view.signed.end.reach()), view.restored, view.signed.end.node)
     });
+
     let mut sites: BTreeMap<NodeId, SiteName> = BTreeMap::new();
     let mut seen: BTreeMap<NodeId, u64> = BTreeMap::new();
     for view in views.iter().rev() {
@@ -84,6 +85,7 @@ pub fn assess(mut views: Vec<LogEndView>) -> Option<Assessment> {
             *newest = head.index.max(*newest);
         }
     }
+
     // A site can answer several times, once for each of its pins. Of the logs restored from
     // backups, only the one that continues can count, because the original nodes are gone.
     let mut known = BTreeSet::new();
@@ -92,6 +94,7 @@ pub fn assess(mut views: Vec<LogEndView>) -> Option<Assessment> {
         let counts = std::mem::take(&mut first) || !view.restored;
         counts && known.insert(view.signed.end.node)
     });
+
     let longest = views.first()?;
     let (sites_answer, count) = sites_that_answer(longest, &views);
     let configs = longest.voters.clone();
@@ -100,6 +103,7 @@ pub fn assess(mut views: Vec<LogEndView>) -> Option<Assessment> {
     let voters_stand =
         !configs.is_empty() && configs.iter().all(|config| have(config) * 2 > config.len());
     let sites_stand = 2 * sites_answer > count;
+
     let others = longest
         .nodes
         .iter()
@@ -114,6 +118,7 @@ pub fn assess(mut views: Vec<LogEndView>) -> Option<Assessment> {
         .chain(others)
         .filter(|node| !known.contains(node))
         .collect();
+
     // Entries that the longest log had before it was restored were committed, so absent voters had
     // them, too.
     let end = &longest.signed.end;
@@ -124,6 +129,7 @@ pub fn assess(mut views: Vec<LogEndView>) -> Option<Assessment> {
         Missing { node, site: sites.get(&node).cloned(), votes, seen }
     });
     let missing = missing.collect();
+
     if longest.restored {
         known.remove(&end.node);
     }
@@ -171,6 +177,7 @@ mod tests {
             state: Hash([3; 32]),
             at: 7,
         };
+
         LogEndView {
             signed: SignedLogEnd { end, signature: Der(vec![]) },
             coordinator_set_version: 1,
@@ -239,10 +246,12 @@ mod tests {
             [1, 2, 3, 4].map(|node| (node, Some(99))),
             "each missing node has its highest signed index"
         );
+
         // The only voter was restored, so all other nodes are listed as missing.
         let alone = LogEndView { voters: vec![[NodeId(1)].into()], ..restored(view(1, 2, 9, &[])) };
         let found = assess(vec![alone]).unwrap();
         assert_eq!((found.quorum_stands, found.missing.len()), (false, 7));
+
         // A restored log does not count beside a running node whose log is as long.
         let found = assess(vec![restored(view(1, 2, 9, &[])), view(2, 2, 9, &[])]).unwrap();
         assert_eq!((found.longest().node, found.answered.len(), found.have), (NodeId(2), 1, 1));

@@ -1,0 +1,30 @@
+//! Proposals that set or delete a policy.
+
+use std::path::Path;
+
+use verbund_client::Change;
+use verbund_client::failure::Failure;
+use verbund_model::resource::Action;
+use verbund_model::{Document, PolicyName};
+use verbund_texts::t;
+
+use crate::members::proposal::propose;
+use crate::workloads::apply;
+
+/// Proposes the document in a file as the policy. Fails unless the file has exactly one.
+pub fn set(name: PolicyName, file: &Path) -> Result<Change, Failure> {
+    let documents = apply::documents(file)?;
+    let [document] = documents.as_slice() else {
+        return Err(Failure::usage(t!("policy-one-document", count = documents.len())));
+    };
+    let document =
+        Document::from_value(document).ok_or_else(|| Failure::usage(t!("policy-no-document")))?;
+
+    let about = t!("about-set-policy", name = name.to_string());
+    Ok(propose(about, Action::SetPolicy { name, document }))
+}
+
+#[must_use]
+pub fn delete(name: PolicyName) -> Change {
+    propose(t!("about-delete-policy", name = name.to_string()), Action::DeletePolicy { name })
+}
