@@ -72,6 +72,13 @@ impl<R> From<Failure> for SubmitError<R> {
     }
 }
 
+/// For callers that have no way to accept a further risk, and only name it.
+impl<R: Risk> From<SubmitError<R>> for Failure {
+    fn from(error: SubmitError<R>) -> Self {
+        error.explain(|risk| Self::new(risk.text()))
+    }
+}
+
 /// Fails with the first risk whose loss is not accepted.
 pub fn check<R: Risk>(risks: &[R], accepted: &[Loss]) -> Result<(), SubmitError<R>> {
     let is_open = |risk: &&R| risk.loss().is_some_and(|loss| !accepted.contains(&loss));

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use verbund_client::Change;
 use verbund_model::resource::UserRole;
-use verbund_model::{Accepted, ClusterName, Command, OrgName, SiteName, UserId};
+use verbund_model::{Accepted, Command, OrgName, SiteName, UserId};
 use verbund_texts::t;
 
 /// Describes the outcome of a change. `approval` is the command that approves it, if it waits for
@@ -30,18 +30,6 @@ pub fn outcome(about: &str, accepted: &Accepted, approval: Option<String>) -> St
 #[must_use]
 pub fn change(about: String, command: Command) -> Change {
     Change { about, command, precondition: None }
-}
-
-/// Stops placing workloads on a cluster, or allows it again.
-#[must_use]
-pub fn cordon(name: ClusterName, cordoned: bool) -> Change {
-    let cluster = name.to_string();
-    let about = if cordoned {
-        t!("about-cordon", cluster = cluster)
-    } else {
-        t!("about-uncordon", cluster = cluster)
-    };
-    change(about, Command::CordonCluster { name, cordoned })
 }
 
 /// Gives a user a role at these sites, or at all sites of the organisation if there are none.

@@ -1,16 +1,14 @@
-//! Finds resources of any kind by the beginning of their names, and deletes them.
+//! Finds resources of any kind by the beginning of their names. [`deletion`] deletes them.
+
+pub mod deletion;
 
 use verbund_api::ProblemKind;
 use verbund_client::Client;
 use verbund_client::failure::Failure;
-use verbund_model::catalogue::OrderStep;
-use verbund_model::resource::Action;
 use verbund_model::view::{Kind, Resource};
-use verbund_model::{Command, OrgName, UserId};
-use verbund_texts::{listed, t};
+use verbund_texts::t;
 
 use crate::documents::prefix::HashPrefix;
-use crate::documents::values::{deletable, user_role};
 
 /// Returns the only resource of a kind whose name, a digest, begins with `prefix`.
 pub async fn by_prefix(
@@ -72,64 +70,6 @@ pub async fn missing(client: &Client, kind: Kind, name: &str) -> Failure {
     }
 }
 
-/// Returns the command that deletes a resource. Fails if the kind has none.
-pub fn deletion(kind: Kind, name: &str) -> Result<Command, Failure> {
-    let user = || -> Result<(OrgName, UserId), Failure> {
-        let (organisation, user) = name
-            .split_once('.')
-            .ok_or_else(|| Failure::usage(t!("delete-user-name", name = name)))?;
-        Ok((organisation.parse()?, user.parse()?))
-    };
-    match kind {
-        Kind::CatalogueEntry => Ok(Command::DeleteCatalogueEntry { name: name.parse()? }),
-        Kind::Policy => {
-            Ok(Command::Propose { action: Action::DeletePolicy { name: name.parse()? } })
-        }
-        Kind::Invitation => Ok(Command::RevokeInvitation { invitation: name.parse()? }),
-        Kind::Node => Ok(Command::RemoveNode { node: name.parse()? }),
-        Kind::User => user().map(|(organisation, user)| Command::DeleteUser { organisation, user }),
-        Kind::RoleBinding => {
-            let (whole, role) = name
-                .rsplit_once('.')
-                .ok_or_else(|| Failure::usage(t!("delete-user-name", name = name)))?;
-            let (organisation, user) = whole
-                .split_once('.')
-                .ok_or_else(|| Failure::usage(t!("delete-user-name", name = name)))?;
-            let role = user_role(role).map_err(Failure::usage)?;
-            Ok(Command::UnbindRole {
-                organisation: organisation.parse()?,
-                user: user.parse()?,
-                role,
-            })
-        }
-        Kind::Workload => Ok(Command::DeleteWorkload { name: name.parse()? }),
-        Kind::Order => Ok(Command::Order { name: name.parse()?, step: OrderStep::End {} }),
-        Kind::Cluster => Ok(Command::RemoveCluster { name: name.parse()? }),
-        Kind::Evidence => Ok(Command::DeleteEvidence { name: name.parse()? }),
-        Kind::Finding => Ok(Command::DeleteFinding { name: name.parse()? }),
-        Kind::Consent => Ok(Command::WithdrawConsent { workload: name.parse()? }),
-        Kind::Change => Ok(Command::CloseChange { name: name.parse()?, review: String::new() }),
-        Kind::Incident => Ok(Command::CloseIncident { name: name.parse()? }),
-        Kind::LicenceVeto => {
-            let (site, workload) = name
-                .split_once('.')
-                .ok_or_else(|| Failure::usage(t!("delete-veto-name", name = name)))?;
-            Ok(Command::LiftLicenceVeto { site: site.parse()?, workload: workload.parse()? })
-        }
-        Kind::Secret => {
-            let (workload, secret) = name
-                .split_once('.')
-                .ok_or_else(|| Failure::usage(t!("delete-secret-name", name = name)))?;
-            Ok(Command::DeleteSecret { workload: workload.parse()?, name: secret.parse()? })
-        }
-        kind if kind.written_from().is_some() => {
-            Ok(Command::Delete { kind, name: name.to_owned() })
-        }
-        _ => Err(Failure::usage(t!("delete-not-possible", kind = kind.plural()))
-            .remedy(t!("delete-not-possible-remedy", kinds = listed(deletable())))),
-    }
-}
-
 /// Returns true for kinds whose names are digests. Tables and messages show only the beginning of
 /// these.
 #[must_use]
@@ -164,14 +104,5 @@ mod tests {
             (names("spec.priority"), names(".metadata.name")),
             ("cab".to_owned(), "abc".to_owned())
         );
-    }
-
-    #[test]
-    fn deletable_kinds_have_a_deletion_command() {
-        for kind in Kind::ALL {
-            let refused = deletion(*kind, "x").err().map(|failure| failure.problem().to_owned());
-            let impossible = refused == Some(t!("delete-not-possible", kind = kind.plural()));
-            assert_ne!(crate::documents::values::is_deletable(*kind), impossible, "{kind:?}");
-        }
     }
 }

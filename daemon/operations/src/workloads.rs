@@ -3,6 +3,7 @@
 
 pub mod apply;
 pub mod cluster;
+pub mod consent;
 pub mod data;
 pub mod database;
 pub mod drain;

@@ -17,11 +17,10 @@ use verbund_client::failure::Failure;
 use verbund_client::now;
 use verbund_identity::sha256;
 use verbund_model::Hash;
-use verbund_model::catalogue::{OrderName, OrderState, OrderStep};
-use verbund_model::view::Kind;
-use verbund_operations::services::order;
+use verbund_model::catalogue::{OrderName, OrderState};
 use verbund_operations::services::order::Found;
-use verbund_operations::services::order::customer::OrderSpec;
+use verbund_operations::services::order::customer::{IfAbandoned, OrderSpec, Placing};
+use verbund_operations::services::order::ending::{self, Request};
 use verbund_operations::services::order::key::OrderKeys;
 use verbund_operations::services::order::request::OrderRequest;
 use verbund_texts::t;
@@ -139,11 +138,8 @@ impl<'a> Instance<'a> {
         let hash = sha256(format!("{}\n{}\n{id}", caller.organisation, caller.name).as_bytes())
             .to_string();
         let name: OrderName = format!("osb-{hash:.32}").parse()?;
-        let found = client
-            .get(Kind::Order, name.as_str())
-            .await?
-            .map(|read| Found::of(&read.value))
-            .transpose()?;
+
+        let found = Found::find(client, &name).await?;
         let mut found = found.filter(|found| found.order.customer == caller.organisation);
         if let Some(Found { order, .. }) = &found
             && !call.shows_version(&order.entry, Some(&order.version)).await
@@ -172,22 +168,9 @@ impl<'a> Instance<'a> {
             required("plan_id", body.plan_id.as_ref())?,
         )?;
 
-        let keys = OrderKeys::open(client).await?;
-        if let Some(Found { order, .. }) =
-            self.found.as_ref().filter(|found| !found.order.state.is_abandoned())
-        {
-            let is_same = keys
-                .request(order, &order.request)
-                .is_some_and(|request| request.broker == Some(body.hash()));
-            return Ok(match order.state {
-                OrderState::Active if is_same => empty(Status::OK),
-                OrderState::Providing if is_same => accepted("provision"),
-                _ => refusal(Status::CONFLICT, None, &t!("broker-exists")),
-            });
-        }
-
+        let hash = Some(body.hash());
         let request = OrderRequest {
-            broker: Some(body.hash()),
+            broker: hash,
             parameters: body.parameters.unwrap_or_default(),
             ..OrderRequest::default()
         };
@@ -199,10 +182,22 @@ impl<'a> Instance<'a> {
             consent: [].into(),
             request,
         };
-        if let Some(step) = spec.step(client, &keys, &self.name, self.found.as_ref()).await? {
-            client.write_if(step).await?;
-        }
-        Ok(accepted("provision"))
+
+        let keys = OrderKeys::open(client).await?;
+        let order = match spec.place(client, &keys, &self.name, IfAbandoned::PlaceAgain).await? {
+            Placing::New(step) => {
+                return client.write_if(*step).await.map(|_| accepted("provision"));
+            }
+            Placing::Exists(order) => order,
+        };
+
+        let is_same = order.customer == keys.organisation
+            && keys.request(&order, &order.request).is_some_and(|request| request.broker == hash);
+        Ok(match order.state {
+            OrderState::Active if is_same => empty(Status::OK),
+            OrderState::Providing if is_same => accepted("provision"),
+            _ => refusal(Status::CONFLICT, None, &t!("broker-exists")),
+        })
     }
 
     async fn update(&self) -> Result<Reply, Failure> {
@@ -219,13 +214,7 @@ impl<'a> Instance<'a> {
             body.plan_id.filter(|id| *id != catalog::id(self.call, &spec.entry, Some(&spec.plan)))
         {
             let (_, version, plan) = catalog::find(self.call, &body.service_id, &id)?;
-            let (_, offer) =
-                verbund_operations::services::catalogue::offer(client, &spec.entry, Some(&version))
-                    .await?;
-            spec.request.parameters.retain(|name, _| {
-                offer.plan(&plan).is_some_and(|plan| plan.parameters.properties.contains_key(name))
-            });
-            (spec.version, spec.plan) = (Some(version), plan);
+            spec.switch_plan(client, version, plan).await?;
         }
         spec.request.parameters.extend(body.parameters.unwrap_or_default());
 
@@ -269,10 +258,11 @@ impl<'a> Instance<'a> {
     }
 
     async fn deprovision(&self) -> Result<Reply, Failure> {
-        if self.remaining().is_none() {
-            return Ok(empty(Status::GONE));
-        }
-        self.call.client().write_if(order::change(&self.name, OrderStep::End {})).await?;
+        let Some(found) = self.remaining() else { return Ok(empty(Status::GONE)) };
+
+        // The platform names no version, and the provider may take a step at any time.
+        let preview = ending::preview(&found.order, Request::End)?;
+        ending::submit(self.call.client(), &preview, None, &[]).await?;
         Ok(accepted("deprovision"))
     }
 

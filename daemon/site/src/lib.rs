@@ -22,5 +22,6 @@ pub mod next_step;
 pub mod node;
 pub mod passphrases;
 pub mod recovery;
+pub mod reseal;
 pub mod service;
 pub mod unlocking;

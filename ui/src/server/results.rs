@@ -31,6 +31,17 @@ impl Results {
         *self.message.lock() = Some(Block::alert(tone, text));
     }
 
+    /// Tells that a change is done, or that it waits for other people.
+    pub fn tell_outcome(&self, about: &str, accepted: &Accepted) {
+        match accepted {
+            Accepted::Waiting { have, need, .. } => {
+                let text = t!("page-done-waits", about = about, have = *have, need = *need);
+                self.tell(Tone::Info, text);
+            }
+            _ => self.tell(Tone::Good, t!("page-done", about = about)),
+        }
+    }
+
     /// Shows the result on the page at this address.
     pub fn show_at(&self, address: &str) {
         let path = address.split('#').next().unwrap_or_default();
@@ -56,15 +67,7 @@ impl WebUi {
     pub async fn write_if(&self, change: Change) -> Result<Accepted, Failure> {
         let about = change.about.clone();
         let accepted = self.client.write_if(change).await?;
-        match &accepted {
-            Accepted::Waiting { have, need, .. } => {
-                self.results.tell(
-                    Tone::Info,
-                    t!("page-done-waits", about = about, have = *have, need = *need),
-                );
-            }
-            _ => self.results.tell(Tone::Good, t!("page-done", about = about)),
-        }
+        self.results.tell_outcome(&about, &accepted);
         Ok(accepted)
     }
 

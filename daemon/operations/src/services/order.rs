@@ -1,7 +1,28 @@
-//! Orders of services: the steps of customers and providers, and what waits for a provider.
+//! Orders of services. The rules of each step are here:
+//!
+//! | step | by | rules |
+//! |---|---|---|
+//! | place | customer | [`customer::OrderSpec::place`], and [`request`] for the parameters |
+//! | change | customer | [`customer::OrderSpec::step`] |
+//! | approve, refuse | provider | [`Found::approve`], [`Found::decline`] |
+//! | provide, stop, clear | provider | [`Due::of`] says what is next, and [`fulfil`] does it |
+//! | withdraw, give notice, release the data | either | [`ending`] |
+//! | report usage | provider | [`report_usage`] |
+//!
+//! Command line, web interface and portal all call these. The log then decides, in
+//! `raft/machine/src`:
+//!
+//! - `command/order.rs`: `placed` checks a new order. `after` is the table of the steps that each
+//!   state allows. `ending` computes the notice period.
+//! - `command/order/ties.rs`: the order's workload, and parties that are excluded.
+//! - `command/order/meter.rs`: usage and monthly statements.
+//! - `authority.rs`: the role that a step needs.
+//!
+//! The log cannot read requests and access data: see [`sealed`] and [`key`].
 
 pub mod customer;
 pub mod delivery;
+pub mod ending;
 pub mod fulfil;
 mod jobs;
 pub mod key;
@@ -17,10 +38,13 @@ use std::sync::Arc;
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client, from_resource, now};
 use verbund_identity::Precondition;
-use verbund_model::catalogue::{OfferVersion, Order, OrderName, OrderState, OrderStep, SealedPart};
+use verbund_model::catalogue::{
+    Decimal, OfferVersion, Order, OrderName, OrderState, OrderStep, SealedPart,
+};
+use verbund_model::local::Month;
 use verbund_model::resource::{Incident, Millis, OrganisationKey};
 use verbund_model::view::{Kind, Resource};
-use verbund_model::{Accepted, Command, OrgName, PlanName};
+use verbund_model::{Accepted, Command, OrgName, PlanName, UnitName};
 use verbund_texts::{listed, t, utc};
 
 use crate::cache::lists::Lists;
@@ -41,10 +65,13 @@ impl Found {
         Ok(Self { order: from_resource(resource)?, version: resource.metadata.resource_version })
     }
 
+    pub async fn find(client: &Client, name: &OrderName) -> Result<Option<Self>, Failure> {
+        client.get(Kind::Order, name.as_str()).await?.map(|read| Self::of(&read.value)).transpose()
+    }
+
     /// Fails if there is no such order.
     pub async fn read(client: &Client, name: &OrderName) -> Result<Self, Failure> {
-        let read = client.get(Kind::Order, name.as_str()).await?;
-        Self::of(&read.ok_or_else(|| resource::none(Kind::Order, name.as_str()))?.value)
+        Self::find(client, name).await?.ok_or_else(|| resource::none(Kind::Order, name.as_str()))
     }
 
     /// Returns a step that the log refuses if the order has changed. So nobody approves a change
@@ -58,7 +85,7 @@ impl Found {
     }
 
     /// Takes a step, so that another one can follow.
-    pub async fn take(&mut self, client: &Client, step: OrderStep) -> Result<Accepted, Failure> {
+    async fn take(&mut self, client: &Client, step: OrderStep) -> Result<Accepted, Failure> {
         let accepted = client.write_if(self.step(step)).await?;
         if let Accepted::Changed { version } = accepted {
             self.version = version;
@@ -66,9 +93,19 @@ impl Found {
         Ok(accepted)
     }
 
-    /// Returns the step with which the provider says no in the order's state.
+    /// Approves the order, or the change that its customer wants.
     #[must_use]
-    pub fn declining(&self, reason: String) -> OrderStep {
+    pub fn approve(&self) -> Change {
+        self.step(OrderStep::Approve {})
+    }
+
+    /// Refuses the order or its change. An order that is already approved fails instead.
+    #[must_use]
+    pub fn decline(&self, reason: String) -> Change {
+        self.step(self.declining(reason))
+    }
+
+    fn declining(&self, reason: String) -> OrderStep {
         match self.order.state {
             OrderState::Providing => OrderStep::Fail { reason },
             _ => OrderStep::Refuse { reason },
@@ -98,9 +135,19 @@ pub fn state_word(state: OrderState) -> String {
     }
 }
 
-/// Returns a step with its description.
+/// Reports the quantity of a unit that an order has used. `None` is the running month.
 #[must_use]
-pub fn change(name: &OrderName, step: OrderStep) -> Change {
+pub fn report_usage(
+    name: &OrderName,
+    unit: UnitName,
+    quantity: Decimal,
+    month: Option<Month>,
+) -> Change {
+    change(name, OrderStep::Usage { unit, quantity, month })
+}
+
+/// Returns a step with its description.
+fn change(name: &OrderName, step: OrderStep) -> Change {
     let about = t!("about-order", order = name.as_str(), step = step_word(&step));
     Change { about, command: Command::Order { name: name.clone(), step }, precondition: None }
 }

@@ -1,24 +1,25 @@
-//! Registers clusters with their agents, and changes the description of existing ones. Registering
+//! Clusters: registering them with their agents, changing, cordoning and removing them. Registering
 //! also sets what it requires: the user's role and the facts of the site.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
 use verbund_agent::Enrolment;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, from_resource, read_all};
+use verbund_client::{Change, Client, from_resource, read_all};
 use verbund_identity::key_id;
 use verbund_keys::{KeyFile, Passphrase};
 use verbund_model::resource::{
-    API_NETWORK, Address, ApiKind, Cluster, ClusterSpec, Confidentiality, Coordinates, KeyOwner,
-    Network, Node, NodeStanding, Operator, RegisteredKey, RoleBinding, Schutzbedarf, Site,
-    SiteFacts, Stage, UserRole, Zone,
+    API_NETWORK, Address, ApiKind, Cluster, ClusterAddresses, ClusterSpec, Confidentiality,
+    Coordinates, KeyOwner, Network, Node, NodeStanding, Operator, RegisteredKey, RoleBinding,
+    Schutzbedarf, Site, SiteFacts, Stage, UserRole, Zone,
 };
 use verbund_model::view::Kind;
-use verbund_model::{Accepted, ClusterName, Command, PublicKey, SiteName};
+use verbund_model::{Accepted, ClusterName, Command, PublicKey, SiteName, WrittenResource};
 use verbund_texts::t;
 
-use crate::changes::bind_role;
+use crate::changes::{bind_role, change};
 use crate::key_cost::passphrase_cost;
 use crate::shell::quoted;
 
@@ -183,6 +184,35 @@ pub async fn register(
     enrolment.replace(&directory).map_err(|error| Failure::new(error.to_string()))?;
     let agent = Enrolled { agents: enrolment.addresses, directory, has_key: true };
     Ok(Added { about, accepted, agent: Some(agent) })
+}
+
+/// Stops placing workloads on a cluster, or allows it again.
+#[must_use]
+pub fn cordon(name: ClusterName, cordoned: bool) -> Change {
+    let cluster = name.to_string();
+    let about = if cordoned {
+        t!("about-cordon", cluster = cluster)
+    } else {
+        t!("about-uncordon", cluster = cluster)
+    };
+    change(about, Command::CordonCluster { name, cordoned })
+}
+
+/// Replaces the addresses at which a cluster is reached from each network.
+#[must_use]
+pub fn set_addresses(name: ClusterName, addresses: Vec<(Network, IpAddr)>) -> Change {
+    let about = t!("about-cluster-addresses", cluster = name.to_string());
+    let mut all = ClusterAddresses { cluster: name, addresses: BTreeMap::new() };
+    for (network, address) in addresses {
+        all.addresses.entry(network).or_default().insert(address);
+    }
+    change(about, Command::Apply { resource: WrittenResource::ClusterAddresses(all) })
+}
+
+/// Removes a cluster, and ends the access of its agent.
+#[must_use]
+pub fn remove(name: ClusterName) -> Change {
+    change(t!("about-remove-cluster", cluster = name.to_string()), Command::RemoveCluster { name })
 }
 
 /// An agent whose enrolment was written.

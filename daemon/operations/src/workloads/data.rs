@@ -1,4 +1,6 @@
-//! The data that a workload has on clusters.
+//! The data that a workload has on clusters. [`clearing`] deletes what it left behind.
+
+pub mod clearing;
 
 use verbund_agent_core::{DataObject, Question, WorkloadData};
 use verbund_api::ProblemKind;
@@ -13,14 +15,7 @@ pub type CopyData = CopyFound<WorkloadData>;
 /// Returns the workload's data on each cluster where it may have left some. Fails with a translated
 /// message if that is not known.
 pub async fn everywhere(client: &Client, workload: &WorkloadName) -> Result<Vec<CopyData>, String> {
-    match client.ask_agents::<WorkloadData>(&Question::Data(workload.clone()), None).await {
-        Ok(Ok(answers)) => Ok(answers.copies),
-        Ok(Err(error)) if error.kind() == Some(ProblemKind::NoSuchPath) => {
-            Err(t!("data-older-daemon"))
-        }
-        Ok(Err(error)) => Err(error.to_string()),
-        Err(failure) => Err(failure.to_string()),
-    }
+    Ok(ask(client, workload, None).await?.copies)
 }
 
 /// Returns the workload's data on one cluster, if there is any. Fails with a translated message if
@@ -30,9 +25,16 @@ pub async fn at(
     workload: &WorkloadName,
     cluster: &ClusterName,
 ) -> Result<Option<WorkloadData>, String> {
-    match client.ask_agents::<WorkloadData>(&Question::Data(workload.clone()), Some(cluster)).await
-    {
-        Ok(Ok(answers)) => taken(answers),
+    taken(ask(client, workload, Some(cluster)).await?)
+}
+
+async fn ask(
+    client: &Client,
+    workload: &WorkloadName,
+    cluster: Option<&ClusterName>,
+) -> Result<Answers<WorkloadData>, String> {
+    match client.ask_agents(&Question::Data(workload.clone()), cluster).await {
+        Ok(Ok(answers)) => Ok(answers),
         Ok(Err(error)) if error.kind() == Some(ProblemKind::NoSuchPath) => {
             Err(t!("data-older-daemon"))
         }

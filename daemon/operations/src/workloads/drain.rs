@@ -1,7 +1,19 @@
 //! Draining a cluster before maintenance, and bringing back what ran there.
 //!
 //! [`preview`] returns where each copy goes, and which ones stay and why. [`submit`] plans each
-//! copy again when its turn comes, so that an interrupted drain can continue.
+//! copy again when its turn comes, so that an interrupted drain can continue. The rules are here:
+//!
+//! | question | rules |
+//! |---|---|
+//! | In which order do copies move? | `Survey::copies`, [`Course`] |
+//! | Where does a copy go? | `Survey::way` asks the planner |
+//! | Why does a copy stay? | `Survey::plan`, [`Obstacle`]; for volumes, `objection` in `moving` |
+//! | How does a standby or a parallel copy move? | `narrowing` |
+//! | What comes back afterwards? | [`moved_away`], [`bring_back`] |
+//!
+//! The log has no command for a drain. It decides each step, in `raft/machine/src/command`:
+//! `cluster.rs` cordons, `moves.rs` moves, and `planning.rs` opens the change for each move. The
+//! rules for a place are in `raft/planner/src/rule.rs`.
 
 mod moving;
 mod narrowing;

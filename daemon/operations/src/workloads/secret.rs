@@ -1,9 +1,10 @@
 //! Secrets of workloads, sealed here for the sites that may run them. No unencrypted value leaves
-//! this process.
+//! this process. [`setting`] has the rules by which a person sets one.
 
 pub(crate) mod among;
 pub mod manifests;
 pub mod recipients;
+pub mod setting;
 pub mod values;
 
 use verbund_client::failure::Failure;
@@ -28,6 +29,26 @@ pub async fn find(
         return Ok(None);
     };
     Ok(Some((read.value.metadata.resource_version, from_resource(&read.value)?)))
+}
+
+/// Like [`find`]. Fails if the secret does not exist.
+pub async fn existing(
+    client: &Client,
+    workload: &WorkloadName,
+    name: &SecretName,
+) -> Result<(u64, SealedSecret), Failure> {
+    let found = find(client, workload, name).await?;
+    found.ok_or_else(|| crate::resource::none(Kind::Secret, &format!("{workload}.{name}")))
+}
+
+/// Deletes a secret. The log refuses if it does not exist.
+#[must_use]
+pub fn delete(workload: WorkloadName, name: SecretName) -> Change {
+    Change {
+        about: t!("about-delete-secret", secret = format!("{workload}.{name}")),
+        command: Command::DeleteSecret { workload, name },
+        precondition: Some(Precondition::Exists),
+    }
 }
 
 /// Returns all sites, including excluded ones.

@@ -1,7 +1,63 @@
-//! Incidents that wait for a person's decision.
+//! Changes and incidents: opening and closing them, and the decisions that incidents wait for.
 
-use verbund_model::view::Resource;
+use verbund_client::failure::Failure;
+use verbund_client::{Change, Client};
+use verbund_model::catalogue::Order;
+use verbund_model::view::{Kind, Resource};
+use verbund_model::{Command, OrgName, TicketName, WorkloadName};
 use verbund_texts::t;
+
+use crate::cache::lists::Lists as _;
+use crate::changes::change;
+
+#[must_use]
+pub fn open_change(name: TicketName, workload: WorkloadName, description: String) -> Change {
+    let about = t!("about-open-change", name = name.as_str());
+    change(about, Command::OpenChange { name, workload, description })
+}
+
+#[must_use]
+pub fn close_change(name: TicketName, review: String) -> Change {
+    change(t!("about-close-change", name = name.as_str()), Command::CloseChange { name, review })
+}
+
+/// Reports an incident of a workload or an order. Without `customer`, the author reports as the
+/// customer if their organisation placed the order, and otherwise as the operator.
+pub async fn open_incident(
+    client: &Client,
+    name: TicketName,
+    workload: WorkloadName,
+    reason: String,
+    customer: Option<OrgName>,
+) -> Result<Change, Failure> {
+    let customer = match customer {
+        Some(named) => Some(named),
+        None => ordered_by_author(client, &workload).await?,
+    };
+
+    let about = t!("about-open-incident", name = name.as_str());
+    Ok(change(about, Command::OpenIncident { name, workload, reason, customer }))
+}
+
+/// Returns the author's organisation if it is the customer of the order with this name.
+async fn ordered_by_author(
+    client: &Client,
+    name: &WorkloadName,
+) -> Result<Option<OrgName>, Failure> {
+    match client.named::<Order>(Kind::Order, name.as_str()).await {
+        Ok(Some(order)) => Ok(client.own_organisation().await.filter(|own| *own == order.customer)),
+        Err(failure) if failure.kind().is_some_and(|kind| kind.status().is_server_error()) => {
+            Err(failure)
+        }
+        // A site of an earlier release does not know orders.
+        Ok(None) | Err(_) => Ok(None),
+    }
+}
+
+#[must_use]
+pub fn close_incident(name: TicketName) -> Change {
+    change(t!("about-close-incident", name = name.as_str()), Command::CloseIncident { name })
+}
 
 pub fn is_open(incident: &Resource) -> bool {
     incident.status["resolved"] == false

@@ -3,11 +3,13 @@
 
 use serde::Serialize;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, from_resource};
+use verbund_client::{Change, Client, from_resource};
 use verbund_model::resource::{Cluster, CopyPhase, CopyRole, Millis, Placement, Presence};
 use verbund_model::view::Kind;
-use verbund_model::{ClusterName, SiteName, WorkloadName};
+use verbund_model::{ClusterName, Command, SiteName, WorkloadName};
 use verbund_texts::{local, local_of, t};
+
+use crate::changes::change;
 
 /// A copy that is being stopped, without confirmation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -59,7 +61,14 @@ async fn lost(
     Ok(presence.lost.then_some((site, read.value.metadata.changed)))
 }
 
-/// Returns the command with which a person confirms that a copy has stopped.
+/// Confirms that the copy of this epoch has stopped, so that the workload may start elsewhere.
+#[must_use]
+pub fn confirm_stopped(workload: WorkloadName, cluster: ClusterName, epoch: u64) -> Change {
+    let about = t!("about-fence", workload = workload.to_string(), cluster = cluster.to_string());
+    change(about, Command::ConfirmFence { workload, cluster, epoch })
+}
+
+/// Returns the command line with which a person confirms that a copy has stopped.
 #[must_use]
 pub fn confirmation(workload: &WorkloadName, cluster: &ClusterName, epoch: u64) -> String {
     format!("verbund cluster confirm-stopped {workload} --cluster {cluster} --epoch {epoch}")

@@ -11,7 +11,7 @@ use verbund_model::CatalogueName;
 use verbund_model::catalogue::MonthlyStatement;
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::services::catalogue::Entry;
-use verbund_operations::services::catalogue::facts::Known;
+use verbund_operations::services::catalogue::facts::FactSources;
 use verbund_operations::services::order::{Found, statement};
 use verbund_texts::t;
 use verbund_view::focus;
@@ -72,7 +72,7 @@ impl Listed {
 }
 
 /// Returns `None` for an entry that portals do not show.
-fn shown(call: &Call, known: &Known, entry: Entry) -> Option<Service> {
+fn shown(call: &Call, known: &FactSources, entry: Entry) -> Option<Service> {
     let offer =
         entry.offer.as_deref().filter(|offer| call.shows(offer) && known.is_offered(&entry))?;
     Some(Service { facts: known.of(&entry, offer), offer: offer.clone(), name: entry.name })
@@ -81,7 +81,7 @@ fn shown(call: &Call, known: &Known, entry: Entry) -> Option<Service> {
 pub async fn services(call: Arc<Call>) -> Result<Reply, Failure> {
     let (listed, known) = (
         Listed::read(&call, Kind::CatalogueEntry).await?,
-        Known::read(&call.portal.mirror, None).await?,
+        FactSources::read(&call.portal.mirror, None).await?,
     );
     let entries = listed.resources.iter().map(from_resource).collect::<Result<Vec<Entry>, _>>()?;
     Ok(listed.reply(entries.into_iter().filter_map(|entry| shown(&call, &known, entry)).collect()))
@@ -91,7 +91,7 @@ pub async fn service(call: Arc<Call>) -> Result<Reply, Failure> {
     let name: CatalogueName = call.name()?;
     let read =
         call.client().get(Kind::CatalogueEntry, name.as_str()).await?.ok_or_else(not_found)?;
-    let known = Known::read(&call.portal.mirror, Some(&name)).await?;
+    let known = FactSources::read(&call.portal.mirror, Some(&name)).await?;
     let service = shown(&call, &known, from_resource(&read.value)?).ok_or_else(not_found)?;
     Ok(Reply::json(StatusCode::OK, &service).at(read.index))
 }

@@ -5,13 +5,13 @@ use std::sync::Arc;
 use http::StatusCode;
 use verbund_api::ProblemKind;
 use verbund_client::failure::Failure;
-use verbund_client::now;
 use verbund_model::catalogue::{OrderName, OrderStep};
 use verbund_model::view::Kind;
-use verbund_operations::services::order;
-use verbund_operations::services::order::customer::OrderSpec;
+use verbund_operations::action::Loss;
+use verbund_operations::services::order::customer::{IfAbandoned, OrderSpec, Patch, Placing};
+use verbund_operations::services::order::ending::{self, Request};
 use verbund_operations::services::order::key::OrderKeys;
-use verbund_operations::services::order::{Due, Found, fulfil};
+use verbund_operations::services::order::{Found, fulfil};
 use verbund_texts::t;
 
 use super::wire::{NewOrder, Order, OrderPatch, Provided, Reason, StepQuery, Usage};
@@ -48,29 +48,27 @@ pub async fn place(call: Arc<Call>) -> Result<Reply, Failure> {
     }
 
     let keys = OrderKeys::open(client).await?;
-    if client.get(Kind::Order, name.as_str()).await?.is_none() {
-        let step = spec.step(client, &keys, &name, None).await.map_err(hidden)?;
-        match client
-            .write_if(step.ok_or_else(|| Failure::internal("a new order has no step"))?)
-            .await
-        {
+    let there = match spec.place(client, &keys, &name, IfAbandoned::Keep).await.map_err(hidden)? {
+        Placing::Exists(order) => *order,
+        Placing::New(step) => match client.write_if(*step).await {
             Ok(_) => return show(&call, &name, StatusCode::CREATED).await,
             // The same request may have arrived twice at once.
-            Err(failure) if failure.kind() == Some(ProblemKind::AlreadyExists) => {}
+            Err(failure) if failure.kind() == Some(ProblemKind::AlreadyExists) => {
+                Found::find(client, &name).await?.ok_or_else(|| name_taken(&name))?.order
+            }
             Err(failure) => return Err(failure),
-        }
-    }
+        },
+    };
 
-    let there = client
-        .get(Kind::Order, name.as_str())
-        .await?
-        .map(|read| Found::of(&read.value))
-        .transpose()?;
-    if there.is_some_and(|found| spec.is_that_of(&found.order, &keys)) {
+    if spec.is_that_of(&there, &keys) {
         return show(&call, &name, StatusCode::OK).await;
     }
-    Err(Failure::new(t!("portal-name-taken", name = name.as_str()))
-        .of_kind(ProblemKind::AlreadyExists))
+    Err(name_taken(&name))
+}
+
+pub fn name_taken(name: &impl ToString) -> Failure {
+    Failure::new(t!("portal-name-taken", name = name.to_string()))
+        .of_kind(ProblemKind::AlreadyExists)
 }
 
 /// Makes drafts look like entries that do not exist.
@@ -86,26 +84,10 @@ async fn seen(call: &Call, name: &OrderName) -> Result<Found, Failure> {
 
 pub async fn change(call: Arc<Call>) -> Result<Reply, Failure> {
     let name: &OrderName = &call.name()?;
-    let patch: OrderPatch = call.json()?;
+    let OrderPatch { version, plan, consent, request } = call.json()?;
     let (found, keys) = (seen(&call, name).await?, OrderKeys::open(call.client()).await?);
-    let (order, (version, plan, request)) = (&found.order, order::latest(&found.order));
-    // A request that arrives late must not place a withdrawn order again.
-    if order.state.is_final() {
-        return Err(Failure::new(t!("order-has-ended", order = name.as_str()))
-            .of_kind(ProblemKind::Conflict));
-    }
 
-    let request = patch.request.or_else(|| keys.request(order, request));
-    let spec = OrderSpec {
-        customer: Some(order.customer.clone()),
-        entry: order.entry.clone(),
-        version: patch.version.or_else(|| Some(version.clone())),
-        plan: patch.plan.unwrap_or_else(|| plan.clone()),
-        consent: patch.consent.unwrap_or_else(|| order.consent.clone()),
-        request: request.ok_or_else(|| {
-            Failure::new(t!("portal-request-needed")).of_kind(ProblemKind::Conflict)
-        })?,
-    };
+    let spec = OrderSpec::patched(&found.order, &keys, Patch { version, plan, consent, request })?;
     if !call.shows_version(&spec.entry, spec.version.as_ref()).await {
         return Err(not_found());
     }
@@ -139,20 +121,30 @@ pub const STEPS: [(&str, ReadStep); 8] = [
 
 pub async fn step(call: Arc<Call>, read: ReadStep) -> Result<Reply, Failure> {
     let name: &OrderName = &call.name()?;
-    let mut step = read(&call)?;
+    let step = read(&call)?;
     let access =
         if matches!(step, OrderStep::Provided {}) { call.json::<Provided>()?.access } else { None };
 
-    let mut found = seen(&call, name).await?;
-    if let OrderStep::Refuse { reason } = step {
-        step = found.declining(reason);
-    }
-    if let Some(access) = &access {
-        fulfil::set_access(call.client(), &mut found, access).await?;
-    }
-    // A provider may also replace the access data of a running service.
-    if access.is_none() || Due::of(&found.order, now()) == Some(Due::Providing) {
-        found.take(call.client(), step).await?;
+    let (client, mut found) = (call.client(), seen(&call, name).await?);
+    match step {
+        OrderStep::Approve {} => client.write_if(found.approve()).await.map(drop)?,
+        OrderStep::Refuse { reason } => client.write_if(found.decline(reason)).await.map(drop)?,
+        OrderStep::Provided {} => {
+            fulfil::provided(client, &mut found, access.as_ref()).await.map(drop)?
+        }
+        OrderStep::End {} => end(&call, &found, Request::End).await?,
+        OrderStep::Terminate { reason } => {
+            end(&call, &found, Request::Terminate { reason }).await?
+        }
+        OrderStep::ReleaseData {} => end(&call, &found, Request::ReleaseData).await?,
+        other => client.write_if(found.step(other)).await.map(drop)?,
     }
     show(&call, name, StatusCode::OK).await
+}
+
+/// Ends an order. A client that calls `release-data` accepts the loss by doing so.
+async fn end(call: &Call, found: &Found, request: Request) -> Result<(), Failure> {
+    let preview = ending::preview(&found.order, request)?;
+    ending::submit(call.client(), &preview, Some(found.version), &[Loss::DataLoss]).await?;
+    Ok(())
 }

@@ -3,16 +3,15 @@
 use std::sync::Arc;
 
 use http::StatusCode;
-use verbund_api::ProblemKind;
 use verbund_client::failure::Failure;
 use verbund_model::catalogue::Order;
 use verbund_model::view::{Kind, Resource};
-use verbund_model::{Command, OrgName, TicketName};
-use verbund_operations::cache::lists::Lists as _;
+use verbund_model::{OrgName, TicketName};
 use verbund_operations::cache::mirror::Mirror;
-use verbund_texts::t;
+use verbund_operations::workloads::ticket;
 
 use super::lists::Listed;
+use super::orders::name_taken;
 use super::wire::{CloseQuery, NewTicket, Ticket};
 use crate::exchange::{Call, Reply, not_found};
 
@@ -76,26 +75,14 @@ pub async fn open(call: Arc<Call>, kind: Kind) -> Result<Reply, Failure> {
         {
             return show(&call, kind, &name, StatusCode::OK).await;
         }
-        return Err(Failure::new(t!("portal-name-taken", name = name.as_str()))
-            .of_kind(ProblemKind::AlreadyExists));
+        return Err(name_taken(&name));
     }
 
-    let (about, command) = if kind == Kind::Incident {
-        let order = client.named::<Order>(Kind::Order, workload.as_str()).await?;
-        let customer = order
-            .map(|order| order.customer.clone())
-            .filter(|customer| *customer == call.caller.organisation);
-        (
-            t!("about-open-incident", name = name.as_str()),
-            Command::OpenIncident { name: name.clone(), workload, reason: text, customer },
-        )
-    } else {
-        (
-            t!("about-open-change", name = name.as_str()),
-            Command::OpenChange { name: name.clone(), workload, description: text },
-        )
+    let opening = match kind {
+        Kind::Incident => ticket::open_incident(client, name.clone(), workload, text, None).await?,
+        _ => ticket::open_change(name.clone(), workload, text),
     };
-    client.write(about, command).await?;
+    client.write_if(opening).await?;
     show(&call, kind, &name, StatusCode::CREATED).await
 }
 
@@ -104,17 +91,11 @@ pub async fn close(call: Arc<Call>, kind: Kind) -> Result<Reply, Failure> {
     let review = call.query::<CloseQuery>()?.review.unwrap_or_default();
     let read = call.client().get(kind, name.as_str()).await?.ok_or_else(not_found)?;
     shown(&call, &read.value).await?.ok_or_else(not_found)?;
-    let (about, command) = if kind == Kind::Incident {
-        (
-            t!("about-close-incident", name = name.as_str()),
-            Command::CloseIncident { name: name.clone() },
-        )
-    } else {
-        (
-            t!("about-close-change", name = name.as_str()),
-            Command::CloseChange { name: name.clone(), review },
-        )
+
+    let closing = match kind {
+        Kind::Incident => ticket::close_incident(name.clone()),
+        _ => ticket::close_change(name.clone(), review),
     };
-    call.client().write(about, command).await?;
+    call.client().write_if(closing).await?;
     show(&call, kind, &name, StatusCode::OK).await
 }

@@ -134,6 +134,7 @@ order-access = Zugangsdaten
 order-stays-sealed = Angaben und Zugangsdaten bleiben versiegelt: { $reason }
 order-access-form = schreiben Sie Namen mit ihren Werten, je einen pro Zeile, etwa „host: db.example“
 order-interrupted = abgebrochen; derselbe Befehl setzt die Arbeit fort
+order-release-means = Der Anbieter löscht alle Daten der Bestellung { $order }. Das lässt sich nicht rückgängig machen.
 order-release-hint = Um die Daten sofort löschen zu lassen: verbund delete order { $order } --accept data-loss
 confirm-reject-order = Die Bestellung { $order } oder ihre Änderung ablehnen? Alle Mitglieder können die Begründung lesen.
 confirm-end-order = Die Bestellung { $order } beenden? Das lässt sich nicht zurücknehmen.

@@ -134,6 +134,7 @@ order-access = Access data
 order-stays-sealed = Request and access data stay sealed: { $reason }
 order-access-form = write names with their values, one per line, such as "host: db.example"
 order-interrupted = interrupted; the same command continues the work
+order-release-means = The provider deletes all data of order { $order }. This cannot be undone.
 order-release-hint = To have the data deleted now: verbund delete order { $order } --accept data-loss
 confirm-reject-order = Refuse order { $order }, or its change? Every member can read the reason.
 confirm-end-order = End order { $order }? This cannot be undone.

@@ -4,17 +4,13 @@ use clap::Args;
 use clap_complete::ArgValueCandidates;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Change, say};
-use verbund_identity::Precondition;
+use verbund_client::say;
 use verbund_model::view::Kind;
-use verbund_model::{Command, OrgName, WorkloadName};
-use verbund_operations::action::Loss;
-use verbund_operations::changes::change;
+use verbund_model::{OrgName, WorkloadName};
+use verbund_operations::action::{Loss, Risk as _};
 use verbund_operations::documents::prefix::HashPrefix;
 use verbund_operations::documents::values;
 use verbund_operations::resource::{by_prefix, deletion, is_digest};
-use verbund_operations::workloads::placing;
-use verbund_operations::workloads::silence::Silences;
 use verbund_texts::t;
 
 use super::get::{Filter, full_name};
@@ -58,22 +54,11 @@ pub async fn run(app: &App, delete: Delete) -> Result<Exit, Failure> {
     } else {
         full_name(delete.kind, &delete.name, &owner)
     };
-    let what = format!("{}/{name}", delete.kind.plural());
-    let command = deletion(delete.kind, &name)?;
 
-    if let Command::DeleteWorkload { name } = &command
-        && let Some(placement) = placing::placement(&client, name).await?
-        && !placement.copies.is_empty()
-    {
-        let copies = placing::line(&placement, &Silences::ask(&client).await);
-        say(&t!("delete-runs", workload = name.to_string(), copies = copies));
-    }
-    if let Command::DeleteCatalogueEntry { name } = &command {
-        order::warn_of_orders(&client, name).await;
-    }
+    let preview = deletion::preview(&client, delete.kind, &name).await?;
+    preview.risks.iter().for_each(|risk| say(&risk.text()));
+    app.confirm(&t!("confirm-delete", what = preview.what.as_str()), delete.confirm.yes)?;
 
-    app.confirm(&t!("confirm-delete", what = what.as_str()), delete.confirm.yes)?;
-    let about = t!("about-delete", what = what);
-    let precondition = delete.resource_version.map(Precondition::Version);
-    app.change(&client, Change { precondition, ..change(about, command) }).await
+    let accepted = deletion::submit(&client, &preview, delete.resource_version, &delete.accept);
+    app.tell(&preview.about(), &accepted.await?, None)
 }

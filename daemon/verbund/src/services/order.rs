@@ -1,5 +1,5 @@
 //! The steps of an order: `verbund order`, `approve order`, `reject order`, `delete order` and
-//! `create order-key`.
+//! `create order-key`. The rules are in [`verbund_operations::services::order`].
 
 pub mod show;
 
@@ -10,14 +10,12 @@ use serde_json::{Value, json};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, now, say};
-use verbund_model::catalogue::{Decimal, Order, OrderName, OrderState, OrderStep};
+use verbund_model::UnitName;
+use verbund_model::catalogue::{Decimal, OrderName};
 use verbund_model::local::Month;
-use verbund_model::view::Kind;
-use verbund_model::{CatalogueName, UnitName};
 use verbund_operations::action::Loss;
-use verbund_operations::cache::lists::Lists as _;
-use verbund_operations::services::catalogue;
 use verbund_operations::services::order::delivery::Delivery;
+use verbund_operations::services::order::ending::{self, Effect, Request};
 use verbund_operations::services::order::fulfil::{self, Progress, Provider};
 use verbund_operations::services::order::sealed::Access;
 use verbund_operations::services::order::{self, Due, Found, key};
@@ -84,18 +82,11 @@ pub async fn run(app: &App, command: OrderCommand) -> Result<Exit, Failure> {
         OrderCommand::Serve { file } => serve(app, &file).await,
         OrderCommand::Fulfil(options) => fulfil(app, &client, options).await,
         OrderCommand::Report { name, unit, quantity, month } => {
-            app.change(&client, order::change(&name, OrderStep::Usage { unit, quantity, month }))
-                .await
+            app.change(&client, order::report_usage(&name, unit, quantity, month)).await
         }
         OrderCommand::Terminate(Declining { name, reason, confirm }) => {
-            give_notice(
-                app,
-                &client,
-                Found::read(&client, &name).await?,
-                OrderStep::Terminate { reason },
-                confirm.yes,
-            )
-            .await
+            let found = Found::read(&client, &name).await?;
+            give_notice(app, &client, &found, Request::Terminate { reason }, confirm.yes).await
         }
     }
 }
@@ -116,7 +107,7 @@ pub async fn approve_order(app: &App, args: ApproveOrder) -> Result<Exit, Failur
     let found = Found::read(&client, &name).await?;
     say(&show::summary(&client, &found.order).await);
     app.confirm(&t!("confirm-approve"), confirm.yes)?;
-    app.change(&client, found.step(OrderStep::Approve {})).await
+    app.change(&client, found.approve()).await
 }
 
 /// `create order-key`
@@ -146,7 +137,7 @@ pub async fn reject_order(
 
     let found = Found::read(&client, &name).await?;
     app.confirm(&t!("confirm-reject-order", order = name.as_str()), confirm.yes)?;
-    app.change(&client, found.step(found.declining(reason))).await
+    app.change(&client, found.decline(reason)).await
 }
 
 /// Withdraws an order or gives notice. Retained data is released only if the user accepts its loss.
@@ -155,49 +146,36 @@ pub async fn delete(app: &App, client: &Client, delete: Delete) -> Result<Exit, 
     let mut found = Found::read(client, &name.parse()?).await?;
     found.version = delete.resource_version.unwrap_or(found.version);
     if !delete.accept.contains(&Loss::DataLoss) {
-        return give_notice(app, client, found, OrderStep::End {}, yes).await;
+        return give_notice(app, client, &found, Request::End, yes).await;
     }
-    if found.order.serves(now()) {
-        return Err(Failure::new(t!("order-still-runs", order = name.as_str())));
-    }
-    app.confirm(&t!("confirm-release-data", order = name.as_str()), yes)?;
-    app.change(client, found.step(OrderStep::ReleaseData {})).await
-}
 
-/// Says how many orders continue without an entry that is about to be deleted.
-pub async fn warn_of_orders(client: &Client, entry: &CatalogueName) {
-    let is_open = |order: &Order| !order.state.is_final();
-    // A site of an earlier release does not know orders.
-    let open = client
-        .selected(Kind::Order, &format!("spec.entry={entry}"), is_open)
-        .await
-        .unwrap_or_default();
-    if !open.is_empty() {
-        say(&t!("order-entry-has-orders", count = open.len()));
-    }
+    let preview = ending::preview(&found.order, Request::ReleaseData)?;
+    app.confirm(&t!("confirm-release-data", order = name), yes)?;
+    let accepted = ending::submit(client, &preview, Some(found.version), &delete.accept).await?;
+    app.tell(preview.about(), &accepted, None)
 }
 
 /// Ends an order, and says when its service stops.
 async fn give_notice(
     app: &App,
     client: &Client,
-    found: Found,
-    step: OrderStep,
+    Found { order, version }: &Found,
+    request: Request,
     yes: bool,
 ) -> Result<Exit, Failure> {
-    let order = &found.order;
-    if order.state == OrderState::Active && !order.provider_excluded {
-        let (_, offer) = catalogue::offer(client, &order.entry, Some(&order.version)).await?;
-        say(&offers::periods(offer.terms));
+    let preview = ending::preview(order, request)?;
+    if preview.effect == Effect::GivesNotice {
+        say(&offers::periods(ending::terms(client, order).await?));
     }
-    let changes =
-        matches!(order.state, OrderState::Waiting | OrderState::Providing | OrderState::Active)
-            || (order.provider_excluded && !order.state.is_final());
-    app.confirm(&t!("confirm-end-order", order = order.name.as_str()), yes || !changes)?;
-    let exit = app.change(client, found.step(step)).await?;
+    let question = t!("confirm-end-order", order = order.name.as_str());
+    app.confirm(&question, yes || preview.effect == Effect::Nothing)?;
+
+    let accepted = ending::submit(client, &preview, Some(*version), &[]).await?;
+    let exit = app.tell(preview.about(), &accepted, None)?;
+
     let after = Found::read(client, &order.name).await?.order;
     say(&orders::meaning(&after));
-    if after.state == OrderState::Retained && !after.is_over(now()) {
+    if Effect::of(&after, &Request::ReleaseData, now()) == Effect::DeletesData {
         say(&t!("order-release-hint", order = after.name.as_str()));
     }
     Ok(exit)

@@ -1,7 +1,6 @@
 //! `verbund get clusters`, `verbund describe cluster`, `verbund cluster cordon` and `uncordon`:
 //! clusters with the measurements of their agents and their copies of workloads.
 
-use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use clap::{Args, Subcommand};
@@ -9,12 +8,12 @@ use serde_json::json;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
-use verbund_model::resource::{Cluster, ClusterAddresses, CopyRole, Lease, Network, Placement};
+use verbund_model::ClusterName;
+use verbund_model::resource::{Cluster, CopyRole, Lease, Network, Placement};
 use verbund_model::view::{Kind, Resource};
-use verbund_model::{ClusterName, Command, WrittenResource};
-use verbund_operations::changes::{change, cordon};
 use verbund_operations::documents::values;
 use verbund_operations::resource::missing;
+use verbund_operations::workloads::cluster::{cordon, remove, set_addresses};
 use verbund_operations::workloads::placing;
 use verbund_operations::workloads::silence::{self, Silences};
 use verbund_texts::t;
@@ -66,8 +65,7 @@ pub async fn run(app: &App, command: ClusterCommand) -> Result<Exit, Failure> {
         ClusterCommand::Uncordon(uncordon) => super::drain::uncordon(app, uncordon).await,
         ClusterCommand::Remove { name, confirm } => {
             app.confirm(&t!("confirm-remove-cluster", cluster = name.to_string()), confirm.yes)?;
-            let about = t!("about-remove-cluster", cluster = name.to_string());
-            app.change(&client, change(about, Command::RemoveCluster { name })).await
+            app.change(&client, remove(name)).await
         }
     }
 }
@@ -82,19 +80,7 @@ pub struct UpdateCluster {
 }
 
 pub async fn update_cluster(app: &App, args: UpdateCluster) -> Result<Exit, Failure> {
-    let UpdateCluster { name, address } = args;
-    let client = app.client()?;
-
-    let about = t!("about-cluster-addresses", cluster = name.to_string());
-    let mut all = ClusterAddresses { cluster: name, addresses: BTreeMap::new() };
-    for (network, address) in address {
-        all.addresses.entry(network).or_default().insert(address);
-    }
-    app.change(
-        &client,
-        change(about, Command::Apply { resource: WrittenResource::ClusterAddresses(all) }),
-    )
-    .await
+    app.change(&*app.client()?, set_addresses(args.name, args.address)).await
 }
 
 async fn show(app: &App, client: &Client, name: &ClusterName) -> Result<Exit, Failure> {

@@ -6,12 +6,13 @@ use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_model::resource::Consent;
 use verbund_model::view::Kind;
-use verbund_model::{Command, OrgName, SiteName, WorkloadName};
-use verbund_operations::changes::change;
+use verbund_model::{OrgName, SiteName, WorkloadName};
+use verbund_operations::workloads::consent;
 use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::Confirm;
+use crate::resources::get::print_list;
 
 /// `consent`: hidden commands of earlier releases.
 #[derive(Subcommand)]
@@ -27,19 +28,13 @@ pub enum ConsentCommand {
 
 pub async fn run(app: &App, command: ConsentCommand) -> Result<Exit, Failure> {
     let client = app.client()?;
-    let (about, command) = match command {
-        ConsentCommand::List => {
-            return crate::resources::get::print_list(app, &client, Kind::Consent).await;
-        }
+    match command {
+        ConsentCommand::List => print_list(app, &client, Kind::Consent).await,
         ConsentCommand::Withdraw { workload, confirm } => {
             app.confirm(&t!("confirm-withdraw", workload = workload.to_string()), confirm.yes)?;
-            (
-                t!("about-withdraw", workload = workload.to_string()),
-                Command::WithdrawConsent { workload },
-            )
+            app.change(&client, consent::withdraw(workload)).await
         }
-    };
-    app.change(&client, change(about, command)).await
+    }
 }
 
 /// `create consent`
@@ -55,9 +50,6 @@ pub struct CreateConsent {
 
 pub async fn create_consent(app: &App, args: CreateConsent) -> Result<Exit, Failure> {
     let CreateConsent { workload, customer, sites } = args;
-    let client = app.client()?;
-
-    let about = t!("about-consent", workload = workload.to_string());
-    let consent = Consent { customer, workload, sites: sites.into_iter().collect() };
-    app.change(&client, change(about, Command::GiveConsent { consent })).await
+    let given = Consent { customer, workload, sites: sites.into_iter().collect() };
+    app.change(&*app.client()?, consent::give(given)).await
 }

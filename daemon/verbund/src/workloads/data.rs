@@ -1,26 +1,19 @@
 //! `verbund delete data`, and what each cluster still stores of a workload.
 
-use std::time::Duration;
-
 use serde_json::json;
-use verbund_agent_core::{Clearing, DataObject, Question, WorkloadData};
-use verbund_api::wire::Answers;
+use verbund_agent_core::{DataObject, WorkloadData};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, from_resource, say};
-use verbund_model::resource::{CopyPhase, CopyRole, PlacedCopy};
-use verbund_model::view::Kind;
+use verbund_client::say;
 use verbund_model::{ClusterName, WorkloadName};
-use verbund_operations::workloads::data::{CopyData, at, left, named, taken};
-use verbund_operations::workloads::{database, placing, query};
+use verbund_operations::action::{Loss, Risk as _};
+use verbund_operations::workloads::data::clearing::{self, Outcome};
+use verbund_operations::workloads::data::{CopyData, left};
+use verbund_operations::workloads::placing;
 use verbund_texts::{listed, t};
 use verbund_view::Table;
 
 use crate::app::App;
-
-/// How often to check whether the data is gone.
-const POLL_INTERVAL: Duration = Duration::from_secs(1);
-const MAX_POLLS: u32 = 60;
 
 /// Returns a table of the workload's data on each cluster.
 pub fn screen(workload: &WorkloadName, found: &Result<Vec<CopyData>, String>) -> String {
@@ -96,109 +89,28 @@ pub async fn clear(
     yes: bool,
 ) -> Result<Exit, Failure> {
     let client = app.client()?;
-    // A deleted workload may have left data, too.
-    let replication = match client.get(Kind::Workload, workload.as_str()).await? {
-        Some(read) => database::replication(&client, &from_resource(&read.value)?).await?,
-        None => None,
-    };
-    let kept = replication
-        .as_ref()
-        .and_then(|replication| replication.copies.get(cluster))
-        .filter(|copy| copy.kept);
-    let placement = placing::placement(&client, workload).await?;
-    let (name, place) = (workload.to_string(), cluster.to_string());
-    let copy = placement
-        .iter()
-        .flat_map(|placement| &placement.copies)
-        .find(|copy| copy.cluster == *cluster);
-    let is_detached =
-        replication.as_ref().is_some_and(|log| log.serving && log.follower().is_none());
-    if let Some(copy) = copy.filter(|copy| copy.role != CopyRole::Standby || !is_detached) {
-        let role = placing::role(copy.role);
-        return Err(Failure::new(t!(
-            "clear-wanted",
-            workload = name,
-            cluster = place,
-            role = role
-        )));
-    }
-    let unknown = |reason: String| {
-        Failure::new(t!("clear-unknown", cluster = cluster.to_string(), reason = reason))
-    };
-    let Some(data) = at(&client, workload, cluster).await.map_err(unknown)? else {
+    let (name, place) = (workload.as_str(), cluster.as_str());
+    let Some(preview) = clearing::preview(&client, workload, cluster).await? else {
         say(&t!("clear-nothing", workload = name, cluster = place));
         return Ok(Exit::Ok);
     };
-    if copy.is_some() {
-        say(&t!("clear-standby", workload = name.as_str(), cluster = place.as_str()));
-    } else {
-        list_losses(&name, &place, &data);
-    }
-    if kept.is_some() {
-        say(&t!("clear-kept"));
-    }
-    app.confirm(&t!("confirm-clear", workload = name.as_str(), cluster = place.as_str()), yes)?;
-    let epoch = placement.as_ref().map_or(0, |placement| placement.epoch);
-    let clearing = Clearing { workload: workload.clone(), cluster: cluster.clone(), epoch };
-    let answers: Answers<WorkloadData> =
-        query::ask(&client, &Question::Clear(clearing), Some(cluster)).await?;
-    taken(answers).map_err(unknown)?;
-    let gone = is_gone(&client, workload, cluster, copy.is_some()).await;
-    app.output.value(
-        &json!({ "workload": workload, "cluster": cluster, "removed": data, "gone": gone }),
-        || {
-            let command = format!("verbund describe workload {workload}");
-            let text = if gone && copy.is_some() {
-                t!("clear-done-standby", workload = name, cluster = place)
-            } else if gone {
-                t!("clear-done", workload = name, cluster = place)
-            } else {
-                t!("clear-begun", workload = name, cluster = place, command = command)
-            };
-            text + "\n"
-        },
-    )?;
-    Ok(if gone { Exit::Ok } else { Exit::Unknown })
-}
 
-fn list_losses(workload: &str, cluster: &str, data: &WorkloadData) {
-    say(&t!("clear-loses", workload = workload, cluster = cluster));
-    let objects: Vec<String> =
-        data.objects.iter().map(|object| format!("  {}", named(object))).collect();
-    say(&if objects.is_empty() {
-        format!("  {}", t!("data-namespace-only"))
-    } else {
-        objects.join("\n")
-    });
-    if let Some(ago) = left(data) {
-        say(&t!("clear-left", ago = ago));
-    }
-}
+    preview.risks.iter().for_each(|risk| say(&risk.text()));
+    app.confirm(&t!("confirm-clear", workload = name, cluster = place), yes)?;
+    let gone = clearing::submit(&client, &preview, &[Loss::DataLoss]).await? == Outcome::Gone;
 
-/// Waits up to a minute until the data is gone. A standby gets a new database at once, so there it
-/// waits until the agent no longer reports a failure.
-async fn is_gone(
-    client: &Client,
-    workload: &WorkloadName,
-    cluster: &ClusterName,
-    is_standby: bool,
-) -> bool {
-    let is_given_up = async || {
-        let is_kept = |copy: &PlacedCopy| {
-            copy.cluster == *cluster && matches!(copy.phase, CopyPhase::Failed { .. })
-        };
-        let placement = placing::placement(client, workload).await;
-        placement.is_ok_and(|placement| {
-            placement.is_none_or(|placement| !placement.copies.iter().any(is_kept))
-        })
+    let text = if gone && preview.is_standby {
+        t!("clear-done-standby", workload = name, cluster = place)
+    } else if gone {
+        t!("clear-done", workload = name, cluster = place)
+    } else {
+        let command = format!("verbund describe workload {workload}");
+        t!("clear-begun", workload = name, cluster = place, command = command)
     };
-    for _ in 0..MAX_POLLS {
-        if (is_standby && is_given_up().await) || at(client, workload, cluster).await == Ok(None) {
-            return true;
-        }
-        tokio::time::sleep(POLL_INTERVAL).await;
-    }
-    false
+    let value =
+        json!({ "workload": workload, "cluster": cluster, "removed": preview.data, "gone": gone });
+    app.output.value(&value, || text + "\n")?;
+    Ok(if gone { Exit::Ok } else { Exit::Unknown })
 }
 
 #[cfg(test)]

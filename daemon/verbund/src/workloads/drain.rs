@@ -11,7 +11,7 @@ use verbund_client::say;
 use verbund_model::resource::Placement;
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_operations::action::Loss;
-use verbund_operations::changes::cordon;
+use verbund_operations::workloads::cluster::cordon;
 use verbund_operations::workloads::drain::{
     self, Agreement, CopyMove, Drain, bring_back, ended, moved_away, put_all_back,
 };

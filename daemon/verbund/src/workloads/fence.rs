@@ -4,8 +4,8 @@ use clap::Args;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::say;
-use verbund_model::{ClusterName, Command, WorkloadName};
-use verbund_operations::changes::change;
+use verbund_model::{ClusterName, WorkloadName};
+use verbund_operations::workloads::unconfirmed;
 use verbund_texts::t;
 
 use crate::app::App;
@@ -26,14 +26,14 @@ pub struct ClusterConfirmStopped {
 
 pub async fn confirm_stopped(app: &App, args: ClusterConfirmStopped) -> Result<Exit, Failure> {
     let ClusterConfirmStopped { workload, cluster, epoch, confirm } = args;
-
     let client = app.client()?;
+
     let (name, at) = (workload.to_string(), cluster.to_string());
     say(&t!("fence-means", workload = name.as_str(), cluster = at.as_str()));
     app.confirm(
         &t!("confirm-fence", workload = name.as_str(), cluster = at.as_str(), epoch = epoch),
         confirm.yes,
     )?;
-    let about = t!("about-fence", workload = name, cluster = at);
-    app.change(&client, change(about, Command::ConfirmFence { workload, cluster, epoch })).await
+
+    app.change(&client, unconfirmed::confirm_stopped(workload, cluster, epoch)).await
 }

@@ -7,18 +7,15 @@ mod seal;
 use std::collections::BTreeSet;
 
 use clap::Subcommand;
-use serde_json::json;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Change, Client, from_resource, say};
-use verbund_identity::Precondition;
+use verbund_client::{Client, from_resource, say};
 use verbund_model::resource::SealedSecret;
 use verbund_model::view::Kind;
-use verbund_model::{Command, SecretName, SiteName, WorkloadName};
-use verbund_operations::changes::change;
+use verbund_model::{SecretName, SiteName, WorkloadName};
 use verbund_operations::members::former::Former;
 use verbund_operations::resource::none;
-use verbund_operations::workloads::secret::sites;
+use verbund_operations::workloads::secret::{delete, sites};
 use verbund_texts::{listed, t};
 use verbund_view::Table;
 use verbund_view::secrets::fingerprint;
@@ -71,21 +68,15 @@ pub async fn run(app: &App, command: SecretCommand) -> Result<Exit, Failure> {
         }
         SecretCommand::Show { name, workload } => show(app, &client, &workload, &name).await,
         SecretCommand::Delete { name, workload, confirm } => {
-            let what = format!("{workload}.{name}");
-            app.confirm(&t!("confirm-delete", what = format!("secrets/{what}")), confirm.yes)?;
-            let about = t!("about-delete-secret", secret = what);
-            let command = Command::DeleteSecret { workload, name };
-            app.change(
-                &client,
-                Change { precondition: Some(Precondition::Exists), ..change(about, command) },
-            )
-            .await
+            let what = format!("secrets/{workload}.{name}");
+            app.confirm(&t!("confirm-delete", what = what), confirm.yes)?;
+            app.change(&client, delete(workload, name)).await
         }
     }
 }
 
 /// A secret, and which excluded members know it.
-struct Known {
+struct Exposure {
     secret: SealedSecret,
     /// Former members that could open it.
     sites: Vec<SiteName>,
@@ -95,7 +86,7 @@ struct Known {
     orphaned: bool,
 }
 
-impl Known {
+impl Exposure {
     /// `taken` contains the workloads whose owner is a member now.
     fn of(secret: SealedSecret, former: &Former, taken: &BTreeSet<WorkloadName>) -> Self {
         let sites = former.knowing(&secret).into_iter().cloned().collect();
@@ -142,14 +133,14 @@ async fn list(
     let mut read = client.list(Kind::Secret).await?;
     let former = Former::read(client).await?;
     let taken = taken(client, &former).await?;
-    let mut rows: Vec<Known> = Vec::new();
+    let mut rows: Vec<Exposure> = Vec::new();
     let mut kept = Vec::new();
     for resource in std::mem::take(&mut read.value) {
-        let known = Known::of(from_resource(&resource)?, &former, &taken);
-        if workload.is_none_or(|wanted| *wanted == known.secret.workload)
-            && (!to_rotate || known.is_known())
+        let exposure = Exposure::of(from_resource(&resource)?, &former, &taken);
+        if workload.is_none_or(|wanted| *wanted == exposure.secret.workload)
+            && (!to_rotate || exposure.is_known())
         {
-            rows.push(known);
+            rows.push(exposure);
             kept.push(resource);
         }
     }
@@ -165,21 +156,24 @@ async fn list(
         print(&table(&rows).render())?;
         to_do(&rows).iter().for_each(|text| say(text));
     }
-    Ok(if to_rotate && rows.iter().any(Known::is_known) { Exit::CheckFailed } else { Exit::Ok })
+    Ok(if to_rotate && rows.iter().any(Exposure::is_known) { Exit::CheckFailed } else { Exit::Ok })
 }
 
 /// Returns advice about the secrets that excluded members know.
-fn to_do(rows: &[Known]) -> Vec<String> {
-    let count = rows.iter().filter(|known| known.is_known() && !known.orphaned).count();
-    let orphaned: BTreeSet<&WorkloadName> =
-        rows.iter().filter(|known| known.orphaned).map(|known| &known.secret.workload).collect();
+fn to_do(rows: &[Exposure]) -> Vec<String> {
+    let count = rows.iter().filter(|exposure| exposure.is_known() && !exposure.orphaned).count();
+    let orphaned: BTreeSet<&WorkloadName> = rows
+        .iter()
+        .filter(|exposure| exposure.orphaned)
+        .map(|exposure| &exposure.secret.workload)
+        .collect();
     let rotate = (count > 0).then(|| t!("secret-to-rotate", count = count));
     let delete =
         (!orphaned.is_empty()).then(|| t!("secret-orphaned", workloads = listed(orphaned)));
     rotate.into_iter().chain(delete).collect()
 }
 
-fn table(rows: &[Known]) -> Table {
+fn table(rows: &[Exposure]) -> Table {
     let mut table = Table::new(vec![
         t!("column-workload"),
         t!("column-secret"),
@@ -188,15 +182,15 @@ fn table(rows: &[Known]) -> Table {
         t!("column-recipients"),
         t!("column-known-to-excluded"),
     ]);
-    for known in rows {
-        let secret = &known.secret;
+    for exposure in rows {
+        let secret = &exposure.secret;
         table.row(vec![
             secret.workload.to_string(),
             secret.name.to_string(),
             secret.sealed.revision.to_string(),
             listed(&secret.sealed.keys),
             listed(secret.sealed.recipients.keys()),
-            known.shown(),
+            exposure.shown(),
         ]);
     }
     table
@@ -217,8 +211,9 @@ async fn show(
         return Ok(Exit::Ok);
     }
     let former = Former::read(client).await?;
-    let known = Known::of(from_resource(&read.value)?, &former, &taken(client, &former).await?);
-    let (secret, all) = (&known.secret, sites(client).await?);
+    let exposure =
+        Exposure::of(from_resource(&read.value)?, &former, &taken(client, &former).await?);
+    let (secret, all) = (&exposure.secret, sites(client).await?);
     let mut table = Table::plain();
     let mut row = |name: String, text: String| table.fact(name, text);
     row(t!("column-workload"), secret.workload.to_string());
@@ -229,7 +224,7 @@ async fn show(
     row(t!("column-keys"), listed(&secret.sealed.keys));
     row(t!("column-delegated"), if secret.delegated { t!("word-yes") } else { t!("word-no") });
     row(t!("column-exposed"), listed(&secret.exposed));
-    row(t!("column-known-to-excluded"), known.shown());
+    row(t!("column-known-to-excluded"), exposure.shown());
     let mut text = table.render();
     let mut table =
         Table::new(vec![t!("column-site"), t!("column-sealing-key"), t!("column-can-open")]);
@@ -244,9 +239,9 @@ async fn show(
     }
     text += &format!("\n{}", table.render());
     print(&text)?;
-    if known.orphaned {
-        to_do(&[known]).iter().for_each(|text| say(text));
-    } else if known.is_known() {
+    if exposure.orphaned {
+        to_do(&[exposure]).iter().for_each(|text| say(text));
+    } else if exposure.is_known() {
         say(&t!(
             "secret-rotate-this",
             command = format!("verbund secret set {name} --workload {workload}")
@@ -255,13 +250,10 @@ async fn show(
     Ok(Exit::Ok)
 }
 
-/// Returns the result of sealing, for programs.
-fn outcome(secret: &str, revision: u64, to: &BTreeSet<SiteName>) -> serde_json::Value {
-    json!({ "secret": secret, "revision": revision, "recipients": to })
-}
-
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
     #[test]
@@ -270,24 +262,24 @@ mod tests {
             sites: ["ost".parse().unwrap()].into(),
             organisations: ["lgln".parse().unwrap()].into(),
         };
-        let known = |organisation: &str, exposed: &[&str], taken: &[&str]| {
+        let exposure = |organisation: &str, exposed: &[&str], taken: &[&str]| {
             let sealed = json!({ "revision": 1, "keys": ["password"], "recipients": {}, "ciphertext": "AQ==" });
             let secret = serde_json::from_value(json!({
                 "workload": "kfz", "name": "db", "organisation": organisation, "sealed": sealed, "valuesSince": 1,
                 "delegated": false, "exposed": exposed,
             }));
-            Known::of(
+            Exposure::of(
                 secret.unwrap(),
                 &former,
                 &taken.iter().map(|name| name.parse().unwrap()).collect(),
             )
         };
         let (own, orphan, safe) = (
-            known("dataport", &["nord", "ost"], &[]),
-            known("lgln", &["nord"], &[]),
-            known("dataport", &["nord"], &[]),
+            exposure("dataport", &["nord", "ost"], &[]),
+            exposure("lgln", &["nord"], &[]),
+            exposure("dataport", &["nord"], &[]),
         );
-        let taken = known("lgln", &["nord"], &["kfz"]);
+        let taken = exposure("lgln", &["nord"], &["kfz"]);
         assert!(
             taken.is_known() && taken.shown() == t!("secret-former-owner"),
             "{}",

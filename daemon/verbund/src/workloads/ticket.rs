@@ -5,15 +5,13 @@ use clap::{Args, Subcommand};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, say};
-use verbund_model::catalogue::Order;
 use verbund_model::view::{Kind, Resource};
-use verbund_model::{Command, OrgName, TicketName, WorkloadName};
-use verbund_operations::cache::lists::Lists as _;
-use verbund_operations::changes::change as one;
-use verbund_operations::workloads::ticket::{awaits, is_open};
+use verbund_model::{OrgName, TicketName, WorkloadName};
+use verbund_operations::workloads::ticket::{self, awaits, is_open};
 use verbund_texts::t;
 
 use crate::app::App;
+use crate::output::Format;
 use crate::resources::get::print_one;
 
 /// `change`: hidden commands of earlier releases.
@@ -79,10 +77,7 @@ pub struct CloseChange {
 }
 
 pub async fn close_change(app: &App, args: CloseChange) -> Result<Exit, Failure> {
-    let CloseChange { name, review } = args;
-    let client = app.client()?;
-    let about = t!("about-close-change", name = name.to_string());
-    app.change(&client, one(about, Command::CloseChange { name, review })).await
+    app.change(&*app.client()?, ticket::close_change(args.name, args.review)).await
 }
 
 /// `close incident`
@@ -93,10 +88,7 @@ pub struct CloseIncident {
 }
 
 pub async fn close_incident(app: &App, args: CloseIncident) -> Result<Exit, Failure> {
-    let CloseIncident { name } = args;
-    let client = app.client()?;
-    let about = t!("about-close-incident", name = name.to_string());
-    app.change(&client, one(about, Command::CloseIncident { name })).await
+    app.change(&*app.client()?, ticket::close_incident(args.name)).await
 }
 
 /// `create change`
@@ -112,9 +104,7 @@ pub struct CreateChange {
 
 pub async fn create_change(app: &App, args: CreateChange) -> Result<Exit, Failure> {
     let CreateChange { name, workload, description } = args;
-    let client = app.client()?;
-    let about = t!("about-open-change", name = name.to_string());
-    app.change(&client, one(about, Command::OpenChange { name, workload, description })).await
+    app.change(&*app.client()?, ticket::open_change(name, workload, description)).await
 }
 
 /// `create incident`
@@ -134,15 +124,8 @@ pub async fn create_incident(app: &App, args: CreateIncident) -> Result<Exit, Fa
     let CreateIncident { name, workload, reason, customer } = args;
     let client = app.client()?;
 
-    let about = t!("about-open-incident", name = name.to_string());
-    let order = client.named::<Order>(Kind::Order, workload.as_str()).await.ok().flatten();
-    let own = client
-        .own_organisation()
-        .await
-        .filter(|own| order.is_some_and(|order| order.customer == *own));
-    let customer = customer.or(own);
-    app.change(&client, one(about, Command::OpenIncident { name, workload, reason, customer }))
-        .await
+    let report = ticket::open_incident(&client, name, workload, reason, customer).await?;
+    app.change(&client, report).await
 }
 
 fn is_of(resource: &Resource, workload: Option<&WorkloadName>) -> bool {
@@ -157,12 +140,12 @@ async fn list(
 ) -> Result<Exit, Failure> {
     let mut read = client.list(kind).await?;
     read.value.retain(|resource| wanted(resource));
-    if read.value.is_empty() && app.output.format() == crate::output::Format::Table {
+    if read.value.is_empty() && app.output.format() == Format::Table {
         say(&t!("resource-empty", kind = kind.plural()));
         return Ok(Exit::Ok);
     }
     app.output.resources(&read.value, read.index)?;
-    if app.output.format() == crate::output::Format::Table {
+    if app.output.format() == Format::Table {
         for incident in &read.value {
             if let Some(text) = awaits(incident) {
                 say(&format!("{}: {text}", incident.metadata.name));

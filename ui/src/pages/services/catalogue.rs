@@ -12,7 +12,7 @@ use verbund_model::resource::{Organisation, UserRole};
 use verbund_model::view::Kind;
 use verbund_operations::documents::yaml::text as yaml;
 use verbund_operations::services::catalogue::Entry;
-use verbund_operations::services::catalogue::facts::Known;
+use verbund_operations::services::catalogue::facts::FactSources;
 use verbund_texts::{local_of, t};
 use verbund_view::{offers, terms};
 
@@ -203,7 +203,7 @@ async fn offered(
     offer: &Offer,
     is_offered: bool,
 ) -> Result<Vec<Section>, Failure> {
-    let known = Known::read(&ui.live, Some(&entry.name)).await?.of(entry, offer);
+    let known = FactSources::read(&ui.live, Some(&entry.name)).await?.of(entry, offer);
 
     let mut plans = vec![Block::Table(listing(t!("offer-plans"), offers::plans(offer)))];
     if known.life_cycle != LifeCycle::Orderable {

@@ -10,7 +10,7 @@ use verbund_model::view::Kind;
 use verbund_model::{Accepted, CatalogueName};
 use verbund_operations::services::catalogue;
 use verbund_operations::services::order::Found;
-use verbund_operations::services::order::customer::OrderSpec;
+use verbund_operations::services::order::customer::{IfAbandoned, OrderSpec, Placing};
 use verbund_operations::services::order::key::OrderKeys;
 use verbund_operations::services::order::request::{OrderRequest, allowed_values};
 use verbund_texts::t;
@@ -275,41 +275,26 @@ fn parameters(plan: &ServicePlan, form: &Input) -> Map<String, Value> {
 pub async fn submit(ui: &WebUi, form: &Input) -> Result<String, Failure> {
     let is_new = form.get("existing").is_empty();
     let name: OrderName = form.get(if is_new { "name" } else { "existing" }).parse()?;
-    let (entry, version, plan) =
-        (form.get("entry").parse()?, Some(form.get("offer").parse()?), form.get("plan").parse()?);
+    let (client, mut spec) = (&ui.client, typed_order(ui, form).await?);
+    let keys = OrderKeys::open(client).await?;
 
-    let (_, offer) = catalogue::offer(&ui.client, &entry, version.as_ref()).await?;
-    let keys = OrderKeys::open(&ui.client).await?;
-    let now = ui
-        .client
-        .get(Kind::Order, name.as_str())
-        .await?
-        .map(|read| Found::of(&read.value))
-        .transpose()?;
-    if is_new && now.as_ref().is_some_and(|found| !found.order.state.is_abandoned()) {
-        return Err(Failure::new(t!("page-order-exists", order = name.as_str())));
-    }
-
-    // The form has no fields for these.
-    let kept =
-        now.as_ref().filter(|_| !is_new).and_then(|found| OrderSpec::of(&found.order, &keys));
-    let OrderRequest { export, import, broker, .. } =
-        kept.map(|before| before.request).unwrap_or_default();
-    let text = |field| Some(form.get(field).to_owned()).filter(|text| !text.is_empty());
-    let request = OrderRequest {
-        parameters: offer.plan(&plan).map(|plan| parameters(plan, form)).unwrap_or_default(),
-        served_authority: text("authority"),
-        leitweg_id: text("leitweg"),
-        reference: text("reference"),
-        ground: text("ground"),
-        export,
-        import,
-        broker,
+    let step = if is_new {
+        match spec.place(client, &keys, &name, IfAbandoned::PlaceAgain).await? {
+            Placing::New(step) => Some(*step),
+            Placing::Exists(_) => {
+                return Err(Failure::new(t!("page-order-exists", order = name.as_str())));
+            }
+        }
+    } else {
+        let found = Found::read(client, &name).await?;
+        // The form has no fields for these.
+        let before = OrderSpec::of(&found.order, &keys).map(|before| before.request);
+        let OrderRequest { export, import, broker, .. } = before.unwrap_or_default();
+        spec.request = OrderRequest { export, import, broker, ..spec.request };
+        spec.step(client, &keys, &name, Some(&found)).await?
     };
-    let consent = form.all("consent").map(str::parse).collect::<Result<_, _>>()?;
 
-    let spec = OrderSpec { customer: None, entry, version, plan, consent, request };
-    match spec.step(&ui.client, &keys, &name, now.as_ref()).await? {
+    match step {
         Some(step) => {
             if let Accepted::Changed { version } = ui.write_if(step).await? {
                 ui.live.reach(Kind::Order, name.as_str(), version).await;
@@ -318,4 +303,22 @@ pub async fn submit(ui: &WebUi, form: &Input) -> Result<String, Failure> {
         None => ui.results.tell(Tone::Info, t!("page-order-unchanged")),
     }
     Ok(path("/orders", name.as_str()))
+}
+
+async fn typed_order(ui: &WebUi, form: &Input) -> Result<OrderSpec, Failure> {
+    let (entry, version, plan) =
+        (form.get("entry").parse()?, Some(form.get("offer").parse()?), form.get("plan").parse()?);
+    let (_, offer) = catalogue::offer(&ui.client, &entry, version.as_ref()).await?;
+
+    let text = |field| Some(form.get(field).to_owned()).filter(|text| !text.is_empty());
+    let request = OrderRequest {
+        parameters: offer.plan(&plan).map(|plan| parameters(plan, form)).unwrap_or_default(),
+        served_authority: text("authority"),
+        leitweg_id: text("leitweg"),
+        reference: text("reference"),
+        ground: text("ground"),
+        ..OrderRequest::default()
+    };
+    let consent = form.all("consent").map(str::parse).collect::<Result<_, _>>()?;
+    Ok(OrderSpec { customer: None, entry, version, plan, consent, request })
 }

@@ -5,15 +5,16 @@ use std::sync::Arc;
 
 use verbund_client::failure::Failure;
 use verbund_client::now;
-use verbund_model::Command;
-use verbund_model::catalogue::{MonthlyStatement, Order, OrderName, OrderState, OrderStep};
+use verbund_model::catalogue::{MonthlyStatement, Order, OrderName, OrderState};
 use verbund_model::resource::{Incident, Placement, UserRole};
 use verbund_model::view::Kind;
-use verbund_operations::services::catalogue;
+use verbund_operations::action::{Loss, Risk as _};
+use verbund_operations::services::order::ending::{self, Effect, Request};
 use verbund_operations::services::order::fulfil::Progress;
 use verbund_operations::services::order::key::OrderKeys;
 use verbund_operations::services::order::sealed::Access;
 use verbund_operations::services::order::{Due, Found, fulfil, key, state_word};
+use verbund_operations::workloads::ticket;
 use verbund_texts::{happened, local, t};
 use verbund_view::{offers, orders as view};
 
@@ -24,6 +25,13 @@ use crate::pages::{gone, local_path};
 use crate::parts::me::Me;
 use crate::parts::{facts, heading, line, listing, orders, path, search, section, workloads};
 use crate::server::input::Input;
+
+/// The user's part in an order. An organisation may order its own service.
+#[derive(Clone, Copy)]
+struct Party {
+    is_customer: bool,
+    is_provider: bool,
+}
 
 /// Lists the orders of the user's organisation, or all. Those that wait for their provider come
 /// first.
@@ -157,8 +165,9 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
         .filter(|_| !order.state.is_final());
     sections.extend(placement.map(|placement| workloads::runs(ui, Some(&placement))));
     sections.extend(costs(ui, order));
-    sections.extend(incidents(ui, &found, is_customer, is_provider));
-    sections.extend(ending(ui, &found, is_customer, is_provider).await);
+    let party = Party { is_customer, is_provider };
+    sections.extend(incidents(ui, &found, party));
+    sections.extend(change_or_end(ui, &found, party).await);
 
     let title = t!("page-order-title", order = name);
     Ok(Some(Page {
@@ -271,7 +280,8 @@ fn costs(ui: &WebUi, order: &Order) -> Option<Section> {
     Some(section("costs", t!("page-order-costs"), blocks))
 }
 
-fn incidents(ui: &WebUi, found: &Found, is_customer: bool, is_provider: bool) -> Option<Section> {
+fn incidents(ui: &WebUi, found: &Found, party: Party) -> Option<Section> {
+    let Party { is_customer, is_provider } = party;
     let mut open = ui.live.typed::<Incident>(Kind::Incident);
     open.retain(|one| one.workload == found.order.name && !one.resolved);
     let mut blocks = Vec::new();
@@ -294,14 +304,9 @@ fn incidents(ui: &WebUi, found: &Found, is_customer: bool, is_provider: bool) ->
     (!blocks.is_empty()).then(|| section("incidents", t!("offer-incidents"), blocks))
 }
 
-async fn ending(
-    ui: &WebUi,
-    found: &Found,
-    is_customer: bool,
-    is_provider: bool,
-) -> Option<Section> {
+async fn change_or_end(ui: &WebUi, found: &Found, party: Party) -> Option<Section> {
     let (order, mut blocks) = (&found.order, Vec::new());
-    if is_customer && (order.serves(now()) || order.state.is_abandoned()) {
+    if party.is_customer && (order.serves(now()) || order.state.is_abandoned()) {
         let text = if order.state.is_abandoned() {
             t!("page-order-again")
         } else {
@@ -313,76 +318,82 @@ async fn ending(
         )]));
     }
 
-    let offer = catalogue::offer(&ui.live, &order.entry, Some(&order.version)).await;
-    let terms: Vec<Block> =
-        offer.iter().map(|(_, offer)| Block::Text(offers::periods(offer.terms))).collect();
-    blocks.extend(match order.state {
-        OrderState::Waiting | OrderState::Providing if is_customer => {
+    let terms = ending::terms(&ui.live, order).await;
+    let terms = terms.into_iter().map(|terms| Block::Text(offers::periods(terms))).collect();
+    blocks.extend(match Effect::of(order, &Request::End, now()) {
+        Effect::Withdraws if party.is_customer => {
             Some(destructive(found, "end", Vec::new(), Vec::new(), t!("page-order-withdraw")))
         }
-        _ if is_customer && order.provider_excluded && !order.state.is_final() => {
+        Effect::EndsAtOnce if party.is_customer => {
             Some(destructive(found, "end", Vec::new(), Vec::new(), t!("page-order-notice")))
         }
-        OrderState::Active if is_customer => {
+        Effect::GivesNotice if party.is_customer => {
             Some(destructive(found, "end", terms, Vec::new(), t!("page-order-notice")))
         }
-        OrderState::Active if is_provider => {
+        Effect::GivesNotice if party.is_provider => {
             Some(destructive(found, "terminate", terms, vec![reason()], t!("page-order-notice")))
         }
-        OrderState::Retained if is_customer && !order.is_over(now()) => {
-            Some(destructive(found, "release", Vec::new(), Vec::new(), t!("page-order-release")))
-        }
+        _ if party.is_customer => release_form(found),
         _ => None,
     });
     (!blocks.is_empty()).then(|| section("change", t!("page-order-change-or-end"), blocks))
 }
 
+/// Returns the form that has the retained data deleted, if there is any.
+fn release_form(found: &Found) -> Option<Block> {
+    let preview = ending::preview(&found.order, Request::ReleaseData).ok()?;
+    let risks = preview.risks.iter().map(|risk| Block::Text(risk.text())).collect();
+    (preview.effect == Effect::DeletesData)
+        .then(|| destructive(found, "release", risks, Vec::new(), t!("page-order-release")))
+}
+
 /// Takes the step of a submitted form.
 pub async fn act(ui: &WebUi, name: &str, step: &str, form: &Input) -> Result<String, Failure> {
     let back = format!("/orders/{name}");
-    let name: &OrderName = &name.parse()?;
+    let name: OrderName = name.parse()?;
     let mut found =
-        Found { version: form.get("version").parse()?, ..Found::read(&ui.client, name).await? };
+        Found { version: form.get("version").parse()?, ..Found::read(&ui.client, &name).await? };
     let reason = form.get("reason").to_owned();
 
-    let step = match step {
-        "approve" => OrderStep::Approve {},
-        "refuse" => form.sure().map(|()| found.declining(reason))?,
-        "terminate" => form.sure().map(|()| OrderStep::Terminate { reason })?,
-        "end" => form.sure().map(|()| OrderStep::End {})?,
-        "release" => form.sure().map(|()| OrderStep::ReleaseData {})?,
-        "fulfil" => {
-            let progress =
-                fulfil::by_hand(&ui.client, &mut found, access(form.get("access"))?.as_ref())
-                    .await?;
-            let (Progress::Done(text)
-            | Progress::Waits(text)
-            | Progress::Declined(text)
-            | Progress::Idle(text)) = progress;
-            ui.results.tell(Tone::Info, heading(&text));
-            return Ok(back);
-        }
+    let change = match step {
+        "approve" => found.approve(),
+        "refuse" => form.sure().map(|()| found.decline(reason))?,
         "incident" => {
-            let ticket = format!("{:.31}-{:08x}", name.as_str(), rand::random::<u32>());
-            let (workload, customer) = (name.clone(), Some(found.order.customer));
-            let command = Command::OpenIncident {
-                name: format!("report-{ticket}").parse()?,
-                workload,
-                reason,
-                customer,
-            };
-            return ui.write(t!("page-order-incident"), command).await.map(|_| back);
+            let report = format!("report-{:.31}-{:08x}", name.as_str(), rand::random::<u32>());
+            let customer = Some(found.order.customer);
+            ticket::open_incident(&ui.client, report.parse()?, name, reason, customer).await?
         }
-        "resolved" => {
-            let about = t!("about-close-incident", name = form.get("incident"));
-            return ui
-                .write(about, Command::CloseIncident { name: form.get("incident").parse()? })
-                .await
-                .map(|_| back);
+        "resolved" => ticket::close_incident(form.get("incident").parse()?),
+        "fulfil" => return record_work(ui, &mut found, form).await.map(|()| back),
+        "end" => return end(ui, &found, Request::End, form).await.map(|()| back),
+        "release" => return end(ui, &found, Request::ReleaseData, form).await.map(|()| back),
+        "terminate" => {
+            return end(ui, &found, Request::Terminate { reason }, form).await.map(|()| back);
         }
         _ => return Err(gone()),
     };
-    ui.write_if(found.step(step)).await.map(|_| back)
+    ui.write_if(change).await.map(|_| back)
+}
+
+async fn record_work(ui: &WebUi, found: &mut Found, form: &Input) -> Result<(), Failure> {
+    let access = access(form.get("access"))?;
+    let (Progress::Done(text)
+    | Progress::Waits(text)
+    | Progress::Declined(text)
+    | Progress::Idle(text)) = fulfil::by_hand(&ui.client, found, access.as_ref()).await?;
+    ui.results.tell(Tone::Info, heading(&text));
+    Ok(())
+}
+
+/// Ends an order. The form's tick accepts the loss of its data.
+async fn end(ui: &WebUi, found: &Found, request: Request, form: &Input) -> Result<(), Failure> {
+    form.sure()?;
+
+    let preview = ending::preview(&found.order, request)?;
+    let accepted =
+        ending::submit(&ui.client, &preview, Some(found.version), &[Loss::DataLoss]).await?;
+    ui.results.tell_outcome(preview.about(), &accepted);
+    Ok(())
 }
 
 /// Reads lines of the form `name: value`. Values stay as they were typed, whatever characters a

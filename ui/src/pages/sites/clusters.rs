@@ -9,13 +9,12 @@ use verbund_agent_kube::Connection;
 use verbund_client::failure::Failure;
 use verbund_config::files;
 use verbund_keys::Passphrase;
+use verbund_model::ClusterName;
 use verbund_model::resource::{
     Cluster, Confidentiality, EvidenceSubject, Lease, Network, Operator, Placement, Schutzbedarf,
     Site, Stage, Zone,
 };
 use verbund_model::view::Kind;
-use verbund_model::{ClusterName, Command};
-use verbund_operations::changes;
 use verbund_operations::documents::values::coordinates;
 use verbund_operations::workloads::cluster::{Description, Facts, New};
 use verbund_operations::workloads::{cluster, placing};
@@ -134,7 +133,7 @@ pub async fn cordon(ui: &WebUi, clusters: Vec<ClusterName>, cordoned: bool) -> R
     } else {
         t!("page-maintenance-ended", clusters = names)
     };
-    ui.write_all(clusters.into_iter().map(|name| changes::cordon(name, cordoned)).collect(), done)
+    ui.write_all(clusters.into_iter().map(|name| cluster::cordon(name, cordoned)).collect(), done)
         .await
 }
 
@@ -363,7 +362,6 @@ async fn keep_kubeconfig(folder: &Path, input: &Input) -> Result<Option<PathBuf>
 /// Removes a cluster.
 pub async fn remove(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failure> {
     form.sure()?;
-    let about = t!("about-remove-cluster", cluster = name);
-    ui.write(about, Command::RemoveCluster { name: name.parse()? }).await?;
+    ui.write_if(cluster::remove(name.parse()?)).await?;
     Ok("/sites".to_owned())
 }

@@ -2,10 +2,9 @@
 
 use verbund_client::failure::Failure;
 use verbund_client::now;
-use verbund_model::Command;
 use verbund_model::resource::{Evidence, EvidenceSubject, Exception, Millis, Site};
 use verbund_model::view::Kind;
-use verbund_operations::changes::change;
+use verbund_operations::workloads::ticket;
 use verbund_texts::{local, t};
 
 use crate::WebUi;
@@ -54,11 +53,7 @@ fn to_review(ui: &WebUi, to_do: &ToDo) -> Option<Section> {
 
 /// Closes the changes that the form showed.
 pub async fn review(ui: &WebUi, form: &Input) -> Result<String, Failure> {
-    let close = |name: &str| {
-        let command =
-            Command::CloseChange { name: name.parse()?, review: form.get("review").to_owned() };
-        Ok(change(t!("about-close-change", name = name), command))
-    };
+    let close = |name: &str| Ok(ticket::close_change(name.parse()?, form.get("review").to_owned()));
     let changes = form.all("change").map(close).collect::<Result<Vec<_>, Failure>>()?;
     let done = t!("page-changes-closed", count = changes.len());
     ui.write_all(changes, done).await?;

@@ -2,9 +2,9 @@
 
 use verbund_client::failure::Failure;
 use verbund_client::from_resource;
-use verbund_model::Command;
 use verbund_model::resource::ChangeTicket;
 use verbund_model::view::Kind;
+use verbund_operations::workloads::ticket;
 use verbund_texts::{local_of, t};
 
 use crate::WebUi;
@@ -54,8 +54,6 @@ pub fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
 
 /// Closes a change with its review.
 pub async fn close(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failure> {
-    let about = t!("about-close-change", name = name);
-    let review = form.get("review").to_owned();
-    ui.write(about, Command::CloseChange { name: name.parse()?, review }).await?;
+    ui.write_if(ticket::close_change(name.parse()?, form.get("review").to_owned())).await?;
     Ok(format!("/changes/{name}"))
 }

@@ -4,14 +4,13 @@
 use std::sync::Arc;
 
 use verbund_client::failure::Failure;
-use verbund_client::{from_resource, say};
+use verbund_client::say;
+use verbund_model::WorkloadName;
 use verbund_model::resource::{SealedSecret, Workload};
 use verbund_model::view::Kind;
-use verbund_model::{SecretName, WorkloadName};
-use verbund_operations::resource;
-use verbund_operations::workloads::secret::{
-    SecretToSeal, find, manifests, put, recipients, values,
-};
+use verbund_operations::action::Risk as _;
+use verbund_operations::workloads::secret::setting::{self, Request, Risk, Values};
+use verbund_operations::workloads::secret::{recipients, values};
 use verbund_texts::{listed, t};
 use verbund_view::secrets;
 
@@ -97,23 +96,23 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Page, Failure> {
 
 /// Seals and saves the values of a form.
 pub async fn set(ui: &WebUi, workload: &str, form: &Input) -> Result<String, Failure> {
-    let workload: &WorkloadName = &workload.parse()?;
-    let resource = ui.live.one(Kind::Workload, workload.as_str());
-    let resource = resource.ok_or_else(|| resource::none(Kind::Workload, workload.as_str()))?;
-    let described: Workload = from_resource(&resource)?;
-    let name: SecretName = form.get("name").parse()?;
-    let values =
-        manifests::as_named(&described, &name, values::of_text(form.get("values"), &mut say)?)?;
-    let old = find(&ui.client, workload, &name).await?;
-    let to = recipients::resolve(&ui.client, workload, &[]).await?;
-    let delegated = old.as_ref().is_some_and(|(_, old)| old.delegated);
-    let to_seal = SecretToSeal {
-        workload: &described,
-        name: &name,
-        values: &values,
-        to: &to,
-        same_values: false,
+    let request = Request {
+        workload: workload.parse()?,
+        name: form.get("name").parse()?,
+        values: Values::New,
+        sites: Vec::new(),
+        delegate: None,
     };
-    put(&ui.client, &to_seal, delegated, old).await?;
+    let read = || values::of_text(form.get("values"), &mut say);
+
+    let preview = setting::preview(&ui.client, request, read).await?;
+    setting::submit(&ui.client, &preview, &[]).await?;
+
+    // The page lists unused secrets at every visit.
+    let risks = preview.risks.iter().filter(|risk| !matches!(risk, Risk::Unused { .. }));
+    let warnings: Vec<String> = risks.map(Risk::text).collect();
+    if !warnings.is_empty() {
+        ui.results.tell(Tone::Warning, warnings.join(" "));
+    }
     Ok(format!("/workloads/{workload}/secrets"))
 }

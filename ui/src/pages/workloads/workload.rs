@@ -9,8 +9,8 @@ use verbund_machine::planner::{ClusterReport, Report};
 use verbund_model::phrase::ToPhrase as _;
 use verbund_model::resource::{ChangeKind, ChangeTicket, CopyRole, Incident, Placement, Workload};
 use verbund_model::view::Kind;
-use verbund_model::{ClusterName, Command, WorkloadName};
-use verbund_operations::workloads::{placing, volumes, why};
+use verbund_operations::resource::deletion;
+use verbund_operations::workloads::{placing, unconfirmed, volumes, why};
 use verbund_texts::{local_of, t};
 
 use crate::WebUi;
@@ -58,7 +58,7 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
         links.push(Cell::link(t!("page-secrets"), path("/workloads", name) + "/secrets"));
     }
     about.push(Block::Links(links));
-    about.extend((is_mine && !workload.deleting).then(|| deletion(name)));
+    about.extend((is_mine && !workload.deleting).then(|| delete_form(name)));
     sections.push(section("facts", t!("page-facts"), about));
 
     let mut lead: Vec<Block> =
@@ -139,7 +139,7 @@ fn ways(ui: &WebUi, workload: &Workload, placement: Option<&Placement>, is_mine:
     section("ways", t!("page-move"), vec![Block::Text(text), Block::Links(links)])
 }
 
-fn deletion(name: &str) -> Block {
+fn delete_form(name: &str) -> Block {
     let fields = vec![Field::Tick {
         name: "sure",
         label: t!("page-delete-workload-means", workload = name),
@@ -233,8 +233,10 @@ fn history(ui: &WebUi, name: &str) -> Section {
 /// Deletes a workload.
 pub async fn delete(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failure> {
     form.sure()?;
-    ui.write(t!("about-delete", what = name), Command::DeleteWorkload { name: name.parse()? })
-        .await?;
+
+    let preview = deletion::preview(&ui.client, Kind::Workload, name).await?;
+    let accepted = deletion::submit(&ui.client, &preview, None, &[]).await?;
+    ui.results.tell_outcome(&t!("about-delete", what = name), &accepted);
     Ok("/workloads".to_owned())
 }
 
@@ -244,11 +246,9 @@ pub async fn confirm_stopped(ui: &WebUi, name: &str, form: &Input) -> Result<Str
         return Err(Failure::usage(t!("page-not-vouched")).remedy(t!("page-tick")));
     }
 
-    let (workload, cluster): (WorkloadName, ClusterName) =
-        (name.parse()?, form.get("cluster").parse()?);
-    let about = t!("about-fence", workload = workload.to_string(), cluster = cluster.to_string());
+    let (workload, cluster) = (name.parse()?, form.get("cluster").parse()?);
     let epoch = form.get("epoch").parse()?;
-    ui.write(about, Command::ConfirmFence { workload, cluster, epoch }).await?;
+    ui.write_if(unconfirmed::confirm_stopped(workload, cluster, epoch)).await?;
     ui.live.hurry();
     Ok(format!("/workloads/{name}"))
 }

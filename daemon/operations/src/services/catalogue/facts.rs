@@ -97,7 +97,7 @@ struct Usage {
 }
 
 /// The resources from which the facts of many entries are derived.
-pub struct Known {
+pub struct FactSources {
     organisations: Vec<Arc<Organisation>>,
     contacts: Vec<Arc<Contact>>,
     sites: Vec<Arc<Site>>,
@@ -106,7 +106,7 @@ pub struct Known {
     usage: Arc<BTreeMap<CatalogueName, Usage>>,
 }
 
-impl Known {
+impl FactSources {
     /// Reads what is known about one entry, or about all.
     pub async fn read(lists: &impl Lists, only: Option<&CatalogueName>) -> Result<Self, Failure> {
         let selector = only.map(|entry| format!("spec.entry={entry}")).unwrap_or_default();

@@ -34,6 +34,28 @@ pub struct OrderSpec {
     pub request: OrderRequest,
 }
 
+/// The fields of an order that its customer changes. `None` keeps what they asked for last.
+pub struct Patch {
+    pub version: Option<OfferVersion>,
+    pub plan: Option<PlanName>,
+    pub consent: Option<BTreeSet<SiteName>>,
+    pub request: Option<OrderRequest>,
+}
+
+/// What placing does if the customer has a refused, withdrawn or failed order of the same name.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum IfAbandoned {
+    PlaceAgain,
+    /// For clients that repeat requests. A late one must not revive the order.
+    Keep,
+}
+
+pub enum Placing {
+    New(Box<Change>),
+    /// The name belongs to this order, which stays as it is.
+    Exists(Box<Order>),
+}
+
 /// Does not show the request.
 impl std::fmt::Debug for OrderSpec {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -56,6 +78,41 @@ impl OrderSpec {
         })
     }
 
+    /// Returns what the customer asked for last, with a patch. Fails if the order has ended, so that
+    /// a late patch does not place it again.
+    pub fn patched(order: &Order, keys: &OrderKeys, patch: Patch) -> Result<Self, Failure> {
+        if order.state.is_final() {
+            return Err(conflict(t!("order-has-ended", order = order.name.as_str())));
+        }
+
+        let (version, plan, request) = latest(order);
+        let request = patch.request.or_else(|| keys.request(order, request));
+        Ok(Self {
+            customer: Some(order.customer.clone()),
+            entry: order.entry.clone(),
+            version: patch.version.or_else(|| Some(version.clone())),
+            plan: patch.plan.unwrap_or_else(|| plan.clone()),
+            consent: patch.consent.unwrap_or_else(|| order.consent.clone()),
+            request: request.ok_or_else(|| conflict(t!("portal-request-needed")))?,
+        })
+    }
+
+    /// Switches to another plan, and drops the parameters that it does not have.
+    pub async fn switch_plan(
+        &mut self,
+        client: &Client,
+        version: OfferVersion,
+        plan: PlanName,
+    ) -> Result<(), Failure> {
+        let (_, offer) = catalogue::offer(client, &self.entry, Some(&version)).await?;
+        self.request.parameters.retain(|name, _| {
+            offer.plan(&plan).is_some_and(|plan| plan.parameters.properties.contains_key(name))
+        });
+
+        (self.version, self.plan) = (Some(version), plan);
+        Ok(())
+    }
+
     /// Returns true if the customer has asked for exactly this, and the present provider can read
     /// it.
     #[must_use]
@@ -68,6 +125,31 @@ impl OrderSpec {
         order.customer == keys.organisation
             && latest(order).2.recipients.contains_key(&order.provider)
             && Self::of(order, keys).is_some_and(is_same)
+    }
+
+    /// Returns the step that places a new order. Unlike [`Self::step`], it never changes one.
+    pub async fn place(
+        &self,
+        client: &Client,
+        keys: &OrderKeys,
+        name: &OrderName,
+        abandoned: IfAbandoned,
+    ) -> Result<Placing, Failure> {
+        let is_free = |order: &Order| {
+            abandoned == IfAbandoned::PlaceAgain
+                && order.state.is_abandoned()
+                && order.customer == keys.organisation
+        };
+        let now = match Found::find(client, name).await? {
+            Some(Found { order, .. }) if !is_free(&order) => {
+                return Ok(Placing::Exists(Box::new(order)));
+            }
+            now => now,
+        };
+
+        let step = self.step(client, keys, name, now.as_ref()).await?;
+        let step = step.ok_or_else(|| Failure::internal("a new order has no step"))?;
+        Ok(Placing::New(Box::new(step)))
     }
 
     /// Returns the step that makes an order match this, or `None` if it does already. An order that
@@ -86,31 +168,35 @@ impl OrderSpec {
                 t!("order-other-customer", customer = other.as_str(), own = customer.as_str());
             return Err(Failure::new(problem).of_kind(ProblemKind::NotAuthorised));
         }
-        let conflict = |problem| Err(Failure::new(problem).of_kind(ProblemKind::Conflict));
+
         let running = match now.map(|found| &found.order) {
             Some(order) if order.customer != *customer => {
-                return conflict(t!("order-name-taken", order = name.as_str()));
+                return Err(conflict(t!("order-name-taken", order = name.as_str())));
             }
             Some(order) if order.state.is_abandoned() => None,
             Some(order) if order.entry != self.entry => {
-                return conflict(t!(
+                return Err(conflict(t!(
                     "order-other-entry",
                     order = name.as_str(),
                     entry = order.entry.as_str()
-                ));
+                )));
             }
             Some(order)
                 if matches!(order.state, OrderState::Closed | OrderState::Retained)
                     || order.is_over(verbund_client::now()) =>
             {
-                return conflict(t!("order-has-ended", order = name.as_str()));
+                return Err(conflict(t!("order-has-ended", order = name.as_str())));
             }
             Some(order) if self.is_that_of(order, keys) => return Ok(None),
             Some(order) if order.provider_excluded => {
-                return conflict(t!("order-provider-excluded", provider = order.provider.as_str()));
+                return Err(conflict(t!(
+                    "order-provider-excluded",
+                    provider = order.provider.as_str()
+                )));
             }
             other => other,
         };
+
         let version = self.version.as_ref().or(running.map(|order| latest(order).0));
         let (offered_by, offer) = catalogue::offer(client, &self.entry, version).await?;
         let faults = match offer.plan(&self.plan) {
@@ -125,6 +211,7 @@ impl OrderSpec {
             let problem = t!("order-faults", order = name.as_str(), faults = faults.join("; "));
             return Err(Failure::new(problem).of_kind(ProblemKind::Invalid));
         }
+
         let provider = running.map_or(&offered_by, |order| &order.provider);
         let request = Place::request(name, customer).seal(client, provider, &self.request).await?;
         let (version, plan, consent) =
@@ -140,8 +227,13 @@ impl OrderSpec {
                 request,
             },
         };
+
         let precondition =
             Some(now.map_or(Precondition::Absent, |found| Precondition::Version(found.version)));
         Ok(Some(Change { precondition, ..change(name, step) }))
     }
+}
+
+fn conflict(problem: String) -> Failure {
+    Failure::new(problem).of_kind(ProblemKind::Conflict)
 }

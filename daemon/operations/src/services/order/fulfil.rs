@@ -63,13 +63,25 @@ async fn finish(client: &Client, found: &mut Found, step: OrderStep) -> Result<P
     Ok(Progress::Done(word))
 }
 
-pub async fn set_access(
-    client: &Client,
-    found: &mut Found,
-    access: &Access,
-) -> Result<(), Failure> {
+async fn set_access(client: &Client, found: &mut Found, access: &Access) -> Result<(), Failure> {
     let access = Place::access(&found.order).seal(client, &found.order.provider, access).await?;
     found.take(client, OrderStep::SetAccess { access }).await.map(drop)
+}
+
+/// Records that the service is provided. With access data, it also succeeds for a service that
+/// already runs, and only replaces them.
+pub async fn provided(
+    client: &Client,
+    found: &mut Found,
+    access: Option<&Access>,
+) -> Result<Progress, Failure> {
+    if let Some(access) = access {
+        set_access(client, found, access).await?;
+        if Due::of(&found.order, now()) != Some(Due::Providing) {
+            return Ok(Progress::Done(t!("order-step-access")));
+        }
+    }
+    finish(client, found, OrderStep::Provided {}).await
 }
 
 /// Records the next step of an order whose provider has done the work by hand, with new access data
@@ -80,24 +92,14 @@ pub async fn by_hand(
     access: Option<&Access>,
 ) -> Result<Progress, Failure> {
     let due = Due::of(&found.order, now());
-    match access {
-        Some(_) if found.order.state == OrderState::Waiting => return Ok(idle(&found.order, due)),
-        Some(access) => set_access(client, found, access).await?,
-        None if found.order.access.is_none()
-            && matches!(due, Some(Due::Providing | Due::Access)) =>
-        {
-            return Err(Failure::usage(t!(
-                "order-needs-access",
-                order = found.order.name.as_str()
-            )));
+    match (due, access) {
+        (_, Some(_)) if found.order.state == OrderState::Waiting => Ok(idle(&found.order, due)),
+        (Some(Due::Providing | Due::Access), None) if found.order.access.is_none() => {
+            Err(Failure::usage(t!("order-needs-access", order = found.order.name.as_str())))
         }
-        None => {}
-    }
-    match due {
-        Some(Due::Providing) => finish(client, found, OrderStep::Provided {}).await,
-        Some(Due::Stopping) => finish(client, found, OrderStep::Stopped {}).await,
-        Some(Due::Clearing) => finish(client, found, OrderStep::Cleared {}).await,
-        _ if access.is_some() => Ok(Progress::Done(t!("order-step-access"))),
+        (Some(Due::Providing), _) | (_, Some(_)) => provided(client, found, access).await,
+        (Some(Due::Stopping), _) => finish(client, found, OrderStep::Stopped {}).await,
+        (Some(Due::Clearing), _) => finish(client, found, OrderStep::Cleared {}).await,
         _ => Ok(idle(&found.order, due)),
     }
 }

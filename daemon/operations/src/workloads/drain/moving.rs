@@ -16,7 +16,7 @@ use verbund_texts::t;
 use super::{
     Agreement, CopyMove, Drain, Obstacle, Planned, Step, Survey, is_away, is_under_way, narrowing,
 };
-use crate::changes::cordon;
+use crate::workloads::cluster::cordon;
 use crate::workloads::placing::PlacedWorkload;
 use crate::workloads::progress::{Goal, each_state, settled};
 use crate::workloads::volumes::MissingVolumes;

@@ -7,7 +7,7 @@ use verbund_model::resource::Incident;
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::cache::lists::Lists as _;
 use verbund_operations::services::catalogue::Entry;
-use verbund_operations::services::catalogue::facts::Known;
+use verbund_operations::services::catalogue::facts::FactSources;
 use verbund_operations::services::order::key::OrderKeys;
 use verbund_operations::services::order::statement;
 use verbund_texts::{happened, t};
@@ -64,7 +64,7 @@ pub async fn described(client: &Client, resource: &Resource) -> Result<Option<St
 
 async fn service(client: &Client, entry: &Entry) -> Result<Option<String>, Failure> {
     let Some(offer) = &entry.offer else { return Ok(None) };
-    let facts = Known::read(client, Some(&entry.name)).await?.of(entry, offer);
+    let facts = FactSources::read(client, Some(&entry.name)).await?.of(entry, offer);
     Ok(Some(
         clean_text(&format!("{}\n{}\n\n", offer.title, offer.summary))
             + &offers::service(offer, &facts).render()

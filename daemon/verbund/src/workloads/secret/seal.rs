@@ -4,26 +4,18 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use serde_json::json;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Change, Client, from_resource, say};
-use verbund_identity::Precondition;
-use verbund_join::enrolment::Enrolment;
-use verbund_keys::secret::SealingContext;
-use verbund_keys::{SiteKeys, reseal_secret};
-use verbund_model::resource::{CopyRole, Placement, SealedSecret, Workload};
-use verbund_model::view::Kind;
-use verbund_model::{Accepted, Command, SecretName, SiteName, WorkloadName};
-use verbund_operations::changes::change;
-use verbund_operations::resource::none;
-use verbund_operations::workloads::secret::{
-    Put, SecretToSeal, find, manifests, put, recipients, values,
-};
-use verbund_site::local_site::keys_directory;
-use verbund_site::unlocking::Unlocking;
-use verbund_texts::{listed, t};
+use verbund_client::{Client, say};
+use verbund_model::{Accepted, SecretName, SiteName, WorkloadName};
+use verbund_operations::action::Risk as _;
+use verbund_operations::workloads::secret::setting::{self, Request, Values};
+use verbund_operations::workloads::secret::{Put, values};
+use verbund_site::reseal;
+use verbund_texts::t;
 
-use super::outcome;
+use super::recipients;
 use crate::app::App;
 use crate::cli::Confirm;
 
@@ -83,173 +75,76 @@ pub struct SecretReseal {
 
 /// Creates a secret, or replaces its values.
 pub async fn set(app: &App, client: &Client, set: SecretSet) -> Result<Exit, Failure> {
-    let workload = workload(client, &set.workload).await?;
-    let values = manifests::as_named(
-        &workload,
-        &set.name,
-        values::read(&set.values.files, set.values.env_file.as_deref(), &mut say)?,
-    )?;
-    let old = find(client, &set.workload, &set.name).await?;
-    let to = recipients::resolve(client, &set.workload, &set.sites).await?;
-    super::recipients::confirm(app, &to, &set.sites, &set.confirm)?;
-    let to_seal = SecretToSeal {
-        workload: &workload,
-        name: &set.name,
-        values: &values,
-        to: &to,
-        same_values: false,
-    };
-    seal(app, client, to_seal, set.delegate, old).await
+    let SecretSet { name, workload, values, sites, delegate, confirm } = set;
+    let request = Request { workload, name, values: Values::New, sites, delegate };
+    seal(app, client, request, &values, &confirm).await
 }
 
 /// Seals the same values for other recipients. The user must provide the values.
-pub async fn reseal(app: &App, client: &Client, reseal: SecretReseal) -> Result<Exit, Failure> {
-    if reseal.values.is_none() {
+pub async fn reseal(app: &App, client: &Client, args: SecretReseal) -> Result<Exit, Failure> {
+    let SecretReseal { name, workload, values, sites, delegate, confirm, .. } = args;
+    if values.is_none() {
         return Err(
             Failure::usage(t!("secret-reseal-values")).remedy(t!("secret-reseal-values-remedy"))
         );
     }
-    let workload = workload(client, &reseal.workload).await?;
-    let Some(old) = find(client, &reseal.workload, &reseal.name).await? else {
-        return Err(none(Kind::Secret, &format!("{}.{}", reseal.workload, reseal.name)));
-    };
-    let values = manifests::as_named(
-        &workload,
-        &reseal.name,
-        values::read(&reseal.values.files, reseal.values.env_file.as_deref(), &mut say)?,
-    )?;
-    if values.keys() != old.1.sealed.keys {
-        let (found, wanted) = (listed(values.keys()), listed(&old.1.sealed.keys));
-        return Err(Failure::usage(t!("secret-other-keys", found = found, wanted = wanted)));
-    }
-    let to = recipients::resolve(client, &reseal.workload, &reseal.sites).await?;
-    super::recipients::confirm(app, &to, &reseal.sites, &reseal.confirm)?;
-    let to_seal = SecretToSeal {
-        workload: &workload,
-        name: &reseal.name,
-        values: &values,
-        to: &to,
-        same_values: true,
-    };
-    seal(app, client, to_seal, reseal.delegate, Some(old)).await
+
+    let request = Request { workload, name, values: Values::Same, sites, delegate };
+    seal(app, client, request, &values, &confirm).await
 }
 
 async fn seal(
     app: &App,
     client: &Client,
-    to_seal: SecretToSeal<'_>,
-    delegate: Option<bool>,
-    old: Option<(u64, SealedSecret)>,
+    request: Request,
+    from: &ValuesFrom,
+    confirm: &Confirm,
 ) -> Result<Exit, Failure> {
-    let SecretToSeal { workload, name, to, .. } = to_seal;
-    let delegated = delegate.unwrap_or_else(|| old.as_ref().is_some_and(|(_, old)| old.delegated));
-    let Put { revision, about, accepted } = put(client, &to_seal, delegated, old).await?;
-    let full = format!("{}.{name}", workload.name);
-    let sites: BTreeSet<SiteName> = to.keys().cloned().collect();
-    told(app, &about, &accepted, &outcome(&full, revision, &sites))?;
-    hints(client, workload, name, &sites).await?;
+    let (secret, named) = (format!("{}.{}", request.workload, request.name), request.sites.clone());
+    let read = || values::read(&from.files, from.env_file.as_deref(), &mut say);
+
+    let preview = setting::preview(client, request, read).await?;
+    recipients::confirm(app, &preview.to, &named, confirm)?;
+    let put = setting::submit(client, &preview, &[]).await?;
+
+    print_result(app, &secret, &put, &preview.to.keys().cloned().collect())?;
+    preview.risks.iter().for_each(|risk| say(&risk.text()));
     Ok(Exit::Ok)
 }
 
-/// Adds recipients at a site that can open the secret, with its sealing key. The values never leave
-/// this process.
+/// Adds recipients at a site that can open the secret.
 pub async fn at_site(
     app: &App,
     client: &Client,
-    reseal: &SecretReseal,
+    args: &SecretReseal,
     directory: &Path,
 ) -> Result<Exit, Failure> {
-    let full = format!("{}.{}", reseal.workload, reseal.name);
-    let Some((version, secret)) = find(client, &reseal.workload, &reseal.name).await? else {
-        return Err(none(Kind::Secret, &full));
-    };
-    if !secret.delegated {
-        return Err(Failure::new(t!("secret-not-delegated", secret = full.as_str())).remedy(t!(
-            "secret-not-delegated-remedy",
-            organisation = secret.organisation.to_string()
-        )));
-    }
-    let keys = keys_directory(directory);
-    let (enrolment, _) = Enrolment::read(directory)?;
-    if enrolment.federation != client.context().federation {
-        return Err(Failure::new(t!(
-            "node-other-federation",
-            path = directory.display().to_string()
-        )));
-    }
-    let mut to = recipients::resolve(client, &reseal.workload, &reseal.sites).await?;
-    to.retain(|site, key| secret.sealed.recipients.get(site).is_none_or(|old| old.key != *key));
-    if to.is_empty() {
-        say(&t!("secret-sealed-to-all", secret = full.as_str()));
+    let SecretReseal { name, workload, sites, confirm, .. } = args;
+    let secret = format!("{workload}.{name}");
+
+    let preview = reseal::preview(client, directory, workload, name, sites).await?;
+    if preview.added.is_empty() {
+        say(&t!("secret-sealed-to-all", secret = secret));
         return Ok(Exit::Ok);
     }
-    super::recipients::confirm(app, &to, &reseal.sites, &reseal.confirm)?;
-    let keys = SiteKeys::open(&keys, Unlocking::to_open(app.passphrase(), &keys)?.access())?;
-    let site = keys.trust_domain().site.clone();
-    let context = SealingContext::of(&client.context().federation, &secret);
-    let revision = context.revision;
-    let recipients =
-        reseal_secret(&*keys.opener_of(&secret.sealed), &site, &context, &secret.sealed, &to)??;
-    let about = t!("about-reseal", secret = full.as_str(), revision = revision);
-    let (workload, name) = (reseal.workload.clone(), reseal.name.clone());
-    let command = Command::ResealSecret { site, workload, name, revision, recipients };
-    let precondition = Some(Precondition::Version(version));
-    let accepted =
-        client.write_if(Change { precondition, ..change(about.clone(), command) }).await?;
-    let sites = to.into_keys().chain(secret.sealed.recipients.into_keys()).collect();
-    told(app, &about, &accepted, &outcome(&full, revision, &sites))?;
+    recipients::confirm(app, &preview.added, sites, confirm)?;
+
+    let put = reseal::submit(client, &preview, app.passphrase()).await?;
+    print_result(app, &secret, &put, &preview.recipients())?;
     Ok(Exit::Ok)
 }
 
-fn told(
+fn print_result(
     app: &App,
-    about: &str,
-    accepted: &Accepted,
-    value: &serde_json::Value,
-) -> Result<(), Failure> {
-    let version = match accepted {
-        Accepted::Changed { version } | Accepted::Unchanged { version } => *version,
-        _ => 0,
-    };
-    app.output.value(value, || t!("done-changed", about = about, version = version) + "\n")
-}
-
-async fn workload(client: &Client, name: &WorkloadName) -> Result<Workload, Failure> {
-    let read = client.get(Kind::Workload, name.as_str()).await?;
-    from_resource(&read.ok_or_else(|| none(Kind::Workload, name.as_str()))?.value)
-}
-
-/// Prints a hint if the workload does not name the secret, or runs at a site that cannot open it.
-async fn hints(
-    client: &Client,
-    workload: &Workload,
-    name: &SecretName,
+    secret: &str,
+    put: &Put,
     to: &BTreeSet<SiteName>,
 ) -> Result<(), Failure> {
-    if !workload.spec.sealed().any(|needed| needed == name) {
-        say(&t!(
-            "secret-not-named",
-            workload = workload.name.to_string(),
-            secret = name.to_string()
-        ));
-        return Ok(());
-    }
-    let Some(read) = client.get(Kind::Placement, workload.name.as_str()).await? else {
-        return Ok(());
+    let version = match put.accepted {
+        Accepted::Changed { version } | Accepted::Unchanged { version } => version,
+        _ => 0,
     };
-    let placement: Placement = from_resource(&read.value)?;
-    for copy in placement.copies.iter().filter(|copy| copy.role != CopyRole::Stopping) {
-        let Some(read) = client.get(Kind::Cluster, copy.cluster.as_str()).await? else { continue };
-        let cluster: verbund_model::resource::Cluster = from_resource(&read.value)?;
-        if !to.contains(&cluster.site) {
-            let (site, cluster) = (cluster.site.to_string(), cluster.name.to_string());
-            say(&t!(
-                "secret-runs-elsewhere",
-                workload = workload.name.to_string(),
-                site = site,
-                cluster = cluster
-            ));
-        }
-    }
-    Ok(())
+    let value = json!({ "secret": secret, "revision": put.revision, "recipients": to });
+    let text = || t!("done-changed", about = put.about.as_str(), version = version) + "\n";
+    app.output.value(&value, text)
 }
