@@ -20,6 +20,7 @@ pub async fn by_prefix(
         let found = client.get(kind, &whole.to_string()).await?;
         return found.map(|read| read.value).ok_or_else(|| none(kind, &prefix.to_string()));
     }
+
     let all = client.list(kind).await?.value;
     let mut fitting: Vec<Resource> =
         all.into_iter().filter(|r| prefix.fits(&r.metadata.name)).collect();
@@ -94,12 +95,14 @@ mod tests {
             }))
             .unwrap()
         };
+
         let mut all =
             vec![resource("a", json!(10)), resource("b", json!(null)), resource("c", json!(9))];
         let mut names = |field: &str| {
             sort(&mut all, field);
             all.iter().map(|one| one.metadata.name.clone()).collect::<String>()
         };
+
         assert_eq!(
             (names("spec.priority"), names(".metadata.name")),
             ("cab".to_owned(), "abc".to_owned())

@@ -275,6 +275,7 @@ impl<'a> Instance<'a> {
                 Status::NOT_FOUND
             });
         };
+
         let state = match order.state {
             OrderState::Refused | OrderState::Failed | OrderState::Withdrawn
                 if operation != "deprovision" =>
@@ -291,6 +292,7 @@ impl<'a> Instance<'a> {
             OrderState::Active => "succeeded",
             _ => "in progress",
         };
+
         let description =
             order.reason.clone().unwrap_or_else(|| verbund_view::orders::meaning(order));
         Reply::json(Status::OK, &json!({ "state": state, "description": description }))

@@ -48,10 +48,12 @@ impl From<CatalogueEntry> for Entry {
                 .find(|(name, _)| names.iter().any(|wanted| name.eq_ignore_ascii_case(wanted)));
             found.and_then(|(_, value)| value.as_str()).map(str::to_owned)
         };
+
         let offer = verbund_machine::offer_of(&entry).map(Arc::new);
         let mut words = format!("{} {}", entry.name, entry.organisation);
         // All offers have the same field names. In a draft, they are the author's words.
         add_words(&mut words, &document, offer.is_none());
+
         Self {
             title: text(&["titel", "title", "name", "bezeichnung"])
                 .unwrap_or_else(|| entry.name.to_string()),
@@ -91,11 +93,13 @@ pub fn outline(draft: Option<&Entry>) -> Value {
         let same = |word: &Value| word.as_str().map(plain) == text.map(|text| plain(text));
         all.iter().map(|one| json!(one)).find(same).unwrap_or_default()
     }
+
     let text = |of: fn(&Entry) -> &String| draft.map(of).filter(|text| !text.is_empty());
     let (zone, schutzbedarf) = (
         known(Zone::ALL, text(|it| &it.zone)),
         known(Schutzbedarf::ALL, text(|it| &it.schutzbedarf)),
     );
+
     json!({
         "title": text(|it| &it.title), "summary": text(|it| &it.summary), "category": known(Category::ALL, text(|it| &it.category)),
         "version": "1", "orderableFrom": null, "supportedUntil": null, "includes": [],
@@ -142,6 +146,7 @@ pub async fn offer(
     {
         return Ok(present);
     }
+
     let Some(version) = version else {
         let draft = || {
             Failure::new(t!("catalogue-draft", entry = name.as_str()))
@@ -153,6 +158,7 @@ pub async fn offer(
             resource::none(Kind::CatalogueEntry, name.as_str())
         });
     };
+
     let key = (name.clone(), version.clone()).text();
     let earlier = lists.named::<CatalogueVersion>(Kind::CatalogueVersion, &key).await?;
     let earlier = earlier

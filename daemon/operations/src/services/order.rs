@@ -268,9 +268,11 @@ pub async fn waiting(lists: &impl Lists) -> Result<Vec<(Due, Waits)>, Failure> {
     {
         return Ok(Vec::new());
     }
+
     let all = lists
         .remembered(format!("work of {own}"), &[Kind::Order, Kind::Incident], work_of(lists, &own))
         .await?;
+
     let waits = all.iter().filter_map(|(&due, orders)| {
         let oldest = orders.iter().min_by_key(|order| order.since)?;
         let names = listed(orders.iter().take(NAMED).map(|order| &order.name))
@@ -301,6 +303,7 @@ async fn work_of(
     let incidents = lists.all_typed::<Incident>(Kind::Incident).await?;
     let troubled: BTreeSet<&OrderName> =
         incidents.iter().filter(|one| !one.resolved).map(|one| &one.workload).collect();
+
     let selector = format!("status.provider={own},status.state!=closed");
     for order in
         lists.selected(Kind::Order, &selector, |order: &Order| order.provider == *own).await?

@@ -76,6 +76,7 @@ impl Description {
             cluster_kinds: BTreeSet::new(),
             price: 0,
         });
+
         ClusterSpec {
             zone: self.zone.unwrap_or(now.zone),
             schutzbedarf: self.schutzbedarf.unwrap_or(now.schutzbedarf),
@@ -117,6 +118,7 @@ impl Facts {
             }
             return Ok(None);
         };
+
         let usual = || SiteFacts {
             coordinates,
             country: "DE".to_owned(),
@@ -157,12 +159,14 @@ pub async fn register(
     };
     let site = site(client, &name).await?;
     let facts = add.facts.complete(&site)?;
+
     let now = client.get(Kind::Cluster, add.name.as_str()).await?;
     let now = now.map(|read| from_resource::<Cluster>(&read.value)).transpose()?;
     // A new key would lock out the agent that has the present one.
     let keeps_agent =
         now.is_some() && add.folder.is_none() && !key_path(Path::new(add.name.as_str())).exists();
     let spec = add.description.complete(now.map(|cluster| cluster.spec));
+
     let (command, agent) = if keeps_agent {
         (described(client, add.name.as_str(), Some(&name), &spec).await?, None)
     } else {
@@ -174,10 +178,13 @@ pub async fn register(
         let command = Command::ApplyCluster { name: add.name.clone(), site: name, spec, agent_key };
         (command, Some((directory, enrolment)))
     };
+
     take_role(client, &site, tell).await?;
     tell_facts(client, &site, facts, tell).await?;
+
     let about = t!("about-cluster-add", cluster = add.name.to_string());
     let accepted = client.write(about.clone(), command).await?;
+
     let Some((directory, enrolment)) = agent else {
         return Ok(Added { about, accepted, agent: None });
     };
@@ -239,6 +246,7 @@ pub async fn enrol(
         None => return Err(no_cluster(name.as_str())),
     };
     let site = site(client, &cluster.site).await?;
+
     let (directory, enrolment) = enrolment(client, &site, name, folder, agents).await?;
     let path = key_path(&directory);
     let has_key = path.exists();
@@ -248,6 +256,7 @@ pub async fn enrol(
         return Err(Failure::new(t!("agent-other-key", path = path, cluster = name.as_str()))
             .remedy(t!("agent-other-key-remedy", cluster = name, folder = folder)));
     }
+
     enrolment.replace(&directory).map_err(|error| Failure::new(error.to_string()))?;
     Ok(Enrolled { agents: enrolment.addresses, directory, has_key })
 }
@@ -274,6 +283,7 @@ async fn enrolment(
             .parse::<verbund_tls::Address>()
             .map_err(|error| Failure::usage(error.to_string()))?;
     }
+
     let federation = client.context().federation;
     let found = Enrolment::read(&directory).ok();
     if found
@@ -282,6 +292,7 @@ async fn enrolment(
     {
         return Err(Failure::new(t!("agent-other", path = directory.display().to_string())));
     }
+
     let addresses = match found {
         _ if !agents.is_empty() => agents,
         Some(found) => found.addresses,
@@ -331,6 +342,7 @@ async fn take_role(
     else {
         return Ok(());
     };
+
     let bindings: Vec<RoleBinding> = read_all(client, Kind::RoleBinding).await?;
     let has = |role| {
         bindings
@@ -343,6 +355,7 @@ async fn take_role(
     {
         return Ok(());
     }
+
     let taken =
         bind_role(organisation, user.clone(), UserRole::Plattformbetreiber, BTreeSet::new());
     client.write_if(taken).await?;
@@ -414,6 +427,7 @@ pub async fn described(
         return Err(no_cluster(name));
     };
     let cluster: Cluster = from_resource(&read.value)?;
+
     if let Some(other) = site.filter(|site| **site != cluster.site) {
         let (found, wanted) = (other.to_string(), cluster.site.to_string());
         return Err(Failure::new(t!(
@@ -423,6 +437,7 @@ pub async fn described(
             wanted = wanted
         )));
     }
+
     let key = client.get(Kind::Key, &cluster.agent.0.to_string()).await?;
     let key = key.ok_or_else(|| crate::resource::none(Kind::Key, &cluster.agent.0.to_string()))?;
     let key: RegisteredKey = from_resource(&key.value)?;

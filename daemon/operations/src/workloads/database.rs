@@ -109,6 +109,7 @@ pub fn missing_operator(report: &Report) -> Option<String> {
     let lacks = |cluster: &&ClusterReport| {
         why::failed(cluster).any(is_operator) && why::failed(cluster).all(is_curable)
     };
+
     let clusters: Vec<_> =
         report.clusters.iter().filter(lacks).map(|cluster| &cluster.cluster).collect();
     (!clusters.is_empty()).then(|| {

@@ -12,7 +12,7 @@
 //! | What comes back afterwards? | [`moved_away`], [`bring_back`] |
 //!
 //! The log has no command for a drain. It decides each step, in `raft/machine/src/command`:
-//! `cluster.rs` cordons, `moves.rs` moves, and `planning.rs` opens the change for each move. The
+//! `cluster.rs` cordons, `moves.rs` moves, and `maintenance.rs` checks windows and freezes. The
 //! rules for a place are in `raft/planner/src/rule.rs`.
 
 mod moving;
@@ -213,6 +213,7 @@ impl CopyMove {
                     CopyRole::Standby => t!("drain-no-standby-place"),
                     _ => t!("drain-no-place"),
                 };
+
                 let first = |unfit: &Unfit| {
                     Some(format!(
                         "{}: {}",
@@ -243,6 +244,7 @@ impl CopyMove {
     #[must_use]
     pub fn remedy(&self, again: &str) -> Option<String> {
         let workload = self.workload.as_str();
+
         Some(match self.stays.as_ref()? {
             Obstacle::NoPlace { .. } | Obstacle::Waits { waiting: Waiting::NotPlaceable } => {
                 t!("drain-remedy-no-place", why = format!("verbund why {workload}"), again = again)
@@ -285,6 +287,7 @@ pub async fn moved_away(
     cluster: &ClusterName,
 ) -> Result<Vec<PlacedWorkload>, Failure> {
     let Some(own) = operated(client).await? else { return Ok(Vec::new()) };
+
     let mut found = Vec::new();
     for placement in read_all::<Placement>(client, Kind::Placement).await? {
         if !is_away(&placement, cluster) {
@@ -298,6 +301,7 @@ pub async fn moved_away(
             found.push(PlacedWorkload { workload, placement: Some(placement) });
         }
     }
+
     Ok(found)
 }
 
@@ -414,12 +418,14 @@ impl<'a> Survey<'a> {
         let Some(read) = client.get(Kind::Workload, name.as_str()).await? else { return Ok(None) };
         let (version, workload) =
             (read.value.metadata.resource_version, from_resource::<Workload>(&read.value)?);
+
         let (mut copy, priority) = (CopyMove::of(&workload, role), workload.spec.priority);
         if workload.deleting || is_under_way(&before, here) {
             copy.course = Course::UnderWay;
             copy.to = before.target.filter(|target| target != here);
             return Ok(Some(Planned { copy, priority, step: None }));
         }
+
         let placed = PlacedWorkload { workload, placement: Some(before) };
         let mut step = None;
         match self.way(&placed, version, role, agreed).await {
@@ -440,6 +446,7 @@ impl<'a> Survey<'a> {
                 copy.stays = Some(Obstacle::Failed { reason: failure.problem().to_owned() })
             }
         }
+
         Ok(Some(Planned { copy, priority, step }))
     }
 
@@ -455,6 +462,7 @@ impl<'a> Survey<'a> {
     ) -> Result<Option<Way>, Failure> {
         let PlacedWorkload { workload, placement: Some(before) } = placed else { return Ok(None) };
         let several = matches!(workload.spec.mode, Mode::Parallel { copies } if copies > 1);
+
         if role == CopyRole::Active && !several {
             let found = possible(
                 self.client
@@ -467,6 +475,7 @@ impl<'a> Survey<'a> {
                 None => Ok(None),
             };
         }
+
         if role == CopyRole::Active {
             for sibling in &self.siblings {
                 let way = self.relocation(&workload.name, sibling, agreed).await?;
@@ -475,6 +484,7 @@ impl<'a> Survey<'a> {
                 }
             }
         }
+
         let Some(narrowed) = narrowing::without_site(workload, &self.cluster.site, &self.sites)
         else {
             return Ok(None);
@@ -483,6 +493,7 @@ impl<'a> Survey<'a> {
             return Ok(None);
         };
         let to = narrowing::arrival(before, &dry.plan.placement, &self.cluster.name, role);
+
         Ok(to.map(|to| {
             let emergency = agreed.urgent(&dry);
             let departure = Departure {

@@ -78,6 +78,7 @@ impl Report {
             to.or_else(|| active(Some(&after)).into_iter().find(|cluster| !from.contains(cluster)));
         let (stop_budget, copies, waiting) =
             (workload.spec.stop_budget, after.copies, after.waiting);
+
         Self {
             workload: workload.name.clone(),
             from,
@@ -115,6 +116,7 @@ impl Report {
             let (copies, waiting) = (placement.copies.clone(), placement.waiting.clone());
             self.seen.push(PlacementSnapshot { after, copies, waiting });
         }
+
         let moved = |copy: &&PlacedCopy| {
             copy.role == CopyRole::Active && !self.from.contains(&copy.cluster)
         };
@@ -126,6 +128,7 @@ impl Report {
         });
         let ready =
             placement.copies.iter().filter(moved).any(|copy| copy.phase == CopyPhase::Ready);
+
         if left && self.stopped_after.is_none() {
             self.stopped_after = Some(after);
         }
@@ -133,6 +136,7 @@ impl Report {
             self.ready_after = Some(after);
             self.within_rto = (self.rto > 0).then(|| after <= u64::from(self.rto) * 1_000);
         }
+
         match settled(placement, Goal::Moved) {
             Some(Exit::Ok) if left && ready => {
                 self.finished = true;

@@ -81,6 +81,7 @@ impl Service {
     pub fn measure(self) -> Measurement {
         let answers = Arc::new(Mutex::new(Answers::new(Instant::now())));
         let (url, noted) = (self.url.to_string(), Arc::clone(&answers));
+
         let mut task = JoinSet::new();
         task.spawn(async move {
             let mut ticks = tokio::time::interval(INTERVAL);
@@ -98,6 +99,7 @@ impl Service {
                 }
             }
         });
+
         Measurement { url, answers, _task: task }
     }
 }
@@ -231,6 +233,7 @@ mod tests {
         let url = format!("http://{}/", listener.local_addr().unwrap());
         let served = Arc::new(AtomicUsize::new(0));
         let count = Arc::clone(&served);
+
         let server = tokio::spawn(async move {
             loop {
                 let (mut stream, _) = listener.accept().await.unwrap();
@@ -244,15 +247,18 @@ mod tests {
                 let _ = stream.write_all(answer.as_bytes()).await;
             }
         });
+
         let service = Service::new(&url, None).unwrap();
         service.check().await.unwrap();
         let measurement = service.clone().measure();
         while served.load(Ordering::SeqCst) < 8 {
             tokio::time::sleep(INTERVAL).await;
         }
+
         let outage = measurement.end(LAST_WAIT).await;
         assert_eq!((outage.over, outage.failed), (true, 3), "{outage:?}");
         assert!(outage.reason.is_some_and(|reason| reason.contains("503")));
+
         server.abort();
         let _ = server.await;
         assert!(service.check().await.is_err());

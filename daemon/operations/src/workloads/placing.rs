@@ -123,10 +123,12 @@ pub fn maintenance(maintenance: &Maintenance) -> Vec<String> {
             to = window.to.to_string()
         )
     };
+
     let freeze = |freeze: &Freeze| {
         let (from, to) = (freeze.from.to_string(), freeze.to.to_string());
         t!("maintenance-freeze", from = from, to = to, reason = freeze.reason.as_str())
     };
+
     maintenance.windows.iter().map(window).chain(maintenance.freezes.iter().map(freeze)).collect()
 }
 

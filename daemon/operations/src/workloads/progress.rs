@@ -56,6 +56,7 @@ pub async fn each_state(
         }
         each(&from_resource(&resource)?)
     };
+
     // A watch starts after the index that it gets. A failover that waits for a person may have no
     // later change to show.
     let after = from.map(|index| index.saturating_sub(1).to_string());
@@ -96,6 +97,7 @@ mod tests {
         let both = |placement: &Placement| {
             (settled(placement, Goal::Serving), settled(placement, Goal::Moved))
         };
+
         let at = placed(&[("sued", "active", ready.clone())], none.clone(), none.clone());
         assert_eq!(both(&at), (Some(Exit::Ok), Some(Exit::Ok)));
         let old = placed(
@@ -104,6 +106,7 @@ mod tests {
             none.clone(),
         );
         assert_eq!(both(&old), (Some(Exit::Ok), None));
+
         let starting = placed(
             &[("sued", "active", json!({ "starting": { "reason": "image" } }))],
             none.clone(),
@@ -112,6 +115,7 @@ mod tests {
         assert_eq!(both(&starting), (None, None));
         let on_its_way = placed(&[("sued", "active", ready.clone())], none.clone(), json!("ost"));
         assert_eq!(both(&on_its_way), (None, None));
+
         let fenced = placed(
             &[("nord", "stopping", ready)],
             json!({ "fence": { "cluster": "nord" } }),
@@ -123,6 +127,7 @@ mod tests {
                 .unwrap()
                 .contains("verbund cluster confirm-stopped kfz --cluster nord --epoch 3")
         );
+
         assert_eq!(
             both(&placed(&[], json!("notPlaceable"), none.clone())).0,
             Some(Exit::NotPlaceable)

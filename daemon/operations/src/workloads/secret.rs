@@ -89,6 +89,7 @@ pub async fn put(
         revision,
     };
     let sealed = seal_secret(&context, values, to)?;
+
     let about =
         t!("about-secret", secret = format!("{}.{name}", workload.name), revision = revision);
     let precondition =

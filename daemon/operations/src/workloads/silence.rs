@@ -117,9 +117,11 @@ impl Silences {
             Kind::Workload => placed.as_ref().and_then(|placed| self.copies(placed)),
             _ => None,
         };
+
         let without_lease = self.copy_without_lease(placed.as_deref().unwrap_or(resource));
         let placed =
             placed.map(|placed| json!({ "copies": placed.status["copies"], "waiting": placed.status["waiting"] }));
+
         if let Value::Object(status) = &mut resource.status {
             status.extend(found.map(|found| (SILENCE.to_owned(), found)));
             status.extend(without_lease.map(|cluster| (WITHOUT_LEASE.to_owned(), json!(cluster))));
@@ -210,6 +212,7 @@ mod tests {
             ("nord-1".parse::<ClusterName>().unwrap(), Silence::AgentSilent { since: Some(7_000) });
         let silences =
             Silences { clusters: [(cluster.clone(), silence)].into(), ..Silences::default() };
+
         let mut found = resource(Kind::Cluster, "nord-1", json!({ "standing": "active" }));
         silences.note(&mut found, |_| None);
         assert_eq!(
@@ -217,6 +220,7 @@ mod tests {
             json!({ "state": "agentSilent", "since": "1970-01-01T00:00:07.000Z" })
         );
         assert_eq!(noted(&found), Some(silence));
+
         let copy = json!({ "cluster": "nord-1", "role": "active", "epoch": 1, "generation": 0, "since": 1, "phase": "ready" });
         let placement = Arc::new(resource(
             Kind::Placement,
@@ -225,6 +229,7 @@ mod tests {
         ));
         let mut workload = resource(Kind::Workload, "kfz", json!({ "deleting": false }));
         silences.note(&mut workload, |_| Some(Arc::clone(&placement)));
+
         let (copies, waiting) = placed(&workload).unwrap();
         let line =
             crate::workloads::placing::told(&copies, waiting.as_ref(), &Silences::noted(&workload));

@@ -67,6 +67,7 @@ impl Readiness {
             }
             None => t!("standby-not-active", workload = workload),
         };
+
         let verdict = match self.verdict() {
             State::Ready | State::Note => t!("standby-verdict-ready"),
             State::Unchecked => t!("standby-verdict-unchecked"),
@@ -74,6 +75,7 @@ impl Readiness {
             State::Gap => t!("standby-verdict-gap"),
             State::DataLoss => t!("standby-verdict-loss"),
         };
+
         let standby =
             self.standby.as_ref().map_or_else(|| t!("standby-headline-none"), ToString::to_string);
         t!("standby-headline", runs = runs, standby = standby, verdict = verdict)
@@ -89,6 +91,7 @@ pub fn assess(facts: &Facts, workload: &Outline, details: Option<&Details>) -> R
     let active: Vec<PlacedCopy> =
         copies.iter().filter(|copy| copy.role == CopyRole::Active).cloned().collect();
     let standby = facts.standby(&workload.name);
+
     let mut assessment = Assessment { facts, workload, checks: Vec::new() };
     match standby {
         Some(standby) => assessment.place(&standby.cluster, details),
@@ -98,6 +101,7 @@ pub fn assess(facts: &Facts, workload: &Outline, details: Option<&Details>) -> R
         assessment.database(facts.replications.get(&workload.name).map(AsRef::as_ref));
     }
     details.inspect(|details| assessment.volumes(details));
+
     if let Some(standby) = standby {
         assessment.copy(standby);
         if let Some(details) = details {
@@ -115,6 +119,7 @@ pub fn assess(facts: &Facts, workload: &Outline, details: Option<&Details>) -> R
             assessment.drill(details, &active);
         }
     }
+
     let standby = standby.map(|copy| copy.cluster.clone());
     Readiness { workload: workload.name.clone(), active, standby, checks: assessment.checks }
 }
@@ -155,6 +160,7 @@ impl Assessment<'_> {
                 }),
             };
         }
+
         let workload = self.workload.name.clone();
         self.warn_if(true, Subject::Standby, State::Gap, move || {
             t!("standby-missing", workload = workload.to_string())
@@ -176,11 +182,13 @@ impl Assessment<'_> {
             };
             return self.add(Subject::Standby, State::Gap, text);
         }
+
         let reasons = |report: &Report| {
             let own = report.clusters.iter().find(|one| one.cluster == *cluster)?;
             Some(why::failed(own).cloned().collect::<Vec<_>>())
         };
         let name = cluster.to_string();
+
         match details.map(|details| details.report.as_ref().map(reasons)) {
             None => {}
             Some(Ok(Some(reasons))) if reasons.is_empty() => {
@@ -286,6 +294,7 @@ impl Assessment<'_> {
                 t!("standby-volumes-stay", objects = objects.as_str())
             });
         }
+
         let claims = claims::of(&workload.spec);
         let replicated: Vec<_> =
             claims.into_iter().filter(|claim| claim.way == Some(Way::Replicated)).collect();
@@ -295,6 +304,7 @@ impl Assessment<'_> {
                 t!("standby-volumes-own", objects = objects.as_str())
             });
         }
+
         if let Some(secrets) = volumes::unseen(workload) {
             self.add(Subject::Data, State::Unchecked, move || {
                 t!("standby-volumes-sealed", secrets = secrets.as_str())
@@ -311,6 +321,7 @@ impl Assessment<'_> {
         if self.facts.silences.of_cluster(&standby.cluster).is_some() {
             return self.add(Subject::Copy, State::Unknown, || t!("standby-copy-silent"));
         }
+
         let lasts = self.facts.now.saturating_sub(standby.since) > START_MS;
         match standby.phase.clone() {
             CopyPhase::Ready => self.add(Subject::Copy, State::Ready, || t!("standby-copy-ready")),
@@ -340,6 +351,7 @@ impl Assessment<'_> {
                 return self.add(Subject::Manifests, State::Unchecked, text);
             }
         };
+
         let before = self.checks.len();
         for TriedObject { object, outcome, .. } in objects.iter().cloned() {
             match outcome {
@@ -364,6 +376,7 @@ impl Assessment<'_> {
                 TryOutcome::Created | TryOutcome::Changed | TryOutcome::Unchanged => {}
             }
         }
+
         let (all, count) = (objects.len(), objects.len() - (self.checks.len() - before));
         if count > 0 || all == 0 {
             self.add(Subject::Manifests, State::Ready, move || {
@@ -385,6 +398,7 @@ impl Assessment<'_> {
             Check::new(Subject::Name, State::Gap, text).warning_if(true)
         };
         let (host, ttl) = (name.host.to_string(), name.ttl);
+
         let Some(zone) = self.facts.zone_of(&name.host) else {
             return gap(Box::new(move || t!("standby-name-no-zone", host = host.as_str())));
         };
@@ -399,6 +413,7 @@ impl Assessment<'_> {
                 )
             }));
         }
+
         let (cluster, network) = (standby.to_string(), zone.network.to_string());
         let Some(addresses) = self.facts.addresses_in(standby, zone).map(listed) else {
             return gap(Box::new(move || {
@@ -410,6 +425,7 @@ impl Assessment<'_> {
                 )
             }));
         };
+
         let text = move || {
             t!(
                 "standby-name-ready",
@@ -442,6 +458,7 @@ impl Assessment<'_> {
                 t!("standby-drill-none", command = command.as_str())
             });
         };
+
         let is_last_move =
             self.facts.placements.get(&self.workload.name).is_some_and(|now| now.change == change);
         // A parallel workload starts its new copy at once, so that time would always be 0.
@@ -449,6 +466,7 @@ impl Assessment<'_> {
         let moved =
             active.iter().find(|copy| is_last_move && is_exclusive && copy.since >= began).cloned();
         let ago = self.facts.now.saturating_sub(began);
+
         self.add(Subject::Drill, State::Note, move || {
             let (time, ago) = (local(began), age(ago));
             let Some(copy) = &moved else { return t!("standby-drill", time = time, ago = ago) };

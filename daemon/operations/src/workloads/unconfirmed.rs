@@ -39,6 +39,7 @@ pub async fn unconfirmed(
             CopyPhase::Starting { reason } | CopyPhase::Failed { reason } => Some(reason.clone()),
             CopyPhase::Pending | CopyPhase::Ready => None,
         };
+
         found.push(Unconfirmed {
             cluster: copy.cluster.clone(),
             epoch: copy.epoch,
@@ -79,6 +80,7 @@ impl Unconfirmed {
     #[must_use]
     pub fn text(&self, workload: &WorkloadName) -> String {
         let (cluster, epoch) = (self.cluster.to_string(), self.epoch);
+
         match &self.lost {
             Some((site, since)) => {
                 let (site, since) = (site.to_string(), local_of(since));
@@ -120,10 +122,13 @@ mod tests {
             reason: None,
         };
         let workload: WorkloadName = "kfz".parse().unwrap();
+
         let stopping = copy.text(&workload);
         assert!(stopping.contains("nord-a") && stopping.contains(&local(copy.since)), "{stopping}");
+
         copy.reason = Some("waiting for the operator".to_owned());
         assert!(copy.text(&workload).contains("waiting for the operator"));
+
         let since = "2027-01-15T08:00:00.000Z".to_owned();
         copy.lost = Some(("nord".parse().unwrap(), since.clone()));
         let lost = copy.text(&workload);
@@ -135,6 +140,7 @@ mod tests {
             lost.contains("verbund cluster confirm-stopped kfz --cluster nord-a --epoch 3"),
             "{lost}"
         );
+
         let value = serde_json::to_value(&copy).unwrap();
         assert_eq!(value["lost"], serde_json::json!(["nord", since]));
     }

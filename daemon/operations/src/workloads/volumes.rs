@@ -85,6 +85,7 @@ impl MissingVolumes {
         if from.is_empty() {
             return None;
         }
+
         let of = |role| {
             after.copies.iter().filter(move |copy| copy.role == role).map(|copy| &copy.cluster)
         };
@@ -98,6 +99,7 @@ impl MissingVolumes {
             // It waits, for example until the old copy has stopped for certain.
             to = of(CopyRole::Standby).cloned().collect();
         }
+
         to.sort();
         to.dedup();
         Some(Self {
@@ -267,6 +269,7 @@ mod tests {
             (listed(&without.from), listed(&without.to))
         };
         let both = |from: &str, to: &str| (from.to_owned(), to.to_owned());
+
         let moving = placed(&[("nord", "stopping", 3), ("sued", "standby", 0)], json!("sued"));
         assert_eq!(names(of(None, &moving)), both("nord", "sued"));
         let waits = placed(&[("nord", "stopping", 3), ("ost", "standby", 0)], Value::Null);
@@ -281,6 +284,7 @@ mod tests {
             names(of(None, &placed(&[("nord", "stopping", 3)], Value::Null))),
             both("nord", "-")
         );
+
         // Nothing starts elsewhere, or the author has declared what happens to the data.
         assert_eq!(of(None, &placed(&[("nord", "active", 4)], Value::Null)), None);
         assert_eq!(of(Some("disposable"), &moved), None);
@@ -289,6 +293,7 @@ mod tests {
             None,
             "the workload has not run before"
         );
+
         // The workload returns to where it ran last, and its content is still there.
         let lost = placed(&[("nord", "stopping", 3), ("west", "stopping", 2)], Value::Null);
         let back = placed(&[("nord", "active", 4), ("west", "stopping", 2)], Value::Null);
@@ -306,11 +311,13 @@ mod tests {
             .unwrap()
         };
         let cluster: ClusterName = "sued".parse().unwrap();
+
         let text = there(&cluster, Ok(&Some(data(2))));
         assert!(
             text.contains("3 d") && text.contains("PersistentVolumeClaim data (1Gi)"),
             "{text}"
         );
+
         let empty = t!("volumes-empty", cluster = "sued");
         assert_eq!(
             there(&cluster, Ok(&Some(data(0)))),

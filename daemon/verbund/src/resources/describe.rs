@@ -112,9 +112,11 @@ async fn one(app: &App, client: &Client, kind: Kind, name: &str) -> Result<Exit,
         };
         read.value
     };
+
     if let Some(text) = crate::services::order::show::described(client, &resource).await? {
         return print(&text).map(|()| Exit::Ok);
     }
+
     let mut table = facts(&resource);
     if kind == Kind::Organisation
         && let Some(read) = client.get(Kind::Contact, name).await?
@@ -148,6 +150,7 @@ fn fields(path: &str, value: &Value, row: &mut impl FnMut(String, String)) {
     let below =
         |name: &str| if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") };
     let is_plain = |value: &Value| !value.is_object() && !value.is_array();
+
     match value {
         Value::Null => {}
         Value::Object(all) => all.iter().for_each(|(name, value)| fields(&below(name), value, row)),

@@ -157,6 +157,7 @@ async fn fuller_list(app: &App, kind: Kind, filter: &Filter) -> Result<Option<Ex
             kind = Kind::Statement.plural()
         )));
     }
+
     let is_wide = app.output.is_wide() && filter.organisation.is_none();
     let exit = match kind {
         Kind::Incident if filter.open => {
@@ -190,6 +191,7 @@ async fn keep(
     if let Some(month) = filter.month {
         resources.retain(|one| one.spec["month"] == month.to_string());
     }
+
     let Some(organisation) = &filter.organisation else { return Ok(()) };
     let is_own = |one: &Resource| one.spec["organisation"] == organisation.as_str();
     let mut own = BTreeSet::new();
@@ -200,6 +202,7 @@ async fn keep(
     let lies_there = |one: &Resource, kind: Kind, field: &str| {
         one.spec[field].as_str().is_some_and(|name| own.contains(&(kind, name.to_owned())))
     };
+
     resources.retain(|one| {
         let name = &one.metadata.name;
         let parties = [&one.spec["customer"], &one.spec["provider"], &one.status["provider"]];
@@ -296,6 +299,7 @@ pub async fn print_one(
         return Err(missing(client, kind, name).await);
     };
     complete(client, kind, std::slice::from_mut(&mut read.value), read.age).await?;
+
     match app.output.format() {
         Format::Csv => {
             return order::show::print_csv(client, &[read.value]).await.map(|()| Exit::Ok);
@@ -334,6 +338,7 @@ async fn follow(
         }
         Ok(true)
     };
+
     let kinds = [kind];
     tokio::select! {
         ended = client.watch(&kinds, None, each) => ended?,

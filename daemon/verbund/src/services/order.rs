@@ -206,6 +206,7 @@ async fn fulfil(
         if new_secrets {
             app.confirm(&t!("confirm-new-secrets", order = name.as_str()), confirm.yes)?;
         }
+
         let work = async {
             match (drill, new_secrets) {
                 (true, _) => provider.drill(&name).await,
@@ -220,6 +221,7 @@ async fn fulfil(
     } else {
         let (access, mut found) =
             (access.as_deref().map(read_access).transpose()?, Found::read(client, &name).await?);
+
         match Due::of(&found.order, now()) {
             Some(Due::Stopping) => {
                 app.confirm(&t!("confirm-order-stopped", order = name.as_str()), confirm.yes)?
@@ -231,6 +233,7 @@ async fn fulfil(
         }
         fulfil::by_hand(client, &mut found, access.as_ref()).await?
     };
+
     let (result, exit, text) = match progress {
         Progress::Done(text) => ("done", Exit::Ok, format!("{name}: {text}")),
         Progress::Declined(reason) => {

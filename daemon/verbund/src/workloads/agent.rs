@@ -129,15 +129,18 @@ pub async fn run(app: &App, command: AgentCommand) -> Result<Exit, Failure> {
 /// Runs until SIGTERM or SIGINT, or until another agent of the cluster replaces this one.
 pub async fn serve(app: &App, options: &ClusterAgent) -> Result<Exit, Failure> {
     verbund_serve::log(Log { format: options.log_format, level: options.log_level });
+
     let folder = std::path::absolute(&options.data_dir)?;
     if let Some(given) = &options.enrolment {
         Enrolment::take_over(&std::path::absolute(given)?, &folder).map_err(failed)?;
     }
     let enrolment = Enrolment::read(&folder).map_err(failed)?;
+
     let what = t!("client-key-at", path = folder.display().to_string());
     let passphrase = app.passphrase().obtain(&what, Asking::Existing)?;
     let signer = Enrolment::open_key(&folder, &passphrase).map_err(failed)?;
     drop(passphrase);
+
     if options.simulated {
         let simulated = Simulated::new(Shape::default());
         // It starts with the time of this machine.
@@ -148,6 +151,7 @@ pub async fn serve(app: &App, options: &ClusterAgent) -> Result<Exit, Failure> {
             "using a simulated cluster; no workload runs outside this process");
         return run_agent(options, &folder, enrolment, signer, Arc::new(simulated), None).await;
     }
+
     let way = verbund_agent_kube::Connection {
         kubeconfig: options.kubeconfig.clone(),
         context: options.kube_context.clone(),
@@ -160,6 +164,7 @@ pub async fn serve(app: &App, options: &ClusterAgent) -> Result<Exit, Failure> {
     if let Some(election) = &election {
         election.take_over().await?;
     }
+
     let images_to = options
         .images_to
         .as_deref()
@@ -172,6 +177,7 @@ pub async fn serve(app: &App, options: &ClusterAgent) -> Result<Exit, Failure> {
     {
         tracing::error!(%error, "cannot use the login for the site's registry; copying no images until it is corrected");
     }
+
     let driver_options = verbund_agent_kube::Options {
         registries,
         images_to,

@@ -90,6 +90,7 @@ async fn show(app: &App, client: &Client, name: &ClusterName) -> Result<Exit, Fa
     let resource = read.value;
     let lease = client.get(Kind::Lease, name.as_str()).await?.map(|read| read.value);
     let placements = client.list(Kind::Placement).await?.value;
+
     let mut copies = Vec::new();
     for placement in &placements {
         let placement: Placement = from_resource(placement)?;
@@ -97,6 +98,7 @@ async fn show(app: &App, client: &Client, name: &ClusterName) -> Result<Exit, Fa
             copies.push(placement);
         }
     }
+
     let held: Vec<_> = copies.iter().map(|placement| &placement.workload).collect();
     let silences = Silences::ask(client).await;
     let silence = silences.of_cluster(name).map(silence::value);
@@ -116,6 +118,7 @@ fn screen(
     let cluster: Cluster = from_resource(resource)?;
     let lease: Option<Lease> = lease.map(from_resource).transpose()?;
     let mut text = facts(&cluster, lease.as_ref(), silences).render();
+
     if !placements.is_empty() {
         let mut table = Table::new(vec![
             t!("column-workload"),
@@ -136,5 +139,6 @@ fn screen(
         }
         text += &format!("\n{}", table.render());
     }
+
     Ok(text)
 }

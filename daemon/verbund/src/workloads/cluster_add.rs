@@ -155,6 +155,7 @@ fn new(add: ClusterAdd) -> New {
         cluster_kinds: named(add.cluster_kinds),
         price: add.price,
     };
+
     let ClusterEnrol { name, agent_dir, agents } = add.enrol;
     New {
         name,

@@ -21,6 +21,7 @@ pub fn screen(workload: &WorkloadName, found: &Result<Vec<CopyData>, String>) ->
         Ok(found) => found,
         Err(reason) => return format!("\n{}\n", t!("data-unknown", reason = reason.as_str())),
     };
+
     let mut table = Table::new(vec![
         t!("column-cluster"),
         t!("column-copy"),
@@ -30,6 +31,7 @@ pub fn screen(workload: &WorkloadName, found: &Result<Vec<CopyData>, String>) ->
         t!("column-state"),
     ]);
     let (mut rows, mut gone, mut silent) = (0, None, Vec::new());
+
     for copy in found {
         if copy.failed.is_some() {
             silent.push(&copy.cluster);
@@ -50,6 +52,7 @@ pub fn screen(workload: &WorkloadName, found: &Result<Vec<CopyData>, String>) ->
             }
         }
     }
+
     let mut text = if rows > 0 { format!("\n{}", table.render()) } else { String::new() };
     if let Some(cluster) = gone {
         let command = format!("verbund delete data {workload} --cluster {cluster}");
@@ -144,6 +147,7 @@ mod tests {
             copy("ost-1", Value::Null, json!([])),
             copy("west-1", Value::Null, Value::Null),
         ];
+
         let text = screen(&workload, &Ok(found));
         let row =
             |cluster: &str| text.lines().find(|line| line.starts_with(cluster)).map(str::to_owned);
@@ -155,6 +159,7 @@ mod tests {
         assert!(row("nord-3").is_none() && row("ost-1").is_none(), "{text}");
         assert!(text.contains("verbund delete data kfz --cluster nord-1"), "{text}");
         assert!(text.contains(&t!("data-silent", clusters = "west-1")), "{text}");
+
         let closed = screen(&workload, &Ok(vec![copy("nord-1", Value::Null, data(json!([])))]));
         assert!(closed.contains(&t!("data-namespace-only")), "{closed}");
         assert_eq!(screen(&workload, &Ok(vec![copy("ost-1", json!("active"), json!([]))])), "");

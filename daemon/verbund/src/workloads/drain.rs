@@ -51,19 +51,23 @@ pub async fn run(app: &App, args: ClusterDrain) -> Result<Exit, Failure> {
     let client = app.client()?;
     let mut agreement = agreement(&args.urgency, &args.agreed);
     let planned = drain::preview(&client, &args.name, &agreement).await?;
+
     let silences = Silences::ask(&client).await;
     if let Some(silence) = silences.of_cluster(&args.name) {
         say(&t!("drain-silent", cluster = args.name.to_string(), why = silence::text(silence)));
     }
+
     if args.agreed.dry_run {
         app.output.value(&planned, || preview(&planned, app.output.paint()))?;
         return Ok(planned.planned());
     }
+
     say(preview(&planned, Paint::new(false)).trim_end());
     if !planned.cordoned || !planned.copies.is_empty() {
         app.confirm(&t!("confirm-drain", cluster = args.name.to_string()), args.agreed.yes)?;
         agreement.start_empty |= starts_empty(app, &planned.copies, &args.agreed);
     }
+
     let drained = drain::submit(&client, planned, &agreement, interrupted(), &progress()).await?;
     app.output.value(&drained, || {
         let cluster = drained.cluster.to_string();
@@ -87,6 +91,7 @@ pub async fn uncordon(app: &App, args: ClusterUncordon) -> Result<Exit, Failure>
         // Uncordoning does not depend on this list.
         away => away.unwrap_or_default(),
     };
+
     if !away.is_empty() {
         say(&t!("drain-back-title", cluster = name.as_str()));
         for placement in away.iter().filter_map(|placed| placed.placement.as_ref()) {
@@ -100,6 +105,7 @@ pub async fn uncordon(app: &App, args: ClusterUncordon) -> Result<Exit, Failure>
     if args.agreed.dry_run {
         return Ok(Exit::Ok);
     }
+
     let question = t!("confirm-bring-back", cluster = name.as_str());
     if args.bring_back && !away.is_empty() {
         app.confirm(&question, args.agreed.yes)?;
@@ -108,6 +114,7 @@ pub async fn uncordon(app: &App, args: ClusterUncordon) -> Result<Exit, Failure>
     if away.is_empty() {
         return Ok(exit);
     }
+
     let asks = !args.agreed.yes && std::io::stdin().is_terminal();
     let again = format!("verbund cluster uncordon {name} --bring-back");
     let wanted = args.bring_back || asks && app.confirm(&question, false).is_ok();
@@ -119,9 +126,11 @@ pub async fn uncordon(app: &App, args: ClusterUncordon) -> Result<Exit, Failure>
         say(&t!("drain-back-all", command = again));
         return Ok(exit);
     }
+
     put_all_back(&client).await?;
     let agreement = agreement(&args.urgency, &args.agreed);
     let moved = bring_back(&client, &args.name, away, &agreement, interrupted(), &progress()).await;
+
     let left = moved.iter().filter(|copy| copy.stays.is_some()).count();
     if left < moved.len() {
         say(&t!("drain-back-done", cluster = name.as_str(), count = moved.len() - left));
@@ -182,6 +191,7 @@ fn preview(drain: &Drain, paint: Paint) -> String {
     if drain.copies.is_empty() {
         return t!("drain-empty", cluster = cluster) + "\n";
     }
+
     let mut table = Table::new(vec![
         t!("column-workload"),
         t!("column-copy"),
@@ -200,6 +210,7 @@ fn preview(drain: &Drain, paint: Paint) -> String {
             course,
         ]);
     }
+
     let mut text = t!("drain-title", cluster = cluster) + "\n" + &table.painted(paint);
     for copy in &drain.copies {
         let volumes = copy.without.as_ref().map(|without| without.text());

@@ -62,6 +62,7 @@ async fn watch(
 ) -> Result<Exit, Failure> {
     let mut seen: BTreeMap<(ClusterName, String, String, String), (u64, u32)> = BTreeMap::new();
     let mut failed = Vec::new();
+
     loop {
         let silent: Vec<ClusterName> = answers
             .copies
@@ -72,6 +73,7 @@ async fn watch(
         // Report a failure only when it begins, not in each round.
         answers.copies.iter().filter(|copy| !failed.contains(&copy.cluster)).for_each(tell_failed);
         failed = silent;
+
         for copy in &answers.copies {
             for event in copy.found.iter().flatten() {
                 let key = (
@@ -92,6 +94,7 @@ async fn watch(
                 })?;
             }
         }
+
         tokio::time::sleep(AGAIN).await;
         answers = query::ask(client, question, cluster).await?;
     }

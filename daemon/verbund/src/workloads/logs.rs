@@ -52,12 +52,14 @@ pub async fn run(app: &App, logs: Logs) -> Result<Exit, Failure> {
         since: logs.since.map(|since| now().saturating_sub(since.millis())),
         previous: logs.previous,
     };
+
     let answers: Answers<LogLine> =
         query::ask(&client, &Question::Logs(query.clone()), logs.cluster.as_ref()).await?;
     if !logs.follow {
         app.output.value(&answers, || screen(app, &answers))?;
         return Ok(super::answers::tell(&answers));
     }
+
     super::answers::tell(&answers);
     tokio::select! {
         ended = follow(app, &client, query, logs.cluster.as_ref(), answers) => ended,
@@ -87,6 +89,7 @@ async fn follow(
 ) -> Result<Exit, Failure> {
     let mut tail = Tail::new(query.since);
     print(app, &mut tail, first)?;
+
     for round in 1_u32.. {
         tokio::time::sleep(AGAIN).await;
         if round % ROUNDS_PER_SEARCH == 0 {
@@ -98,6 +101,7 @@ async fn follow(
                 Err(error) => return Err(query::failure(error, &query.workload)),
             }
         }
+
         for (cluster, since) in tail.wanted() {
             let question = Question::Logs(LogQuery { since, tail: MAX_LINES, ..query.clone() });
             match client.ask_agents::<LogLine>(&question, Some(&cluster)).await? {

@@ -39,6 +39,7 @@ pub async fn follow(
         result = Some(placement.clone());
         Ok(end.is_none())
     };
+
     tokio::select! {
         ended = each_state(client, name, from, each) => ended?,
         _ = tokio::signal::ctrl_c() => {
@@ -46,6 +47,7 @@ pub async fn follow(
             return Ok(Exit::Unknown);
         }
     }
+
     if let Some(placement) = &result {
         app.output.value(placement, || copies(placement, &Silences::default()).render())?;
     }

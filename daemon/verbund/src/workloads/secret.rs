@@ -133,6 +133,7 @@ async fn list(
     let mut read = client.list(Kind::Secret).await?;
     let former = Former::read(client).await?;
     let taken = taken(client, &former).await?;
+
     let mut rows: Vec<Exposure> = Vec::new();
     let mut kept = Vec::new();
     for resource in std::mem::take(&mut read.value) {
@@ -144,6 +145,7 @@ async fn list(
             kept.push(resource);
         }
     }
+
     if app.output.format() != Format::Table {
         app.output.resources(&kept, read.index)?;
     } else if rows.is_empty() {
@@ -182,6 +184,7 @@ fn table(rows: &[Exposure]) -> Table {
         t!("column-recipients"),
         t!("column-known-to-excluded"),
     ]);
+
     for exposure in rows {
         let secret = &exposure.secret;
         table.row(vec![
@@ -210,10 +213,12 @@ async fn show(
         app.output.resource(&read.value)?;
         return Ok(Exit::Ok);
     }
+
     let former = Former::read(client).await?;
     let exposure =
         Exposure::of(from_resource(&read.value)?, &former, &taken(client, &former).await?);
     let (secret, all) = (&exposure.secret, sites(client).await?);
+
     let mut table = Table::plain();
     let mut row = |name: String, text: String| table.fact(name, text);
     row(t!("column-workload"), secret.workload.to_string());
@@ -226,6 +231,7 @@ async fn show(
     row(t!("column-exposed"), listed(&secret.exposed));
     row(t!("column-known-to-excluded"), exposure.shown());
     let mut text = table.render();
+
     let mut table =
         Table::new(vec![t!("column-site"), t!("column-sealing-key"), t!("column-can-open")]);
     for (site, recipient) in &secret.sealed.recipients {
@@ -239,6 +245,7 @@ async fn show(
     }
     text += &format!("\n{}", table.render());
     print(&text)?;
+
     if exposure.orphaned {
         to_do(&[exposure]).iter().for_each(|text| say(text));
     } else if exposure.is_known() {
@@ -274,18 +281,21 @@ mod tests {
                 &taken.iter().map(|name| name.parse().unwrap()).collect(),
             )
         };
+
         let (own, orphan, safe) = (
             exposure("dataport", &["nord", "ost"], &[]),
             exposure("lgln", &["nord"], &[]),
             exposure("dataport", &["nord"], &[]),
         );
         let taken = exposure("lgln", &["nord"], &["kfz"]);
+
         assert!(
             taken.is_known() && taken.shown() == t!("secret-former-owner"),
             "{}",
             taken.shown()
         );
         assert_eq!(to_do(&[taken]), [t!("secret-to-rotate", count = 1_usize)]);
+
         assert_eq!([own.is_known(), orphan.is_known(), safe.is_known()], [true, true, false]);
         assert_eq!(own.shown(), "ost");
         assert_eq!(orphan.shown(), t!("secret-owner-excluded"));

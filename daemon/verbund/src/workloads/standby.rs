@@ -27,6 +27,7 @@ pub async fn run(app: &App, name: &WorkloadName) -> Result<Exit, Failure> {
     let clusters = client.all_typed(Kind::Cluster).await?;
     let facts =
         Facts::read(&*client, &outline, placement.map(Arc::new), clusters, silences).await?;
+
     let report = client
         .why(name)
         .await
@@ -40,6 +41,7 @@ pub async fn run(app: &App, name: &WorkloadName) -> Result<Exit, Failure> {
         );
         details.name_replies = Some(replies);
     }
+
     let readiness = assess(&facts, &outline[0], Some(&details));
     app.output.value(&value(&readiness), || {
         let rows: String = table(&readiness)

@@ -144,6 +144,7 @@ async fn list(
         say(&t!("resource-empty", kind = kind.plural()));
         return Ok(Exit::Ok);
     }
+
     app.output.resources(&read.value, read.index)?;
     if app.output.format() == Format::Table {
         for incident in &read.value {

@@ -69,6 +69,7 @@ pub fn screen(report: &Report, paint: Paint) -> String {
     if report.clusters.is_empty() {
         return text + &t!("why-no-cluster") + "\n";
     }
+
     for cluster in &report.clusters {
         let holds =
             cluster.holds.map(placing::role).map(|role| format!(" [{role}]")).unwrap_or_default();
@@ -83,6 +84,7 @@ pub fn screen(report: &Report, paint: Paint) -> String {
         if count == 0 {
             continue;
         }
+
         let mut table = Table::new(vec![
             t!("column-standard"),
             t!("column-found"),
@@ -102,6 +104,7 @@ pub fn screen(report: &Report, paint: Paint) -> String {
             text += &format!("  {row}\n");
         }
     }
+
     if let Some(missing) = database::missing_operator(report) {
         text += &format!("\n{missing}\n");
     }

@@ -141,6 +141,7 @@ fn form(shelf: &Shelf, input: &Input) -> Block {
     let (label, value) = (t!("page-words"), input.get("q").to_owned());
     let mut fields =
         vec![Field::Line { name: "q", label, hint: String::new(), value, required: false }];
+
     for ((name, label, _), values) in FILTERS.into_iter().zip(&shelf.values) {
         if values.len() > 1 || !input.get(name).is_empty() {
             let each = values.iter().map(|value| (value.clone(), terms::name_or_word(name, value)));
@@ -153,6 +154,7 @@ fn form(shelf: &Shelf, input: &Input) -> Block {
             });
         }
     }
+
     Block::Form(Form {
         action: "/catalogue".to_owned(),
         kind: FormKind::Search,

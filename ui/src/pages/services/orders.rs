@@ -254,6 +254,7 @@ fn sealed(order: &Order, keys: &OrderKeys) -> Vec<Section> {
         let blocks = vec![Block::Details(t!("page-order-show-access"), vec![Block::Facts(rows)])];
         sections.push(section("access", t!("order-access"), blocks));
     }
+
     let wanted = order.wanted.iter().map(|wanted| ("wanted", t!("order-wanted"), &wanted.request));
     for (id, title, part) in
         [("request", t!("order-request"), &order.request)].into_iter().chain(wanted)
@@ -284,6 +285,7 @@ fn incidents(ui: &WebUi, found: &Found, party: Party) -> Option<Section> {
     let Party { is_customer, is_provider } = party;
     let mut open = ui.live.typed::<Incident>(Kind::Incident);
     open.retain(|one| one.workload == found.order.name && !one.resolved);
+
     let mut blocks = Vec::new();
     for incident in open {
         blocks.push(Block::alert(
@@ -296,6 +298,7 @@ fn incidents(ui: &WebUi, found: &Found, party: Party) -> Option<Section> {
                 .then(|| Block::Form(form(found, "resolved", name, t!("page-order-resolved")))),
         );
     }
+
     if is_customer && !found.order.state.is_final() {
         let what = line("reason", t!("page-order-incident-what"), t!("page-order-reason-hint"));
         let form = form(found, "incident", vec![what], t!("page-order-incident"));

@@ -137,6 +137,7 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
         t!("page-order-title", order = one.order.as_str()),
         path("/orders", one.order.as_str()),
     );
+
     let lines = Block::Table(listing(t!("page-order-costs"), view::lines(&one)));
     let blocks = vec![facts(view::sums(&one)), lines, Block::Text(t!("page-statement-text"))];
     Some(Page {

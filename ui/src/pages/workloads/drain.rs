@@ -63,6 +63,7 @@ pub fn maintenance(ui: &WebUi, cluster: &Cluster, is_mine: bool) -> Section {
 /// Shows how far a job is, or how it ended. `left` is the number of copies on the cluster.
 fn progress(job: &Job, cluster: &ClusterName, left: usize) -> Vec<Block> {
     let name = cluster.as_str();
+
     match (&*job.ended.lock(), job.leaving) {
         (None, leaving) => {
             let shares = leaving.map(|all| {
@@ -114,6 +115,7 @@ fn table(copies: &[&CopyMove]) -> Block {
             course,
         ]
     };
+
     Block::Table(Table {
         caption: t!("page-runs"),
         head: vec![t!("column-workload"), t!("column-copy"), t!("column-to"), t!("column-course")],

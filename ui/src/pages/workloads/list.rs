@@ -110,6 +110,7 @@ fn filters(ui: &WebUi, input: &Input) -> Block {
     };
     let states =
         Health::ALL.iter().map(|(health, name)| ((*name).to_owned(), health.text())).collect();
+
     let fields = vec![
         search::field(input),
         choice("state", t!("column-state"), t!("page-any"), states),
@@ -122,6 +123,7 @@ fn filters(ui: &WebUi, input: &Input) -> Block {
             vec![("name".to_owned(), t!("page-by-name"))],
         ),
     ];
+
     Block::Form(Form {
         action: "/workloads".to_owned(),
         kind: FormKind::Search,

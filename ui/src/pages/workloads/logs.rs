@@ -26,6 +26,7 @@ pub async fn page(ui: &WebUi, name: &str, input: &Input) -> Result<Page, Failure
     let events = Question::Events(workload.clone());
     let (wrote, noted) =
         tokio::join!(ask(ui, &workload), query::ask::<ClusterEvent>(&ui.client, &events, None));
+
     let sections = vec![
         section(
             "wrote",
@@ -34,6 +35,7 @@ pub async fn page(ui: &WebUi, name: &str, input: &Input) -> Result<Page, Failure
         ),
         section("noted", t!("page-events"), or_why(noted.as_ref().map(happened))),
     ];
+
     let (follows, filters) = (input.has("follow"), FILTERS.map(|name| (name, input.get(name))));
     let mut other = form_urlencoded::Serializer::new(String::new());
     let other = other
@@ -44,6 +46,7 @@ pub async fn page(ui: &WebUi, name: &str, input: &Input) -> Result<Page, Failure
         if follows { t!("page-follow-stop") } else { t!("page-follow") },
         format!("{here}?{other}"),
     );
+
     let lead = vec![Block::Links(vec![Cell::link(name, path("/workloads", name)), other])];
     // Each update asks the agents again, so there are none unless the user follows.
     Ok(Page {

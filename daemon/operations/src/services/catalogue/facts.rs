@@ -111,6 +111,7 @@ impl FactSources {
     pub async fn read(lists: &impl Lists, only: Option<&CatalogueName>) -> Result<Self, Failure> {
         let selector = only.map(|entry| format!("spec.entry={entry}")).unwrap_or_default();
         let fits = |entry: &CatalogueName| only.is_none_or(|only| only == entry);
+
         let mut sites = lists.all_typed::<Site>(Kind::Site).await?;
         sites.retain(|site| site.standing.is_member());
         let clusters = lists.all_typed::<Cluster>(Kind::Cluster).await?;
@@ -122,6 +123,7 @@ impl FactSources {
         };
         let places: BTreeMap<ClusterName, Arc<Site>> =
             clusters.iter().filter_map(site_of).collect();
+
         const SOURCES: &[Kind] =
             &[Kind::Order, Kind::Statement, Kind::Placement, Kind::Cluster, Kind::Site];
         let usage = lists
@@ -131,6 +133,7 @@ impl FactSources {
                 usage(lists, &selector, fits, &places),
             )
             .await?;
+
         Ok(Self {
             organisations: lists.all_typed(Kind::Organisation).await?,
             contacts: lists.all_typed(Kind::Contact).await?,
@@ -159,6 +162,7 @@ impl FactSources {
             own.map(|site| (site.name.clone(), site.land)).collect();
         let organisation = self.organisations.iter().find(|one| one.name == name);
         let usage = self.usage.get(&entry.name);
+
         Facts {
             provider: Provider {
                 display_name: organisation
@@ -232,6 +236,7 @@ async fn valid_evidence(
     places: &BTreeMap<ClusterName, Arc<Site>>,
 ) -> Result<Vec<ValidEvidence>, Failure> {
     let (reviews, mut valid) = (lists.all(Kind::EvidenceReview).await?, Vec::new());
+
     for resource in lists.all(Kind::Evidence).await? {
         let Evidence { subject, kind, issuer, valid_until, .. } = from_resource(&resource)?;
         let review = review::find(&reviews, &resource.metadata.name)?;
@@ -246,5 +251,6 @@ async fn valid_evidence(
             valid.push(ValidEvidence { site, kind, issuer, valid_until: utc(valid_until) });
         }
     }
+
     Ok(valid)
 }

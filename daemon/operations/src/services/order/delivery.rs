@@ -126,6 +126,7 @@ impl Delivery {
             }
         }
         faults.extend(self.set.iter().filter_map(|setting| setting.fault(offer)));
+
         // `apply` creates the CA of each database.
         let authority = template.spec.data.as_ref().and_then(Data::authority);
         let needed = |name: &SecretName| {
@@ -142,6 +143,7 @@ impl Delivery {
         for name in self.secrets.keys().filter(|name| !needed(name)) {
             faults.push(t!("delivery-secret-unused", secret = name.as_str()));
         }
+
         let secrets = self.secrets(template, &Access::new());
         for value in self.access.values() {
             if let AccessValue::Secret(path) = value
@@ -150,6 +152,7 @@ impl Delivery {
                 faults.push(t!("delivery-secret-unknown", path = path.as_str()));
             }
         }
+
         if !template.spec.sealed_manifests.is_empty() {
             faults.push(t!("delivery-sealed-manifests"));
         }
@@ -158,6 +161,7 @@ impl Delivery {
                 faults.push(t!("delivery-name-shared", at = at));
             }
         }
+
         if faults.is_empty() {
             return Ok(());
         }
@@ -177,6 +181,7 @@ impl Delivery {
         let (mut document, parameters) =
             (document_of(template), catalogue::with_defaults(plan, given));
         document["metadata"]["name"] = json!(name);
+
         for setting in &self.set {
             let value = setting.value(name, &plan.name, &parameters);
             match (document.pointer_mut(&setting.at), value) {
@@ -190,6 +195,7 @@ impl Delivery {
                 _ => {}
             }
         }
+
         document
     }
 
@@ -211,6 +217,7 @@ impl Delivery {
                     .unwrap_or_else(|| Alphanumeric.sample_string(&mut rand::rng(), RANDOM_LENGTH)),
             }
         };
+
         let each = self
             .secrets
             .iter()

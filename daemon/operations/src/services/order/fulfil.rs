@@ -198,6 +198,7 @@ impl Provider<'_> {
         attempt: impl AsyncFn() -> Result<Option<String>, Failure>,
     ) -> Result<(), Failure> {
         let (began, mut told) = (Instant::now(), String::new());
+
         while let Some(reason) = attempt().await? {
             let line = format!("{name}: {reason}");
             if began.elapsed() > PATIENCE {
@@ -211,6 +212,7 @@ impl Provider<'_> {
             }
             tokio::time::sleep(POLL_INTERVAL).await;
         }
+
         Ok(())
     }
 
@@ -222,6 +224,7 @@ impl Provider<'_> {
         let (Some(plan), Some(request)) = (offer.plan(plan), keys.request(&order, sealed)) else {
             return self.decline(found, t!("order-unreadable")).await;
         };
+
         let is_new = order.state == OrderState::Providing;
         let exported = keys.request(&order, &order.request).and_then(|before| before.export);
         let needs_export = order.wanted.as_ref().is_some_and(|wanted| !wanted.exported);
@@ -230,12 +233,14 @@ impl Provider<'_> {
             .as_ref()
             .filter(|export| needs_export && exported.as_ref() != Some(export));
         let import = request.import.as_ref().filter(|_| is_new);
+
         let mut faults = request.faults(plan);
         let transfers = [(export, Job::Export), (import, Job::Restore)];
         faults.extend(transfers.into_iter().filter_map(|(to, job)| self.cannot_transfer(to?, job)));
         if !faults.is_empty() {
             return self.decline(found, faults.join("; ")).await;
         }
+
         let before = self.known_access(&order, keys).await?;
         // The export comes first, so that nothing has changed if it fails.
         if let Some(to) = export {
@@ -249,12 +254,14 @@ impl Provider<'_> {
                 Err(failure) => return self.decline_transfer(found, &failure).await,
             };
         }
+
         let original = self.original(&order, keys, &offer).await?;
         let mut document =
             self.delivery.document(&original, &order.name, plan, &request.parameters);
         document["spec"]["customer"] = json!(order.customer);
         let secrets = self.delivery.secrets(&original, &before);
         let access = self.delivery.access(&document, &secrets);
+
         // Passwords are stored in the order before the workload gets them, so that a restart does
         // not invent others.
         if order.access.is_none() || access != before {
@@ -263,6 +270,7 @@ impl Provider<'_> {
         if let Some(reason) = self.start(&order.name, &document, &secrets).await? {
             return Ok(Progress::Waits(reason));
         }
+
         if let Some(from) = import {
             let parcel = Parcel::new()?;
             if let Err(failure) = parcel.pull(from).await {
@@ -270,6 +278,7 @@ impl Provider<'_> {
             }
             self.delivery.run(Job::Restore, &order.name, &access, &parcel.data()).await?;
         }
+
         finish(self.client, found, OrderStep::Provided {}).await
     }
 

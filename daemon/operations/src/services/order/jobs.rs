@@ -46,6 +46,7 @@ impl Delivery {
         let variable = |name: &str| {
             name.to_ascii_uppercase().replace(|c: char| !c.is_ascii_alphanumeric(), "_")
         };
+
         let mut command = Command::new(if program.contains('/') {
             std::path::absolute(self.directory.join(program))?
         } else {
@@ -58,6 +59,7 @@ impl Delivery {
                 .iter()
                 .map(|(name, value)| (format!("VERBUND_ACCESS_{}", variable(name)), value)),
         );
+
         run(command).await
     }
 }

@@ -161,6 +161,7 @@ fn entitled(
         .filter(|one| one.organisation == *organisation && ROLES.contains(&one.role))
         .map(|one| &one.user)
         .collect();
+
     let entitled = keys.iter().map(Borrow::borrow).filter_map(|key| match &key.owner {
         KeyOwner::User { organisation: of, user }
             if of == organisation && !key.revoked && users.contains(user) =>
@@ -181,6 +182,7 @@ pub async fn waiting(lists: &impl Lists) -> Result<Option<Waits>, Failure> {
         return Ok(None);
     };
     let stored: OrganisationKey = from_resource(resource)?;
+
     let (bindings, keys) = (
         lists.all_typed::<RoleBinding>(Kind::RoleBinding).await?,
         lists.all_typed::<RegisteredKey>(Kind::Key).await?,
@@ -191,6 +193,7 @@ pub async fn waiting(lists: &impl Lists) -> Result<Option<Waits>, Failure> {
     );
     let lacking = asked.iter().filter(|one| !stored.holders.contains_key(&one.holder));
     let lacking: BTreeSet<&UserId> = lacking.filter_map(|one| entitled.get(&one.holder)).collect();
+
     let text = match (
         stored.holders.keys().all(|holder| entitled.contains_key(holder)),
         lacking.is_empty(),
@@ -199,6 +202,7 @@ pub async fn waiting(lists: &impl Lists) -> Result<Option<Waits>, Failure> {
         (true, false) => t!("order-key-asked", users = verbund_texts::listed(lacking)),
         (false, _) => t!("order-key-outdated"),
     };
+
     let (since, command) =
         (resource.metadata.changed.clone(), "verbund create order-key".to_owned());
     Ok(Some(Waits { name: own.to_string(), since, text, command, mine: true, urgent: false }))
@@ -210,9 +214,11 @@ pub async fn waiting(lists: &impl Lists) -> Result<Option<Waits>, Failure> {
 pub async fn set_up(client: &Client, replace: bool) -> Result<KeyReport, Failure> {
     let ((organisation, me), own) = (user(client).await?, client.author().await?.id());
     client.write_if(register(client).await?).await?;
+
     let bindings = read_all::<RoleBinding>(client, Kind::RoleBinding).await?;
     let entitled =
         entitled(&organisation, &bindings, &read_all::<RegisteredKey>(client, Kind::Key).await?);
+
     let before = stored(client, &organisation).await?;
     let mut after = before.as_ref().map(|(_, stored)| stored.clone());
     if bindings.iter().any(|one| {
@@ -225,6 +231,7 @@ pub async fn set_up(client: &Client, replace: bool) -> Result<KeyReport, Failure
             .collect();
         after = Some(share(client, &organisation, before.as_ref(), &holders, replace).await?);
     }
+
     let holds = |key: &KeyId| after.as_ref().is_some_and(|after| after.holders.contains_key(key));
     let holders: BTreeSet<UserId> =
         entitled.iter().filter(|(key, _)| holds(key)).map(|(_, user)| user.clone()).collect();
@@ -265,6 +272,7 @@ async fn share(
             return Ok(before.clone());
         }
     }
+
     let present = if stays { keys.remove(0) } else { SharedKey::generate()? };
     let former = Zeroizing::new(keys.iter().map(SharedKey::scalar).collect::<Vec<_>>().concat());
     let context = context(&client.context().federation, organisation);
@@ -274,6 +282,7 @@ async fn share(
         holders: present.share(PRESENT, &context, holders)?,
         former: Der(verbund_keys::seal(present.public_key(), FORMER, &context, &former)?),
     };
+
     let precondition =
         Some(before.map_or(Precondition::Absent, |(version, _)| Precondition::Version(*version)));
     let command = Command::Apply { resource: WrittenResource::OrganisationKey(key.clone()) };

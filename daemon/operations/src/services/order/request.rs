@@ -73,9 +73,11 @@ impl OrderRequest {
             });
         let mut all: Vec<String> = faults.collect();
         all.dedup();
+
         if self.leitweg_id.as_deref().is_some_and(|id| !is_leitweg_id(id)) {
             all.push(t!("order-leitweg-id"));
         }
+
         for (field, artifact, has_digest) in
             [("request.export", &self.export, false), ("request.import", &self.import, true)]
         {
@@ -87,6 +89,7 @@ impl OrderRequest {
                 all.push(t!("order-digest", field = format!("{field}.digest")));
             }
         }
+
         all
     }
 }
@@ -97,6 +100,7 @@ pub fn allowed_values(parameter: &Parameter) -> String {
     if !parameter.choices.is_empty() {
         return t!("order-values-choices", choices = listed(&parameter.choices));
     }
+
     let (kind, least, most) = match parameter.kind {
         ParameterType::Boolean => return t!("order-values-boolean"),
         ParameterType::Integer => {
@@ -108,6 +112,7 @@ pub fn allowed_values(parameter: &Parameter) -> String {
             parameter.max_length.map(i64::from),
         ),
     };
+
     let bounds = match (least.map(|least| least.to_string()), most.map(|most| most.to_string())) {
         (Some(least), Some(most)) => t!("order-values-between", least = least, most = most),
         (Some(least), None) => t!("order-values-from", least = least),

@@ -83,6 +83,7 @@ impl<'a> Place<'a> {
             );
             return Err(Failure::new(large).of_kind(ProblemKind::TooLarge));
         }
+
         text.resize(length.next_multiple_of(PADDING), b' ');
         let (key, context) = (SharedKey::generate()?, self.context(federation));
         let ciphertext = Der(verbund_keys::seal(key.public_key(), CONTENT, &context, &text)?);
@@ -158,6 +159,7 @@ mod tests {
         let place = Place::request(&name, &kiel.organisation);
         let part = sealed(place, &kiel, "geheim").unwrap();
         assert_eq!(kiel.opened::<String>(place, &part).as_deref(), Some("geheim"));
+
         let stranger = "ulm".parse().unwrap();
         for moved in [
             Place { order: &other, ..place },
@@ -166,6 +168,7 @@ mod tests {
         ] {
             assert_eq!(kiel.opened::<String>(moved, &part), None);
         }
+
         assert_eq!(
             keys("kiel", vec![SharedKey::generate().unwrap()]).opened::<String>(place, &part),
             None

@@ -43,6 +43,7 @@ impl Provider<'_> {
             entry = self.delivery.entry.as_str(),
             workload = self.delivery.workload.as_str()
         ));
+
         let (mirror, changed) = (Mirror::default(), Notify::new());
         let clients = [self.client];
         let following = mirror.keep_following(
@@ -51,6 +52,7 @@ impl Provider<'_> {
             |_| changed.notify_one(),
             |failure| (self.tell)(&failure.to_string()),
         );
+
         tokio::select! {
             never = following => Ok(never),
             never = self.work(&mirror, &changed, &own) => Ok(never),
@@ -60,6 +62,7 @@ impl Provider<'_> {
     async fn work(self, mirror: &Mirror, changed: &Notify, own: &OrgName) -> Infallible {
         let (mut attempts, mut running) = (BTreeMap::<OrderName, Attempt>::new(), BTreeSet::new());
         let mut results = FuturesUnordered::new();
+
         loop {
             let due = self.due(mirror, own);
             attempts.retain(|name, _| due.contains(name));
@@ -70,10 +73,12 @@ impl Provider<'_> {
                 .collect();
             // Orders that wait for a long time must not keep new ones out.
             ready.sort_by_key(|name| next(name));
+
             for name in ready.into_iter().take(MAX_RUNNING - running.len()).cloned() {
                 running.insert(name.clone());
                 results.push(async move { (self.advance(&name).await, name) });
             }
+
             tokio::select! {
                 Some((result, name)) = results.next() => {
                     let attempt = attempt(result);

@@ -66,6 +66,7 @@ impl Parcel {
             .collect();
         let file = self.0.path().join(LOGIN);
         fs::write(&file, json!({ "auths": logins }).to_string())?;
+
         let mut command = Command::new(std::env::var_os(PROGRAM).unwrap_or_else(|| "oras".into()));
         command.current_dir(self.content()).args([verb, login_option]).arg(file);
         Ok(command)
@@ -123,6 +124,7 @@ impl Parcel {
         for (name, document) in documents {
             fs::write(self.content().join(name), serde_json::to_vec_pretty(document)?)?;
         }
+
         let manifest = self.0.path().join("manifest.json");
         let mut command = self.oras("push", "--registry-config", to)?;
         // Registries may delete a manifest without a tag.
@@ -137,6 +139,7 @@ impl Parcel {
             .arg(format!("{}{tag}", to.repository))
             .arg(DATA)
             .args(documents.iter().map(|(name, _)| name));
+
         run(command).await?;
         Ok(sha256(&fs::read(manifest)?))
     }

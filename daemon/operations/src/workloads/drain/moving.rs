@@ -50,10 +50,12 @@ pub async fn submit(
     if !cordoned {
         client.write_if(cordon(cluster.clone(), true)).await?;
     }
+
     let survey = Survey::read(client, &cluster).await?;
     // Adds copies that arrived before the cluster was cordoned.
     let known = copies.iter().map(|copy| copy.workload.clone()).collect();
     copies.extend(survey.copies(&known, agreed).await?);
+
     let copies = until(stop, |stopped| async move {
         let mover = Mover { client, agreed, tell, turn: Mutex::default(), stopped };
         a_few(copies, |copy| mover.leave(&survey, copy)).await
@@ -134,6 +136,7 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
             if copy.stays.is_some() {
                 return Ok(Some(copy));
             }
+
             let waits = step.is_none();
             match step {
                 Some(Step::Move(command)) => {
@@ -149,6 +152,7 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
                 None => {}
             }
             drop(turn);
+
             let here = &survey.cluster.name;
             let ended = |placement: &Placement| {
                 if waits {
@@ -162,6 +166,7 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
             }
             moved = Some(copy);
         }
+
         let came_back = || Some(Obstacle::Failed { reason: t!("drain-came-back") });
         Ok(moved.map(|copy| CopyMove { stays: came_back(), ..copy }))
     }
@@ -183,6 +188,7 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
     ) -> Result<(), Failure> {
         let name = &placed.workload.name;
         let turn = self.turn.lock().await;
+
         let dry = self.client.plan_move(name, Move::Failback, None).await?.value;
         copy.without = MissingVolumes::read(self.client, placed, &dry.plan.placement).await;
         let emergency = self.agreed.urgent(&dry);
@@ -190,6 +196,7 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
             Some(refusal) if emergency.is_none() => Some(Obstacle::NotNow { refusal }),
             _ => self.objection(copy),
         };
+
         if copy.stays.is_none() {
             let command = Command::Failback { workload: name.clone(), emergency };
             self.client.write(t!("about-failback", workload = name.to_string()), command).await?;
@@ -227,12 +234,14 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
         let Some(read) = self.client.get(Kind::Placement, name.as_str()).await? else {
             return Ok(None);
         };
+
         let mut end = None;
         let mut each = |placement: &Placement| {
             (self.tell)(placement);
             end = ended(placement);
             Ok(end.is_none())
         };
+
         if each(&from_resource(&read.value)?)? {
             let mut stopped = self.stopped.clone();
             tokio::select! {

@@ -54,11 +54,13 @@ pub fn arrival(
             .map(|copy| copy.cluster.clone())
             .collect()
     };
+
     let (old, new) = (at(before, role), at(after, role));
     let left: Vec<&ClusterName> = old.difference(&new).collect();
     let came: Vec<&ClusterName> = new.difference(&old).collect();
     let serves_as_before =
         role == CopyRole::Active || at(before, CopyRole::Active) == at(after, CopyRole::Active);
+
     match came[..] {
         [to] if left == [cluster] && serves_as_before => Some(to.clone()),
         _ => None,
@@ -104,10 +106,12 @@ impl Departure {
 pub async fn put_all_back(client: &Client) -> Result<(), Failure> {
     let Ok(entries) = std::fs::read_dir(client.paths().pending()) else { return Ok(()) };
     let prefix = Note::prefix(client);
+
     for entry in entries.filter_map(Result::ok) {
         if !entry.file_name().to_string_lossy().starts_with(&prefix) {
             continue;
         }
+
         let text = files::read_text(&entry.path(), MAX_NOTE)?;
         let Some(note) = text.and_then(|text| serde_json::from_str::<Note>(&text).ok()) else {
             continue;

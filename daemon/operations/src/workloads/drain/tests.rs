@@ -27,10 +27,12 @@ struct Federation {
 impl Federation {
     fn new(clusters: &[(&str, &str)]) -> Self {
         let mut inventory = Inventory::default();
+
         for (site, cluster) in clusters {
             let organisation = json!({ "name": site, "displayName": site, "roles": [], "parent": null, "standing": "active" });
             inventory
                 .put_organisation(&serde_json::from_value::<Organisation>(organisation).unwrap());
+
             let mut point = vec![7; 1 + 2 * Algorithm::P384.coordinate_len()];
             point[0] = 4;
             let key = PublicKey::from_point(Algorithm::P384, point).unwrap();
@@ -51,10 +53,12 @@ impl Federation {
                 succession: None,
             });
             inventory.put_facts(&site.parse().unwrap(), &serde_json::from_value(facts).unwrap());
+
             inventory.put_cluster(&described(site, cluster));
             let lease = json!({ "cluster": cluster, "generation": 1, "open": true, "openedAt": 1 });
             inventory.put_lease(&serde_json::from_value::<Lease>(lease).unwrap());
         }
+
         Self { inventory, sites: clusters.iter().map(|(site, _)| site.parse().unwrap()).collect() }
     }
 
@@ -162,12 +166,14 @@ fn leaving_out_a_site_moves_one_of_several_copies() {
     let (mut federation, mut before) =
         (Federation::new(THREE), placed(&[("nord-1", "active"), ("sued-1", "active")]));
     before.copies.iter_mut().for_each(|copy| copy.generation = 0);
+
     let relocated = federation.plan(&web, &before, Cause::Relocate, Some("west-1"));
     assert_eq!(
         relocated.placement.home,
         Some("sued-1".parse().unwrap()),
         "the positive control: a move takes the other copy"
     );
+
     let (moved, to) = federation.without_nord(&web, &before, CopyRole::Active);
     assert_eq!(to, Some("west-1".parse().unwrap()));
     assert!(
@@ -175,6 +181,7 @@ fn leaving_out_a_site_moves_one_of_several_copies() {
         "the workload can be brought back: {:?}",
         moved.placement
     );
+
     let back = federation.plan(&web, &moved.placement, Cause::Applied, None);
     assert!(!back.changed, "{:?}", back.placement);
 }
@@ -202,11 +209,14 @@ fn copy_without_another_place_stays() {
 fn exclusive_copy_moves_to_its_failover_target() {
     let (mut federation, kfz) = (Federation::new(THREE), exclusive(true));
     let before = placed(&[("nord-1", "active"), ("west-1", "standby")]);
+
     let failover = federation.plan(&kfz, &before, Cause::Failover, None);
     let to = destination(&before, &failover.placement).unwrap();
     assert_eq!(to.as_str(), "west-1", "the copy moves to its prepared standby");
+
     let moved = federation.plan(&kfz, &before, Cause::Relocate, Some(to.as_str())).placement;
     assert!(is_under_way(&moved, &nord()) && left(&moved, &nord(), CopyRole::Active).is_none());
+
     // Its agent has stopped it.
     let stopped = Placement {
         copies: moved.copies.iter().filter(|copy| copy.cluster != nord()).cloned().collect(),
@@ -228,14 +238,17 @@ fn waiting_ends_if_no_place_is_found() {
         waiting: Some(waiting),
         ..placed(copies)
     };
+
     let nowhere = waits(&[], Waiting::NotPlaceable);
     assert!(matches!(
         arrived(&nowhere),
         Some(Err(Obstacle::Waits { waiting: Waiting::NotPlaceable }))
     ));
+
     // It lacked another copy before the move, too.
     let partly = waits(&[("sued-1", "active")], Waiting::NotPlaceable);
     assert!(matches!(left(&partly, &nord(), CopyRole::Active), Some(Ok(()))));
+
     let stopping = waits(&[("nord-1", "stopping")], Waiting::Fence { cluster: nord() });
     assert!(arrived(&stopping).is_none());
     let reserved = placed(&[("nord-1", "standby"), ("sued-1", "active")]);
@@ -253,11 +266,13 @@ fn staying_copies_have_reason_remedy_and_exit_code() {
         ..CopyMove::of(&exclusive(false), CopyRole::Active)
     };
     assert_eq!(copy(None).course, Course::StopsFirst);
+
     assert_eq!(
         (drain(true, vec![]).planned(), drain(false, vec![]).planned()),
         (Exit::Ok, Exit::Differences)
     );
     assert_eq!(drain(true, vec![copy(None)]).planned(), Exit::Differences);
+
     let foreign = copy(Some(Obstacle::Foreign));
     let again = "verbund cluster drain nord-1";
     assert!(
@@ -266,10 +281,12 @@ fn staying_copies_have_reason_remedy_and_exit_code() {
     );
     let no_place = copy(Some(Obstacle::NoPlace { clusters: Vec::new() }));
     assert!(no_place.remedy(again).unwrap().contains("verbund why kfz"));
+
     let found = drain(false, vec![copy(None), no_place]);
     assert_eq!((found.planned(), ended(&found.copies)), (Exit::NotPlaceable, Exit::NotPlaceable));
     assert_eq!(ended(&[copy(Some(Obstacle::Interrupted)), foreign]), Exit::Unknown);
     assert_eq!(ended(&[copy(None)]), Exit::Ok);
+
     let value = serde_json::to_value(&found).unwrap();
     assert_eq!(value["copies"][1]["stays"], json!({ "noPlace": { "clusters": [] } }));
     assert_eq!(

@@ -71,6 +71,7 @@ impl Tail {
     pub fn fresh(&mut self, cluster: &ClusterName, lines: Vec<LogLine>) -> Vec<LogLine> {
         let newest = self.newest.entry(cluster.clone()).or_default();
         *newest = lines.iter().filter_map(|line| line.time).max().max(*newest);
+
         // For each container, how many lines with the last known time came again.
         let mut again: BTreeMap<(String, String), usize> = BTreeMap::new();
         let mut fresh = Vec::new();
@@ -90,6 +91,7 @@ impl Tail {
             if !is_new {
                 continue;
             }
+
             match line.time {
                 None => seen.timeless = Some(line.text.clone()),
                 Some(time) if time == seen.last => seen.at_last += 1,
@@ -100,6 +102,7 @@ impl Tail {
             }
             fresh.push(line);
         }
+
         fresh
     }
 }
@@ -125,11 +128,13 @@ mod tests {
             line("a", Some(20), "2"),
             line("b", Some(5), "x"),
         ];
+
         assert_eq!(texts(&tail.fresh(&nord, first.clone())), ["1", "2", "2", "x"]);
         assert!(
             tail.fresh(&nord, first.clone()).is_empty(),
             "lines that were already shown are left out"
         );
+
         // Another line with the same time and text, and a later one from a container whose clock is
         // behind.
         let mut more = first;
@@ -137,11 +142,13 @@ mod tests {
         more.extend([line("b", Some(6), "y"), line("a", Some(21), "3")]);
         assert_eq!(texts(&tail.fresh(&nord, more.clone())), ["2", "y", "3"]);
         assert!(tail.fresh(&nord, more).is_empty());
+
         // Two lines with a new time in one answer, then both again with a third.
         let two = vec![line("a", Some(30), "p"), line("a", Some(30), "q")];
         assert_eq!(texts(&tail.fresh(&nord, two.clone())), ["p", "q"]);
         let three = [two, vec![line("a", Some(30), "r")]].concat();
         assert_eq!(texts(&tail.fresh(&nord, three)), ["r"]);
+
         // The same pod name on another cluster is another pod.
         let sued = "sued-1".parse().unwrap();
         assert_eq!(texts(&tail.fresh(&sued, vec![line("a", Some(10), "1")])), ["1"]);

@@ -51,6 +51,7 @@ pub fn part(described: &Described, plain: bool) -> Parted {
     let authority = workload.spec.data.as_ref().and_then(Data::authority);
     let mut all =
         Parted { workload, volatile: Vec::new(), names, fixed, generated, authority: None, bound };
+
     for (number, manifest) in manifests.into_iter().enumerate() {
         let volatile = described.volatile.get(number).cloned().unwrap_or_default();
         if let Some((name, body)) = secret(&manifest) {
@@ -70,6 +71,7 @@ pub fn part(described: &Described, plain: bool) -> Parted {
         all.workload.spec.manifests.push(manifest);
         all.volatile.push(volatile);
     }
+
     all
 }
 
@@ -88,6 +90,7 @@ impl Parted {
         let list = |body: &Value| Zeroizing::new(json!([body]).to_string().into_bytes());
         let data = body["data"].as_object_mut().map(std::mem::take).unwrap_or_default();
         let keys: BTreeSet<String> = data.keys().cloned().collect();
+
         let mut fixed = serde_json::Map::new();
         for (key, value) in data {
             let escaped = key.replace('~', "~0").replace('/', "~1");
@@ -101,6 +104,7 @@ impl Parted {
                 fixed.insert(key, value);
             }
         }
+
         // Anything else that differs at each rendering, such as a date in a label, would cause the
         // Secret to be sealed each time.
         let other: Volatile = volatile
@@ -115,6 +119,7 @@ impl Parted {
                 *value = Value::Null;
             }
         }
+
         self.bound.push(json!({ "secret": body, "keys": keys }));
         body["data"] = Value::Object(fixed);
         self.fixed.insert(name.to_owned(), list(&body));
@@ -157,11 +162,13 @@ mod tests {
         let parted = |password: &str| {
             part(&described(&[map.clone(), secret(password), empty.clone()], volatile), false)
         };
+
         let found = parted("geheim");
         let left: Vec<Value> =
             found.workload.spec.manifests.iter().map(Document::to_value).collect();
         assert_eq!(left, [map.clone(), empty.clone()]);
         assert_eq!((found.volatile.len(), found.names.as_slice()), (2, &["db".to_owned()][..]));
+
         let read = |bytes: &[u8]| serde_json::from_slice::<Value>(bytes).unwrap()[0].clone();
         let fixed: Vec<(&str, Value)> =
             found.fixed.iter().map(|(key, value)| (key, read(value))).collect();
@@ -171,6 +178,7 @@ mod tests {
             read(&found.generated["db.password"])["data"],
             json!({ "password": "Z2VoZWlt" })
         );
+
         // The plan is the same for every rendering, and contains no value.
         assert_eq!(found.bound, parted("anders").bound);
         let text = json!(found.bound).to_string();
@@ -178,6 +186,7 @@ mod tests {
             !text.contains("a2Z6") && !text.contains("Z2VoZWlt") && text.contains("password"),
             "{text}"
         );
+
         // With `plain`, the Secrets stay among the manifests.
         let plain = part(&described(&[map, secret("geheim"), empty], volatile), true);
         assert_eq!((plain.workload.spec.manifests.len(), plain.fixed.is_empty()), (3, true));

@@ -38,6 +38,7 @@ fn list(workload: &Workload, key: &str, value: &[u8]) -> Result<Vec<u8>, Failure
     if !documents.iter().all(serde_json::Value::is_object) {
         return Err(none());
     }
+
     let wrong = |reason| Failure::new(format!("{key}: {reason}"));
     let documents = judged::documents(documents).map_err(wrong)?;
     let placed = documents
@@ -47,6 +48,7 @@ fn list(workload: &Workload, key: &str, value: &[u8]) -> Result<Vec<u8>, Failure
         .map(|(at, one)| (format!("{key}[{at}]"), one))
         .collect();
     judged::judge_all(workload, placed).map_err(wrong)?;
+
     serde_json::to_vec(&documents).map_err(Failure::internal)
 }
 

@@ -43,10 +43,12 @@ pub(crate) async fn fitting(
         .clusters
         .iter_mut()
         .for_each(|cluster| cluster.tried.retain(|tried| !ignored.contains(&tried.rule)));
+
     let fitting = might_run(&report).filter_map(|name| all.iter().find(|site| site.name == *name));
     let recipients = fitting.filter(|site| site.standing.is_member());
     let recipients: Recipients =
         recipients.map(|site| (site.name.clone(), site.sealing_key.clone())).collect();
+
     if recipients.is_empty() {
         return Err(Failure::new(t!("secret-nowhere", workload = workload.to_string()))
             .remedy(t!("secret-nowhere-remedy", workload = workload.to_string()))
@@ -123,10 +125,12 @@ mod tests {
             cluster("excluded", &["membership"], json!(null)),
             cluster("runs-there", &["licenceVeto"], json!("active")),
         ];
+
         let report: Report = serde_json::from_value(json!({
             "workload": "w", "refused": null, "choices": [], "lacks": [], "sought": "active", "clusters": clusters,
         }))
         .unwrap();
+
         let sites: Vec<&str> = might_run(&report).map(SiteName::as_str).collect();
         assert_eq!(sites, ["fits", "sealed-not-yet", "full-and-lost", "near", "runs-there"]);
     }

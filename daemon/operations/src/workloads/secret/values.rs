@@ -28,6 +28,7 @@ pub fn read(
     if stdin > 1 {
         return Err(Failure::usage(t!("secret-stdin-once")));
     }
+
     for file in files {
         let (key, path) = split(file);
         let key = match key {
@@ -43,6 +44,7 @@ pub fn read(
     if let Some(path) = env_file {
         lines(&mut values, &bytes(path)?, path, tell)?;
     }
+
     if values.is_empty() {
         return Err(Failure::usage(t!("secret-no-value")).remedy(t!("secret-no-value-remedy")));
     }
@@ -96,6 +98,7 @@ pub fn bytes(path: &Path) -> Result<Zeroizing<Vec<u8>>, Failure> {
             reason = verbund_errors::io(&error)
         ))
     })?;
+
     if read.len() as u64 > MOST {
         return Err(Failure::new(t!(
             "secret-too-long",
@@ -118,11 +121,13 @@ fn lines(
     let shown = path.display().to_string();
     let text = text.strip_prefix(b"\xef\xbb\xbf").unwrap_or(text);
     let mut rest = text.split(|byte| *byte == b'\n').enumerate().peekable();
+
     while let Some((number, line)) = rest.next() {
         let line = line.strip_suffix(b"\r").unwrap_or(line).trim_ascii_start();
         if line.is_empty() || line.starts_with(b"#") {
             continue;
         }
+
         let is_last = rest.peek().is_none_or(|(_, next)| next.trim_ascii().is_empty());
         let wrong = |why: Odd| {
             Failure::usage(t!(
@@ -136,6 +141,7 @@ fn lines(
         if values.insert(key.to_owned(), Zeroizing::new(value.to_vec())).is_some() {
             return Err(wrong(Odd::Twice));
         }
+
         let parts = unusual(value);
         if !parts.is_empty() {
             let parts = listed(parts);
@@ -148,6 +154,7 @@ fn lines(
             ));
         }
     }
+
     Ok(())
 }
 
@@ -195,6 +202,7 @@ fn read_line(line: &[u8], is_last: bool) -> Result<(&str, &[u8]), Odd> {
     if line.contains(&0) || std::str::from_utf8(line).is_err() {
         return Err(Odd::Encoding);
     }
+
     let at = line.iter().position(|byte| *byte == b'=').ok_or(Odd::Form)?;
     let (key, value) = (std::str::from_utf8(&line[..at]).map_err(|_| Odd::Form)?, &line[at + 1..]);
     if key.starts_with("export ") {
@@ -206,6 +214,7 @@ fn read_line(line: &[u8], is_last: bool) -> Result<(&str, &[u8]), Odd> {
     if !is_key(key) {
         return Err(Odd::Form);
     }
+
     match value {
         // The end of a base64 text whose beginning is in another line.
         b"=" => Err(Odd::Padding),
@@ -229,9 +238,11 @@ mod tests {
         let path = directory.path().join("tls.crt");
         std::fs::write(&path, b"one\ntwo\n\xff").unwrap();
         let path = path.display().to_string();
+
         let values = read(&[path.clone(), format!("other={path}")], None).unwrap();
         let all: Vec<_> = values.iter().collect();
         assert_eq!(all, [("other", &b"one\ntwo\n\xff"[..]), ("tls.crt", b"one\ntwo\n\xff")]);
+
         let twice = read(&[format!("k={path}"), format!("k={path}")], None).unwrap_err();
         assert!(twice.to_string().contains('k'), "{twice}");
         for wrong in ["a/b", "", "..a", "ä"] {
@@ -266,6 +277,7 @@ mod tests {
             std::fs::write(&path, text).unwrap();
             read(&[], Some(&path))
         };
+
         for (text, line, word) in [
             ("BASE=\"Beispielbeispiel\nZweiteZeile12==\"\n", 1, "quote"),
             ("BASE='Beispielbeispiel\nZweite/Zeile1=='\n", 1, "quote"),
@@ -288,6 +300,7 @@ mod tests {
                 "{wrong}"
             );
         }
+
         for (text, value) in [
             ("\u{feff}DB_USER=wohngeld\r\n", "wohngeld"),
             ("DB_USER=\"wohngeld\"\n", "\"wohngeld\""),
@@ -321,6 +334,7 @@ mod tests {
             told.push(text.to_owned())
         })
         .unwrap();
+
         let all: Vec<_> = values.iter().map(|(_, value)| value).collect();
         assert_eq!(
             all,
@@ -333,6 +347,7 @@ mod tests {
                 "g\u{a0}h".as_bytes()
             ]
         );
+
         let told: Vec<_> = told.iter().map(|text| text.split_once(": ").unwrap().1).collect();
         assert_eq!(told.len(), 4, "{told:?}");
         assert!(told[0].contains("quotes") && told[0].contains('#'), "{told:?}");

@@ -69,6 +69,7 @@ fn source(name: &str, objects: &[Value], details: &Details, site: Option<&SiteNa
         Some(site) if secret.sealed.recipients.contains_key(site) => Source::Sealed,
         _ => Source::SealedForOthers,
     };
+
     let own = details
         .secrets
         .iter()
@@ -80,6 +81,7 @@ fn source(name: &str, objects: &[Value], details: &Details, site: Option<&SiteNa
             Source::Unusable
         };
     }
+
     // `apply` seals a Secret from the manifests under its name, and a generated value under the
     // name and its key.
     let contains_it = |secret: &&SealedSecret| {
@@ -91,12 +93,14 @@ fn source(name: &str, objects: &[Value], details: &Details, site: Option<&SiteNa
     if let Some(secret) = details.secrets.iter().find(contains_it) {
         return sealed(secret);
     }
+
     if let Some(secret) = objects
         .iter()
         .find(|object| object["kind"] == "Secret" && object["metadata"]["name"] == name)
     {
         return end_of(secret.clone()).map_or(Source::Unusable, Source::Plain);
     }
+
     let issuing: Vec<&Value> = objects.iter().filter(|object| issues(object, name)).collect();
     if issuing.iter().any(|object| Role::of(object).is_some_and(|role| role != Role::Active)) {
         return Source::IssuedEarly;
@@ -137,6 +141,7 @@ fn told(secret: String, source: Source, now: Millis) -> Check {
         | Source::IssuedLate
         | Source::Missing => State::Gap,
     };
+
     Check::new(Subject::Certificate, state, move || {
         let secret = secret.as_str();
         match source {

@@ -101,6 +101,7 @@ impl Facts {
     ) -> Result<Self, Failure> {
         let placements = placements.into_iter().map(|one| (one.workload.clone(), one)).collect();
         let mut facts = Self { now: now(), silences, clusters, placements, ..Self::default() };
+
         if workloads.iter().any(|workload| workload.data.is_some()) {
             facts.replications =
                 by_key(lists, Kind::Replication, |one: &Replication| one.workload.clone()).await?;
@@ -110,6 +111,7 @@ impl Facts {
                     .await;
             facts.checks = checks.unwrap_or_default();
         }
+
         if workloads.iter().any(|workload| !workload.names.is_empty()) {
             facts.zones = by_key(lists, Kind::Zone, |one: &DnsZone| one.name.clone()).await?;
             facts.addresses =
@@ -199,6 +201,7 @@ impl Details {
             .filter(is_own)
             .map(|one| from_resource(one))
             .collect::<Result<_, _>>()?;
+
         let changes = lists.all(Kind::Change).await?;
         let is_drill = |one: &&Arc<Resource>| {
             one.spec["description"].as_str().is_some_and(verbund_texts::is_drill)
@@ -209,6 +212,7 @@ impl Details {
             Some(LastDrill { change: one.metadata.name.parse().ok()?, began })
         });
         let last_drill = drills.max_by_key(|drill| drill.began);
+
         Ok(Self { workload, secrets, last_drill, report, tried: None, name_replies: None })
     }
 

@@ -66,6 +66,7 @@ async fn ask_zone(zone: &DnsZone, name: &ServedName, sockets: &Semaphore) -> Vec
     });
     let primary =
         zone.updates.iter().map(|updates| (updates.server.clone(), BTreeSet::new(), true));
+
     let each = delegated.chain(primary).map(|(server, mut addresses, gets_updates)| async move {
         if addresses.is_empty() {
             let with_port =
@@ -83,6 +84,7 @@ async fn ask_zone(zone: &DnsZone, name: &ServedName, sockets: &Semaphore) -> Vec
         });
         join_all(asked).await
     });
+
     join_all(each).await.concat()
 }
 
@@ -112,6 +114,7 @@ impl NameReplies {
                 t!("standby-dns-nothing-active", host = host.as_str())
             })];
         }
+
         if !self.replies.iter().any(Reply::has_responded) {
             let servers = listed(self.replies.iter().map(Reply::label));
             let text = move || {
@@ -119,6 +122,7 @@ impl NameReplies {
             };
             return vec![check(State::Unknown, text)];
         }
+
         let (mut checks, mut servers, mut ttl) = (Vec::new(), BTreeSet::new(), 0);
         for reply in &self.replies {
             match &reply.result {
@@ -132,6 +136,7 @@ impl NameReplies {
                 },
             }
         }
+
         if !servers.is_empty() {
             let servers = listed(servers);
             let text = move || {
@@ -155,6 +160,7 @@ impl NameReplies {
             Miss::NoRoute => State::Unknown,
             _ => State::Gap,
         };
+
         let (host, server) = (self.name.host.to_string(), reply.label());
         check(state, move || {
             let (host, server) = (host.as_str(), server.as_str());
@@ -187,6 +193,7 @@ impl NameReplies {
         if is_right && !is_unwritten && ttl <= wanted {
             return None;
         }
+
         let (host, server) = (self.name.host.to_string(), reply.label());
         let (got, expected) = (answer.addresses.clone(), self.expected.clone());
         Some(check(State::Gap, move || {

@@ -82,6 +82,7 @@ async fn order(client: &Client, order: &Order) -> Result<String, Failure> {
         access.into_iter().for_each(|(name, value)| table.row(vec![name, value]));
         text += &section(&t!("order-access"), &table);
     }
+
     let mut open = Table::plain();
     let selector = format!("spec.workload={}", order.name);
     let incidents =
@@ -90,6 +91,7 @@ async fn order(client: &Client, order: &Order) -> Result<String, Failure> {
     if !incidents.is_empty() {
         text += &section(&t!("offer-incidents"), &open);
     }
+
     let all = client
         .selected(Kind::Statement, &format!("spec.order={}", order.name), |_: &MonthlyStatement| {
             true

@@ -95,6 +95,7 @@ fn render(cluster: &ClusterName, stage: &Stage) -> String {
          it, no workload starts or moves there, and exclusive workloads stop when the lease ends. See the agent's log.",
         matches!(stage, Stage::Works(_)),
     );
+
     let Stage::Works(monitor) = stage else { return page.text() };
     let status = monitor.status();
     page.gauge(
@@ -116,6 +117,7 @@ fn render(cluster: &ClusterName, stage: &Stage) -> String {
          answer. Above 600, /healthz fails, and Kubernetes restarts the pod.",
         status.looked.as_secs_f64(),
     );
+
     page.gauges(
         "verbund_agent_copies",
         "Copies of workloads at this cluster, by role and phase. If copies stay pending, starting or failed for \
@@ -137,5 +139,6 @@ fn render(cluster: &ClusterName, stage: &Stage) -> String {
          webhook blocks them: verbund describe workload NAME shows the cluster's message.",
         status.failures,
     );
+
     page.text()
 }

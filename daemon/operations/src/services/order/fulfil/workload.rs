@@ -43,6 +43,7 @@ impl Provider<'_> {
         for applied in requested.carry_out(client, &How::default(), &mut tell).await? {
             applied.result?;
         }
+
         let read = client.get(Kind::Workload, name.as_str()).await?;
         let resource = read.ok_or_else(|| resource::none(Kind::Workload, name.as_str()))?.value;
         match self.seal(&from_resource(&resource)?, secrets, false).await {
@@ -51,6 +52,7 @@ impl Provider<'_> {
             }
             sealed => sealed?,
         }
+
         let Some(placement) = placing::placement(client, name).await? else {
             return Ok(Some(t!("copy-none")));
         };
@@ -60,11 +62,13 @@ impl Provider<'_> {
         };
         let mut active =
             placement.copies.iter().filter(|copy| copy.role == CopyRole::Active).peekable();
+
         let is_settled = millis_of(&resource.metadata.changed)
             .is_none_or(|changed| now().abs_diff(changed) >= SETTLING);
         if !is_settled {
             return Ok(Some(t!("order-waits-starting")));
         }
+
         let runs = active.peek().is_some() && active.all(is_ready);
         Ok((!runs).then(|| placing::line(&placement, &silences)))
     }
@@ -81,10 +85,12 @@ impl Provider<'_> {
             if old.is_some() && !renew {
                 continue;
             }
+
             let mut values = SecretValues::default();
             for (key, text) in texts {
                 values.insert(key.clone(), Zeroizing::new(text.clone().into_bytes()));
             }
+
             let to = recipients::resolve(self.client, &workload.name, &[]).await?;
             // The provider does not keep the values, so the sites may seal them for further sites.
             let to_seal =
@@ -125,6 +131,7 @@ impl Provider<'_> {
             Err(error) if query::is_gone(&error) => return Ok(None),
             Err(error) => return Err(query::failure(error, name)),
         };
+
         let (mut clusters, sites) = (
             read_all::<Cluster>(self.client, Kind::Cluster).await?,
             secret::sites(self.client).await?,
@@ -135,6 +142,7 @@ impl Provider<'_> {
                 sites.iter().any(|site| site.name == one.site && site.standing.is_member());
             is_member && one.observation.is_some()
         });
+
         let mut left = Vec::new();
         for copy in
             answers.copies.iter().filter(|copy| clusters.iter().any(|one| one.name == copy.cluster))
@@ -153,6 +161,7 @@ impl Provider<'_> {
             }
             left.extend((data.is_some() || copy.failed.is_some()).then_some(&copy.cluster));
         }
+
         Ok((!left.is_empty()).then(|| t!("order-waits-clearing", clusters = listed(left))))
     }
 }
