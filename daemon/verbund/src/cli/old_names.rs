@@ -184,8 +184,9 @@ pub fn with_old_names(root: Command) -> Command {
 }
 
 fn with_old_flags(command: Command) -> Command {
-    let flags = old_flags(&command)
-        .map(|(flag, _)| Arg::new(flag).long(flag).action(ArgAction::SetTrue).hide(true));
+    let flags = old_flags(&command).map(|(flag, _)| {
+        Arg::new(flag).long(flag).action(ArgAction::SetTrue).num_args(0).hide(true)
+    });
     command.args(flags).mut_subcommands(with_old_flags)
 }
 

@@ -28,6 +28,7 @@ const DEFAULT_ADDRESS: &str = "localhost:7100";
 
 /// `check`
 #[derive(Args, Clone)]
+#[group(skip)]
 pub struct Check {
     #[arg(long)]
     pub pre: bool,
