@@ -1,6 +1,7 @@
 //! Turns documents into commands. An error names the path of the field, what was found and what is
 //! allowed.
 
+pub mod amounts;
 mod chart;
 mod dns;
 mod facts;
@@ -30,6 +31,7 @@ use verbund_model::{
 };
 use verbund_texts::t;
 
+use self::amounts::Requests;
 use self::chart::Chart;
 use self::volatile::Volatile;
 use crate::documents::values;
@@ -113,6 +115,12 @@ fn check_fields(fields: &Map<String, Value>) -> Result<(), String> {
 
 /// Reads a workload's document: its own fields, and those of [`WorkloadSpec`].
 pub fn workload(name: &str, mut spec: Value, origin: Origin<'_>) -> Result<Described, String> {
+    // A chart is rendered for the other requirements, before its amounts are known.
+    let computes_amounts = amounts::are_left_out(&spec);
+    if computes_amounts {
+        spec["requirements"]["amounts"] = json!({});
+    }
+
     let fields = spec.as_object_mut().ok_or_else(|| t!("document-object", field = "spec"))?;
     check_fields(fields)?;
     // The log refuses these fields without a value, because earlier releases do. Templates often
@@ -126,6 +134,7 @@ pub fn workload(name: &str, mut spec: Value, origin: Origin<'_>) -> Result<Descr
     let customer =
         fields.remove("customer").map(|value| at("customer", value)).transpose()?.flatten();
     let name: WorkloadName = named(name)?;
+
     let (files, chart) = (fields.remove("manifestFiles"), fields.remove("chart"));
     let mut volatile = Vec::new();
     if files.is_some() || chart.is_some() || fields.contains_key("manifests") {
@@ -153,7 +162,11 @@ pub fn workload(name: &str, mut spec: Value, origin: Origin<'_>) -> Result<Descr
         }
         fields.insert("manifests".to_owned(), Value::Array(all));
     }
+
     let mut spec: WorkloadSpec = read(spec)?;
+    if computes_amounts {
+        spec.requirements.amounts = Requests::of(&spec).amounts;
+    }
     if spec.mode == (Mode::Exclusive { fence: FenceLevel::Guard }) {
         for manifest in &mut spec.manifests {
             let mut marked = manifest.to_value();
@@ -161,6 +174,7 @@ pub fn workload(name: &str, mut spec: Value, origin: Origin<'_>) -> Result<Descr
             *manifest = Document::from_value(&marked).unwrap_or_else(|| manifest.clone());
         }
     }
+
     let workload = Workload { name, organisation, customer, spec, deleting: false };
     manifests::judge(&workload)?;
     Ok(Described { workload, volatile })

@@ -20,12 +20,16 @@ impl FromStr for Span {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let wrong = || verbund_texts::t!("cli-not-a-time", got = text);
-        let span: jiff::Span = text.parse().map_err(|_| wrong())?;
-        let length = span.to_duration(SpanRelativeTo::days_are_24_hours()).map_err(|_| wrong())?;
-        let length = Duration::try_from(length).map_err(|_| wrong())?;
-        if length.is_zero() { Err(wrong()) } else { Ok(Self(length)) }
+        let length = parse(text).filter(|length| !length.is_zero());
+        length.map(Self).ok_or_else(|| verbund_texts::t!("cli-not-a-time", got = text))
     }
+}
+
+/// Parses a duration that may be zero. Returns `None` if it is negative, has no unit, or counts
+/// months or years.
+pub(super) fn parse(text: &str) -> Option<Duration> {
+    let span: jiff::Span = text.parse().ok()?;
+    Duration::try_from(span.to_duration(SpanRelativeTo::days_are_24_hours()).ok()?).ok()
 }
 
 #[cfg(test)]

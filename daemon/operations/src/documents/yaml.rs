@@ -2,6 +2,7 @@
 //! own documents, a text stays as it was typed.
 
 mod plain;
+mod retyped;
 #[cfg(test)]
 mod tests;
 
@@ -18,6 +19,7 @@ use verbund_model::document::Strict;
 use verbund_texts::t;
 
 use self::plain::Reading;
+pub use self::retyped::{Retyped, retyped};
 
 /// Maximum nesting of a document. Definitions of kinds reach 40.
 const MAX_DEPTH: usize = 100;
@@ -129,6 +131,20 @@ impl Node {
         }
     }
 
+    /// Returns the node as if all its values had quotes.
+    fn quoted(self) -> Self {
+        match self {
+            Self::Plain(text) | Self::Text(text) => Self::Text(text),
+            Self::List(items) => Self::List(items.into_iter().map(Self::quoted).collect()),
+            Self::Map(fields) => Self::Map(
+                fields
+                    .into_iter()
+                    .map(|field| Field { value: field.value.quoted(), ..field })
+                    .collect(),
+            ),
+        }
+    }
+
     fn text(&self) -> Option<&str> {
         if let Self::Plain(text) | Self::Text(text) = self { Some(text) } else { None }
     }
@@ -140,6 +156,8 @@ struct Composer<'a> {
     anchors: BTreeMap<usize, Node>,
     values: usize,
     line: usize,
+    /// True if values without quotes stay texts.
+    keeps_text: bool,
 }
 
 impl<'a> Composer<'a> {
@@ -147,12 +165,13 @@ impl<'a> Composer<'a> {
         // The last line of a block has a line end only if the text has one, as for kubectl.
         let options = granit_parser::options! { emit_comments: false, block_scalar_eof_without_line_feed: true };
         let parser = Parser::new_from_str_with_options(text, options);
-        Self { parser, anchors: BTreeMap::new(), values: 0, line: 0 }
+        Self { parser, anchors: BTreeMap::new(), values: 0, line: 0, keeps_text: false }
     }
 
     /// Returns all documents except empty ones.
     fn all(mut self) -> Result<Vec<Value>, String> {
         let (mut all, mut count) = (Vec::new(), 0);
+
         loop {
             match self.next()? {
                 Event::StreamEnd => return Ok(all),
@@ -165,7 +184,11 @@ impl<'a> Composer<'a> {
                     self.anchors.clear();
                 }
                 event => {
-                    let document = document(self.node(event, 0)?, Reading::Typed)?;
+                    let node = self.node(event, 0)?;
+                    let document = document(
+                        if self.keeps_text { node.quoted() } else { node },
+                        Reading::Typed,
+                    )?;
                     all.extend(Some(document).filter(|document| !document.is_null()));
                 }
             }

@@ -1,6 +1,9 @@
 //! Documents that describe resources. All of them are read before the first change is submitted.
 
+mod notes;
 mod sources;
+#[cfg(test)]
+mod tests;
 mod versions;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -419,6 +422,7 @@ fn prepare(
     if documents.is_empty() {
         return Err(Failure::usage(t!("apply-nothing")));
     }
+
     let mut prepared: Vec<Prepared> = Vec::with_capacity(documents.len());
     let (mut wrong, mut needs_example) = (Vec::new(), false);
     let several = documents.iter().any(|one| !one.is_beside(&documents[0]));
@@ -429,33 +433,12 @@ fn prepare(
                 wrong.push(t!("apply-twice", number = number, name = name));
             }
             Ok(mut one) => {
-                for (field, found, unit) in document::units::doubtful(&one.requested) {
-                    tell(&t!(
-                        "document-unit",
-                        name = name.as_str(),
-                        field = field,
-                        found = found,
-                        unit = unit
-                    ));
-                }
-                if let RequestedChange::Commands(commands) = &one.requested
-                    && let [Command::ApplyCatalogueEntry { name, schema_version, document, .. }] =
-                        &commands[..]
-                {
-                    catalogue::stays_draft(name, *schema_version, document)
-                        .iter()
-                        .for_each(|text| tell(text));
-                }
                 if let RequestedChange::Workload(described) = &mut one.requested
                     && let Some(text) = volumes::leave_to_a_person(&mut described.workload)
                 {
                     tell(&text);
                 }
-                if let RequestedChange::Workload(described) = &one.requested {
-                    database::Advice::of(&described.workload)
-                        .iter()
-                        .for_each(|advice| tell(&advice.text(&one.name)));
-                }
+                notes::of(&document, &name, &one.requested).iter().for_each(|note| tell(note));
                 prepared.push(one);
             }
             Err(reason) => {
@@ -466,6 +449,7 @@ fn prepare(
             }
         }
     }
+
     if wrong.is_empty() {
         return Ok(prepared);
     }
@@ -475,7 +459,9 @@ fn prepare(
 
 /// Reads one document. Fails with a translated description of the mistake.
 pub fn prepare_one(document: Value, origin: Origin<'_>) -> Result<Prepared, String> {
-    let document = read_document(document)?;
+    let mut document = read_document(document)?;
+    document::units::convert(document.kind, &mut document.spec)?;
+
     let name = document.metadata.name;
     let requested = match document::requested(document.kind, &name, &document.spec, origin)? {
         Some(requested) => requested,
@@ -618,126 +604,4 @@ async fn existing(
         );
     }
     Ok(prepared.iter().map(|one| all.remove(&(one.kind, one.name.clone()))).collect())
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    fn read(text: &str) -> Result<Vec<Prepared>, Failure> {
-        let directory = tempfile::tempdir().unwrap();
-        let path = directory.path().join("f.yaml");
-        std::fs::write(&path, text).unwrap();
-        prepare(
-            in_files(&[path], false)?,
-            Origin { directory: directory.path(), organisation: None, clusters: &[] },
-            &mut |_| {},
-        )
-    }
-
-    fn command(one: &Prepared) -> &Command {
-        let RequestedChange::Commands(commands) = &one.requested else { panic!() };
-        &commands[0]
-    }
-
-    const ENTRY: &str = "apiVersion: verbund.de/v1
-kind: CatalogueEntry
-metadata: {name: geodaten, resourceVersion: 7}
-spec:
-  organisation: dataport
-  schemaVersion: 1
-  document: {title: Geodaten}
-";
-
-    #[test]
-    fn reads_multiple_documents_and_json_lists() {
-        let policy = "kind: Policy\napiVersion: verbund.de/v1\nmetadata: {name: p}\nspec: {document: {a: 1}}\n";
-        let all = read(&format!("---\n{ENTRY}---\n{policy}")).unwrap();
-        assert_eq!(all.len(), 2);
-        assert_eq!(all[0].precondition, Some(Precondition::Version(7)));
-        assert!(matches!(command(&all[1]), Command::Propose { action: Action::SetPolicy { .. } }));
-        let json = r#"{"kind":"List","items":[{"apiVersion":"verbund.de/v1","kind":"Site","metadata":{"name":"nord"},"spec":{"land":"DE-NI"}}]}"#;
-        assert!(matches!(command(&read(json).unwrap()[0]), Command::UpdateSite { .. }));
-    }
-
-    #[test]
-    fn error_names_every_invalid_document() {
-        let bad = ENTRY.replace("geodaten", "Geo!").replace("dataport", "x");
-        let foreign = ENTRY.replace("verbund.de/v1", "v1");
-        let Err(error) = read(&format!("{ENTRY}---\n{bad}---\n{foreign}---\n{ENTRY}")) else {
-            panic!()
-        };
-        let text = error.to_string();
-        for part in ["2 (Geo!)", "3 (geodaten)", "4 (geodaten)"] {
-            assert!(text.contains(part), "{part}: {text}");
-        }
-        for bad in [
-            "",
-            "a: [",
-            "- 1",
-            &ENTRY.replace("schemaVersion", "schemaversion"),
-            &ENTRY.replace("spec:", "x: 1\nspec:"),
-        ] {
-            assert!(read(bad).is_err(), "{bad}");
-        }
-        assert!(read("a: 1\na: 2").is_err());
-    }
-
-    #[test]
-    fn unquoted_codes_stay_text_in_catalogue_entries() {
-        let all = "{plz: 01067, ags: 05315000, preis: 12.50, telefon: +4943112345}";
-        let found = read(&ENTRY.replace("{title: Geodaten}", all)).unwrap();
-        let Command::ApplyCatalogueEntry { document, .. } = command(&found[0]) else { panic!() };
-        let wanted =
-            json!({ "plz": "01067", "ags": "05315000", "preis": 12.5, "telefon": "+4943112345" });
-        assert_eq!(document.to_value(), wanted);
-        for wrong in ["organisation: no", "organisation: 1234"] {
-            let Err(error) = read(&ENTRY.replace("organisation: dataport", wrong)) else {
-                panic!()
-            };
-            assert!(
-                error.to_string().contains("spec.organisation")
-                    && error.to_string().contains("quotes"),
-                "{error}"
-            );
-        }
-    }
-
-    #[test]
-    fn only_missing_changes_are_sent() {
-        let at = "2026-11-22T16:04:31.000Z";
-        let facts = json!({ "coordinates": { "latitude": 54_323_300, "longitude": 10_122_800 }, "country": "DE", "operator": "public",
-            "fallback": true });
-        let there = json!({ "apiVersion": API_VERSION, "kind": "Site",
-            "metadata": { "name": "nord", "resourceVersion": 7, "created": at, "changed": at },
-            "spec": { "organisation": "dataport", "land": "DE-SH", "facts": facts, "maintenance": { "windows": [], "freezes": [] } },
-            "status": null });
-        let now: Resource = serde_json::from_value(there.clone()).unwrap();
-        let sent = |field: &str, value: Value| {
-            let mut document = there.clone();
-            *document.pointer_mut(field).unwrap() = value;
-            let origin = Origin { directory: Path::new("."), organisation: None, clusters: &[] };
-            let one = prepare_one(document, origin).unwrap_or_else(|error| panic!("{error}"));
-            let RequestedChange::Commands(mut commands) = one.requested.clone() else { panic!() };
-            remove_unchanged(&mut commands, &one.requested, &now);
-            commands
-        };
-        assert!(sent("/spec/land", json!("DE-SH")).is_empty());
-        assert!(matches!(&sent("/spec/land", json!("DE-HH"))[..], [Command::UpdateSite { .. }]));
-        assert!(matches!(
-            &sent("/spec/facts/fallback", json!(false))[..],
-            [Command::SetSiteFacts { .. }]
-        ));
-    }
-
-    #[test]
-    fn output_of_get_can_be_applied() {
-        let text = format!("{ENTRY}status: null\n").replace(
-            "resourceVersion: 7",
-            "resourceVersion: 7, created: 2026-11-22T16:04:31.000Z, changed: 2026-11-22T16:04:31.000Z",
-        );
-        assert_eq!(read(&text).unwrap().len(), 1);
-    }
 }

@@ -167,8 +167,8 @@ help-example =
           confidentiality: internal # oder public, confidential, vs-nfd
           stage: production         # oder development, test
           amounts:                  # was eine Kopie braucht
-            cpuMillis: 500
-            memoryBytes: 1073741824
+            cpu: 500m
+            memory: 1Gi
             pods: 2
         mode:
           exclusive:                # nie zwei aktive Kopien; sonst parallel mit copies: 2
@@ -176,8 +176,8 @@ help-example =
         standby:
           distance: georedundant    # oder betriebsredundant
         failover: automatic         # oder ask, manual
-        stopBudget: 5000            # Millisekunden zum Stoppen
-        rto: 60                     # Sekunden
+        stopBudget: 5s              # Zeit zum Stoppen
+        rto: 1m                     # längster Ausfall
 help-describe_watch = Weiterlaufen und Änderungen zeigen; bei einem Fachverfahren, bis es läuft und keine Kopie mehr stoppt.
 approve-nothing = Nichts wartet auf eine Zustimmung.
 move-lost = { $workload } lässt sich nicht verlegen, weil jeder Standort ausgefallen ist, an dem es läuft.

@@ -1,4 +1,6 @@
-### Die Seite des Handbuchs über das Workload-Dokument. Ihre Tabelle folgt aus der Beschreibung der API.
+### Texte über Dokumente und die Tabellen des Handbuchs, die aus dem Code entstehen.
+
+## Die Seite des Handbuchs über das Workload-Dokument. Ihre Tabelle folgt aus der Beschreibung der API.
 
 document-column-field = Feld
 document-column-type = Typ
@@ -12,6 +14,8 @@ document-range = { $least } bis { $most }
 document-number = höchstens { $most }
 document-type-choice = `true` oder `false`
 document-type-date = Tag
+document-type-duration = Dauer
+document-type-quantity = Menge
 document-type-list = Liste
 document-type-map = Zuordnung
 document-type-name = Name
@@ -40,11 +44,12 @@ document-field-mode-exclusive-fence = Fencing-Stufe: was die alte Kopie stoppt, 
 document-field-mode-parallel = Mehrere aktive Kopien, jede an einem anderen Standort.
 document-field-mode-parallel-copies = Zahl der Kopien.
 document-field-priority = Reihenfolge nach einem großen Ausfall: Höhere Zahlen starten zuerst.
-document-field-requirements-amounts-cpuMillis = CPU, die eine Kopie braucht, in Tausendstel Kernen.
+document-field-requirements-amounts = Was eine Kopie braucht. Ohne Angabe [berechnet Verbund es aus den Manifesten](#mengen-aus-den-manifesten).
+document-field-requirements-amounts-cpu = CPU, die eine Kopie braucht, etwa `500m` oder `2`.
 document-field-requirements-amounts-extended = Erweiterte Ressourcen, die eine Kopie braucht, etwa `nvidia.com/gpu: 1`.
-document-field-requirements-amounts-memoryBytes = Arbeitsspeicher, den eine Kopie braucht, in Bytes.
+document-field-requirements-amounts-memory = Arbeitsspeicher, den eine Kopie braucht, etwa `512Mi`.
 document-field-requirements-amounts-pods = Pods einer Kopie.
-document-field-requirements-amounts-storageBytes = Dauerhafter Speicher, den eine Kopie braucht, in Bytes.
+document-field-requirements-amounts-storage = Dauerhafter Speicher, den eine Kopie braucht, etwa `10Gi`.
 document-field-requirements-confidentiality = Wie vertraulich die Daten sind. Der Cluster muss für diese oder eine höhere Stufe zugelassen sein.
 document-field-requirements-evidence = Gültige Nachweise, die der Cluster oder sein Standort haben muss.
 document-field-requirements-important = `true`: Nur Standorte der öffentlichen Hand dürfen es betreiben (DVS-003).
@@ -62,17 +67,75 @@ document-field-requirements-sites = Nur diese Standorte dürfen das Fachverfahre
 document-field-requirements-stage = Wofür das Fachverfahren da ist. Der Cluster muss dieselbe Stufe haben.
 document-field-requirements-storageClasses = Speicherklassen, die der Cluster haben muss.
 document-field-requirements-zone = Zone des Clusters (DVS-012): erreichbar aus dem Internet, aus Verwaltungsnetzen, oder besonders geschützt.
-document-field-rpo = Sekunden, deren letzte Schreibvorgänge beim Ausweichen verloren gehen dürfen. `0`: keine.
-document-field-rto = Sekunden, die das Fachverfahren ausfallen darf. `0`: nicht angegeben.
+document-field-rpo = Zeit, deren Schreibvorgänge beim Ausweichen verloren gehen dürfen. `0`: keine.
+document-field-rto = Zeit, die das Fachverfahren ausfallen darf. `0`: nicht angegeben.
 document-field-sealedManifests = Geheimnisse, die weitere Manifeste enthalten.
 document-field-secrets = Geheimnisse, die das Fachverfahren braucht. Es läuft nur an Standorten, die alle öffnen können.
 document-field-standby = Ein reservierter Platz zum Ausweichen. Ohne Angabe sucht Verbund erst bei Bedarf einen.
 document-field-standby-distance = Abstand zur aktiven Kopie: irgendein anderer Standort, 100 bis 200 km mit einer Ausnahme, oder mindestens 200 km.
-document-field-stopBudget = Millisekunden, die die Container zum Stoppen brauchen.
+document-field-stopBudget = Zeit, die die Container zum Stoppen brauchen.
 document-type-host = DNS-Name
 document-field-data = Eine [Datenbank](datenbanken.md), die dem Fachverfahren zum Standby folgt. Sie braucht `fence: data` und `standby`.
 document-field-data-postgres = Name eines `Cluster` von CloudNativePG in den Manifesten.
-document-field-data-wait = Sekunden, die die aktive Kopie ausgefallen bleiben muss, bevor das Fachverfahren von selbst ausweicht.
+document-field-data-wait = Zeit, die die aktive Kopie ausgefallen bleiben muss, bevor das Fachverfahren von selbst ausweicht.
 document-field-names = [DNS-Namen](namen.md), die zu den aktiven Kopien führen.
 document-field-names-host = Der Name. Er muss in einer Zone liegen, die die Organisation des Fachverfahrens nennt.
-document-field-names-ttl = Sekunden, die Resolver eine Antwort behalten dürfen.
+document-field-names-ttl = Zeit, die Resolver eine Antwort behalten dürfen.
+
+## Fehler in Einheiten und Hinweise zu einem Dokument.
+
+units-twice = { $field }: { $written } und { $stored } bedeuten dasselbe; nur { $written } behalten
+units-form = { $field }: { $found } ist hier nicht gültig; erwartet wird eine Form wie { $examples }
+units-negative = { $field }: { $found } ist negativ; erwartet wird eine Form wie { $examples }
+units-comma = { $field }: { $found } enthält ein Komma; Brüche mit Punkt schreiben, etwa 1.5, und Tausender nicht trennen
+units-millibytes = { $field }: { $found } bedeutet Tausendstel Bytes; { $number }Mi oder { $number }M schreiben
+units-fraction = { $field }: { $found } lässt sich nicht genau speichern; ein Vielfaches von { $step } schreiben
+units-fraction-bytes = { $field }: { $found } ist keine ganze Zahl von Bytes; eine ganze Zahl in einer kleineren Einheit schreiben, etwa Mi
+units-large = { $field }: { $found } ist zu groß; die Einheit prüfen, erwartet wird eine Form wie { $examples }
+units-many-cores = { $name } prüfen: spec.requirements.amounts.cpu bedeutet { $cores } Kerne. Für Tausendstel eines Kerns { $cores }m schreiben.
+amounts-computed = { $workload }: amounts aus den Manifesten berechnet: { $amounts }
+amounts-none = { $workload }: Die Manifeste fordern für { $resources } nichts an, darum reserviert Verbund davon nichts. In den Containern resources.requests ergänzen oder spec.requirements.amounts schreiben.
+amounts-uncounted = { $workload }: In den amounts nicht enthalten: { $objects }. Entstehen daraus Pods oder Volumes, spec.requirements.amounts schreiben; sonst kann die Quota des Namespaces sie blockieren.
+amounts-sealed = { $workload }: Die versiegelten Manifeste sind in den amounts nicht enthalten. Enthalten sie Pods oder Volumes, spec.requirements.amounts schreiben; sonst kann die Quota des Namespaces sie blockieren.
+document-retyped = { $name } prüfen: { $field } wird als { $stored } gespeichert, nicht als { $typed }. Soll der Wert bleiben, wie er geschrieben ist, in Anführungszeichen setzen: "{ $typed }".
+
+## Die Seite des Handbuchs über die Platzierungsregeln. Ihre Tabelle folgt aus der Liste des Planers.
+
+document-column-rule = Regel
+document-column-standard = Standard
+document-column-running = Eine laufende Kopie
+document-running-stops = stoppt
+document-running-moves = zieht um
+document-running-stays = bleibt
+document-rule-membership = Weder der Standort noch seine Organisation ist ausgeschlossen.
+document-rule-siteStanding = Der Standort ist nicht ausgesetzt und tritt nicht aus.
+document-rule-organisationStanding = Die Organisation des Standorts ist nicht ausgesetzt und tritt nicht aus.
+document-rule-sitePresent = Der Standort ist nicht ausgefallen.
+document-rule-clusterStanding = Der Cluster nimmt neue Fachverfahren an.
+document-rule-observation = Der Agent hat den Cluster gemessen und meldet ihn als bereit.
+document-rule-zone = Der Cluster liegt in der verlangten `zone`.
+document-rule-schutzbedarf = Der Cluster hat genau den `schutzbedarf` des Fachverfahrens.
+document-rule-confidentiality = Der Cluster ist für die `confidentiality` des Fachverfahrens oder eine höhere zugelassen.
+document-rule-stage = Der Cluster hat die `stage` des Fachverfahrens. Entwicklung und Produktion teilen sich nie einen Cluster.
+document-rule-country = Der Standort liegt in Deutschland.
+document-rule-publicControl = Die öffentliche Hand betreibt den Standort, wenn das Fachverfahren `important` ist.
+document-rule-iso27001 = Ein gültiges Zertifikat nach ISO 27001 auf Basis von IT-Grundschutz liegt vor, wenn `evidence` es verlangt.
+document-rule-c5 = Ein gültiges C5-Testat liegt vor, wenn `evidence` es verlangt.
+document-rule-cncfConformance = Die CNCF hat den Cluster als konform zertifiziert, wenn `evidence` es verlangt.
+document-rule-scsKaas = Der Cluster erfüllt den SCS-Standard für Kubernetes as a Service, wenn `evidence` es verlangt.
+document-rule-networks = Der Cluster ist aus allen `networks` erreichbar.
+document-rule-kubernetes = Die Version des Clusters liegt zwischen `kubernetesMin` und `kubernetesMax`.
+document-rule-apiKinds = Der Cluster kennt alle verlangten Arten von Objekten (`kinds`).
+document-rule-clusterKinds = Der Plattformbetreiber erlaubt alle clusterweiten Arten, die das Fachverfahren enthält.
+document-rule-storageClasses = Der Cluster hat alle `storageClasses`.
+document-rule-ingressClasses = Der Cluster hat alle `ingressClasses`.
+document-rule-labels = Der Cluster hat alle `labels`.
+document-rule-allowedSites = Der Standort gehört zu den `sites`, wenn das Fachverfahren welche nennt.
+document-rule-licenceVeto = Der Plattformbetreiber hat das Fachverfahren nicht wegen seiner Lizenz abgelehnt.
+document-rule-consent = Der Kunde hat eingewilligt, dass seine Daten am Standort verarbeitet werden.
+document-rule-secrets = Der Standort kann alle Geheimnisse öffnen, die das Fachverfahren braucht.
+document-rule-extendedResources = Der Cluster hat genug freie erweiterte Ressourcen, etwa Beschleuniger.
+document-rule-capacity = Der Cluster hat Platz für die `amounts`, neben dem, was andere belegen oder reserviert haben.
+document-rule-lease = Der Cluster hat eine offene Lease, wenn das Fachverfahren exklusiv ist.
+document-rule-distinctSites = Die Kopien eines Fachverfahrens liegen an verschiedenen Standorten.
+document-rule-distance = Der Standby ist weit genug von der aktiven Kopie entfernt.

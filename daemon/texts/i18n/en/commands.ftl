@@ -167,8 +167,8 @@ help-example =
           confidentiality: internal # or public, confidential, vs-nfd
           stage: production         # or development, test
           amounts:                  # what one copy needs
-            cpuMillis: 500
-            memoryBytes: 1073741824
+            cpu: 500m
+            memory: 1Gi
             pods: 2
         mode:
           exclusive:                # never two active copies; else parallel with copies: 2
@@ -176,8 +176,8 @@ help-example =
         standby:
           distance: georedundant    # or betriebsredundant
         failover: automatic         # or ask, manual
-        stopBudget: 5000            # milliseconds to stop
-        rto: 60                     # seconds
+        stopBudget: 5s              # time to stop
+        rto: 1m                     # longest outage
 help-describe_watch = Keep running and show changes; for a workload, until it runs and no copy is still stopping.
 approve-nothing = Nothing waits for an approval.
 move-lost = { $workload } cannot be moved, because every site where it runs is lost.

@@ -1,4 +1,6 @@
-### The manual's page on the Workload document. Its table follows from the API's description.
+### Texts about documents, and the tables of the manual that are generated from the code.
+
+## The manual's page on the Workload document. Its table follows from the API's description.
 
 document-column-field = Field
 document-column-type = Type
@@ -12,6 +14,8 @@ document-range = { $least } to { $most }
 document-number = at most { $most }
 document-type-choice = `true` or `false`
 document-type-date = day
+document-type-duration = duration
+document-type-quantity = quantity
 document-type-list = list
 document-type-map = map
 document-type-name = name
@@ -40,11 +44,12 @@ document-field-mode-exclusive-fence = Fence level: what stops the old copy when 
 document-field-mode-parallel = Several active copies, each at another site.
 document-field-mode-parallel-copies = Number of copies.
 document-field-priority = Order after a large loss: workloads with a higher number start first.
-document-field-requirements-amounts-cpuMillis = CPU that one copy uses, in thousandths of a core.
+document-field-requirements-amounts = What one copy uses. Without it, Verbund [computes it from the manifests](#amounts-from-the-manifests).
+document-field-requirements-amounts-cpu = CPU that one copy uses, such as `500m` or `2`.
 document-field-requirements-amounts-extended = Extended resources that one copy uses, such as `nvidia.com/gpu: 1`.
-document-field-requirements-amounts-memoryBytes = Memory that one copy uses, in bytes.
+document-field-requirements-amounts-memory = Memory that one copy uses, such as `512Mi`.
 document-field-requirements-amounts-pods = Pods of one copy.
-document-field-requirements-amounts-storageBytes = Persistent storage that one copy uses, in bytes.
+document-field-requirements-amounts-storage = Persistent storage that one copy uses, such as `10Gi`.
 document-field-requirements-confidentiality = How confidential the data is. The cluster must be approved for this or a higher level.
 document-field-requirements-evidence = Valid evidence that the cluster or its site must have.
 document-field-requirements-important = `true`: only sites run by the public sector may run it (DVS-003).
@@ -62,17 +67,75 @@ document-field-requirements-sites = Only these sites may run the workload. Witho
 document-field-requirements-stage = What the workload is for. The cluster must have the same stage.
 document-field-requirements-storageClasses = Storage classes that the cluster must have.
 document-field-requirements-zone = Zone of the cluster (DVS-012): reached from the internet, from networks of the administration, or with raised protection.
-document-field-rpo = Seconds of recent writes that may be lost in a failover. `0`: none.
-document-field-rto = Seconds that the workload may be unavailable. `0`: not stated.
+document-field-rpo = Time whose writes may be lost in a failover. `0`: none.
+document-field-rto = Time for which the workload may be unavailable. `0`: not stated.
 document-field-sealedManifests = Secrets that contain further manifests.
 document-field-secrets = Secrets that the workload needs. It runs only at sites that can open all of them.
 document-field-standby = A reserved place for a failover. Without it, Verbund looks for one when it is needed.
 document-field-standby-distance = Distance from the active copy: any other site, 100 to 200 km with an exception, or at least 200 km.
-document-field-stopBudget = Milliseconds that the containers need to stop.
+document-field-stopBudget = Time that the containers need to stop.
 document-type-host = DNS name
 document-field-data = A [database](databases.md) that follows the workload to its standby. It needs `fence: data` and `standby`.
 document-field-data-postgres = Name of a CloudNativePG `Cluster` in the manifests.
-document-field-data-wait = Seconds for which the active copy must stay lost before an automatic failover.
+document-field-data-wait = Time for which the active copy must stay lost before an automatic failover.
 document-field-names = [DNS names](names.md) that lead to the active copies.
 document-field-names-host = The name. It must be in a zone that lists the workload's organisation.
-document-field-names-ttl = Seconds for which resolvers may keep an answer.
+document-field-names-ttl = Time for which resolvers may keep an answer.
+
+## Mistakes in units, and notes about a document.
+
+units-twice = { $field }: { $written } and { $stored } mean the same; keep only { $written }
+units-form = { $field }: { $found } is not valid here; write it like { $examples }
+units-negative = { $field }: { $found } is negative; write it like { $examples }
+units-comma = { $field }: { $found } has a comma; write a fraction with a point, such as 1.5, and do not separate thousands
+units-millibytes = { $field }: { $found } means thousandths of a byte; write { $number }Mi or { $number }M
+units-fraction = { $field }: { $found } cannot be stored exactly; write a multiple of { $step }
+units-fraction-bytes = { $field }: { $found } is not a whole number of bytes; write a whole number of a smaller unit, such as Mi
+units-large = { $field }: { $found } is too large; check its unit, and write it like { $examples }
+units-many-cores = Check { $name }: spec.requirements.amounts.cpu is { $cores } cores. For thousandths of a core, write { $cores }m.
+amounts-computed = { $workload }: amounts computed from the manifests: { $amounts }
+amounts-none = { $workload }: the manifests request no { $resources }, so Verbund reserves none. Add resources.requests to the containers, or write spec.requirements.amounts.
+amounts-uncounted = { $workload }: the amounts leave out { $objects }. If pods or volumes come from there, write spec.requirements.amounts; otherwise the namespace's quota may block them.
+amounts-sealed = { $workload }: the amounts leave out the sealed manifests. If they contain pods or volumes, write spec.requirements.amounts; otherwise the namespace's quota may block them.
+document-retyped = Check { $name }: { $field } is stored as { $stored }, not as { $typed }. To keep it as typed, put it in quotes: "{ $typed }".
+
+## The manual's page on the placement rules. Its table follows from the planner's list.
+
+document-column-rule = Rule
+document-column-standard = Standard
+document-column-running = A running copy
+document-running-stops = stops
+document-running-moves = moves
+document-running-stays = stays
+document-rule-membership = Neither the site nor its organisation was excluded.
+document-rule-siteStanding = The site is not suspended and is not leaving.
+document-rule-organisationStanding = The organisation that runs the site is not suspended and is not leaving.
+document-rule-sitePresent = The site is not lost.
+document-rule-clusterStanding = The cluster accepts new workloads.
+document-rule-observation = The cluster's agent has measured it and reports it as ready.
+document-rule-zone = The cluster is in the required `zone`.
+document-rule-schutzbedarf = The cluster has exactly the workload's `schutzbedarf`.
+document-rule-confidentiality = The cluster is approved for the workload's `confidentiality` or a higher one.
+document-rule-stage = The cluster has the workload's `stage`. Development and production never share a cluster.
+document-rule-country = The site is in Germany.
+document-rule-publicControl = The public sector runs the site, if the workload is `important`.
+document-rule-iso27001 = There is a valid ISO 27001 certificate on the basis of IT-Grundschutz, if `evidence` asks for it.
+document-rule-c5 = There is a valid C5 attestation, if `evidence` asks for it.
+document-rule-cncfConformance = The CNCF has certified the cluster as conformant, if `evidence` asks for it.
+document-rule-scsKaas = The cluster meets the SCS standard for Kubernetes as a service, if `evidence` asks for it.
+document-rule-networks = The cluster can be reached from all `networks`.
+document-rule-kubernetes = The cluster's version is within `kubernetesMin` and `kubernetesMax`.
+document-rule-apiKinds = The cluster knows all required `kinds` of objects.
+document-rule-clusterKinds = The Plattformbetreiber allows all cluster-scoped kinds that the workload contains.
+document-rule-storageClasses = The cluster has all `storageClasses`.
+document-rule-ingressClasses = The cluster has all `ingressClasses`.
+document-rule-labels = The cluster has all `labels`.
+document-rule-allowedSites = The site is among the `sites`, if the workload names any.
+document-rule-licenceVeto = The Plattformbetreiber has not refused the workload because of its licence.
+document-rule-consent = The customer has consented to the processing of its data at the site.
+document-rule-secrets = The site can open all secrets that the workload needs.
+document-rule-extendedResources = The cluster has enough free extended resources, such as accelerators.
+document-rule-capacity = The cluster has room for the `amounts`, beside what others use or have reserved.
+document-rule-lease = The cluster has an open lease, if the workload is exclusive.
+document-rule-distinctSites = The copies of a workload are at different sites.
+document-rule-distance = The standby is far enough from the active copy.

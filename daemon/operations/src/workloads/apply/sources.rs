@@ -8,8 +8,9 @@ use serde_json::Value;
 use verbund_client::failure::Failure;
 use verbund_texts::t;
 
-use super::{directory, documents};
+use super::{MAX_FILE, directory, parse};
 use crate::documents::document::Origin;
+use crate::documents::yaml::{self, Retyped};
 
 /// Extensions of documents in folders, as for `kubectl`.
 const ENDS: [&str; 3] = ["yaml", "yml", "json"];
@@ -19,11 +20,12 @@ pub struct FileDocument {
     pub value: Value,
     /// `None` if the document was typed.
     file: Option<PathBuf>,
+    pub(super) retyped: Vec<Retyped>,
 }
 
 impl From<Value> for FileDocument {
     fn from(value: Value) -> Self {
-        Self { value, file: None }
+        Self { value, file: None, retyped: Vec::new() }
     }
 }
 
@@ -82,19 +84,27 @@ pub fn in_files(paths: &[PathBuf], recursive: bool) -> Result<Vec<FileDocument>,
             found.extend(files.iter().cloned());
         }
         for file in files {
-            all.extend(
-                documents(&file)?
-                    .into_iter()
-                    .map(|value| FileDocument { value, file: Some(file.clone()) }),
-            );
+            all.extend(in_file(&file)?);
         }
     }
+
     let taken: BTreeSet<PathBuf> = all.iter().flat_map(FileDocument::taken).collect();
     let is_taken = |file: &PathBuf| {
         found.contains(file) && fs::canonicalize(file).is_ok_and(|file| taken.contains(&file))
     };
     all.retain(|one| !one.file.as_ref().is_some_and(is_taken));
     Ok(all)
+}
+
+fn in_file(file: &Path) -> Result<Vec<FileDocument>, Failure> {
+    let text = verbund_client::read_argument(file, MAX_FILE)?;
+    let values = parse(&file.display().to_string(), &text)?;
+
+    let retyped = yaml::retyped(&text, &values);
+    let all = values.into_iter().zip(retyped);
+    Ok(all
+        .map(|(value, retyped)| FileDocument { value, file: Some(file.to_owned()), retyped })
+        .collect())
 }
 
 /// Adds the documents in a folder to `all`, sorted by file name.

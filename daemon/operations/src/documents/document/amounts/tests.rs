@@ -1,0 +1,102 @@
+use verbund_texts::Lang;
+
+use super::*;
+
+fn object(api_version: &str, kind: &str, spec: Value) -> Value {
+    json!({ "apiVersion": api_version, "kind": kind, "metadata": { "name": "x" }, "spec": spec })
+}
+
+fn deployment(replicas: u64, pod: Value) -> Value {
+    object("apps/v1", "Deployment", json!({ "replicas": replicas, "template": { "spec": pod } }))
+}
+
+fn container(cpu: &str, memory: &str) -> Value {
+    json!({ "resources": { "requests": { "cpu": cpu, "memory": memory } } })
+}
+
+fn claim(size: &str) -> Value {
+    json!({ "resources": { "requests": { "storage": size } } })
+}
+
+/// Returns millicores, MiB of memory, GiB of storage, and pods.
+fn sum(objects: &[Value]) -> [u64; 4] {
+    let amounts = Requests::of_objects(objects).amounts;
+    [amounts.cpu_millis, amounts.memory_bytes >> 20, amounts.storage_bytes >> 30, amounts.pods]
+}
+
+#[test]
+fn requests_are_multiplied_by_replicas() {
+    let pod = json!({ "containers": [container("100m", "64Mi"), container("1", "1Gi")] });
+
+    assert_eq!(sum(&[deployment(3, pod.clone())]), [3_300, 3_264, 0, 3]);
+    assert_eq!(sum(&[deployment(0, pod.clone())]), [0; 4]);
+    assert_eq!(sum(&[object("v1", "Pod", pod)]), [1_100, 1_088, 0, 1]);
+}
+
+#[test]
+fn autoscaler_counts_with_its_maximum() {
+    let target =
+        json!({ "scaleTargetRef": { "kind": "Deployment", "name": "x" }, "maxReplicas": 5 });
+    let scaler = object("autoscaling/v2", "HorizontalPodAutoscaler", target);
+
+    assert_eq!(
+        sum(&[deployment(2, json!({ "containers": [container("1", "1Mi")] })), scaler]),
+        [5_000, 5, 0, 5]
+    );
+}
+
+#[test]
+fn init_containers_count_as_for_the_scheduler() {
+    let mut sidecar = container("200m", "8Mi");
+    sidecar["restartPolicy"] = "Always".into();
+    let pod = json!({ "containers": [container("1", "10Mi")], "initContainers": [sidecar, container("2", "1Mi")] });
+
+    assert_eq!(sum(&[deployment(1, pod)]), [2_200, 18, 0, 1]);
+}
+
+#[test]
+fn limits_and_defaults_stand_in_for_requests() {
+    let limited =
+        json!({ "resources": { "limits": { "cpu": 0.5, "memory": "32Mi", "nvidia.com/gpu": 1 } } });
+    let objects = [deployment(2, json!({ "containers": [limited, {}] }))];
+
+    assert_eq!(sum(&objects), [1_020, 96, 0, 2]);
+    assert_eq!(Requests::of_objects(&objects).amounts.extended_of("nvidia.com/gpu"), 2);
+}
+
+#[test]
+fn claims_and_their_templates_count() {
+    let pod = json!({ "volumes": [{ "ephemeral": { "volumeClaimTemplate": { "spec": claim("1Gi") } } }] });
+    let set = json!({ "replicas": 2, "template": { "spec": pod }, "volumeClaimTemplates": [{ "spec": claim("3Gi") }] });
+    let objects = [
+        object("apps/v1", "StatefulSet", set),
+        object("v1", "PersistentVolumeClaim", claim("10Gi")),
+    ];
+
+    assert_eq!(sum(&objects), [0, 0, 18, 2]);
+}
+
+#[test]
+fn each_instance_of_a_database_counts() {
+    let spec = json!({ "instances": 3, "resources": container("500m", "1Gi")["resources"],
+        "storage": { "size": "4Gi" }, "walStorage": { "pvcTemplate": claim("1Gi") } });
+
+    assert_eq!(sum(&[object("postgresql.cnpg.io/v1", "Cluster", spec)]), [1_500, 3_072, 15, 3]);
+}
+
+#[test]
+fn texts_name_what_is_missing() {
+    let objects = [
+        deployment(2, json!({ "containers": [{}] })),
+        object("apps/v1", "DaemonSet", json!({ "template": {} })),
+        object("kafka.strimzi.io/v1", "Kafka", json!({})),
+        object("networking.k8s.io/v1", "Ingress", json!({})),
+    ];
+    let requests = Requests { has_sealed: true, ..Requests::of_objects(&objects) };
+
+    let texts = verbund_texts::within(Lang::En, || requests.texts("kfz"));
+    let parts = ["{cpu: 0, memory: 0, storage: 0, pods: 2}", "request no cpu", "Kafka x", "sealed"];
+    assert_eq!(texts.len(), parts.len(), "{texts:?}");
+    assert!(texts.iter().zip(parts).all(|(text, part)| text.contains(part)), "{texts:?}");
+    assert!(texts[2].contains("DaemonSet x") && !texts[2].contains("Ingress"), "{texts:?}");
+}

@@ -1,0 +1,53 @@
+//! Warnings and explanations about a document that was read without a mistake.
+
+use verbund_model::Command;
+use verbund_texts::t;
+
+use super::FileDocument;
+use crate::documents::document::amounts::{self, Requests};
+use crate::documents::document::{RequestedChange, units};
+use crate::services::catalogue;
+use crate::workloads::database;
+
+/// From here on, a bare `cpu` probably lacks its `m`.
+const MANY_CORES: u64 = 100;
+
+/// Returns the notes about a document. `name` is how messages call it.
+pub(super) fn of(document: &FileDocument, name: &str, requested: &RequestedChange) -> Vec<String> {
+    let mut notes = Vec::new();
+    for (field, found, unit) in units::doubtful(requested) {
+        notes.push(t!("document-unit", name = name, field = field, found = found, unit = unit));
+    }
+    for value in &document.retyped {
+        let (field, typed, stored) =
+            (value.field.as_str(), value.typed.as_str(), value.stored.as_str());
+        notes.push(t!(
+            "document-retyped",
+            name = name,
+            field = field,
+            typed = typed,
+            stored = stored
+        ));
+    }
+
+    if let RequestedChange::Commands(commands) = requested
+        && let [Command::ApplyCatalogueEntry { name, schema_version, document, .. }] = &commands[..]
+    {
+        notes.extend(catalogue::stays_draft(name, *schema_version, document));
+    }
+
+    if let RequestedChange::Workload(described) = requested {
+        let (workload, name) = (&described.workload, described.workload.name.as_str());
+        let cores = document.value["spec"]["requirements"]["amounts"]["cpu"].as_u64();
+        let cores = cores.filter(|cores| *cores >= MANY_CORES);
+        notes.extend(
+            cores.map(|cores| t!("units-many-cores", name = name, cores = cores.to_string())),
+        );
+
+        if amounts::are_left_out(&document.value["spec"]) {
+            notes.extend(Requests::of(&workload.spec).texts(name));
+        }
+        notes.extend(database::Advice::of(workload).iter().map(|advice| advice.text(name)));
+    }
+    notes
+}
