@@ -3,7 +3,7 @@ entry: postgresql
 workload: postgresql-muster
 set:
   - {at: /spec/manifests/0/spec/template/spec/containers/0/command/2, parameter: connections, prefix: max_connections=}
-  - {at: /spec/requirements/amounts/storageBytes, plans: {s: 1073741824, m: 4294967296}}
+  - {at: /spec/requirements/amounts/storageBytes, plans: {s: 1Gi, m: 4Gi}}
 secrets:
   zugang: {POSTGRES_USER: {text: app}, POSTGRES_PASSWORD: random}
 access:

@@ -18,9 +18,9 @@ spec:
     licences: [PostgreSQL]
     exportFormats: [SQL]
     documentation: https://dataport.example/postgresql
-    service: {hours: Mo-Fr 7-18, reactionMinutes: 60, recoveryMinutes: 240, availability: "99.9"}
+    service: {hours: Mo-Fr 7-18, reaction: 1h, recovery: 4h, availability: "99.9"}
     support: {desk: servicedesk@dataport.example, changes: Antwort in 5 Arbeitstagen}
-    terms: {minimumMonths: 0, noticeDays: 0, retentionDays: 30}
+    terms: {minimumMonths: 0, notice: 0d, retention: 30d}
     plans:
       - name: s
         summary: 1 GiB Speicher

@@ -9,9 +9,9 @@ spec:
     confidentiality: internal
     stage: production
     networks: [landesnetz]
-    amounts: {cpuMillis: 100, memoryBytes: 268435456, storageBytes: 1073741824, pods: 1}
+    amounts: {cpu: 100m, memory: 256Mi, storage: 1Gi, pods: 1}
   mode: {parallel: {copies: 1}}
-  stopBudget: 3000
+  stopBudget: 3s
   failover: automatic
   secrets: [zugang]
   manifests:

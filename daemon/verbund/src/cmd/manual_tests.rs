@@ -303,13 +303,19 @@ fn accepted_as(text: &str) -> Result<Option<&'static str>, String> {
 
 #[test]
 fn every_document_is_accepted() {
-    let all = documents();
+    let examples =
+        fs::read_dir(root().join("deploy/examples")).unwrap().map(|entry| entry.unwrap().path());
+    let examples = examples.map(|path| (path.clone(), fs::read_to_string(path).unwrap()));
+    let all: Vec<_> = documents().into_iter().chain(examples).collect();
+
     let results: Vec<_> = all.iter().map(|(path, text)| (path, text, accepted_as(text))).collect();
     let wrong = results.iter().filter_map(|(path, text, result)| {
         Some(format!("{}: {}\n{text}", path.display(), result.as_ref().err()?))
     });
     let wrong: Vec<String> = wrong.collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(all.iter().any(|(path, _)| path.ends_with("rsync.yaml")));
+
     for kind in ["configuration", "document"] {
         assert!(
             results.iter().filter(|(_, _, result)| *result == Ok(Some(kind))).count() >= 2,

@@ -16,7 +16,7 @@ fn text(path: &str) -> String {
 }
 
 /// Runs promtool and returns its output. Fails if it reports an error.
-fn promtool(arguments: &[&str]) -> String {
+pub fn promtool(arguments: &[&str]) -> String {
     let output = Command::new("promtool")
         .args(arguments)
         .output()
@@ -138,10 +138,12 @@ fn alerts_dashboard_and_manual_use_existing_metrics() {
         let unknown: Vec<_> = named(&text(asks)).difference(&exposed).cloned().collect();
         assert!(unknown.is_empty(), "{asks} uses unknown metrics: {unknown:?}");
     }
-    for manual in ["deploy/docs/de/metriken.md", "deploy/docs/en/metrics.md"] {
+    for manual in ["deploy/docs/de/ueberwachung.md", "deploy/docs/en/monitoring.md"] {
         let rows = text(manual);
-        let rows =
-            rows.lines().filter_map(|line| line.strip_prefix("| `")?.split(['`', '{']).next());
+        let rows = rows
+            .lines()
+            .skip_while(|line| !line.starts_with("## Metri"))
+            .filter_map(|line| line.strip_prefix("| `")?.split(['`', '{']).next());
         let rows: BTreeSet<String> =
             rows.filter(|row| *row != "verbund_…").map(|row| format!("verbund_{row}")).collect();
         assert_eq!(rows, exposed, "{manual}");

@@ -1,6 +1,6 @@
 //! Checks the tables that are generated for the reference pages: the Workload document's from the
-//! description of the API, the daemon's settings from [`FIELDS`]. This writes new tables into the
-//! pages after a change:
+//! description of the API, the daemon's settings from [`FIELDS`], the placement rules from
+//! [`Rule`]. This writes new tables into the pages after a change:
 //!
 //! `VERBUND_BLESS=1 cargo test -p verbund --bin verbund manual`
 
@@ -9,7 +9,9 @@ use std::fs;
 use serde_json::{Value, json};
 use verbund_config::FIELDS;
 use verbund_machine::limits;
+use verbund_machine::planner::Rule;
 use verbund_model::resource::Workload;
+use verbund_operations::documents::document::units::{self, Unit};
 use verbund_texts::{Arg, Lang};
 
 use super::root;
@@ -105,7 +107,10 @@ impl Schemas {
         for (name, schema) in object["properties"].as_object().unwrap() {
             let path = format!("{path}{name}");
             let schema = self.resolve(schema);
-            let required = required.is_some_and(|names| names.contains(&json!(name)));
+            // The API requires `amounts`, but `apply` computes them.
+            let required =
+                required.is_some_and(|names| names.contains(&json!(name))) && name != "amounts";
+
             let item = self.resolve(&schema["items"]);
             let (inner, below) = if item["properties"].is_object() {
                 (item, format!("{path}[]."))
@@ -154,7 +159,29 @@ struct Field<'a> {
 }
 
 impl Field<'_> {
+    fn with_unit(&self) -> Option<&'static units::Field> {
+        units::FIELDS.iter().find(|field| self.path == format!("{}.{}", field.parent, field.stored))
+    }
+
+    /// Returns the path that people write.
+    fn written(&self) -> String {
+        self.with_unit().map_or_else(
+            || self.path.clone(),
+            |field| format!("{}.{}", field.parent, field.written),
+        )
+    }
+
+    fn number(&self, number: u64) -> String {
+        self.with_unit().map_or_else(|| number.to_string(), |field| field.unit.write(number))
+    }
+
     fn kind(&self) -> &'static str {
+        match self.with_unit().map(|field| field.unit) {
+            Some(Unit::Millicores | Unit::Bytes) => return "quantity",
+            Some(_) => return "duration",
+            None => {}
+        }
+
         let text = |schema: &Value| match (schema["pattern"].as_str(), schema["format"].as_str()) {
             (Some(NAME), _) => "name",
             (Some(TIME), _) => "time",
@@ -182,7 +209,8 @@ impl Field<'_> {
         }
         let pointer = format!("/{}", self.path.replace("[].", ".0.").replace('.', "/"));
         match defaults.pointer(&pointer) {
-            Some(value @ (Value::Number(_) | Value::Bool(_))) => format!("`{value}`"),
+            Some(Value::Number(number)) => format!("`{}`", self.number(number.as_u64().unwrap())),
+            Some(Value::Bool(choice)) => format!("`{choice}`"),
             _ => "–".to_owned(),
         }
     }
@@ -197,15 +225,17 @@ impl Field<'_> {
         let length = self.schema["maxLength"].as_u64();
         all.extend(length.map(|most| text(lang, "document-length", &[("most", most.into())])));
         if let Some((_, least, most)) = BOUNDS.iter().find(|(path, ..)| *path == self.path) {
-            let bounds = [("least", (*least).into()), ("most", (*most).into())];
-            let id = if self.kind() == "number" { "document-range" } else { "document-number" };
+            let bounds =
+                [("least", self.number(*least).into()), ("most", self.number(*most).into())];
+            let id =
+                if self.schema["type"] == "integer" { "document-range" } else { "document-number" };
             all.push(text(lang, id, &bounds));
         }
         if all.is_empty() { "–".to_owned() } else { all.join(", ") }
     }
 
     fn meaning(&self, lang: Lang) -> String {
-        let path = self.path.trim_start_matches("spec.").replace("[]", "").replace('.', "-");
+        let path = self.written().trim_start_matches("spec.").replace("[]", "").replace('.', "-");
         text(lang, &format!("document-field-{path}"), &[])
     }
 }
@@ -239,7 +269,7 @@ fn workload_table_follows_the_schema() {
         let rows = fields.iter().map(|field| {
             let kind = text(lang, &format!("document-type-{}", field.kind()), &[]);
             let (default, limits) = (field.default(lang, &defaults), field.limits(lang));
-            vec![format!("`{}`", field.path), kind, default, limits, field.meaning(lang)]
+            vec![format!("`{}`", field.written()), kind, default, limits, field.meaning(lang)]
         });
         check_table(page, &table(&[head.to_vec()].into_iter().chain(rows).collect::<Vec<_>>()));
     }
@@ -247,15 +277,41 @@ fn workload_table_follows_the_schema() {
 
 #[test]
 fn settings_table_follows_the_fields() {
-    for (page, lang) in [("en/settings.md", Lang::En), ("de/einstellungen.md", Lang::De)] {
+    for (page, lang) in [("en/configuring.md", Lang::En), ("de/konfigurieren.md", Lang::De)] {
         let head = ["setting", "default", "meaning"]
             .map(|column| text(lang, &format!("document-column-{column}"), &[]));
         let rows = FIELDS.iter().map(|field| {
-            let default: Vec<String> =
+            // The help of each flag ends with its default, in brackets.
+            let help = text(lang, &format!("config-field-{}", field.flag()), &[]);
+            let (meaning, in_words) = help.strip_suffix(").").unwrap().rsplit_once(" (").unwrap();
+            let (_, in_words) = in_words.split_once(": ").unwrap();
+
+            let values: Vec<String> =
                 field.default.iter().map(|value| format!("`{value}`")).collect();
-            let default = if default.is_empty() { "–".to_owned() } else { default.join(", ") };
-            let meaning = text(lang, &format!("config-field-{}", field.flag()), &[]);
-            vec![format!("`{}`", field.path), default, meaning]
+            let default = if values.is_empty() { in_words.to_owned() } else { values.join(", ") };
+            vec![format!("`{}`", field.path), default, format!("{meaning}.")]
+        });
+        check_table(page, &table(&[head.to_vec()].into_iter().chain(rows).collect::<Vec<_>>()));
+    }
+}
+
+#[test]
+fn rules_table_follows_the_planner() {
+    for (page, lang) in
+        [("en/placement-rules.md", Lang::En), ("de/platzierungsregeln.md", Lang::De)]
+    {
+        let head = ["rule", "standard", "meaning", "running"];
+        let head = head.map(|column| text(lang, &format!("document-column-{column}"), &[]));
+
+        let rows = Rule::ALL.iter().map(|rule| {
+            let name = json!(rule).as_str().unwrap().to_owned();
+            let running = match (rule.binds_what_runs(), rule.is_momentary()) {
+                (true, _) => "document-running-stops",
+                (_, true) => "document-running-stays",
+                _ => "document-running-moves",
+            };
+            let meaning = text(lang, &format!("document-rule-{name}"), &[]);
+            vec![format!("`{name}`"), rule.standard().to_owned(), meaning, text(lang, running, &[])]
         });
         check_table(page, &table(&[head.to_vec()].into_iter().chain(rows).collect::<Vec<_>>()));
     }
