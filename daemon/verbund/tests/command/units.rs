@@ -8,9 +8,13 @@ use crate::two_clusters::{Scene, workload};
 #[test]
 fn documents_are_stored_as_numbers_and_apply_explains_them() {
     let scene = Scene::new();
-    let result = |spec: &Value| {
-        json(&scene.run("anna", &format!("apply -f {} -o json", scene.document("Workload", "fach", spec))))
-    };
+    let result =
+        |spec: &Value| {
+            json(&scene.run(
+                "anna",
+                &format!("apply -f {} -o json", scene.document("Workload", "fach", spec)),
+            ))
+        };
 
     let (numbers, mut units) = (workload(&[]), workload(&[]));
     units["requirements"]["amounts"] = json!({ "cpu": "500m", "memory": "512Mi", "pods": 4 });
@@ -19,14 +23,16 @@ fn documents_are_stored_as_numbers_and_apply_explains_them() {
     assert_eq!(result(&units)[0]["result"], "unchanged");
 
     units["requirements"]["amounts"]["cpu"] = 500.into();
-    let said = scene.run("anna", &format!("plan -f {}", scene.document("Workload", "fach", &units)));
+    let said =
+        scene.run("anna", &format!("plan -f {}", scene.document("Workload", "fach", &units)));
     assert!(said.talk.contains("write 500m"), "{}", said.all());
 
     let mut computed = workload(&[]);
     computed["requirements"].as_object_mut().unwrap().remove("amounts");
     let deployment = &mut computed["manifests"][0]["spec"];
     deployment["replicas"] = 3.into();
-    deployment["template"]["spec"]["containers"][0]["resources"] = json!({ "requests": { "cpu": 1, "memory": "1Gi" } });
+    deployment["template"]["spec"]["containers"][0]["resources"] =
+        json!({ "requests": { "cpu": 1, "memory": "1Gi" } });
     let file = scene.document("Workload", "fach", &computed);
     for verb in ["plan", "apply"] {
         let said = scene.run("anna", &format!("{verb} -f {file}"));
@@ -41,6 +47,10 @@ fn documents_are_stored_as_numbers_and_apply_explains_them() {
                  spec: {organisation: dataport, schemaVersion: 1, document: {version: 1.10, land: 'NO'}}\n";
     std::fs::write(scene.cli.path("entry.yaml"), entry).unwrap();
     let said = scene.run("anna", &format!("apply -f {}", scene.cli.text("entry.yaml"))).expect(0);
-    assert!(said.talk.contains("spec.document.version is stored as 1.1, not as 1.10"), "{}", said.all());
+    assert!(
+        said.talk.contains("spec.document.version is stored as 1.1, not as 1.10"),
+        "{}",
+        said.all()
+    );
     assert!(!said.talk.contains("spec.document.land"), "{}", said.all());
 }

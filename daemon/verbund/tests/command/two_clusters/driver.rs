@@ -12,7 +12,7 @@ use verbund_agent_core::{
 };
 use verbund_agent_simulated::{ApiError, Shape, Simulated};
 use verbund_model::WorkloadName;
-use verbund_model::resource::Data;
+use verbund_model::resource::{ApiKind, Data};
 
 pub struct TestCluster {
     pub simulated: Simulated,
@@ -30,11 +30,18 @@ pub struct TestCluster {
 impl TestCluster {
     pub fn new(address: &'static str, has_operator: bool) -> Arc<Self> {
         let kind = ObjectKey::new("postgresql.cnpg.io/v1", "Cluster", None, "").kind;
-        let kinds = [kind, Data::required_kind()]
-            .into_iter()
-            .filter(|_| has_operator)
-            .map(|kind| (kind, Scope::Namespaced))
-            .collect();
+        Self::with_kinds(
+            address,
+            [kind, Data::required_kind()].into_iter().filter(|_| has_operator),
+        )
+    }
+
+    /// Returns a cluster that knows these custom kinds.
+    pub fn with_kinds(
+        address: &'static str,
+        kinds: impl IntoIterator<Item = ApiKind>,
+    ) -> Arc<Self> {
+        let kinds = kinds.into_iter().map(|kind| (kind, Scope::Namespaced)).collect();
         let simulated = Simulated::new(Shape { kinds, ..Shape::default() });
         Arc::new(Self {
             simulated,
