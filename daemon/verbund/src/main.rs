@@ -4,12 +4,10 @@
 mod app;
 mod audit;
 mod cli;
-#[cfg(test)]
-mod cmd {
-    mod manual_tests;
-}
 mod commands;
 mod errors;
+#[cfg(test)]
+mod manual_tests;
 mod members;
 mod output;
 mod resources;
