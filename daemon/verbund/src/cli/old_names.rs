@@ -1,7 +1,7 @@
 //! Rewrites command lines of earlier releases, such as `site approve nord`, to today's, such as
 //! `approve site nord`. Old commands without an exact equivalent are hidden commands instead.
 
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 
 use clap::{Arg, ArgAction, Command};
 
@@ -96,11 +96,7 @@ pub fn rewritten(root: &Command, mut arguments: Vec<OsString>) -> Vec<OsString> 
     if let Some((places, new)) =
         names.find_map(|(old, new)| Some((places(root, &arguments, old)?, new)))
     {
-        // Options between the old words end up behind the new ones.
-        for place in places.iter().rev() {
-            arguments.remove(*place);
-        }
-        arguments.splice(places[0]..places[0], new.split(' ').map(OsString::from));
+        arguments = renamed(root, &arguments, &places, new);
     }
 
     let command = innermost(root, &arguments);
@@ -111,6 +107,31 @@ pub fn rewritten(root: &Command, mut arguments: Vec<OsString>) -> Vec<OsString> 
         }
     }
     arguments
+}
+
+/// Replaces the words at `places` by a new name. Options between them end up behind it.
+fn renamed(root: &Command, arguments: &[OsString], places: &[usize], new: &str) -> Vec<OsString> {
+    let mut at = places[0];
+    let mut renamed = arguments[..at].to_vec();
+    renamed.extend(new.split(' ').map(OsString::from));
+
+    while places.iter().any(|place| at <= *place) {
+        let global = option(root, &arguments[at]);
+        let end = at + global.map_or(1, |(_, length)| length);
+        // A global option may be repeated behind another word, and the last one counts. Side by
+        // side, clap refuses them.
+        let later = arguments[end..].iter().take_while(|typed| *typed != "--");
+        let mut later = later.filter_map(|typed| option(root, typed));
+        let is_repeated = global
+            .is_some_and(|(global, _)| later.any(|(other, _)| other.get_id() == global.get_id()));
+        if !places.contains(&at) && !is_repeated {
+            renamed.extend_from_slice(&arguments[at..end]);
+        }
+        at = end;
+    }
+
+    renamed.extend_from_slice(&arguments[at..]);
+    renamed
 }
 
 /// Returns the positions of the words of a command's name. Returns `None` if another command was
@@ -140,17 +161,16 @@ fn innermost<'a>(root: &'a Command, arguments: &[OsString]) -> &'a Command {
 
 /// Returns the first position from `at` that has neither an option of the command nor its value.
 fn behind_options(command: &Command, arguments: &[OsString], mut at: usize) -> usize {
-    while let Some(length) =
-        arguments.get(at).and_then(|typed| option_length(command, &typed.to_string_lossy()))
-    {
+    while let Some((_, length)) = arguments.get(at).and_then(|typed| option(command, typed)) {
         at += length;
     }
     at
 }
 
-/// Returns how many arguments an option takes up with its value. Returns `None` if the command does
-/// not have the option, and for `--help`, which is about the words before it.
-fn option_length(command: &Command, typed: &str) -> Option<usize> {
+/// Returns the typed option, and how many arguments it takes up with its value. Returns `None` if
+/// the command does not have it, and for `--help`, which is about the words before it.
+fn option<'a>(command: &'a Command, typed: &OsStr) -> Option<(&'a Arg, usize)> {
+    let typed = typed.to_string_lossy();
     let mut options = command.get_arguments().filter(|option| option.get_id() != "help");
     let (option, has_value) = if let Some(long) = typed.strip_prefix("--") {
         let name = long.split_once('=').map_or(long, |(name, _)| name);
@@ -161,7 +181,7 @@ fn option_length(command: &Command, typed: &str) -> Option<usize> {
         (options.find(|option| option.get_short() == Some(short))?, letters.next().is_some())
     };
 
-    Some(if option.get_action().takes_values() && !has_value { 2 } else { 1 })
+    Some((option, if option.get_action().takes_values() && !has_value { 2 } else { 1 }))
 }
 
 /// Returns the old flags of a command, each with its value of `--accept`.

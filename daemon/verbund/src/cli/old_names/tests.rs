@@ -25,7 +25,8 @@ fn required(command: &Command) -> String {
     let value = |argument: &Arg| match argument.get_id().as_str() {
         "key" | "keys" | "administrator_key" if !argument.is_positional() => key.as_str(),
         "key" | "hash" => "0123456789abcdef",
-        "threshold" | "epoch" | "node" | "lost" => "1",
+        "threshold" | "epoch" => "1",
+        "node" | "lost" => "0.1",
         "role" => "auditor",
         "land" => "DE-SH",
         "address" => "internet=192.0.2.1",
@@ -48,18 +49,20 @@ fn required(command: &Command) -> String {
 
 #[test]
 fn every_old_name_runs_its_command() {
-    let mut root = command();
+    let (mut root, mut wrong) = (command(), Vec::new());
     for (old, new) in RENAMED {
         let arguments =
             required(find(&root, new).unwrap_or_else(|| panic!("there is no command {new}")));
         for name in [old.to_string(), format!("-o json {}", old.replace(' ', " --context bob "))] {
             let line = format!("{name}{arguments}");
-            assert_eq!(
-                parsed(&mut root, &line).unwrap_or_else(|error| panic!("{line}: {error}")),
-                *new
-            );
+            let found = parsed(&mut root, &line).unwrap_or_else(|error| error.to_string());
+            if found != *new {
+                wrong.push(format!("{line}: {found}"));
+            }
         }
     }
+
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
 #[test]
@@ -72,7 +75,7 @@ fn old_commands_without_an_equivalent_are_defined() {
         ("coordinator appoint submit", "a.json"),
         ("coordinator appoint withdraw", "0123456789abcdef --site nord"),
         ("node list", ""),
-        ("node remove", "1"),
+        ("node remove", "0.1"),
         ("resume", "a.json"),
         ("secret delete", "db --workload kfz"),
         ("secret list", ""),
@@ -89,6 +92,10 @@ fn options_and_values_survive_rewriting() {
     for (old, new) in [
         ("--context site site approve site", "--context site approve site site"),
         ("site --lang=de -ojson --stale update nord", "update site --lang=de -ojson --stale nord"),
+        (
+            "site -o json --context a approve nord --output=yaml",
+            "approve site --context a nord --output=yaml",
+        ),
         ("events events", "get events events"),
         ("site approve --help", "approve site --help"),
         ("site --help approve", "site --help approve"),
@@ -98,7 +105,7 @@ fn options_and_values_survive_rewriting() {
             "failover --accept-loss kfz --start-empty",
             "failover --accept=data-loss kfz --accept=empty-volumes",
         ),
-        ("node replace-voter 2 --accept-running-node", "node replace 2 --accept=running-node"),
+        ("node replace-voter 0.2 --accept-running-node", "node replace 0.2 --accept=running-node"),
         ("site exclude nord --accept-quorum-loss", "exclude site nord --accept=quorum-loss"),
         ("delete workload -- --accept-loss", "delete workload -- --accept-loss"),
         ("guard run -- site approve --start-empty", "guard run -- site approve --start-empty"),
