@@ -43,7 +43,7 @@ async fn bad_input_is_explained_in_both_languages() -> Result<()> {
         Ok(())
     };
     let incomplete = entry("a", "licences:", "licenses:")
-        .replace(" reactionMinutes: 60,", "")
+        .replace(" reaction: 1h,", "")
         .replace("        approval: manual\n", "");
     let english = [
         "3 fields",

@@ -185,7 +185,7 @@ fn of_resources(resources: &Value, defaults: &Amounts) -> Amounts {
             "cpu" => amounts.cpu_millis = amount.millis(),
             "memory" => amounts.memory_bytes = amount.whole(),
             extended if extended.contains('/') => {
-                drop(amounts.extended.insert(name.clone(), amount.whole()))
+                amounts.extended.insert(name.clone(), amount.whole());
             }
             _ => {}
         }
