@@ -1,10 +1,7 @@
 //! Changes to the federation, each with its translated description.
 
-use std::collections::BTreeSet;
-
 use verbund_client::Change;
-use verbund_model::resource::UserRole;
-use verbund_model::{Accepted, Command, OrgName, SiteName, UserId};
+use verbund_model::{Accepted, Command};
 use verbund_texts::t;
 
 /// Describes the outcome of a change. `approval` is the command that approves it, if it waits for
@@ -30,16 +27,4 @@ pub fn outcome(about: &str, accepted: &Accepted, approval: Option<String>) -> St
 #[must_use]
 pub fn change(about: String, command: Command) -> Change {
     Change { about, command, precondition: None }
-}
-
-/// Gives a user a role at these sites, or at all sites of the organisation if there are none.
-#[must_use]
-pub fn bind_role(
-    organisation: OrgName,
-    user: UserId,
-    role: UserRole,
-    sites: BTreeSet<SiteName>,
-) -> Change {
-    let about = t!("about-bind-role", name = format!("{organisation}.{user}"));
-    change(about, Command::BindRole { organisation, user, role, sites })
 }

@@ -37,26 +37,36 @@ pub struct New<'a> {
     pub config: Option<&'a Path>,
 }
 
+/// A node whose key is ready.
+pub struct Prepared {
+    /// Requests the node's admission.
+    pub change: Change,
+    /// True if other nodes cannot connect to it.
+    pub lacks_address: bool,
+}
+
 /// Creates the node's key in `data_dir`, and has the issuing CA in `ca_dir` sign it. The
 /// configuration names the source of the passphrase for the site's keys, which differs from the
-/// user's. Returns the change that requests the admission.
+/// user's.
 pub async fn prepare(
     client: &Client,
     new: New<'_>,
     passphrases: &Passphrases,
     tell: &mut dyn FnMut(&str),
-) -> Result<Change, Failure> {
+) -> Result<Prepared, Failure> {
     let New { site, data_dir, ca_dir, mut addresses, config } = new;
     origin::check(&site, ca_dir, data_dir)?;
     let config = configuration(config)?;
     if let Some(config) = config.as_ref().filter(|_| addresses.is_empty()) {
         addresses = config.advertise.clone();
     }
+
     let ca_keys = keys_directory(ca_dir);
     let unlocking =
         Unlocking::to_open(passphrases.of_site_beside_own(config.as_ref(), tell), &ca_keys)?;
     let access = unlocking.access();
     let ca = SiteKeys::open(&ca_keys, unlocking.access()).map_err(origin::unopened)?;
+
     let federation = proposal::federation(client).await?.name;
     let wanted = TrustDomain { site: site.clone(), federation };
     if *ca.trust_domain() != wanted {
@@ -67,6 +77,7 @@ pub async fn prepare(
             wanted = wanted.to_string()
         )));
     }
+
     match Enrolment::read(ca_dir) {
         Ok((enrolment, _)) if enrolment.federation != client.context().federation => {
             return Err(Failure::new(t!(
@@ -78,6 +89,7 @@ pub async fn prepare(
         Ok(_) | Err(EnrolmentError::None { .. }) => {}
         Err(error) => return Err(error.into()),
     }
+
     let keys = keys_directory(data_dir);
     let path = keys.join("node.key");
     copy_site_keys(&ca_keys, &keys)?;
@@ -90,8 +102,10 @@ pub async fn prepare(
     };
     stored.expect_label(KeyLabel::Node)?;
     let node = stored.unlock(&access)?;
+
     let binding = node_binding(&client.context().federation, &site, node.public_key());
     let about = t!("about-add-node", site = site.to_string());
+    let lacks_address = addresses.is_empty();
     let command = Command::AddNode {
         site,
         key: node.public_key().clone(),
@@ -99,7 +113,7 @@ pub async fn prepare(
         issuing_proof: Der(ca.ca().signer().sign(&binding)?),
         node_proof: Der(node.sign(&binding)?),
     };
-    Ok(Change { about, command, precondition: None })
+    Ok(Prepared { change: Change { about, command, precondition: None }, lacks_address })
 }
 
 /// Creates a node's key where the site's issuing CA is kept: in an encrypted file, or in the same
@@ -123,6 +137,7 @@ fn make_key(
             access,
         )?);
     }
+
     // The passphrase has opened the encrypted key of the CA before.
     let passphrase = unlocking.passphrase().ok_or_else(|| Failure::internal("node add"))?;
     Ok(StoredKey::Sealed(KeyFile::create(path, KeyLabel::Node, passphrase, passphrase_cost())?))
@@ -137,6 +152,7 @@ pub(crate) fn copy_site_keys(from: &Path, to: &Path) -> Result<(), Failure> {
     // During a rotation, there are further issuing CAs and sealing keys.
     let further =
         std::fs::read_dir(from)?.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
+
     for name in fixed
         .into_iter()
         .chain(further.filter(|name| name.starts_with("ca-") || name.starts_with("sealing-")))
@@ -163,6 +179,7 @@ pub async fn enrol(client: &Client, node: NodeId, data_dir: &Path) -> Result<(),
     let genesis = client.genesis().await?;
     let sites: Vec<Site> = read_all(client, Kind::Site).await?;
     let nodes = client.list(Kind::Node).await?;
+
     let mut members = Vec::new();
     for resource in &nodes.value {
         let other: Node = from_resource(resource)?;
@@ -177,6 +194,7 @@ pub async fn enrol(client: &Client, node: NodeId, data_dir: &Path) -> Result<(),
             });
         }
     }
+
     let enrolment = Enrolment {
         v: Enrolment::VERSION,
         federation: client.context().federation,

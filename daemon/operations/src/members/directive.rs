@@ -4,6 +4,8 @@ pub mod outlook;
 pub mod proposed;
 pub mod report;
 pub mod sealed;
+pub mod signing;
+pub mod standing;
 pub mod submit;
 
 use std::borrow::Borrow;
@@ -27,7 +29,7 @@ pub fn parse(signed: &SignedDirective) -> Result<Directive, Failure> {
     Ok(Directive::from_payload(&signed.payload.0)?)
 }
 
-/// Describes an order in one line.
+/// Describes the action of a directive in one line.
 pub fn act(order: &DirectiveAction) -> String {
     match order {
         DirectiveAction::ExcludeSite { site, .. } => {

@@ -1,99 +1,173 @@
-//! The voters and users that remain after an exclusion, and the secrets and findings that excluded
-//! sites still know.
+//! Excluding a member. [`preview`] drafts the directive for the first signer, and [`delivery`]
+//! decides how it reaches the other coordinators. [`super::directive`] signs, proposes and submits
+//! it.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+mod remains;
 
+use verbund_api::port::Drawn;
+use verbund_client::Client;
 use verbund_client::failure::Failure;
-use verbund_machine::Impact;
-use verbund_model::resource::{KeyOwner, Node, RegisteredKey, ReportedFinding, SealedSecret, Site};
-use verbund_model::view::Kind;
-use verbund_model::{FindingName, OrgName, SecretName, SiteName, UserId, WorkloadName};
+use verbund_identity::key_id;
+use verbund_model::resource::{Der, Federation, SignedDirective};
+use verbund_model::{KeyId, SiteName};
+use verbund_texts::t;
 
+pub use self::remains::{StillKnown, Unchanged};
+use super::directive::outlook::Outlook;
+use super::directive::proposed::Audience;
+use super::directive::sealed::Readers;
+use super::directive::signing::{Origin, Preview};
+use super::member::Member;
+use crate::action::Loss;
 use crate::cache::lists::Lists;
 
-/// The voters and users that remain after an exclusion. [`Impact`] contains only what changes.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Unchanged {
-    /// The sites that vote afterwards.
-    pub voters: BTreeSet<SiteName>,
-    /// The organisations that lose a site and stay members, with those of their users who keep a
-    /// key.
-    pub owners: BTreeMap<OrgName, BTreeSet<UserId>>,
+/// An exclusion that a coordinator asks for.
+pub struct Request {
+    pub member: Member,
+    pub reason: String,
+    /// Given in advance, because the accepted loss of the quorum is part of what is signed.
+    pub accepted: Vec<Loss>,
 }
 
-impl Unchanged {
-    /// Computes the lists from the nodes, sites and keys in the state before the exclusion.
-    pub fn of<'a>(
-        impact: &Impact,
-        nodes: impl Iterator<Item = &'a Node>,
-        sites: impl Iterator<Item = &'a Site>,
-        keys: impl Iterator<Item = &'a RegisteredKey>,
-    ) -> Self {
-        let voters = nodes
-            .filter(|node| impact.quorum.after.contains(&node.id))
-            .map(|node| node.site.clone())
-            .collect();
-        let lose = sites
-            .filter(|site| impact.sites.contains(&site.name))
-            .map(|site| site.organisation.clone());
-        let stay = lose.filter(|organisation| !impact.organisations.contains(organisation));
-        let mut owners: BTreeMap<OrgName, BTreeSet<UserId>> =
-            stay.map(|name| (name, BTreeSet::new())).collect();
-        for key in keys.filter(|key| !key.revoked && !impact.keys.contains(&key.id)) {
-            if let KeyOwner::User { organisation, user } = &key.owner
-                && let Some(people) = owners.get_mut(organisation)
-            {
-                people.insert(user.clone());
-            }
+/// Drafts the directive and computes its impact. Changes nothing.
+///
+/// Asking a site to be excluded warns it, and its answer may be false. If no other site answers,
+/// `may_ask` is called first, and can refuse.
+pub async fn preview<E: From<Failure>>(
+    client: &Client,
+    request: Request,
+    may_ask: impl FnOnce(SiteName) -> Result<(), E>,
+) -> Result<Preview, E> {
+    let accepts_quorum_loss = request.accepted.contains(&Loss::QuorumLoss);
+    let wanted = request.member.exclusion(request.reason, accepts_quorum_loss);
+    if let Some(site) = client.turn_from(&wanted).await? {
+        may_ask(site)?;
+    }
+
+    let Drawn { directive, impact } = client.draw_up(&wanted).await?;
+    let signed = SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
+    let unchanged = Unchanged::read(client, &impact).await;
+    let outlook = Outlook { impact: Some(impact), unchanged, warnings: Vec::new() };
+    Ok(Preview { directive, signed, outlook, origin: Origin::Drafted { accepts_quorum_loss } })
+}
+
+/// Fails if the first signer is not a coordinator.
+pub fn check_signer(federation: &Federation, signer: KeyId) -> Result<(), Failure> {
+    if federation.coordinators.keys.iter().any(|key| key_id(key) == signer) {
+        return Ok(());
+    }
+    Err(Failure::new(t!("directive-no-coordinator")).remedy(t!("directive-no-coordinator-remedy")))
+}
+
+/// How the first signer wants to pass an exclusion on.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Sharing {
+    Sealed,
+    Unsealed,
+    FileOnly,
+}
+
+impl Sharing {
+    /// Chooses from the user's two options. If both are set, the more private one wins.
+    #[must_use]
+    pub const fn of(file_only: bool, unsealed: bool) -> Self {
+        match (file_only, unsealed) {
+            (true, _) => Self::FileOnly,
+            (false, true) => Self::Unsealed,
+            (false, false) => Self::Sealed,
         }
-        Self { voters, owners }
-    }
-
-    /// Computes the lists from the nodes, sites and keys. Empty if these cannot be read, because
-    /// signing does not need them.
-    pub async fn read(lists: &impl Lists, impact: &Impact) -> Self {
-        let read = async {
-            let (nodes, sites, keys) = tokio::try_join!(
-                lists.all_typed::<Node>(Kind::Node),
-                lists.all_typed::<Site>(Kind::Site),
-                lists.all_typed::<RegisteredKey>(Kind::Key)
-            )?;
-            let (nodes, sites) = (nodes.iter().map(Arc::as_ref), sites.iter().map(Arc::as_ref));
-            Ok::<_, Failure>(Self::of(impact, nodes, sites, keys.iter().map(Arc::as_ref)))
-        };
-        read.await.unwrap_or_default()
     }
 }
 
-/// Information that excluded sites have about those that stay, until the secrets are changed and
-/// the findings are fixed.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct StillKnown {
-    /// Secrets whose values they could open.
-    pub secrets: BTreeSet<(WorkloadName, SecretName)>,
-    /// Findings about others whose details they can open.
-    pub findings: BTreeSet<FindingName>,
+/// How an exclusion reaches the other coordinators.
+pub enum Delivery {
+    File,
+    /// In the log, where the member to be excluded can read it.
+    Unsealed,
+    Sealed(Readers),
+    /// As a file, because too few coordinators have a sealing key.
+    CannotSeal(Readers),
 }
 
-impl StillKnown {
-    /// Reads what these sites know now.
-    pub async fn read(lists: &impl Lists, excluded: &BTreeSet<SiteName>) -> Result<Self, Failure> {
-        let (secrets, findings) = tokio::try_join!(
-            lists.all_typed::<SealedSecret>(Kind::Secret),
-            lists.all_typed::<ReportedFinding>(Kind::Finding)
-        )?;
-        let is_open = |finding: &&Arc<ReportedFinding>| {
-            let mut recipients = finding.sealed.iter().flat_map(|sealed| sealed.recipients.keys());
-            !excluded.contains(&finding.site) && recipients.any(|site| excluded.contains(site))
-        };
-        Ok(Self {
-            secrets: secrets
-                .iter()
-                .filter(|secret| !secret.exposed.is_disjoint(excluded))
-                .map(|secret| (secret.workload.clone(), secret.name.clone()))
-                .collect(),
-            findings: findings.iter().filter(is_open).map(|finding| finding.name.clone()).collect(),
-        })
+impl Delivery {
+    /// Returns who reads the exclusion in the log. Returns `None` if it stays out of the log.
+    #[must_use]
+    pub const fn audience(&self) -> Option<Audience> {
+        match self {
+            Self::File | Self::CannotSeal(_) => None,
+            Self::Unsealed => Some(Audience::Everybody),
+            Self::Sealed(_) => Some(Audience::Coordinators),
+        }
+    }
+}
+
+/// Decides how the first signer passes an exclusion on. It is unsealed only on request. Fails if
+/// the signer is not a coordinator.
+pub async fn delivery(
+    lists: &impl Lists,
+    federation: &Federation,
+    signer: KeyId,
+    sharing: Sharing,
+) -> Result<Delivery, Failure> {
+    check_signer(federation, signer)?;
+
+    Ok(match sharing {
+        _ if federation.coordinators.threshold == 1 => Delivery::File,
+        Sharing::FileOnly => Delivery::File,
+        Sharing::Unsealed => Delivery::Unsealed,
+        Sharing::Sealed => match Readers::read(lists, federation).await? {
+            readers if readers.suffice_for(&signer) => Delivery::Sealed(readers),
+            readers => Delivery::CannotSeal(readers),
+        },
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use serde_json::json;
+    use verbund_keys::{Signer as _, SoftwareKey};
+    use verbund_model::Algorithm;
+    use verbund_model::view::{Kind, Resource};
+
+    use super::*;
+
+    struct NoSealingKeys;
+
+    impl Lists for NoSealingKeys {
+        async fn all(&self, _: Kind) -> Result<Vec<Arc<Resource>>, Failure> {
+            Ok(Vec::new())
+        }
+    }
+
+    fn federation(threshold: u32) -> Federation {
+        let key = |_| SoftwareKey::generate(Algorithm::P384).unwrap().public_key().to_string();
+        let keys = [1, 2].map(key);
+        let coordinators = json!({ "version": 1, "keys": keys, "threshold": threshold });
+        let federation = json!({ "id": "ab".repeat(32), "name": "dvc", "generation": 0, "coordinators": coordinators });
+        serde_json::from_value(federation).unwrap()
+    }
+
+    #[tokio::test]
+    async fn exclusion_is_unsealed_only_on_request() {
+        for (threshold, sharing, audience) in [
+            (2, Sharing::of(false, false), None),
+            (2, Sharing::of(true, true), None),
+            (2, Sharing::of(false, true), Some(Audience::Everybody)),
+            (1, Sharing::of(false, true), None),
+        ] {
+            let federation = federation(threshold);
+            let signer = key_id(&federation.coordinators.keys[0]);
+            let delivery = delivery(&NoSealingKeys, &federation, signer, sharing).await.unwrap();
+            assert_eq!(delivery.audience(), audience);
+        }
+    }
+
+    #[tokio::test]
+    async fn first_signer_must_be_a_coordinator() {
+        let refused =
+            delivery(&NoSealingKeys, &federation(2), KeyId::default(), Sharing::FileOnly).await;
+        assert_eq!(refused.err().unwrap().problem(), t!("directive-no-coordinator"));
     }
 }

@@ -9,14 +9,20 @@ use std::path::Path;
 use std::time::Duration;
 
 use verbund_api::status::{Role, SiteStatus};
+use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, read_all};
+use verbund_client::{Change, Client, read_all};
 use verbund_model::resource::{CatalogueEntry, Cluster, LeaveStep, Placement, Site, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{
     Accepted, CatalogueName, ClusterName, Command, NodeId, OrgName, SiteName, WorkloadName,
 };
 use verbund_texts::{listed, t};
+
+use super::member::Member;
+use crate::cache::lists::Lists as _;
+use crate::changes::change;
+use crate::resource;
 
 /// Interval between checks of what is left.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -47,11 +53,15 @@ pub struct Left {
 
 impl Leaver {
     /// Reads the current state from the federation.
-    pub async fn read(
-        client: &Client,
-        organisation: OrgName,
-        site: Option<SiteName>,
-    ) -> Result<Self, Failure> {
+    pub async fn read(client: &Client, member: Member) -> Result<Self, Failure> {
+        let (organisation, site) = match member {
+            Member::Organisation(name) => (name, None),
+            Member::Site(name) => match client.named::<Site>(Kind::Site, name.as_str()).await? {
+                Some(site) => (site.organisation.clone(), Some(name)),
+                None => return Err(resource::missing(client, Kind::Site, name.as_str()).await),
+            },
+        };
+
         let all: Vec<Site> = read_all(client, Kind::Site).await?;
         let own = |found: &&Site| {
             found.organisation == organisation && site.as_ref().is_none_or(|one| *one == found.name)
@@ -67,6 +77,7 @@ impl Leaver {
             .into_iter()
             .filter(|cluster| sites.contains(&cluster.site))
             .map(|cluster| cluster.name);
+
         let (mut workloads, mut offerings) = (BTreeSet::new(), BTreeSet::new());
         if site.is_none() {
             let found: Vec<Workload> = read_all(client, Kind::Workload).await?;
@@ -111,10 +122,25 @@ impl Leaver {
         }
     }
 
-    /// Returns the command for one of the steps.
+    /// Starts to move everything away. Fails if the organisation still has workloads of its own.
+    pub fn begin(&self) -> Result<Change, Failure> {
+        if self.workloads.is_empty() {
+            return Ok(self.step(LeaveStep::Begin));
+        }
+        Err(Failure::new(t!("leave-workloads", workloads = listed(&self.workloads)))
+            .remedy(t!("leave-workloads-remedy"))
+            .exit_with(Exit::CheckFailed))
+    }
+
+    /// Cancels leaving.
     #[must_use]
-    pub fn step(&self, step: LeaveStep) -> Command {
-        Command::Leave { organisation: self.organisation.clone(), site: self.site.clone(), step }
+    pub fn stay(&self) -> Change {
+        self.step(LeaveStep::Stay)
+    }
+
+    fn step(&self, step: LeaveStep) -> Change {
+        let (organisation, site) = (self.organisation.clone(), self.site.clone());
+        change(self.about(), Command::Leave { organisation, site, step })
     }
 
     /// Returns what still keeps the member from leaving.
@@ -150,6 +176,7 @@ impl Leaver {
             if left == Left::default() {
                 return Ok(true);
             }
+
             if left != last {
                 if !left.copies.is_empty() {
                     tell(&t!("leave-waits-copies", workloads = listed(&left.copies)));
@@ -158,6 +185,7 @@ impl Leaver {
                 }
                 last = left;
             }
+
             if no_wait {
                 return Ok(false);
             }
@@ -174,7 +202,7 @@ impl Leaver {
     /// Completes leaving. Returns `None` if the answer was lost, because the other sites no longer
     /// answer a former member.
     pub async fn finish(&self, client: &Client) -> Result<Option<Accepted>, Failure> {
-        let failure = match client.write(self.about(), self.step(LeaveStep::Finish)).await {
+        let failure = match client.write_if(self.step(LeaveStep::Finish)).await {
             Ok(accepted) => return Ok(Some(accepted)),
             Err(failure) => failure,
         };

@@ -1,57 +1,95 @@
-//! Suspending members.
+//! Suspending and resuming members. A single coordinator can do both, with immediate effect.
 
 use std::collections::BTreeSet;
 
-use verbund_client::Change;
 use verbund_client::failure::Failure;
+use verbund_client::{Change, Client};
 use verbund_identity::Precondition;
+use verbund_machine::Moved;
 use verbund_model::resource::{Millis, Suspension};
 use verbund_model::view::Kind;
-use verbund_model::{Command, OrgName, SiteName, SuspensionName, WrittenResource};
+use verbund_model::{Command, SuspensionName, WrittenResource};
 use verbund_texts::{listed, t};
 
+use super::member::Member;
 use crate::cache::lists::Lists;
+use crate::changes::change;
 
-/// The members to be suspended.
-#[derive(Clone, Debug, Default)]
-pub struct Members {
-    pub organisations: BTreeSet<OrgName>,
-    pub sites: BTreeSet<SiteName>,
+/// What a suspension would do.
+#[derive(Default)]
+pub struct Preview {
+    /// The workloads that would move away, by name.
+    pub moved: Vec<Moved>,
+    /// Why the effect on some members is unknown. If there is no such member, the log rejects the
+    /// suspension itself.
+    pub unknown: Vec<Failure>,
 }
 
-impl Members {
-    fn names(&self) -> impl Iterator<Item = &str> {
-        self.organisations
-            .iter()
-            .map(OrgName::as_str)
-            .chain(self.sites.iter().map(SiteName::as_str))
+/// Predicts a suspension from the exclusions of the same members, whose impact sites can compute.
+pub async fn preview(client: &Client, members: &BTreeSet<Member>) -> Preview {
+    let mut preview = Preview::default();
+    for member in members {
+        match client.draw_up(&member.clone().exclusion(t!("suspend-reason"), true)).await {
+            Ok(drawn) => preview.moved.extend(drawn.impact.workloads),
+            Err(failure) => preview.unknown.push(failure),
+        }
     }
 
-    /// Returns all names in one line.
-    #[must_use]
-    pub fn listed(&self) -> String {
-        listed(self.names())
-    }
+    preview.moved.sort_by(|one, other| one.workload.cmp(&other.workload));
+    preview.moved.dedup_by(|one, other| one.workload == other.workload);
+    preview
 }
 
-/// Returns the change that suspends members at once, until a person ends the suspension or `until`
-/// is reached.
+/// Suspends members at once, until a person ends the suspension or `until` is reached. Fails
+/// without a reason, unless it is for one member and has no end.
 pub async fn suspend(
     lists: &impl Lists,
-    members: Members,
-    reason: String,
+    members: BTreeSet<Member>,
+    reason: Option<String>,
     until: Option<Millis>,
 ) -> Result<Change, Failure> {
-    let known = lists.all(Kind::Suspension).await.unwrap_or_default();
-    let taken = |name: &str| known.iter().any(|one| one.metadata.name == name);
-    let first = members.names().next().unwrap_or_default();
+    let about = t!("about-suspend", members = listed(members.iter().map(Member::name)));
+    let Some(reason) = reason else { return Ok(change(about, without_reason(&members, until)?)) };
+
+    let all = lists.all(Kind::Suspension).await.unwrap_or_default();
+    let taken = |name: &str| all.iter().any(|one| one.metadata.name == name);
+    let first = members.first().map(Member::name).unwrap_or_default();
     let name = free_name(first, taken).ok_or_else(|| Failure::internal("every name is taken"))?;
-    let about = t!("about-suspend", members = members.listed());
-    let Members { organisations, sites } = members;
+
+    let (mut organisations, mut sites) = (BTreeSet::new(), BTreeSet::new());
+    for member in members {
+        match member {
+            Member::Organisation(name) => organisations.insert(name),
+            Member::Site(name) => sites.insert(name),
+        };
+    }
+
     let suspension = Suspension { name, organisations, sites, reason, until };
     let command = Command::Apply { resource: WrittenResource::Suspension(suspension) };
     // Somebody else may have taken the name in the meantime.
     Ok(Change { about, command, precondition: Some(Precondition::Absent) })
+}
+
+/// Returns the command that all releases support. It names one member, and has no end.
+fn without_reason(members: &BTreeSet<Member>, until: Option<Millis>) -> Result<Command, Failure> {
+    match members.first().cloned().filter(|_| members.len() == 1 && until.is_none()) {
+        Some(Member::Organisation(name)) => Ok(Command::SuspendOrganisation { name }),
+        Some(Member::Site(name)) => Ok(Command::SuspendSite { name }),
+        None => Err(Failure::usage(t!("suspend-why"))),
+    }
+}
+
+#[must_use]
+pub fn resume(member: Member) -> Change {
+    match member {
+        Member::Organisation(name) => {
+            let about = t!("about-resume-org", name = name.to_string());
+            change(about, Command::ResumeOrganisation { name })
+        }
+        Member::Site(name) => {
+            change(t!("about-resume-site", site = name.to_string()), Command::ResumeSite { name })
+        }
+    }
 }
 
 /// Returns a name that no suspension has: that of the first member, with a number if it is taken.
@@ -63,6 +101,18 @@ fn free_name(first: &str, taken: impl Fn(&str) -> bool) -> Option<SuspensionName
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn reason_is_optional_only_for_one_member_without_an_end() {
+        let sites = |names: &[&str]| -> BTreeSet<Member> {
+            names.iter().map(|name| Member::Site(name.parse().unwrap())).collect()
+        };
+
+        let command = without_reason(&sites(&["ost"]), None).unwrap();
+        assert_eq!(command, Command::SuspendSite { name: "ost".parse().unwrap() });
+        assert!(without_reason(&sites(&["ost"]), Some(1)).is_err());
+        assert!(without_reason(&sites(&["ost", "west"]), None).is_err());
+    }
 
     #[test]
     fn suspension_is_named_after_its_first_member() {

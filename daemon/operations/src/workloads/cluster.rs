@@ -19,8 +19,9 @@ use verbund_model::view::Kind;
 use verbund_model::{Accepted, ClusterName, Command, PublicKey, SiteName, WrittenResource};
 use verbund_texts::t;
 
-use crate::changes::{bind_role, change};
+use crate::changes::change;
 use crate::key_cost::passphrase_cost;
+use crate::members::user::bind_role;
 use crate::shell::quoted;
 
 /// Distance from the port for peers to that for agents, in a configuration that `found` or `join`

@@ -7,18 +7,12 @@ use clap::Args;
 use serde_json::json;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, from_resource, read_argument};
-use verbund_identity::{AppointmentFile, Directive};
-use verbund_model::catalogue::OrderName;
-use verbund_model::resource::{Admission, Proposal};
-use verbund_model::view::{Kind, Resource};
-use verbund_model::{EvidenceName, ExceptionName, Hash, SiteName};
+use verbund_client::{Client, read_argument};
+use verbund_identity::AppointmentFile;
+use verbund_model::SiteName;
+use verbund_model::view::Kind;
 use verbund_operations::documents::duration::Span;
-use verbund_operations::documents::prefix::HashPrefix;
-use verbund_operations::members::admission;
-use verbund_operations::members::directive::drafted;
-use verbund_operations::members::directive::sealed::{self, Draft};
-use verbund_operations::members::proposal::federation;
+use verbund_operations::members::subject::{self, Subject};
 use verbund_operations::services::order::Due;
 use verbund_operations::status::{Waiting, Waits};
 use verbund_texts::t;
@@ -69,27 +63,15 @@ pub struct Submit {
     pub wait: Option<Span>,
 }
 
-/// Something that waits for a decision.
-enum Subject {
-    Proposal(HashPrefix),
-    Appointment(HashPrefix),
-    Site(SiteName),
-    Exception(ExceptionName),
-    Evidence(EvidenceName),
-    Order(OrderName),
-}
-
-impl Subject {
-    /// Returns its name on the command line.
-    fn words(&self) -> String {
-        match self {
-            Self::Proposal(hash) => hash.to_string(),
-            Self::Appointment(hash) => format!("appointment {hash}"),
-            Self::Site(name) => format!("site {name}"),
-            Self::Exception(name) => format!("exception {name}"),
-            Self::Evidence(name) => format!("evidence {name}"),
-            Self::Order(name) => format!("order {name}"),
-        }
+/// Returns the name of a subject on the command line.
+fn words(subject: &Subject) -> String {
+    match subject {
+        Subject::Proposal(hash) => hash.to_string(),
+        Subject::Appointment(hash) => format!("appointment {hash}"),
+        Subject::Site(name) => format!("site {name}"),
+        Subject::Exception(name) => format!("exception {name}"),
+        Subject::Evidence(name) => format!("evidence {name}"),
+        Subject::Order(name) => format!("order {name}"),
     }
 }
 
@@ -150,6 +132,7 @@ async fn list(app: &App) -> Result<Exit, Failure> {
         .chain(evidence)
         .chain(orders)
         .collect();
+
     let commands: Vec<_> =
         all.iter().map(|one| json!({ "waits": one.text, "command": one.command })).collect();
     app.output.value(&commands, || match all.as_slice() {
@@ -162,7 +145,7 @@ async fn list(app: &App) -> Result<Exit, Failure> {
 pub async fn reject(app: &App, Reject { what, reason, confirm }: Reject) -> Result<Exit, Failure> {
     let client = app.client()?;
     let subject = find(&client, without_kind(&what), "reject").await?;
-    let command = format!("verbund reject {} --reason TEXT", subject.words());
+    let command = format!("verbund reject {} --reason TEXT", words(&subject));
     let reason = || {
         reason
             .clone()
@@ -246,55 +229,7 @@ fn is_appointment(path: &Path) -> Result<bool, Failure> {
 /// Finds what has this name. Fails if there is nothing, or several things. Then the error lists a
 /// command for each.
 async fn find(client: &Client, what: &str, verb: &str) -> Result<Subject, Failure> {
-    let (mut found, hash) = (Vec::new(), what.parse::<HashPrefix>().ok());
-    if let Some(hash) = &hash {
-        for (kind, subject) in [
-            (Kind::Proposal, Subject::Proposal as fn(HashPrefix) -> Subject),
-            (Kind::Appointment, Subject::Appointment),
-        ] {
-            let listed = client.list(kind).await?.value;
-            let fits = listed.iter().any(|one| hash.fits(&one.metadata.name));
-            found.extend(fits.then(|| subject(hash.clone())));
-            // Coordinators compare the hash of a directive by telephone, so they may type that one.
-            let of_directive = listed
-                .iter()
-                .find(|one| directive_hash(one).is_some_and(|of| hash.fits(&of.to_string())));
-            found.extend(
-                of_directive.and_then(|one| one.metadata.name.parse().ok()).map(Subject::Proposal),
-            );
-        }
-    }
-    let waiting = admission::waiting(client).await?;
-    let is_request = |request: &&Admission| {
-        request.request.site.as_str() == what
-            || hash.as_ref().is_some_and(|hash| hash.fits(&request.hash.to_string()))
-    };
-    found.extend(
-        waiting
-            .iter()
-            .find(is_request)
-            .map(|admission| Subject::Site(admission.request.site.clone())),
-    );
-    if let Ok(name) = what.parse::<ExceptionName>()
-        && client.get(Kind::Exception, what).await?.is_some()
-    {
-        found.push(Subject::Exception(name));
-    }
-    if let Ok(name) = what.parse::<EvidenceName>()
-        && client.get(Kind::Evidence, what).await?.is_some()
-    {
-        found.push(Subject::Evidence(name));
-    }
-    // An order must not make the name of anything else ambiguous for older scripts.
-    if let Ok(name) = what.parse::<OrderName>()
-        && found.is_empty()
-        && client.get(Kind::Order, what).await.is_ok_and(|order| order.is_some())
-    {
-        found.push(Subject::Order(name));
-    }
-    if let Some(hash) = hash.filter(|_| found.is_empty()) {
-        found.extend(sealed_exclusion(client, hash).await?.map(Subject::Proposal));
-    }
+    let mut found = subject::find(client, what).await?;
     match (found.pop(), found.as_slice()) {
         (Some(only), []) => Ok(only),
         (None, _) => {
@@ -302,33 +237,12 @@ async fn find(client: &Client, what: &str, verb: &str) -> Result<Subject, Failur
         }
         (Some(last), others) => {
             let commands =
-                others.iter().chain([&last]).map(|one| format!("verbund {verb} {}", one.words()));
+                others.iter().chain([&last]).map(|one| format!("verbund {verb} {}", words(one)));
             let commands = commands.collect::<Vec<_>>().join("\n  ");
             Err(Failure::usage(t!("decide-several", name = what))
                 .remedy(t!("decide-several-remedy", commands = commands)))
         }
     }
-}
-
-/// Finds a sealed exclusion by its name, or by the hash of its directive.
-async fn sealed_exclusion(
-    client: &Client,
-    hash: HashPrefix,
-) -> Result<Option<HashPrefix>, Failure> {
-    if Draft::read(client).await?.iter().any(|draft| hash.fits(&draft.metadata.name)) {
-        return Ok(Some(hash));
-    }
-    let fits = |one: &&Proposal| {
-        drafted(one).is_some_and(|signed| hash.fits(&Directive::hash_of(signed).to_string()))
-    };
-    let readable = sealed::readable(client, &federation(client).await?).await;
-    Ok(readable.iter().find(fits).and_then(|one| one.hash.to_string().parse().ok()))
-}
-
-/// Returns the hash of the directive that a proposal would issue.
-fn directive_hash(proposal: &Resource) -> Option<Hash> {
-    let proposal: Proposal = from_resource(proposal).ok()?;
-    drafted(&proposal).map(Directive::hash_of)
 }
 
 #[cfg(test)]

@@ -113,6 +113,7 @@ async fn list(app: &App) -> Result<Exit, Failure> {
         crate::output::print(&names)?;
         return Ok(Exit::Ok);
     }
+
     app.output.value(&views, || {
         let mut table = Table::new(vec![
             t!("column-number"),

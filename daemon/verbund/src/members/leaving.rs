@@ -7,11 +7,9 @@ use std::path::PathBuf;
 use clap::Args;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, say};
-use verbund_model::resource::LeaveStep;
-use verbund_model::{OrgName, SiteName};
-use verbund_operations::changes::change;
+use verbund_client::say;
 use verbund_operations::members::leaving::{Leaver, Left};
+use verbund_operations::members::member::Member;
 use verbund_texts::{listed, t};
 
 use crate::app::App;
@@ -31,26 +29,19 @@ pub struct Leave {
     pub confirm: Confirm,
 }
 
-pub async fn run(
-    app: &App,
-    client: &Client,
-    organisation: OrgName,
-    site: Option<SiteName>,
-    options: Leave,
-) -> Result<Exit, Failure> {
-    let leaver = Leaver::read(client, organisation, site).await?;
+pub async fn run(app: &App, member: Member, options: Leave) -> Result<Exit, Failure> {
+    let client = &*app.client()?;
+    let out = options.out.unwrap_or_else(|| format!("{}-export.json", member.name()).into());
+    let leaver = Leaver::read(client, member).await?;
     if options.stay {
-        return app.change(client, change(leaver.about(), leaver.step(LeaveStep::Stay))).await;
+        return app.change(client, leaver.stay()).await;
     }
-    let left = leaver.left(client).await?;
-    say(&describe(&leaver, &left));
-    if !leaver.workloads.is_empty() {
-        return Err(Failure::new(t!("leave-workloads", workloads = listed(&leaver.workloads)))
-            .remedy(t!("leave-workloads-remedy"))
-            .exit_with(Exit::CheckFailed));
-    }
+
+    say(&describe(&leaver, &leaver.left(client).await?));
+    let begin = leaver.begin()?;
     app.confirm(&t!("leave-question", who = leaver.name()), options.confirm.yes)?;
-    client.write(leaver.about(), leaver.step(LeaveStep::Begin)).await?;
+    client.write_if(begin).await?;
+
     let mut tell = say;
     tokio::select! {
         moved = leaver.until_moved(client, options.no_wait, &mut tell) => {
@@ -64,11 +55,10 @@ pub async fn run(
             return Ok(Exit::Unknown);
         }
     }
-    let name =
-        leaver.site.as_ref().map_or_else(|| leaver.organisation.to_string(), ToString::to_string);
-    let out = options.out.unwrap_or_else(|| PathBuf::from(format!("{name}-export.json")));
+
     let count = leaver.export(client, &out).await?;
     say(&t!("leave-exported", count = count, file = out.display().to_string()));
+
     let Some(accepted) = leaver.finish(client).await? else {
         say(&t!("leave-silent", command = "verbund get sites"));
         return Ok(Exit::Unknown);

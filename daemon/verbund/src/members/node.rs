@@ -7,16 +7,17 @@ use clap::{Args, Subcommand};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, say};
-use verbund_model::resource::{Action, Address};
+use verbund_model::resource::Address;
 use verbund_model::view::Kind;
-use verbund_model::{Accepted, Command, NodeId, SiteName};
+use verbund_model::{Accepted, NodeId, SiteName};
 use verbund_operations::action::Loss;
-use verbund_operations::changes::change;
 use verbund_operations::documents::duration::Span;
-use verbund_operations::members::node::{away, lost};
+use verbund_operations::members::node;
+use verbund_operations::members::node::away::{self, Return};
+use verbund_operations::members::node::lost::{self, LastContact};
 use verbund_operations::shell::quoted;
 use verbund_site::local_site::keys_directory;
-use verbund_site::node::{New, enrol, prepare};
+use verbund_site::node::{New, Prepared, enrol, prepare};
 use verbund_texts::t;
 
 use crate::app::App;
@@ -75,7 +76,7 @@ pub enum NodeCommand {
 pub async fn run(app: &App, command: NodeCommand) -> Result<Exit, Failure> {
     let client = app.client()?;
 
-    let (about, command) = match command {
+    let change = match command {
         NodeCommand::List => {
             return crate::resources::get::print_list(app, &client, Kind::Node).await;
         }
@@ -92,65 +93,44 @@ pub async fn run(app: &App, command: NodeCommand) -> Result<Exit, Failure> {
         }
         NodeCommand::Remove { node, confirm } => {
             app.confirm(&t!("confirm-remove-node", node = node.to_string()), confirm.yes)?;
-            (t!("about-remove-node", node = node.to_string()), Command::RemoveNode { node })
+            node::remove(node)
         }
         NodeCommand::Away { node, span, dry_run, confirm, accept } => {
-            let accept_quorum_loss = accept.contains(&Loss::QuorumLoss);
-            let outlook = away::Outlook::read(&client, node, span.millis()).await?;
+            let preview = away::Preview::read(&client, node, span.millis()).await?;
             if dry_run {
-                app.output.value(&outlook, || outlook.text() + "\n")?;
-                return outlook.check(accept_quorum_loss).map(|()| Exit::Ok);
+                app.output.value(&preview, || preview.text() + "\n")?;
+                return preview.check(&accept).map(|()| Exit::Ok);
             }
-            say(&outlook.text());
-            outlook.check(accept_quorum_loss)?;
+
+            say(&preview.text());
+            preview.check(&accept)?;
             app.confirm(&t!("confirm-node-away", node = node.to_string()), confirm.yes)?;
-            return app
-                .change(&client, outlook.announcement(&client, accept_quorum_loss).await?)
-                .await;
+            preview.change(&client, &accept).await?
         }
-        NodeCommand::Back { node } => {
-            let (kind, name) = (Kind::NodeAbsence, node.to_string());
-            // The absence may have ended by itself, which a script cannot know.
-            if client.get(kind, &name).await?.is_none() {
-                let version = client
-                    .get(Kind::Node, &name)
-                    .await?
-                    .map(|read| read.value.metadata.resource_version);
-                let version = version.ok_or_else(|| away::unknown(node))?;
-                app.output.value(&Accepted::Unchanged { version }, || {
-                    t!("away-none", node = name.as_str()) + "\n"
-                })?;
-                return Ok(Exit::Ok);
+        NodeCommand::Back { node } => match away::back(&client, node).await? {
+            Return::Change(change) => *change,
+            Return::NotAway { version } => {
+                let text = || t!("away-none", node = node.to_string()) + "\n";
+                return app.output.value(&Accepted::Unchanged { version }, text).map(|()| Exit::Ok);
             }
-            (t!("about-node-back", node = name.as_str()), Command::Delete { kind, name })
-        }
+        },
         NodeCommand::Replace { lost, confirm, accept } => {
-            let status = client.status().await?;
-            if !accept.contains(&Loss::RunningNode) {
-                lost::check(&status, lost)?;
-            }
+            let preview = lost::preview(&client, lost).await?;
+            let change = preview.change(&accept)?;
+
             let node = lost.to_string();
-            // The log rejects a node that is not in the list, with the reason.
-            let question = match lost::known(&status, lost) {
-                Some((site, heard)) => {
-                    t!(
-                        "confirm-replace-voter-of",
-                        node = node.as_str(),
-                        site = site.to_string(),
-                        heard = heard
-                    )
+            let question = match preview.contact {
+                Some(LastContact { site, heard, .. }) => {
+                    t!("confirm-replace-voter-of", node = node, site = site.as_str(), heard = heard)
                 }
-                None => t!("confirm-replace-voter", node = node.as_str()),
+                None => t!("confirm-replace-voter", node = node),
             };
             app.confirm(&question, confirm.yes)?;
-            (
-                t!("about-replace-voter", node = node),
-                Command::Propose { action: Action::ReplaceVoter { lost } },
-            )
+            change
         }
     };
 
-    app.change(&client, change(about, command)).await
+    app.change(&client, change).await
 }
 
 /// `update node`
@@ -166,9 +146,8 @@ pub async fn update_node(app: &App, args: UpdateNode) -> Result<Exit, Failure> {
     let UpdateNode { node, addresses } = args;
     let client = app.client()?;
 
-    let (about, lacks_address) =
-        (t!("about-update-node", node = node.to_string()), addresses.is_empty());
-    let exit = app.change(&client, change(about, Command::UpdateNode { node, addresses })).await?;
+    let lacks_address = addresses.is_empty();
+    let exit = app.change(&client, node::set_addresses(node, addresses)).await?;
     if lacks_address {
         say(&t!("node-without-address", node = node.to_string()));
     }
@@ -182,13 +161,14 @@ pub async fn add(
     new: New<'_>,
 ) -> Result<(Exit, Option<NodeId>), Failure> {
     let (data_dir, root) = (new.data_dir, keys_directory(new.ca_dir).join("root.key"));
-    let change = prepare(client, new, &app.passphrases(), &mut say).await?;
+    let Prepared { change, lacks_address } =
+        prepare(client, new, &app.passphrases(), &mut say).await?;
+
     let about = change.about.clone();
-    let lacks_address =
-        matches!(&change.command, Command::AddNode { addresses, .. } if addresses.is_empty());
     let accepted = client.write_if(change).await?;
     let exit = app.tell(&about, &accepted, None)?;
     let Accepted::Admitted { node } = accepted else { return Ok((exit, None)) };
+
     enrol(client, node, data_dir).await?;
     if lacks_address {
         say(&t!("node-without-address", node = node.to_string()));

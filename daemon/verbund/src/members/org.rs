@@ -3,35 +3,27 @@
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCandidates;
-use verbund_api::port::WantedExclusion;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Change, Client, from_resource, say};
-use verbund_identity::{Precondition, key_id};
-use verbund_model::resource::{Action, Contact, KeyOwner, OrgRole, Organisation, RegisteredKey};
+use verbund_client::{Client, from_resource, say};
+use verbund_model::resource::{Contact, OrgRole};
 use verbund_model::view::Kind;
-use verbund_model::{Accepted, Command, OrgName, PublicKey, UserId};
-use verbund_operations::action::Loss;
-use verbund_operations::changes::change;
+use verbund_model::{OrgName, PublicKey, UserId};
 use verbund_operations::documents::values::{org_role, public_key};
 use verbund_operations::members::fingerprint::fingerprint;
+use verbund_operations::members::member::Member;
+use verbund_operations::members::organisation::{self, ADMINISTRATOR, New, Update};
 use verbund_operations::members::proposal::federation;
-use verbund_operations::members::suspension::Members;
-use verbund_operations::resource;
+use verbund_operations::members::suspension;
 use verbund_texts::t;
 use verbund_view::Table;
 
 use super::directive::exclude::Exclude;
-use super::invitation::NewOrganisation;
 use super::leaving::Leave;
 use super::suspend::{Suspend, suspend};
 use crate::app::App;
 use crate::cli::{Confirm, candidates};
 use crate::output::Format;
-
-/// Default roles of a new organisation. Each of them allows its users to do something.
-const ROLES: [OrgRole; 3] =
-    [OrgRole::Plattformbetreiber, OrgRole::Softwarebetreiber, OrgRole::CloudServiceKunde];
 
 /// `org`: hidden commands of earlier releases.
 #[derive(Subcommand)]
@@ -41,45 +33,6 @@ pub enum OrgCommand {
         #[arg(value_name = "ORG")]
         name: OrgName,
     },
-}
-
-/// Creates the organisation of an invited site if it does not exist. Fails if there is no
-/// administrator's key for that, or if the organisation exists and the key does not belong to one
-/// of its users.
-pub async fn ensure(client: &Client, name: &OrgName, new: NewOrganisation) -> Result<(), Failure> {
-    if client.get(Kind::Organisation, name.as_str()).await?.is_some() {
-        let Some(key) = new.administrator_key else { return Ok(()) };
-        let known = client.get(Kind::Key, &key_id(&key).to_string()).await?;
-        let known = known.map(|known| from_resource::<RegisteredKey>(&known.value)).transpose()?;
-        let is_own = |owner: &KeyOwner| matches!(owner, KeyOwner::User { organisation, .. } if organisation == name);
-        if known.is_some_and(|known| is_own(&known.owner) && !known.revoked) {
-            return Ok(());
-        }
-        return Err(Failure::new(t!("invite-other-key", organisation = name.to_string()))
-            .remedy(t!("invite-other-key-remedy", organisation = name.to_string())));
-    }
-    let Some(administrator_key) = new.administrator_key else {
-        return Err(Failure::new(t!("invite-no-org", organisation = name.to_string()))
-            .remedy(t!("invite-no-org-remedy")));
-    };
-    let administrator = match new.administrator {
-        Some(administrator) => administrator,
-        None => verbund_site::found::ADMINISTRATOR.parse()?,
-    };
-    let roles = if new.roles.is_empty() { ROLES.to_vec() } else { new.roles };
-    let command = Command::CreateOrganisation {
-        name: name.clone(),
-        display_name: new.display_name.unwrap_or_else(|| name.to_string()),
-        roles: roles.into_iter().collect(),
-        administrator,
-        administrator_key,
-    };
-    let about = t!("about-create-org", name = name.to_string());
-    let accepted = client.write(about.clone(), command).await?;
-    if let Accepted::Changed { version } = accepted {
-        say(&t!("done-changed", about = about, version = version));
-    }
-    Ok(())
 }
 
 pub async fn run(app: &App, command: OrgCommand) -> Result<Exit, Failure> {
@@ -108,7 +61,16 @@ pub struct CreateAdministrator {
 pub async fn create_administrator(app: &App, args: CreateAdministrator) -> Result<Exit, Failure> {
     let CreateAdministrator { name, user, key, confirm } = args;
     let client = app.client()?;
-    appoint_administrator(app, &client, name, user, key, &confirm).await
+
+    say(&t!(
+        "appoint-administrator-means",
+        user = user.as_str(),
+        organisation = name.as_str(),
+        key = fingerprint(&key),
+        need = federation(&client).await?.coordinators.threshold
+    ));
+    app.confirm(&t!("confirm-appoint-administrator"), confirm.yes)?;
+    app.change(&client, organisation::appoint_administrator(name, user, key)).await
 }
 
 /// `create org`
@@ -120,7 +82,7 @@ pub struct CreateOrg {
     pub display_name: Option<String>,
     #[arg(long = "role", value_name = "ROLE", value_parser = org_role, add = ArgValueCandidates::new(candidates::org_roles))]
     pub roles: Vec<OrgRole>,
-    #[arg(long, value_name = "USER", default_value = verbund_site::found::ADMINISTRATOR)]
+    #[arg(long, value_name = "USER", default_value = ADMINISTRATOR)]
     pub administrator: UserId,
     #[arg(long, value_name = "KEY|FILE", value_parser = public_key)]
     pub administrator_key: PublicKey,
@@ -130,31 +92,11 @@ pub struct CreateOrg {
 
 pub async fn create_org(app: &App, args: CreateOrg) -> Result<Exit, Failure> {
     let CreateOrg { name, display_name, roles, administrator, administrator_key, parent } = args;
-    let client = app.client()?;
+    let next = t!("org-next", name = name.to_string());
+    let new = New { name, parent, display_name, roles, administrator: Some(administrator) };
 
-    let about = t!("about-create-org", name = name.to_string());
-    let organisation = name.to_string();
-    let display_name = display_name.unwrap_or_else(|| organisation.clone());
-    let roles = if roles.is_empty() { ROLES.to_vec() } else { roles }.into_iter().collect();
-    let command = match parent {
-        None => Command::CreateOrganisation {
-            name,
-            display_name,
-            roles,
-            administrator,
-            administrator_key,
-        },
-        Some(parent) => Command::CreateSubOrganisation {
-            parent,
-            name,
-            display_name,
-            roles,
-            administrator,
-            administrator_key,
-        },
-    };
-    let exit = app.change(&client, change(about, command)).await?;
-    say(&t!("org-next", name = organisation));
+    let exit = app.change(&*app.client()?, organisation::create(new, administrator_key)?).await?;
+    say(&next);
     Ok(exit)
 }
 
@@ -168,16 +110,7 @@ pub struct ExcludeOrg {
 }
 
 pub async fn exclude_org(app: &App, args: ExcludeOrg) -> Result<Exit, Failure> {
-    let ExcludeOrg { name, options } = args;
-
-    let (reason, accept_quorum_loss) =
-        (options.reason.clone(), options.accept.contains(&Loss::QuorumLoss));
-    let wanted = WantedExclusion::ExcludeOrganisation {
-        organisation: name.clone(),
-        reason,
-        accept_quorum_loss,
-    };
-    super::directive::exclude(app, wanted, options, name.as_str()).await
+    super::directive::exclude(app, Member::Organisation(args.name), args.options).await
 }
 
 /// `leave org`
@@ -190,9 +123,7 @@ pub struct LeaveOrg {
 }
 
 pub async fn leave_org(app: &App, args: LeaveOrg) -> Result<Exit, Failure> {
-    let LeaveOrg { name, options } = args;
-    let client = app.client()?;
-    super::leaving::run(app, &client, name, None, options).await
+    super::leaving::run(app, Member::Organisation(args.name), args.options).await
 }
 
 /// `resume org`
@@ -203,10 +134,7 @@ pub struct ResumeOrg {
 }
 
 pub async fn resume_org(app: &App, args: ResumeOrg) -> Result<Exit, Failure> {
-    let ResumeOrg { name } = args;
-    let client = app.client()?;
-    let about = t!("about-resume-org", name = name.to_string());
-    app.change(&client, change(about, Command::ResumeOrganisation { name })).await
+    app.change(&*app.client()?, suspension::resume(Member::Organisation(args.name))).await
 }
 
 /// `suspend org`
@@ -219,10 +147,7 @@ pub struct SuspendOrg {
 }
 
 pub async fn suspend_org(app: &App, args: SuspendOrg) -> Result<Exit, Failure> {
-    let SuspendOrg { name, options } = args;
-    let client = app.client()?;
-    let members = Members { organisations: name.into_iter().collect(), ..Members::default() };
-    suspend(app, &client, members, options).await
+    suspend(app, args.name.into_iter().map(Member::Organisation).collect(), args.options).await
 }
 
 /// `update org`
@@ -243,32 +168,9 @@ pub struct UpdateOrg {
 pub async fn update_org(app: &App, args: UpdateOrg) -> Result<Exit, Failure> {
     let UpdateOrg { name, display_name, contact, add, remove } = args;
     let client = app.client()?;
-    update(app, &client, name, (display_name, contact), (&add, &remove)).await
-}
 
-/// Proposes an administrator for an organisation whose own users can no longer appoint one.
-async fn appoint_administrator(
-    app: &App,
-    client: &Client,
-    organisation: OrgName,
-    user: UserId,
-    key: PublicKey,
-    confirm: &Confirm,
-) -> Result<Exit, Failure> {
-    let need = federation(client).await?.coordinators.threshold;
-    let (whose, who) = (organisation.to_string(), user.to_string());
-    let (of, name, digits) = (whose.as_str(), who.as_str(), fingerprint(&key));
-    say(&t!(
-        "appoint-administrator-means",
-        user = name,
-        organisation = of,
-        key = digits,
-        need = need
-    ));
-    app.confirm(&t!("confirm-appoint-administrator"), confirm.yes)?;
-    let about = t!("about-appoint-administrator", user = who, organisation = whose);
-    let action = Action::AppointAdministrator { organisation, user, key };
-    app.change(client, change(about, Command::Propose { action })).await
+    let update = Update { display_name, contact, add_roles: add, remove_roles: remove };
+    app.change(&client, organisation::update(&client, name, update).await?).await
 }
 
 /// Shows an organisation. The text output also contains its contact.
@@ -283,38 +185,4 @@ async fn show(app: &App, client: &Client, name: &OrgName) -> Result<Exit, Failur
         crate::output::print(&table.render())?;
     }
     Ok(exit)
-}
-
-/// Changes either the name and contact of an organisation, or its roles. The former is up to its
-/// administrator, the latter to those who grant roles.
-async fn update(
-    app: &App,
-    client: &Client,
-    name: OrgName,
-    (display_name, contact): (Option<String>, Option<String>),
-    (add, remove): (&[OrgRole], &[OrgRole]),
-) -> Result<Exit, Failure> {
-    let (says, roles) =
-        (display_name.is_some() || contact.is_some(), !add.is_empty() || !remove.is_empty());
-    if says == roles {
-        let problem = if says { t!("org-update-both") } else { t!("org-update-nothing") };
-        return Err(
-            Failure::usage(problem).remedy(t!("org-update-remedy", name = name.to_string()))
-        );
-    }
-    let about = t!("about-update-org", name = name.to_string());
-    if says {
-        let command = Command::UpdateOrganisation { organisation: name, display_name, contact };
-        return app.change(client, change(about, command)).await;
-    }
-    let Some(read) = client.get(Kind::Organisation, name.as_str()).await? else {
-        return Err(resource::none(Kind::Organisation, name.as_str()));
-    };
-    let mut roles = from_resource::<Organisation>(&read.value)?.roles;
-    roles.extend(add);
-    roles.retain(|role| !remove.contains(role));
-    // Somebody else may change the roles at the same time.
-    let precondition = Some(Precondition::Version(read.value.metadata.resource_version));
-    let command = Command::SetOrganisationRoles { organisation: name, roles };
-    app.change(client, Change { precondition, ..change(about, command) }).await
 }

@@ -6,10 +6,9 @@ use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_model::resource::UserRole;
 use verbund_model::view::Kind;
-use verbund_model::{Command, OrgName, SiteName, UserId};
-use verbund_operations::changes::{bind_role, change};
+use verbund_model::{OrgName, SiteName, UserId};
 use verbund_operations::documents::values::user_role;
-use verbund_texts::t;
+use verbund_operations::members::user::{bind_role, unbind_role};
 
 use crate::app::App;
 use crate::cli::candidates;
@@ -62,6 +61,5 @@ pub struct DeleteRole {
 pub async fn delete_role(app: &App, args: DeleteRole) -> Result<Exit, Failure> {
     let DeleteRole { user, role, organisation } = args;
     let client = app.client()?;
-    let about = t!("about-unbind-role", name = format!("{organisation}.{user}"));
-    app.change(&client, change(about, Command::UnbindRole { organisation, user, role })).await
+    app.change(&client, unbind_role(organisation, user, role)).await
 }

@@ -1,14 +1,11 @@
 //! `verbund get sites`, `verbund describe site`, `verbund approve site` and `verbund reject site`:
 //! sites and their admission.
 
-mod replace;
-
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCandidates;
 use serde_json::json;
-use verbund_api::port::WantedExclusion;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource, say};
@@ -16,17 +13,14 @@ use verbund_identity::key_id;
 use verbund_join::code::Code;
 use verbund_model::resource::{Admission, Federation, Land, Organisation, Site};
 use verbund_model::view::{Kind, Resource};
-use verbund_model::{Accepted, Command, SiteName};
-use verbund_operations::action::Loss;
-use verbund_operations::changes::change;
+use verbund_model::{Accepted, SiteName};
 use verbund_operations::documents::prefix::HashPrefix;
-use verbund_operations::members::admission::{self, waiting};
-use verbund_operations::members::fingerprint::{
-    Fingerprint, LEAST_DIGITS, check_fingerprint, of_request, of_site,
-};
+use verbund_operations::members::admission::{self, Approval, Found, Proof, waiting};
+use verbund_operations::members::fingerprint::{Fingerprint, LEAST_DIGITS, of_request, of_site};
+use verbund_operations::members::member::Member;
 use verbund_operations::members::proposal::{self, still_waiting};
-use verbund_operations::members::suspension::Members;
-use verbund_operations::resource::{self, by_prefix};
+use verbund_operations::members::{site, suspension};
+use verbund_operations::resource;
 use verbund_operations::workloads::cluster::location;
 use verbund_operations::workloads::placing;
 use verbund_texts::{groups, local_of, t};
@@ -76,7 +70,38 @@ pub struct ApproveSite {
 pub async fn approve_site(app: &App, args: ApproveSite) -> Result<Exit, Failure> {
     let ApproveSite { site, code, hash, fingerprint, confirm } = args;
     let client = app.client()?;
-    approve(app, &client, &site, &Shown { code, hash, fingerprint }, &confirm).await
+    if confirm.yes && hash.is_none() && code.is_none() {
+        return Err(Failure::usage(t!("approve-blind")).remedy(t!("approve-blind-remedy")));
+    }
+
+    let request = request_of(&client, &site, hash.as_ref()).await?;
+    admission::check(&request, fingerprint.as_deref())?;
+    say(&applicant(&client, &request).await?);
+
+    let proof = match code {
+        Some(code) => Proof::Code(code),
+        // A coordinator who gives one of these has compared it.
+        None if hash.is_some() || fingerprint.is_some() => {
+            app.confirm(&t!("approve-question", site = site.to_string()), confirm.yes)?;
+            Proof::Compared
+        }
+        None => {
+            let question = t!("approve-ask", site = site.to_string());
+            Proof::Code(app.ask(&question, &t!("approve-ask-remedy"))?.parse()?)
+        }
+    };
+    let Approval { change, confirmed } = admission::approve(&client, &request, proof).await?;
+    if let Some(confirmed) = confirmed {
+        say(&confirmed.text());
+    }
+
+    let about = change.about.clone();
+    let accepted = still_waiting(&client, request.hash, client.write_if(change).await?).await?;
+    let exit = app.tell(&about, &accepted, Some(format!("verbund approve site {site}")))?;
+    if matches!(accepted, Accepted::Admitted { .. }) {
+        say(&t!("site-admitted-next", site = site.to_string()));
+    }
+    Ok(exit)
 }
 
 /// `exclude site`
@@ -89,12 +114,7 @@ pub struct ExcludeSite {
 }
 
 pub async fn exclude_site(app: &App, args: ExcludeSite) -> Result<Exit, Failure> {
-    let ExcludeSite { site, options } = args;
-
-    let (reason, accept_quorum_loss) =
-        (options.reason.clone(), options.accept.contains(&Loss::QuorumLoss));
-    let wanted = WantedExclusion::ExcludeSite { site: site.clone(), reason, accept_quorum_loss };
-    super::directive::exclude(app, wanted, options, site.as_str()).await
+    super::directive::exclude(app, Member::Site(args.site), args.options).await
 }
 
 /// `federation replace-root`
@@ -111,7 +131,17 @@ pub struct FederationReplaceRoot {
 pub async fn replace_root(app: &App, args: FederationReplaceRoot) -> Result<Exit, Failure> {
     let FederationReplaceRoot { file, fingerprint, confirm } = args;
     let client = app.client()?;
-    replace::run(app, &client, &file, fingerprint.as_deref(), &confirm).await
+    if confirm.yes && fingerprint.is_none() {
+        return Err(
+            Failure::usage(t!("replace-root-blind")).remedy(t!("replace-root-blind-remedy"))
+        );
+    }
+
+    let root = site::replace_root(&client, &file, fingerprint.as_deref()).await?;
+    let (present, next) = (table(&root.present).render(), table(&root.next).render());
+    say(&t!("replace-root-shown", site = root.site.as_str(), present = present, next = next));
+    app.confirm(&t!("confirm-replace-root", site = root.site.as_str()), confirm.yes)?;
+    app.change(&client, root.change).await
 }
 
 /// `leave site`
@@ -124,14 +154,7 @@ pub struct LeaveSite {
 }
 
 pub async fn leave_site(app: &App, args: LeaveSite) -> Result<Exit, Failure> {
-    let LeaveSite { site, options } = args;
-    let client = app.client()?;
-
-    let Some(read) = client.get(Kind::Site, site.as_str()).await? else {
-        return Err(resource::missing(&client, Kind::Site, site.as_str()).await);
-    };
-    let organisation = from_resource::<Site>(&read.value)?.organisation;
-    super::leaving::run(app, &client, organisation, Some(site), options).await
+    super::leaving::run(app, Member::Site(args.site), args.options).await
 }
 
 /// `reject site`
@@ -150,7 +173,15 @@ pub struct RejectSite {
 pub async fn reject_site(app: &App, args: RejectSite) -> Result<Exit, Failure> {
     let RejectSite { site, reason, hash, confirm } = args;
     let client = app.client()?;
-    refuse(app, &client, &site, hash.as_ref(), reason, &confirm).await
+
+    let request = request_of(&client, &site, hash.as_ref()).await?;
+    say(&applicant(&client, &request).await?);
+    app.confirm(&t!("refuse-question", site = site.as_str()), confirm.yes)?;
+
+    let exit = app.change(&client, admission::refuse(&request, reason)).await?;
+    let organisation = request.request.organisation.as_str();
+    say(&t!("refuse-next", site = site.as_str(), organisation = organisation));
+    Ok(exit)
 }
 
 /// `resume site`
@@ -161,10 +192,7 @@ pub struct ResumeSite {
 }
 
 pub async fn resume_site(app: &App, args: ResumeSite) -> Result<Exit, Failure> {
-    let ResumeSite { site } = args;
-    let client = app.client()?;
-    let about = t!("about-resume-site", site = site.to_string());
-    app.change(&client, change(about, Command::ResumeSite { name: site })).await
+    app.change(&*app.client()?, suspension::resume(Member::Site(args.site))).await
 }
 
 /// `suspend site`
@@ -177,10 +205,7 @@ pub struct SuspendSite {
 }
 
 pub async fn suspend_site(app: &App, args: SuspendSite) -> Result<Exit, Failure> {
-    let SuspendSite { site, options } = args;
-    let client = app.client()?;
-    let members = Members { sites: site.into_iter().collect(), ..Members::default() };
-    suspend(app, &client, members, options).await
+    suspend(app, args.site.into_iter().map(Member::Site).collect(), args.options).await
 }
 
 /// `update site`
@@ -193,10 +218,7 @@ pub struct UpdateSite {
 }
 
 pub async fn update_site(app: &App, args: UpdateSite) -> Result<Exit, Failure> {
-    let UpdateSite { site, land } = args;
-    let client = app.client()?;
-    let about = t!("about-update-site", site = site.to_string());
-    app.change(&client, change(about, Command::UpdateSite { site, land })).await
+    app.change(&*app.client()?, site::set_land(args.site, args.land)).await
 }
 
 /// Lists all sites. The text output also contains sites that wait for admission.
@@ -226,6 +248,7 @@ fn requests(federation: &Federation, waiting: &[Admission]) -> Table {
         t!("column-approvals"),
         t!("column-request"),
     ]);
+
     for admission in waiting {
         let request = &admission.request;
         let have = verbund_join::counted(federation, &admission.approvals).len();
@@ -263,20 +286,22 @@ async fn show(app: &App, client: &Client, name: &SiteName) -> Result<Exit, Failu
     let Some(read) = client.get(Kind::Site, name.as_str()).await? else {
         return show_waiting(app, client, name).await;
     };
+
     let site: Site = from_resource(&read.value)?;
     let fingerprints = of_site(&site)?;
     let named: Vec<_> =
         fingerprints.iter().map(|f| json!({ "key": f.name, "sha256": f.hash })).collect();
     let value = json!({ "resource": read.value, "fingerprints": named });
     let pin = fingerprints.first().map(|f| f.hash.to_string()).unwrap_or_default();
+
     app.output.value(&value, || {
         let mut facts = Table::plain();
         facts.fact(t!("column-name"), site.name.to_string());
         facts.fact(t!("column-organisation"), site.organisation.to_string());
         facts.fact(t!("column-land"), site.land.to_string());
         facts.fact(t!("column-standing"), kinds::standing(&read.value.status["standing"]));
-        if let Some(known) = &site.facts {
-            facts.fact(t!("column-location"), location(known.coordinates));
+        if let Some(declared) = &site.facts {
+            facts.fact(t!("column-location"), location(declared.coordinates));
         }
         facts.fact(t!("column-pin"), pin);
         for row in placing::maintenance(&site.maintenance) {
@@ -287,100 +312,15 @@ async fn show(app: &App, client: &Client, name: &SiteName) -> Result<Exit, Failu
     Ok(Exit::Ok)
 }
 
-/// Values from the site's operator, with which the coordinator identifies the request.
-struct Shown {
-    code: Option<Code>,
-    hash: Option<HashPrefix>,
-    fingerprint: Option<String>,
-}
-
-async fn approve(
-    app: &App,
-    client: &Client,
-    site: &SiteName,
-    shown: &Shown,
-    confirm: &Confirm,
-) -> Result<Exit, Failure> {
-    if confirm.yes && shown.hash.is_none() && shown.code.is_none() {
-        return Err(Failure::usage(t!("approve-blind")).remedy(t!("approve-blind-remedy")));
-    }
-    let admission = wanted(client, site, shown.hash.as_ref()).await?;
-    if let Some(refused) = &admission.refused {
-        let (key, reason) = (refused.by.0.short(), refused.reason.as_str());
-        return Err(Failure::new(t!("approve-refused", key = key, reason = reason))
-            .remedy(t!("approve-refused-remedy", site = site.to_string())));
-    }
-    if let Some(read_out) = &shown.fingerprint {
-        check_fingerprint(read_out, &of_request(&admission.request)?)?;
-    }
-    say(&applicant(client, &admission).await?);
-    match &shown.code {
-        Some(code) => say(&admission::check(client, &admission, code).await?),
-        // A coordinator who gives one of these has compared it.
-        None if shown.hash.is_some() || shown.fingerprint.is_some() => {
-            app.confirm(&t!("approve-question", site = site.to_string()), confirm.yes)?;
-        }
-        None => {
-            let read_out =
-                app.ask(&t!("approve-ask", site = site.to_string()), &t!("approve-ask-remedy"))?;
-            say(&admission::check(client, &admission, &read_out.parse()?).await?);
-        }
-    }
-    let about = t!("about-approve-site", site = site.to_string());
-    let accepted =
-        client.write(about.clone(), Command::Approve { subject: admission.hash }).await?;
-    let accepted = still_waiting(client, admission.hash, accepted).await?;
-    let exit = app.tell(&about, &accepted, Some(format!("verbund approve site {site}")))?;
-    if matches!(accepted, Accepted::Admitted { .. }) {
-        say(&t!("site-admitted-next", site = site.to_string()));
-    }
-    Ok(exit)
-}
-
-/// Rejects a request permanently. The waiting site gets the reason.
-async fn refuse(
-    app: &App,
-    client: &Client,
-    site: &SiteName,
-    hash: Option<&HashPrefix>,
-    reason: String,
-    confirm: &Confirm,
-) -> Result<Exit, Failure> {
-    let admission = wanted(client, site, hash).await?;
-    say(&applicant(client, &admission).await?);
-    app.confirm(&t!("refuse-question", site = site.to_string()), confirm.yes)?;
-    let about = t!("about-refuse-site", site = site.to_string());
-    let exit = app
-        .change(client, change(about, Command::RefuseAdmission { request: admission.hash, reason }))
-        .await?;
-    say(&t!(
-        "refuse-next",
-        site = site.to_string(),
-        organisation = admission.request.organisation.to_string()
-    ));
-    Ok(exit)
-}
-
 /// Finds the only open request of the site, or the one with this hash.
-async fn wanted(
+async fn request_of(
     client: &Client,
     site: &SiteName,
     hash: Option<&HashPrefix>,
 ) -> Result<Admission, Failure> {
-    let mut of_site: Vec<Admission> = match hash {
-        // With a hash, the request need not be open.
-        Some(hash) => {
-            vec![from_resource(&by_prefix(client, Kind::Admission, hash).await?)?]
-        }
-        None => waiting(client).await?,
-    };
-    of_site.retain(|admission: &Admission| admission.request.site == *site);
-    match (of_site.pop(), of_site.as_slice()) {
-        (Some(only), []) => Ok(only),
-        (None, _) => Err(Failure::new(t!("approve-none", site = site.to_string()))
-            .remedy(t!("approve-none-remedy"))),
-        (Some(_), _) => {
-            let all = client.list(Kind::Admission).await?.value;
+    match admission::find(client, site, hash).await? {
+        Found::One(admission) => Ok(*admission),
+        Found::Several(all) => {
             let requests = choices(&all, site)?.render().trim_end().replace('\n', "\n  ");
             Err(Failure::new(t!("approve-several", site = site.to_string()))
                 .remedy(t!("approve-several-remedy", requests = requests)))

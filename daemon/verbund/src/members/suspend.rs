@@ -1,15 +1,15 @@
 //! `verbund suspend`: suspends members, after showing which workloads will move away.
 
+use std::collections::BTreeSet;
+
 use clap::Args;
-use verbund_api::port::{Drawn, WantedExclusion};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Change, Client, say};
+use verbund_client::say;
 use verbund_machine::Moved;
-use verbund_model::Command;
-use verbund_operations::changes::change;
 use verbund_operations::documents::moment::Until;
-use verbund_operations::members::suspension::{self, Members};
+use verbund_operations::members::member::Member;
+use verbund_operations::members::suspension::{self, Preview};
 use verbund_texts::{listed, t};
 use verbund_view::Table;
 
@@ -31,61 +31,23 @@ pub struct Suspend {
 /// Shows which workloads would move, asks for confirmation, and suspends the members.
 pub async fn suspend(
     app: &App,
-    client: &Client,
-    members: Members,
+    members: BTreeSet<Member>,
     options: Suspend,
 ) -> Result<Exit, Failure> {
-    let mut moved: Vec<Moved> = Vec::new();
-    let likes = likes(&members);
-    let is_one = likes.len() == 1;
-    for like in likes {
-        match client.draw_up(&like).await {
-            Ok(Drawn { impact, .. }) => moved.extend(impact.workloads),
-            // If there is no such member, the log rejects the suspension itself.
-            Err(failure) => say(&t!("suspend-unknown", reason = failure.problem())),
-        }
-    }
-    moved.sort_by(|one, other| one.workload.cmp(&other.workload));
-    moved.dedup_by(|one, other| one.workload == other.workload);
+    let client = app.client()?;
+    let Preview { moved, unknown } = suspension::preview(&client, &members).await;
+
+    unknown.iter().for_each(|failure| say(&t!("suspend-unknown", reason = failure.problem())));
     if moved.is_empty() {
         say(&t!("suspend-moves-nothing"));
     } else {
-        say(&format!("{}\n{}", t!("suspend-moves"), moves(&moved, is_one)));
+        say(&format!("{}\n{}", t!("suspend-moves"), moves(&moved, members.len() == 1)));
     }
-    app.confirm(&t!("confirm-suspend", members = members.listed()), options.confirm.yes)?;
-    app.change(client, wanted(client, members, options).await?).await
-}
+    let names = listed(members.iter().map(Member::name));
+    app.confirm(&t!("confirm-suspend", members = names), options.confirm.yes)?;
 
-/// Returns the change. Without a reason and an end, uses the command that all releases support.
-async fn wanted(client: &Client, members: Members, options: Suspend) -> Result<Change, Failure> {
-    let about = t!("about-suspend", members = members.listed());
-    let (organisations, sites) = (members.organisations.len(), members.sites.len());
-    if options.reason.is_none() && options.until.is_none() && organisations + sites == 1 {
-        let organisation = members
-            .organisations
-            .into_iter()
-            .next()
-            .map(|name| Command::SuspendOrganisation { name });
-        let site = members.sites.into_iter().next().map(|name| Command::SuspendSite { name });
-        let command = organisation.or(site).ok_or_else(|| Failure::internal("nobody is named"))?;
-        return Ok(change(about, command));
-    }
-    let reason = options.reason.ok_or_else(|| Failure::usage(t!("suspend-why")))?;
-    suspension::suspend(client, members, reason, options.until.map(|until| until.0)).await
-}
-
-/// Returns exclusions of the same members, because sites can predict the impact of those.
-fn likes(members: &Members) -> Vec<WantedExclusion> {
-    let (reason, accept_quorum_loss) = (t!("suspend-reason"), true);
-    let organisation = |organisation: &verbund_model::OrgName| {
-        let (organisation, reason) = (organisation.clone(), reason.clone());
-        WantedExclusion::ExcludeOrganisation { organisation, reason, accept_quorum_loss }
-    };
-    let site = |site: &verbund_model::SiteName| {
-        let (site, reason) = (site.clone(), reason.clone());
-        WantedExclusion::ExcludeSite { site, reason, accept_quorum_loss }
-    };
-    members.organisations.iter().map(organisation).chain(members.sites.iter().map(site)).collect()
+    let until = options.until.map(|until| until.0);
+    app.change(&client, suspension::suspend(&*client, members, options.reason, until).await?).await
 }
 
 /// Lists the workloads that move. Shows their targets only if a single member is suspended, because

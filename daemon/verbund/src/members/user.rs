@@ -2,15 +2,16 @@
 
 use clap::{Args, Subcommand};
 use serde::Serialize;
-use verbund_client::Client;
+use verbund_client::Change;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_identity::key_id;
 use verbund_model::view::Kind;
-use verbund_model::{Accepted, Command, KeyId, OrgName, PublicKey, UserId};
-use verbund_operations::changes::{change, outcome};
+use verbund_model::{Accepted, KeyId, OrgName, PublicKey, UserId};
+use verbund_operations::changes::outcome;
 use verbund_operations::documents::prefix::HashPrefix;
 use verbund_operations::documents::values::public_key;
+use verbund_operations::members::user;
 use verbund_operations::resource::by_prefix;
 use verbund_texts::t;
 
@@ -33,17 +34,14 @@ pub enum UserCommand {
 
 pub async fn run(app: &App, command: UserCommand) -> Result<Exit, Failure> {
     let client = app.client()?;
-    let (about, command) = match command {
-        UserCommand::List => {
-            return crate::resources::get::print_list(app, &client, Kind::User).await;
-        }
+    match command {
+        UserCommand::List => crate::resources::get::print_list(app, &client, Kind::User).await,
         UserCommand::Delete { user, organisation, confirm } => {
             let name = format!("{organisation}.{user}");
-            app.confirm(&t!("confirm-delete", what = name.as_str()), confirm.yes)?;
-            (t!("about-delete-user", name = name), Command::DeleteUser { organisation, user })
+            app.confirm(&t!("confirm-delete", what = name), confirm.yes)?;
+            app.change(&client, user::delete(organisation, user)).await
         }
-    };
-    app.change(&client, change(about, command)).await
+    }
 }
 
 /// `create key`
@@ -59,11 +57,7 @@ pub struct CreateKey {
 
 pub async fn create_key(app: &App, args: CreateKey) -> Result<Exit, Failure> {
     let CreateKey { user, organisation, key } = args;
-    let client = app.client()?;
-
-    let about = t!("about-add-key", name = format!("{organisation}.{user}"));
-    let id = key_id(&key);
-    register(app, &client, about, Command::AddUserKey { organisation, user, key }, id).await
+    register(app, key_id(&key), user::add_key(organisation, user, key)).await
 }
 
 /// `create user`
@@ -79,11 +73,7 @@ pub struct CreateUser {
 
 pub async fn create_user(app: &App, args: CreateUser) -> Result<Exit, Failure> {
     let CreateUser { user, organisation, key } = args;
-    let client = app.client()?;
-
-    let about = t!("about-create-user", name = format!("{organisation}.{user}"));
-    let id = key_id(&key);
-    register(app, &client, about, Command::CreateUser { organisation, user, key }, id).await
+    register(app, key_id(&key), user::create(organisation, user, key)).await
 }
 
 /// `delete key`
@@ -101,12 +91,9 @@ pub async fn delete_key(app: &App, args: DeleteKey) -> Result<Exit, Failure> {
     let DeleteKey { key, organisation, confirm } = args;
     let client = app.client()?;
 
-    let key = by_prefix(&client, Kind::Key, &key).await?;
-    let key: verbund_model::KeyId = key.metadata.name.parse()?;
-    let id = key.0.short();
-    app.confirm(&t!("confirm-revoke-key", id = id.as_str()), confirm.yes)?;
-    let about = t!("about-revoke-key", id = id);
-    app.change(&client, change(about, Command::RevokeUserKey { organisation, key })).await
+    let key: KeyId = by_prefix(&client, Kind::Key, &key).await?.metadata.name.parse()?;
+    app.confirm(&t!("confirm-revoke-key", id = key.0.short()), confirm.yes)?;
+    app.change(&client, user::revoke_key(organisation, key)).await
 }
 
 /// The result of a change, with the id of the registered key.
@@ -118,14 +105,10 @@ struct Registered {
 }
 
 /// Registers a key and prints its id, which identifies the author of signatures.
-async fn register(
-    app: &App,
-    client: &Client,
-    about: String,
-    command: Command,
-    key: KeyId,
-) -> Result<Exit, Failure> {
-    let accepted = client.write_if(change(about.clone(), command)).await?;
+async fn register(app: &App, key: KeyId, change: Change) -> Result<Exit, Failure> {
+    let about = change.about.clone();
+    let accepted = app.client()?.write_if(change).await?;
+
     let text =
         format!("{}\n{}\n", outcome(&about, &accepted, None), t!("user-key", id = key.to_string()));
     app.output.value(&Registered { accepted, key }, || text)?;

@@ -2,10 +2,9 @@
 
 use verbund_client::failure::Failure;
 use verbund_client::from_resource;
-use verbund_model::Command;
 use verbund_model::resource::Admission;
 use verbund_model::view::Kind;
-use verbund_operations::members::admission;
+use verbund_operations::members::admission::{self, Proof};
 use verbund_texts::t;
 use verbund_view::sites;
 
@@ -114,20 +113,16 @@ fn invited(ui: &WebUi, admission: &Admission) -> Block {
 /// operator.
 pub async fn approve(ui: &WebUi, hash: &str, form: &Input) -> Result<String, Failure> {
     let admission = find(ui, hash)?;
-    admission::check(&ui.client, &admission, &form.get("code").parse()?).await?;
+    let proof = Proof::Code(form.get("code").parse()?);
 
-    let about = t!("about-approve-site", site = admission.request.site.to_string());
-    ui.write(about, Command::Approve { subject: admission.hash }).await?;
+    ui.write_if(admission::approve(&ui.client, &admission, proof).await?.change).await?;
     Ok(format!("/admissions/{}", admission.hash))
 }
 
 /// Refuses a request.
 pub async fn refuse(ui: &WebUi, hash: &str, form: &Input) -> Result<String, Failure> {
     let admission = find(ui, hash)?;
-    let reason = form.get("reason").to_owned();
-
-    let about = t!("about-refuse-site", site = admission.request.site.to_string());
-    ui.write(about, Command::RefuseAdmission { request: admission.hash, reason }).await?;
+    ui.write_if(admission::refuse(&admission, form.get("reason").to_owned())).await?;
     Ok(format!("/admissions/{}", admission.hash))
 }
 

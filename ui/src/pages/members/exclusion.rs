@@ -7,29 +7,30 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use verbund_api::port::{DirectiveView, WantedExclusion};
+use verbund_api::port::DirectiveView;
 use verbund_client::failure::Failure;
-use verbund_client::{say, sign_directive};
+use verbund_client::say;
 use verbund_identity::Directive;
 use verbund_identity::directive::{from_file, to_file};
-use verbund_machine::Impact;
 use verbund_model::resource::{
-    Der, DirectiveAction, Millis, Organisation, Proposal, RecordedDirective, SignedDirective, Site,
+    DirectiveAction, Millis, Organisation, RecordedDirective, SignedDirective, Site,
 };
 use verbund_model::view::Kind;
 use verbund_model::{Hash, OrgName, SiteName};
-use verbund_operations::members::directive;
-use verbund_operations::members::directive::outlook::{Outlook, check, outlook};
-use verbund_operations::members::directive::proposed::{Audience, propose, same};
+use verbund_operations::action::{Loss, SubmitError};
+use verbund_operations::members::directive::outlook::Outlook;
+use verbund_operations::members::directive::proposed::propose_once;
 use verbund_operations::members::directive::sealed::Readers;
-use verbund_operations::members::directive::submit::hand_in_anywhere;
-use verbund_operations::members::exclusion::{StillKnown, Unchanged};
+use verbund_operations::members::directive::signing::{self, Obstacle, Preview, Received};
+use verbund_operations::members::directive::{self, submit};
+use verbund_operations::members::exclusion::{self, Request, Sharing, StillKnown};
+use verbund_operations::members::member::Member;
 use verbund_operations::status::{Waiting, issues_of_placings};
 use verbund_texts::{local, t};
 use verbund_view::{directives, report};
 
 use crate::WebUi;
-use crate::html::{Block, Cell, Field, Form, FormKind, Page, Table, Tone};
+use crate::html::{Block, Cell, Field, Form, FormKind, Page, Section, Table, Tone};
 use crate::pages::Done;
 use crate::pages::members::hand_over;
 use crate::parts::exclusion::consequences;
@@ -171,31 +172,30 @@ pub async fn drawn(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
         return Err(Failure::usage(t!("page-reason-missing")));
     }
 
-    // The user is asked below whether the quorum may be lost, if that would happen.
-    let accept_quorum_loss = input.has("accept-quorum-loss");
-    let wanted = match input.get("who").split_once(':') {
-        Some(("site", site)) => {
-            WantedExclusion::ExcludeSite { site: site.parse()?, reason, accept_quorum_loss }
-        }
-        Some(("org", organisation)) => WantedExclusion::ExcludeOrganisation {
-            organisation: organisation.parse()?,
-            reason,
-            accept_quorum_loss,
-        },
+    let member = match input.get("who").split_once(':') {
+        Some(("site", site)) => Member::Site(site.parse()?),
+        Some(("org", organisation)) => Member::Organisation(organisation.parse()?),
         _ => return Err(Failure::usage(t!("page-whom-missing"))),
     };
+    // The user is asked below whether the quorum may be lost, if that would happen.
+    let accepted = Vec::from_iter(input.has("accept-quorum-loss").then_some(Loss::QuorumLoss));
 
-    let asked = ui.client.turn_from(&wanted).await?;
-    if let Some(site) = asked.as_ref().filter(|_| !input.has(ASK_TARGET)) {
-        return Ok(only_target(site, input));
-    }
-    let drawn = ui.client.draw_up(&wanted).await?;
-    let signed =
-        SignedDirective { payload: Der(drawn.directive.to_payload()), signatures: Vec::new() };
-    let unchanged = Unchanged::read(&ui.client, &drawn.impact).await;
+    let mut asked = None;
+    let may_ask = |site| {
+        if !input.has(ASK_TARGET) {
+            return Err(SubmitError::NotAccepted(site));
+        }
+        asked = Some(site);
+        Ok(())
+    };
+    let request = Request { member, reason, accepted };
+    let preview = match exclusion::preview(&ui.client, request, may_ask).await {
+        Ok(preview) => preview,
+        Err(SubmitError::NotAccepted(site)) => return Ok(only_target(&site, input)),
+        Err(SubmitError::Failed(failure)) => return Err(failure),
+    };
 
-    let mut page =
-        to_sign(ui, &drawn.directive, &signed, Some((&drawn.impact, &unchanged))).await?;
+    let mut page = previewed(ui, &preview).await?;
     if let Some(site) = asked {
         let title = t!("directive-asked-itself", site = site.to_string());
         page.lead.push(Block::alert(Tone::Warning, title));
@@ -210,7 +210,7 @@ pub async fn drawn(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
         format!("/exclusion?{again}"),
     )]));
 
-    if drawn.impact.possible && !drawn.impact.quorum.survives && !accept_quorum_loss {
+    if preview.obstacle() == Some(Obstacle::QuorumLoss) {
         // Prepares the directive again with the answer, so that the answer is part of what is
         // signed.
         let tick = Field::Tick { name: "accept-quorum-loss", label: t!("page-accept-quorum-loss") };
@@ -248,52 +248,52 @@ fn draw_again(input: &Input, answer: Field) -> Block {
 
 /// Shows a directive from a file, and its consequences, to the next signer.
 pub async fn second(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
-    let text = form.get("directive");
-    let signed = from_file(text.as_bytes())?;
-    let directive = directive::parse(&signed)?;
-    if directive.federation != ui.client.context().federation {
-        return Err(Failure::new(t!("directive-other-federation", context = ui.context.as_str())));
+    let preview = signing::preview(&ui.client, received(ui, form)?).await;
+    preview.check()?;
+    previewed(ui, &preview).await
+}
+
+/// Returns the directive that a form carries.
+fn received(ui: &WebUi, form: &Input) -> Result<Received, Failure> {
+    Received::new(from_file(form.get("directive").as_bytes())?, &ui.client, &ui.context)
+}
+
+/// Shows a directive with its consequences, and the next step if there is one.
+async fn previewed(ui: &WebUi, preview: &Preview) -> Result<Page, Failure> {
+    let Preview { directive, signed, outlook: Outlook { impact, unchanged, warnings }, .. } =
+        preview;
+    let mut page = reason_page(directive);
+    page.sections.extend(impact.iter().flat_map(|impact| consequences(impact, unchanged)));
+
+    if preview.obstacle() == Some(Obstacle::NobodyLeft) {
+        let lines = vec![t!("directive-nobody-left-remedy").into()];
+        page.lead.push(Block::Alert { tone: Tone::Bad, title: t!("directive-nobody-left"), lines });
+        return Ok(page);
     }
-    let Outlook { impact, unchanged, warnings } = outlook(&ui.client, &directive).await;
-    impact.as_ref().map_or(Ok(()), |impact| check(&directive, impact))?;
-    let mut page =
-        to_sign(ui, &directive, &signed, impact.as_ref().map(|impact| (impact, &unchanged)))
-            .await?;
-    page.lead.extend(warnings.into_iter().map(|title| Block::alert(Tone::Warning, title)));
+
+    page.lead.extend(unchanged.owners.keys().map(|owner| stays(owner, directive.order.reason())));
+    page.lead.extend(warnings.iter().map(|title| Block::alert(Tone::Warning, title.clone())));
+    page.sections.extend(to_sign(ui, directive, signed).await?);
     Ok(page)
 }
 
-/// Shows a directive, its consequences and the next step: sign it, pass it on, or submit it to all
-/// sites.
-async fn to_sign(
-    ui: &WebUi,
-    directive: &Directive,
-    signed: &SignedDirective,
-    impact: Option<(&Impact, &Unchanged)>,
-) -> Result<Page, Failure> {
+/// Returns the beginning of a directive's page: what it does, and why.
+fn reason_page(directive: &Directive) -> Page {
     let why = vec![
         (t!("column-reason"), directive.order.reason().into()),
         (t!("column-prepared"), local(directive.issued).into()),
     ];
+    let sections = vec![section("what", t!("page-why-excluded"), vec![Block::Facts(why)])];
+    Page { title: heading(&directive::act(&directive.order)), sections, ..Page::default() }
+}
 
-    let mut sections = vec![section("what", t!("page-why-excluded"), vec![Block::Facts(why)])];
-    let mut lead = Vec::new();
-    if let Some((impact, unchanged)) = impact {
-        sections.extend(consequences(impact, unchanged));
-        lead.extend(unchanged.owners.keys().map(|owner| stays(owner, directive.order.reason())));
-        if !impact.possible {
-            let lines = vec![t!("directive-nobody-left-remedy").into()];
-            let lead =
-                vec![Block::Alert { tone: Tone::Bad, title: t!("directive-nobody-left"), lines }];
-            return Ok(Page {
-                title: heading(&directive::act(&directive.order)),
-                lead,
-                sections,
-                ..Page::default()
-            });
-        }
-    }
-
+/// Shows the exact content of a directive, and the next step: sign it, pass it on, or submit it to
+/// all sites.
+async fn to_sign(
+    ui: &WebUi,
+    directive: &Directive,
+    signed: &SignedDirective,
+) -> Result<[Section; 2], Failure> {
     let text = String::from_utf8(to_file(signed))?;
     let carried = || vec![Field::Hidden("directive", text.clone())];
     let sure = || Field::Tick {
@@ -333,17 +333,13 @@ async fn to_sign(
         next.push(Block::Text(t!("page-save-file-text")));
         next.push(Block::Form(Form { action, fields: carried(), button, kind: FormKind::Change }));
     }
-    sections.push(section("sign", t!("page-next"), next));
 
     let exact = facts(directives::facts(directive, signed, &coordinators::names(ui)));
     let exact = Block::Details(t!("page-exact"), vec![exact]);
-    sections.push(section("exact", t!("page-what-is-signed"), vec![exact]));
-    Ok(Page {
-        title: heading(&directive::act(&directive.order)),
-        lead,
-        sections,
-        ..Page::default()
-    })
+    Ok([
+        section("sign", t!("page-next"), next),
+        section("exact", t!("page-what-is-signed"), vec![exact]),
+    ])
 }
 
 /// Points out that the owner of an excluded site stays a member, with a link to exclude the owner
@@ -360,51 +356,29 @@ fn stays(owner: &OrgName, reason: &str) -> Block {
 /// the form says otherwise. If it is not proposed, the page explains how to pass the file on.
 pub async fn sign(ui: &WebUi, form: &Input) -> Result<Done, Failure> {
     form.sure()?;
-    let mut signed = from_file(form.get("directive").as_bytes())?;
-    let (directive, federation) = (directive::parse(&signed)?, coordinators::federation(ui)?);
+    let federation = coordinators::federation(ui)?;
+    let preview = signing::preview(&ui.client, received(ui, form)?).await;
     // A directive that has a signature is passed on as a file.
-    let audience = if !signed.signatures.is_empty()
-        || federation.coordinators.threshold == 1
-        || form.has("file-only")
-    {
-        None
-    } else if form.has("unsealed") {
-        Some(Audience::Everybody)
-    } else {
-        Readers::read(&ui.live, &federation)
-            .await?
-            .suffice_for(&ui.key)
-            .then_some(Audience::Coordinators)
-    };
+    let mut audience = None;
+    if preview.signed.signatures.is_empty() {
+        let sharing = Sharing::of(form.has("file-only"), form.has("unsealed"));
+        audience = exclusion::delivery(&ui.live, &federation, ui.key, sharing).await?.audience();
+    }
 
-    sign_directive(ui.client.author().await?, &mut signed)?;
-    let mut proposed = None;
+    let signed = signing::sign(&ui.client, &preview).await?;
+    let mut page = reason_page(&preview.directive);
+    page.lead.push(Block::alert(Tone::Good, t!("page-has-signed-now")));
     if let Some(audience) = audience {
-        // Pressing the button twice proposes it once.
-        let is_repeated = |one: &Proposal| {
-            let order = directive::drafted(one)
-                .and_then(|signed| directive::parse(signed).ok())
-                .map(|one| one.order);
-            one.approvals.contains(&ui.key) && order.as_ref() == Some(&directive.order)
-        };
-        let before = same(&ui.client, &federation, &directive).await.into_iter().find(is_repeated);
-        proposed = Some(match before {
-            Some(proposal) => Ok(proposal.hash),
-            None => propose(&ui.client, &federation, &signed, audience).await,
-        });
+        match propose_once(&ui.client, &federation, &signed, audience).await {
+            Ok(proposal) => return Ok(Done::Redirect(path("/proposals", &proposal.to_string()))),
+            Err(failure) => {
+                page.lead.push(Block::alert(Tone::Warning, failure.problem().to_owned()))
+            }
+        }
     }
 
-    let mut lead = vec![Block::alert(Tone::Good, t!("page-has-signed-now"))];
-    match proposed {
-        Some(Ok(proposal)) => return Ok(Done::Redirect(path("/proposals", &proposal.to_string()))),
-        Some(Err(reason)) => {
-            let title = t!("directive-not-proposed", reason = reason);
-            lead.push(Block::alert(Tone::Warning, title));
-        }
-        None => {}
-    }
-    let page = to_sign(ui, &directive, &signed, None).await?;
-    Ok(Done::Page(Page { lead, ..page }))
+    page.sections.extend(to_sign(ui, &preview.directive, &signed).await?);
+    Ok(Done::Page(page))
 }
 
 /// Shows a directive in force: which sites have enforced it, and what is left to do.
@@ -520,7 +494,7 @@ pub async fn report(ui: &WebUi, form: &Input) -> Result<Done, Failure> {
 /// Submits a directive that has all its signatures.
 pub async fn submit(ui: &WebUi, form: &Input) -> Result<String, Failure> {
     form.sure()?;
-    let view = hand_in_anywhere(&ui.client, form.get("directive").as_bytes(), &say).await?;
+    let submission = submit::submit(&ui.client, &received(ui, form)?, &[], &say).await?;
     ui.live.hurry();
-    Ok(format!("/directives/{}", view.hash))
+    Ok(format!("/directives/{}", submission.hash))
 }

@@ -9,15 +9,17 @@ use verbund_model::resource::{
     KeyOwner, Organisation, RegisteredKey, RoleBinding, Site, User, UserRole,
 };
 use verbund_model::view::Kind;
-use verbund_model::{Command, OrgName, PublicKey, SiteName, UserId};
-use verbund_operations::changes::bind_role;
+use verbund_model::{OrgName, PublicKey, SiteName, UserId};
 use verbund_operations::documents::values::user_role;
+use verbund_operations::members::member::Member;
+use verbund_operations::members::user::{self, bind_role};
 use verbund_texts::{listed, local_of, t, word};
 use verbund_view::kinds::standing;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, FormKind, Page, Section, Table, Tone};
-use crate::pages::members::suspensions::{self, Member};
+use crate::pages::gone;
+use crate::pages::members::suspensions;
 use crate::parts::{exclusion, line, path, section};
 use crate::server::input::Input;
 
@@ -140,7 +142,7 @@ pub fn organisation(ui: &WebUi, name: &str) -> Option<Page> {
     }
     sections.extend(suspensions::of(
         ui,
-        &Member::Organisation(&organisation.name),
+        &Member::Organisation(organisation.name.clone()),
         organisation.standing,
     ));
 
@@ -219,6 +221,7 @@ fn inviting(organisation: &Organisation) -> Section {
             chosen: BTreeSet::new(),
         },
     ];
+
     let (action, button) =
         (path("/people", organisation.name.as_str()) + "/invite", t!("page-invite"));
     let form = Form { action, fields, button, ..Form::default() };
@@ -295,6 +298,7 @@ fn keys_table(ui: &WebUi, keys: &[Arc<RegisteredKey>]) -> Table {
             since.unwrap_or_default().into(),
         ]
     };
+
     Table {
         caption: t!("page-keys"),
         head: vec![t!("column-key"), t!("column-state"), t!("column-since")],
@@ -333,6 +337,7 @@ fn binding(ui: &WebUi, organisation: &Organisation, at: &str) -> Block {
     sites.retain(|site| site.organisation == organisation.name && site.standing.is_member());
     let sites: Vec<_> =
         sites.iter().map(|site| (site.name.to_string(), site.name.to_string())).collect();
+
     let mut fields = vec![Field::Choice {
         name: "role",
         label: t!("column-role"),
@@ -348,6 +353,7 @@ fn binding(ui: &WebUi, organisation: &Organisation, at: &str) -> Block {
             chosen: BTreeSet::new(),
         });
     }
+
     let (action, button) = (format!("{at}/bind"), t!("page-bind"));
     Block::Form(Form { action, fields, button, ..Form::default() })
 }
@@ -360,10 +366,7 @@ pub async fn invite(ui: &WebUi, organisation: &str, form: &Input) -> Result<Page
     let roles: Vec<UserRole> =
         form.all("role").map(user_role).collect::<Result<_, _>>().map_err(Failure::usage)?;
 
-    let name = format!("{organisation}.{user}");
-    let create =
-        Command::CreateUser { organisation: organisation.clone(), user: user.clone(), key };
-    ui.write(t!("about-create-user", name = name.as_str()), create).await?;
+    ui.write_if(user::create(organisation.clone(), user.clone(), key)).await?;
     let mut failed = None;
     for role in roles {
         let (organisation, user) = (organisation.clone(), user.clone());
@@ -412,40 +415,26 @@ pub async fn change(
     let here = path(&path("/people", organisation), user);
     let above = path("/people", organisation);
     let (organisation, user): (OrgName, UserId) = (organisation.parse()?, user.parse()?);
-    let name = format!("{organisation}.{user}");
     let role = || user_role(form.get("role")).map_err(Failure::usage);
 
-    let (about, command) = match step {
+    let (change, next) = match step {
         "bind" => {
             let sites: Result<BTreeSet<SiteName>, _> = form.all("site").map(str::parse).collect();
-            ui.write_if(bind_role(organisation, user, role()?, sites?)).await?;
-            return Ok(here);
+            (bind_role(organisation, user, role()?, sites?), here)
         }
-        "unbind" => (
-            t!("about-unbind-role", name = name),
-            Command::UnbindRole { organisation, user, role: role()? },
-        ),
-        "add-key" => {
-            let key = form.get("key").parse()?;
-            (t!("about-add-key", name = name), Command::AddUserKey { organisation, user, key })
-        }
+        "unbind" => (user::unbind_role(organisation, user, role()?), here),
+        "add-key" => (user::add_key(organisation, user, form.get("key").parse()?), here),
         "revoke-key" => {
             form.sure()?;
-            let key: verbund_model::KeyId = form.get("key").parse()?;
-            (
-                t!("about-revoke-key", id = key.0.short()),
-                Command::RevokeUserKey { organisation, key },
-            )
+            (user::revoke_key(organisation, form.get("key").parse()?), here)
         }
         "delete" => {
             form.sure()?;
-            let command = Command::DeleteUser { organisation, user };
-            ui.write(t!("about-delete-user", name = name), command).await?;
-            return Ok(above);
+            (user::delete(organisation, user), above)
         }
-        _ => return Err(Failure::new(t!("page-gone")).remedy(t!("page-gone-remedy"))),
+        _ => return Err(gone()),
     };
 
-    ui.write(about, command).await?;
-    Ok(here)
+    ui.write_if(change).await?;
+    Ok(next)
 }

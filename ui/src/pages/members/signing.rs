@@ -5,38 +5,20 @@
 use verbund_client::failure::Failure;
 use verbund_client::say;
 use verbund_identity::{Directive, key_id};
-use verbund_join::counted;
-use verbund_machine::Impact;
 use verbund_model::Hash;
 use verbund_model::resource::{DirectiveAction, Federation, Proposal};
-use verbund_model::view::Kind;
-use verbund_operations::cache::lists::Lists as _;
-use verbund_operations::members::directive::outlook::Outlook;
-use verbund_operations::members::directive::{outlook, proposed};
-use verbund_operations::members::{coordinators, directive};
+use verbund_operations::members::directive::proposed::{self, Signed};
+use verbund_operations::members::directive::signing::Received;
+use verbund_operations::members::directive::standing::{self, Standing};
+use verbund_operations::members::directive::submit::submit;
+use verbund_operations::members::{coordinators, directive, proposal};
 use verbund_texts::{local, t};
 use verbund_view::directives;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, FormKind, Page, Section, Table, Tone};
-use crate::parts::{decides, exclusion, facts, heading, path, section};
+use crate::parts::{exclusion, facts, heading, path, section};
 use crate::server::input::Input;
-
-/// The state of a proposed directive, as the user sees it.
-enum Standing {
-    /// It is in force and needs no further signatures.
-    InForce,
-    /// It can no longer be signed, for this reason.
-    Void(String),
-    /// The user is not a coordinator.
-    Watched,
-    /// The user has signed it.
-    Signed,
-    /// It should not be signed, for this reason.
-    Blocked(Failure),
-    /// It waits for the user's signature.
-    Open,
-}
 
 /// A proposed directive with what its signers need to know.
 struct Draft<'a> {
@@ -53,8 +35,7 @@ impl Draft<'_> {
 
     /// Returns the number of missing signatures.
     fn missing(&self) -> usize {
-        let have = counted(self.federation, &self.proposal.approvals).len();
-        (self.federation.coordinators.threshold as usize).saturating_sub(have)
+        standing::missing(self.federation, self.proposal)
     }
 
     /// Returns a link to the form that prepares the same exclusion again.
@@ -70,10 +51,19 @@ impl Draft<'_> {
     }
 }
 
-fn draft<'a>(federation: &'a Federation, proposal: &'a Proposal) -> Result<Draft<'a>, Failure> {
+/// Returns a proposed directive with its state for the user.
+async fn read<'a>(
+    ui: &WebUi,
+    federation: &'a Federation,
+    proposal: &'a Proposal,
+) -> Result<(Draft<'a>, Standing), Failure> {
     let signed = directive::drafted(proposal).ok_or_else(|| Failure::internal("no directive"))?;
-    let (directive, hash) = (directive::parse(signed)?, Directive::hash_of(signed));
-    Ok(Draft { federation, proposal, directive, hash })
+    let received = Received::new(signed.clone(), &ui.client, &ui.context)?;
+    let (directive, hash) = (received.directive().clone(), Directive::hash_of(signed));
+
+    let standing =
+        Standing::read(&ui.client, &ui.live, federation, proposal, received, ui.key).await;
+    Ok((Draft { federation, proposal, directive, hash }, standing))
 }
 
 pub async fn page(
@@ -81,8 +71,8 @@ pub async fn page(
     federation: &Federation,
     proposal: &Proposal,
 ) -> Result<Page, Failure> {
-    let draft = draft(federation, proposal)?;
-    let (standing, outlook) = standing(ui, &draft).await;
+    let (draft, standing) = read(ui, federation, proposal).await?;
+    let outlook = standing.preview().map(|preview| &preview.outlook);
 
     let mut what = vec![
         (t!("column-reason"), draft.directive.order.reason().into()),
@@ -104,13 +94,12 @@ pub async fn page(
             vec![Block::Table(signatures(ui, &draft, &standing))],
         ),
     ];
-    sections.extend(
-        outlook
-            .impact
-            .iter()
-            .flat_map(|impact| exclusion::consequences(impact, &outlook.unchanged)),
-    );
-    sections.push(next(&draft, &standing, &outlook));
+    if let Some(outlook) = outlook
+        && let Some(impact) = &outlook.impact
+    {
+        sections.extend(exclusion::consequences(impact, &outlook.unchanged));
+    }
+    sections.push(next(&draft, &standing));
     let exact = directive::drafted(proposal).map(|signed| {
         facts(directives::facts(&draft.directive, signed, &crate::parts::coordinators::names(ui)))
     });
@@ -118,72 +107,36 @@ pub async fn page(
     sections.push(section("exact", t!("page-what-is-signed"), vec![exact]));
 
     let mut lead = vec![summary(&draft, &standing)];
-    let warning = |title| Block::alert(Tone::Warning, title);
-    lead.extend(outlook.warnings.into_iter().map(warning));
+    let warnings = outlook.into_iter().flat_map(|outlook| outlook.warnings.clone());
+    lead.extend(warnings.map(|title| Block::alert(Tone::Warning, title)));
     Ok(Page { title: heading(&draft.act()), lead, sections, ..Page::default() })
-}
-
-/// Returns the state of a directive and, as long as it can be signed, its consequences.
-async fn standing(ui: &WebUi, draft: &Draft<'_>) -> (Standing, Outlook) {
-    let is_old = draft.proposal.coordinator_set_version != draft.federation.coordinators.version;
-    let recorded = ui.live.all(Kind::Directive).await.unwrap_or_default();
-    if draft.proposal.done {
-        return (Standing::InForce, Outlook::default());
-    }
-
-    // This comes first, because it turns away from the site to be excluded.
-    let outlook = outlook::outlook(&ui.client, &draft.directive).await;
-    // Without a quorum, a directive is in force before the log contains it.
-    let held = ui.client.directive(&draft.hash.to_string()).await;
-
-    let standing = if held.is_ok_and(|held| held.is_some()) {
-        return (Standing::InForce, Outlook::default());
-    } else if directive::overtaken(draft.proposal, &recorded).is_some() {
-        Standing::Void(t!("page-overtaken"))
-    } else if is_old {
-        Standing::Void(t!("page-other-coordinators"))
-    } else if !decides(ui) {
-        Standing::Watched
-    } else if draft.proposal.approvals.contains(&ui.key) && draft.missing() > 0 {
-        // If none is missing, the last signer of a sealed exclusion could not submit it. Any signer
-        // can do that.
-        Standing::Signed
-    } else if let Some(Err(failure)) =
-        outlook.impact.as_ref().map(|impact| outlook::check(&draft.directive, impact))
-    {
-        Standing::Blocked(failure)
-    } else {
-        Standing::Open
-    };
-    // Its consequences no longer matter.
-    let outlook = if let Standing::Void(_) = standing { Outlook::default() } else { outlook };
-    (standing, outlook)
 }
 
 /// Returns the alert at the top of the page, which sums up the state.
 fn summary(draft: &Draft<'_>, standing: &Standing) -> Block {
     let missing = draft.missing();
+    let void = |why| (Tone::Warning, why, vec![t!("page-void").into(), draft.prepare_again()]);
+
     let (tone, title, lines) = match standing {
         Standing::InForce => {
             let receipts =
                 Cell::link(t!("page-who-enforced"), path("/directives", &draft.hash.to_string()));
             (Tone::Good, t!("page-exclusion-holds"), vec![receipts])
         }
-        Standing::Void(why) => {
-            (Tone::Warning, why.clone(), vec![t!("page-void").into(), draft.prepare_again()])
-        }
-        Standing::Watched => {
+        Standing::Overtaken => void(t!("page-overtaken")),
+        Standing::OtherCoordinators => void(t!("page-other-coordinators")),
+        Standing::Watched(_) => {
             (Tone::Info, t!("page-waits-for-coordinators", missing = missing), Vec::new())
         }
-        Standing::Signed => (
+        Standing::Signed(_) => (
             Tone::Info,
             t!("page-you-signed"),
             vec![t!("page-still-missing", missing = missing).into()],
         ),
-        Standing::Blocked(failure) => {
+        Standing::Blocked(_, failure) => {
             (Tone::Bad, failure.problem().to_owned(), vec![draft.prepare_again()])
         }
-        Standing::Open => {
+        Standing::Open(_) => {
             let then = if missing <= 1 {
                 t!("page-yours-is-last")
             } else {
@@ -201,6 +154,7 @@ fn prepared_by(ui: &WebUi, draft: &Draft<'_>) -> Vec<(String, Cell)> {
     let Some(first) = first.map(|signature| signature.key).filter(|key| *key != ui.key) else {
         return Vec::new();
     };
+
     let names = crate::parts::coordinators::names(ui);
     let number = draft
         .federation
@@ -215,6 +169,7 @@ fn prepared_by(ui: &WebUi, draft: &Draft<'_>) -> Vec<(String, Cell)> {
         number,
         &first,
     ));
+
     let contact = named.map(|named| named.contact.as_str()).filter(|contact| !contact.is_empty());
     let contact = contact.map_or_else(|| t!("page-reached-nowhere"), str::to_owned);
     vec![(t!("page-prepared-by"), who.into()), (t!("page-reached-at"), contact.into())]
@@ -246,27 +201,30 @@ fn signatures(ui: &WebUi, draft: &Draft<'_>, standing: &Standing) -> Table {
 }
 
 /// Shows what the user can do next.
-fn next(draft: &Draft<'_>, standing: &Standing, outlook: &Outlook) -> Section {
+fn next(draft: &Draft<'_>, standing: &Standing) -> Section {
     let action = |verb: &str| format!("/proposals/{}/{verb}", draft.proposal.hash);
     let overview = || Block::Links(vec![Cell::link(t!("page-overview"), "/")]);
 
     let blocks = match standing {
         Standing::InForce => vec![Block::Text(t!("page-nothing-to-sign")), overview()],
-        Standing::Void(_) | Standing::Blocked(_) => {
+        Standing::Overtaken | Standing::OtherCoordinators | Standing::Blocked(..) => {
             vec![
                 Block::Text(t!("page-prepare-again-text")),
                 Block::Links(vec![draft.prepare_again()]),
             ]
         }
-        Standing::Watched => vec![Block::Text(t!("page-decides-who")), overview()],
-        Standing::Signed => {
+        Standing::Watched(_) => vec![Block::Text(t!("page-decides-who")), overview()],
+        Standing::Signed(_) => {
             let (action, button) = (action("withdraw"), t!("page-withdraw-signature"));
             let withdraw = Form { action, button, ..Form::default() };
             vec![Block::Text(t!("page-withdraw-signature-text")), Block::Form(withdraw)]
         }
-        Standing::Open => {
+        Standing::Open(preview) => {
             let is_last = draft.missing() <= 1;
-            let agreed = if is_known(draft, outlook.impact.as_ref()) {
+            // Recoveries have no consequences to show.
+            let is_known =
+                preview.outlook.impact.is_some() || draft.directive.order.recovery().is_some();
+            let agreed = if is_known {
                 t!("page-sure-to-exclude", what = draft.act())
             } else {
                 t!("page-sure-though-unknown", what = draft.act())
@@ -282,11 +240,6 @@ fn next(draft: &Draft<'_>, standing: &Standing, outlook: &Outlook) -> Section {
     section("sign", t!("page-next"), blocks)
 }
 
-/// Returns true if the page shows the consequences. Recoveries have none to show.
-fn is_known(draft: &Draft<'_>, impact: Option<&Impact>) -> bool {
-    impact.is_some() || draft.directive.order.recovery().is_some()
-}
-
 /// Signs the directive that the page showed. Returns the path of the page to show next.
 pub async fn sign(
     ui: &WebUi,
@@ -294,31 +247,38 @@ pub async fn sign(
     proposal: &Proposal,
     form: &Input,
 ) -> Result<String, Failure> {
-    let draft = draft(federation, proposal)?;
-    let (standing, _) = standing(ui, &draft).await;
+    let (draft, standing) = read(ui, federation, proposal).await?;
     let here = path("/proposals", &proposal.hash.to_string());
-    match standing {
-        Standing::Open => {}
+    let preview = match standing {
+        Standing::Open(preview) => preview,
         // The user pressed the button twice, or another coordinator was faster. The page shows the
         // new state.
-        Standing::InForce | Standing::Signed | Standing::Void(_) => return Ok(here),
-        Standing::Watched => return Err(Failure::new(t!("page-decides-who"))),
-        Standing::Blocked(failure) => return Err(failure),
-    }
+        Standing::InForce
+        | Standing::Signed(_)
+        | Standing::Overtaken
+        | Standing::OtherCoordinators => return Ok(here),
+        Standing::Watched(_) => return Err(Failure::new(t!("page-decides-who"))),
+        Standing::Blocked(_, failure) => return Err(failure),
+    };
+
     form.sure()?;
     if draft.missing() <= 1 && !form.has("last") {
         return Err(Failure::new(t!("page-last-by-now")).remedy(t!("page-gone-remedy")));
     }
-    let in_force = proposed::sign_and_hand_in(&ui.client, federation, proposal, &say).await?;
+
+    let next = match proposed::add_signature(&ui.client, federation, proposal, &preview).await? {
+        Signed::Waits(_) => here,
+        Signed::Complete(signed) => {
+            path("/directives", &submit(&ui.client, &signed, &[], &say).await?.hash.to_string())
+        }
+    };
     ui.live.hurry();
-    Ok(in_force.map_or(here, |hash| path("/directives", &hash.to_string())))
+    Ok(next)
 }
 
 /// Withdraws the user's signature or approval.
 pub async fn withdraw(ui: &WebUi, hash: &str) -> Result<Page, Failure> {
-    let proposal: Hash = hash.parse()?;
-    let about = t!("about-withdraw-approval", hash = proposal.short());
-    ui.write(about, proposed::withdrawal(&ui.client, proposal).await?).await?;
+    ui.write_if(proposal::withdraw(&ui.client, hash.parse()?).await?).await?;
     ui.live.hurry();
     let lead = vec![
         Block::alert(Tone::Good, t!("page-withdrawn")),

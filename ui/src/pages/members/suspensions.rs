@@ -3,9 +3,9 @@
 use verbund_client::failure::Failure;
 use verbund_model::resource::{Standing, Suspension};
 use verbund_model::view::Kind;
-use verbund_model::{Command, OrgName, SiteName};
 use verbund_operations::documents::moment::Until;
-use verbund_operations::members::suspension::{Members, suspend};
+use verbund_operations::members::member::Member;
+use verbund_operations::members::suspension::{resume, suspend};
 use verbund_texts::{local, t};
 
 use crate::WebUi;
@@ -13,31 +13,31 @@ use crate::html::{Block, Field, Form, FormKind, Section};
 use crate::parts::{decides, line, path, section};
 use crate::server::input::Input;
 
-/// The member to suspend or to resume.
-pub enum Member<'a> {
-    Organisation(&'a OrgName),
-    Site(&'a SiteName),
+fn field(member: &Member) -> Field {
+    match member {
+        Member::Organisation(name) => Field::Hidden("organisation", name.to_string()),
+        Member::Site(name) => Field::Hidden("site", name.to_string()),
+    }
 }
 
-impl Member<'_> {
-    fn field(&self) -> Field {
-        match self {
-            Self::Organisation(name) => Field::Hidden("organisation", name.to_string()),
-            Self::Site(name) => Field::Hidden("site", name.to_string()),
-        }
-    }
+/// Returns the member that a form names, and the path of its page.
+fn member_of(form: &Input) -> Result<(Member, String), Failure> {
+    Ok(match (form.get("site"), form.get("organisation")) {
+        ("", name) => (Member::Organisation(name.parse()?), path("/people", name)),
+        (name, _) => (Member::Site(name.parse()?), path("/sites", name)),
+    })
+}
 
-    fn is_in(&self, suspension: &Suspension) -> bool {
-        match self {
-            Self::Organisation(name) => suspension.organisations.contains(*name),
-            Self::Site(name) => suspension.sites.contains(*name),
-        }
+fn is_in(member: &Member, suspension: &Suspension) -> bool {
+    match member {
+        Member::Organisation(name) => suspension.organisations.contains(name),
+        Member::Site(name) => suspension.sites.contains(name),
     }
 }
 
 /// Shows why a member is suspended and until when. Coordinators also get a form to suspend or
 /// resume it.
-pub fn of(ui: &WebUi, member: &Member<'_>, standing: Standing) -> Option<Section> {
+pub fn of(ui: &WebUi, member: &Member, standing: Standing) -> Option<Section> {
     if !standing.is_member() {
         return None;
     }
@@ -45,7 +45,7 @@ pub fn of(ui: &WebUi, member: &Member<'_>, standing: Standing) -> Option<Section
     let mut blocks = Vec::new();
     if standing == Standing::Suspended {
         let all = ui.live.typed::<Suspension>(Kind::Suspension);
-        for suspension in all.iter().filter(|one| member.is_in(one)) {
+        for suspension in all.iter().filter(|one| is_in(member, one)) {
             let until = suspension.until.map_or_else(|| t!("page-suspended-open"), local);
             let reason = suspension.reason.as_str().into();
             blocks.push(Block::Facts(vec![
@@ -57,7 +57,7 @@ pub fn of(ui: &WebUi, member: &Member<'_>, standing: Standing) -> Option<Section
             let (action, button) = ("/suspensions/end".to_owned(), t!("page-resume"));
             blocks.push(Block::Form(Form {
                 action,
-                fields: vec![member.field()],
+                fields: vec![field(member)],
                 button,
                 ..Form::default()
             }));
@@ -71,7 +71,7 @@ pub fn of(ui: &WebUi, member: &Member<'_>, standing: Standing) -> Option<Section
             required: false,
         };
         let fields = vec![
-            member.field(),
+            field(member),
             line("reason", t!("column-reason"), t!("page-suspend-reason-hint")),
             until,
             Field::Tick { name: "sure", label: t!("page-suspend-sure") },
@@ -92,43 +92,18 @@ pub async fn begin(ui: &WebUi, form: &Input) -> Result<String, Failure> {
         .map(str::parse)
         .transpose()
         .map_err(Failure::usage)?;
+    let (member, back) = member_of(form)?;
 
-    let (members, back) = match form.get("site") {
-        "" => {
-            let name: OrgName = form.get("organisation").parse()?;
-            let back = path("/people", name.as_str());
-            (Members { organisations: [name].into(), ..Members::default() }, back)
-        }
-        site => {
-            let name: SiteName = site.parse()?;
-            let back = path("/sites", name.as_str());
-            (Members { sites: [name].into(), ..Members::default() }, back)
-        }
-    };
-
-    let reason = form.get("reason").to_owned();
-    ui.write_if(suspend(&ui.live, members, reason, until.map(|until| until.0)).await?).await?;
+    let (reason, until) = (Some(form.get("reason").to_owned()), until.map(|until| until.0));
+    ui.write_if(suspend(&ui.live, [member].into(), reason, until).await?).await?;
     ui.live.hurry();
     Ok(back)
 }
 
 /// Ends the suspension of a member. Returns the path of its page.
 pub async fn end(ui: &WebUi, form: &Input) -> Result<String, Failure> {
-    let (about, command, back) = match form.get("site") {
-        "" => {
-            let name: OrgName = form.get("organisation").parse()?;
-            let (about, back) =
-                (t!("about-resume-org", name = name.to_string()), path("/people", name.as_str()));
-            (about, Command::ResumeOrganisation { name }, back)
-        }
-        site => {
-            let name: SiteName = site.parse()?;
-            let (about, back) =
-                (t!("about-resume-site", site = name.to_string()), path("/sites", name.as_str()));
-            (about, Command::ResumeSite { name }, back)
-        }
-    };
-    ui.write(about, command).await?;
+    let (member, back) = member_of(form)?;
+    ui.write_if(resume(member)).await?;
     ui.live.hurry();
     Ok(back)
 }

@@ -9,6 +9,7 @@ use verbund_client::now;
 use verbund_model::SiteName;
 use verbund_model::resource::{Cluster, EvidenceSubject, Millis, Site};
 use verbund_model::view::{Kind, Resource};
+use verbund_operations::members::member::Member;
 use verbund_operations::status::{role, words};
 use verbund_operations::workloads::placing;
 use verbund_texts::{age, local, local_of, t};
@@ -16,7 +17,7 @@ use verbund_view::kinds::standing;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Page, Table, Tone};
-use crate::pages::members::suspensions::{self, Member};
+use crate::pages::members::suspensions;
 use crate::pages::sites::clusters::{cordon, of_site};
 use crate::parts::me::Me;
 use crate::parts::sites::{everywhere, silences, state};
@@ -37,31 +38,39 @@ pub fn list(ui: &WebUi) -> Page {
 pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     let site = ui.live.one_typed::<Site>(Kind::Site, name)?;
     let last = ui.live.last_status()?;
-    let known = last.status.sites.iter().find(|one| one.site == site.name);
-    let said = ui.live.status_of(&site.name);
+    let site_status = last.status.sites.iter().find(|one| one.site == site.name);
+    let reported = ui.live.status_of(&site.name);
 
     let (mut lead, mut sections) = (Vec::new(), Vec::new());
     let (is_member, is_mine) = (site.standing.is_member(), Me::of(ui).operates(&site));
-    match &said {
+    match &reported {
         _ if !is_member => {
             let title =
                 t!("page-site-former", standing = standing(&serde_json::json!(site.standing)));
             let lines = exclusion::of_site(ui, &site.name).into_iter().collect();
             lead.push(Block::Alert { tone: Tone::Info, title, lines });
         }
-        Some((_, said)) => lead.extend(complaints(said)),
+        Some((_, reported)) => lead.extend(complaints(reported)),
         None => lead.push(Block::alert(Tone::Warning, t!("page-site-says-nothing"))),
     }
 
     sections.push(section(
         "facts",
         t!("page-facts"),
-        about(ui, &last, &site, known, said.as_ref()),
+        about(ui, &last, &site, site_status, reported.as_ref()),
     ));
-    sections.push(section("nodes", t!("page-nodes"), vec![Block::Table(nodes(&last, known))]));
-    if let Some((at, said)) = &said {
+    sections.push(section(
+        "nodes",
+        t!("page-nodes"),
+        vec![Block::Table(nodes(&last, site_status))],
+    ));
+    if let Some((at, reported)) = &reported {
         let source = Block::Text(source(&site.name, *at));
-        sections.push(section("lines", t!("page-lines"), vec![source, Block::Table(lines(said))]));
+        sections.push(section(
+            "lines",
+            t!("page-lines"),
+            vec![source, Block::Table(lines(reported))],
+        ));
     }
 
     let mut here = vec![Block::Table(clusters::table(ui, |of| *of == site.name))];
@@ -86,7 +95,7 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
         t!("page-findings"),
         vec![Block::Table(findings(ui, &site.name))],
     ));
-    sections.extend(suspensions::of(ui, &Member::Site(&site.name), site.standing));
+    sections.extend(suspensions::of(ui, &Member::Site(site.name.clone()), site.standing));
 
     let mut links = vec![Cell::link(t!("page-as-document"), path("/resources/sites", name))];
     links.extend(
@@ -105,11 +114,11 @@ fn source(site: &SiteName, at: Millis) -> String {
 }
 
 /// Shows the alarms and warnings that the site's own daemon reports.
-fn complaints(said: &Status) -> Option<Block> {
-    let alarms = said.alarms.iter().map(|one| Cell::marked(Tone::Bad, words(one)));
+fn complaints(reported: &Status) -> Option<Block> {
+    let alarms = reported.alarms.iter().map(|one| Cell::marked(Tone::Bad, words(one)));
     let lines: Vec<Cell> =
-        alarms.chain(said.warnings.iter().map(|one| words(one).into())).collect();
-    let tone = if said.alarms.is_empty() { Tone::Warning } else { Tone::Bad };
+        alarms.chain(reported.warnings.iter().map(|one| words(one).into())).collect();
+    let tone = if reported.alarms.is_empty() { Tone::Warning } else { Tone::Bad };
     (!lines.is_empty()).then(|| Block::Alert { tone, title: t!("page-site-says"), lines })
 }
 
@@ -117,8 +126,8 @@ fn about(
     ui: &WebUi,
     last: &LastStatus,
     site: &Site,
-    known: Option<&SiteStatus>,
-    said: Option<&(Millis, Status)>,
+    site_status: Option<&SiteStatus>,
+    reported: Option<&(Millis, Status)>,
 ) -> Vec<Block> {
     let mut rows = vec![
         (
@@ -128,19 +137,20 @@ fn about(
         (t!("column-land"), site.land.to_string().into()),
         (t!("column-standing"), standing(&serde_json::json!(site.standing)).into()),
     ];
-    rows.extend(
-        known.map(|known| (t!("column-state"), state(ui, &last.status, known, &silences(ui)))),
-    );
+    rows.extend(site_status.map(|site_status| {
+        (t!("column-state"), state(ui, &last.status, site_status, &silences(ui)))
+    }));
     let windows = placing::maintenance(&site.maintenance);
     rows.extend((!windows.is_empty()).then(|| (t!("page-windows"), windows.join("\n").into())));
 
-    let Some((at, said)) = said else { return vec![Block::Facts(rows)] };
-    rows.push((t!("status-version"), said.version.clone().into()));
-    let (free, total) = (verbund_api::size(said.disk.free), verbund_api::size(said.disk.total));
+    let Some((at, reported)) = reported else { return vec![Block::Facts(rows)] };
+    rows.push((t!("status-version"), reported.version.clone().into()));
+    let (free, total) =
+        (verbund_api::size(reported.disk.free), verbund_api::size(reported.disk.total));
     rows.push((t!("status-disk-free"), format!("{free} / {total}").into()));
-    rows.extend(said.certificate_not_after.map(|end| (t!("status-tls"), local(end).into())));
+    rows.extend(reported.certificate_not_after.map(|end| (t!("status-tls"), local(end).into())));
     // The difference includes the duration of the request.
-    let apart = said.now.abs_diff(*at);
+    let apart = reported.now.abs_diff(*at);
     let clock = if apart > 5_000 {
         Cell::marked(Tone::Warning, age(apart))
     } else {
@@ -151,15 +161,15 @@ fn about(
 }
 
 /// Lists the nodes of a site, as seen by the site that answers.
-fn nodes(last: &LastStatus, known: Option<&SiteStatus>) -> Table {
+fn nodes(last: &LastStatus, site_status: Option<&SiteStatus>) -> Table {
     let row = |node: &NodeStatus| {
         vec![node.node.to_string().into(), role(node.role).into(), seen(&last.status, node)]
     };
     Table {
         caption: t!("page-nodes"),
         head: vec![t!("column-node"), t!("column-part"), t!("column-seen")],
-        rows: known
-            .map(|known| known.nodes.as_slice())
+        rows: site_status
+            .map(|site_status| site_status.nodes.as_slice())
             .unwrap_or_default()
             .iter()
             .map(row)
@@ -179,8 +189,9 @@ fn seen(status: &Status, node: &NodeStatus) -> Cell {
 }
 
 /// Lists all other nodes, with the delay and the last contact that the site's daemon measured.
-fn lines(said: &Status) -> Table {
-    let others = said.sites.iter().flat_map(|site| site.nodes.iter().map(move |node| (site, node)));
+fn lines(reported: &Status) -> Table {
+    let others =
+        reported.sites.iter().flat_map(|site| site.nodes.iter().map(move |node| (site, node)));
     let row = |(site, node): (&SiteStatus, &NodeStatus)| {
         let name = site.site.to_string();
         let delay =
@@ -191,9 +202,10 @@ fn lines(said: &Status) -> Table {
             node.node.to_string().into(),
             role(node.role).into(),
             delay.into(),
-            seen(said, node),
+            seen(reported, node),
         ]
     };
+
     Table {
         caption: t!("page-lines"),
         head: vec![
@@ -203,7 +215,7 @@ fn lines(said: &Status) -> Table {
             t!("page-delay"),
             t!("column-seen"),
         ],
-        rows: others.filter(|(_, node)| Some(node.node) != said.node).map(row).collect(),
+        rows: others.filter(|(_, node)| Some(node.node) != reported.node).map(row).collect(),
         empty: t!("page-no-lines"),
     }
 }

@@ -4,15 +4,14 @@ use std::time::Duration;
 
 use verbund_api::port::{Drawn, WantedExclusion};
 use verbund_client::Client;
-use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_identity::Directive;
 use verbund_machine::Impact;
 use verbund_model::resource::DirectiveAction;
 use verbund_texts::t;
 
-use crate::members::directive;
 use crate::members::exclusion::Unchanged;
+use crate::members::member::Member;
 
 /// Time limit for a site to compute the impact. Without a network, no site answers.
 const IMPACT_TIMEOUT: Duration = Duration::from_secs(10);
@@ -29,7 +28,7 @@ pub struct Outlook {
 
 /// Computes again what the first signer saw when the exclusion was drafted. Never asks a site to be
 /// excluded.
-pub async fn outlook(client: &Client, directive: &Directive) -> Outlook {
+pub(super) async fn outlook(client: &Client, directive: &Directive) -> Outlook {
     let Some(wanted) = excluding(directive) else { return Outlook::default() };
     let drawn = async {
         match client.turn_from(&wanted).await? {
@@ -37,6 +36,7 @@ pub async fn outlook(client: &Client, directive: &Directive) -> Outlook {
             Some(site) => Err(Failure::new(t!("directive-only-target", site = site.as_str()))),
         }
     };
+
     let reason = match tokio::time::timeout(IMPACT_TIMEOUT, drawn).await {
         Ok(Ok(Drawn { directive: now, impact })) => {
             let other = (now.order != directive.order).then(|| t!("directive-other-order"));
@@ -53,46 +53,14 @@ pub async fn outlook(client: &Client, directive: &Directive) -> Outlook {
     Outlook { warnings: vec![t!("directive-no-impact", reason = reason)], ..Outlook::default() }
 }
 
-/// Fails if an exclusion can no longer be recorded, or would now cost the quorum although its first
-/// signer did not accept that.
-pub fn check(directive: &Directive, impact: &Impact) -> Result<(), Failure> {
-    let draft_again =
-        t!("proposal-overtaken-remedy", command = directive::command(&directive.order));
-    check_impact(impact, directive.accept_quorum_loss)
-        .map_err(|failure| failure.and_remedy(&draft_again))
-}
-
-/// Fails if the log could not record the exclusion, or if it costs the quorum and
-/// `accepts_quorum_loss` is false.
-pub fn check_impact(impact: &Impact, accepts_quorum_loss: bool) -> Result<(), Failure> {
-    if !impact.possible {
-        return Err(
-            Failure::new(t!("directive-nobody-left")).remedy(t!("directive-nobody-left-remedy"))
-        );
-    }
-    if !impact.quorum.survives && !accepts_quorum_loss {
-        return Err(Failure::new(t!("directive-quorum"))
-            .remedy(t!("directive-quorum-remedy"))
-            .exit_with(Exit::CheckFailed));
-    }
-    Ok(())
-}
-
 /// Returns the request from which an exclusion was drafted.
 pub(super) fn excluding(directive: &Directive) -> Option<WantedExclusion> {
-    let (reason, accept_quorum_loss) =
-        (directive.order.reason().to_owned(), directive.accept_quorum_loss);
-    match &directive.order {
-        DirectiveAction::ExcludeSite { site, .. } => {
-            Some(WantedExclusion::ExcludeSite { site: site.clone(), reason, accept_quorum_loss })
-        }
+    let member = match &directive.order {
+        DirectiveAction::ExcludeSite { site, .. } => Member::Site(site.clone()),
         DirectiveAction::ExcludeOrganisation { organisation, .. } => {
-            Some(WantedExclusion::ExcludeOrganisation {
-                organisation: organisation.clone(),
-                reason,
-                accept_quorum_loss,
-            })
+            Member::Organisation(organisation.clone())
         }
-        DirectiveAction::Recover(_) => None,
-    }
+        DirectiveAction::Recover(_) => return None,
+    };
+    Some(member.exclusion(directive.order.reason().to_owned(), directive.accept_quorum_loss))
 }

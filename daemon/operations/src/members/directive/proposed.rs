@@ -5,8 +5,7 @@
 use std::time::Duration;
 
 use verbund_client::failure::Failure;
-use verbund_client::{Client, from_resource, sign_directive};
-use verbund_identity::directive::to_file;
+use verbund_client::{Client, from_resource};
 use verbund_identity::{Directive, DirectiveError};
 use verbund_keys::AwsVerifier;
 use verbund_model::resource::{Action, Federation, Proposal, SignedDirective};
@@ -15,7 +14,8 @@ use verbund_model::{Accepted, Command, Hash};
 use verbund_texts::t;
 
 use crate::members::directive::sealed::Draft;
-use crate::members::directive::{act, drafted, parse, sealed, submit};
+use crate::members::directive::signing::{self, Preview, Received};
+use crate::members::directive::{act, drafted, parse, sealed};
 use crate::members::proposal::still_waiting;
 
 /// Time limit for the log to accept a proposal. An exclusion does not wait for a quorum, because it
@@ -28,25 +28,25 @@ pub enum Signed {
     Waits(Accepted),
     /// This was the last one. The directive can be submitted to any site, even if the log does not
     /// accept writes.
-    Complete(SignedDirective),
+    Complete(Box<Received>),
 }
 
 /// Who can read an exclusion while it collects its signatures in the log.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Audience {
     Coordinators,
     /// Also the member to be excluded.
     Everybody,
 }
 
-/// Proposes a directive in the log, so that the next coordinator finds it there. Fails with a
-/// translated message.
+/// Proposes a directive in the log, so that the next coordinator finds it there. After a failure,
+/// the directive can still be passed on as a file.
 pub async fn propose(
     client: &Client,
     federation: &Federation,
     signed: &SignedDirective,
     audience: Audience,
-) -> Result<Hash, String> {
+) -> Result<Hash, Failure> {
     let proposing = async {
         if audience == Audience::Coordinators {
             return sealed::begin(client, federation, signed).await;
@@ -59,14 +59,36 @@ pub async fn propose(
             other => Err(Failure::new(crate::changes::outcome(&about, &other, None))),
         }
     };
-    match tokio::time::timeout(PROPOSE_TIMEOUT, proposing).await {
-        Ok(Ok(hash)) => Ok(hash),
+
+    let reason = match tokio::time::timeout(PROPOSE_TIMEOUT, proposing).await {
+        Ok(Ok(hash)) => return Ok(hash),
         Ok(Err(failure)) => {
             let lines: Vec<&str> =
                 std::iter::once(failure.problem()).chain(failure.remedies()).collect();
-            Err(lines.join(". "))
+            lines.join(". ")
         }
-        Err(_) => Err(t!("client-deadline", seconds = PROPOSE_TIMEOUT.as_secs())),
+        Err(_) => t!("client-deadline", seconds = PROPOSE_TIMEOUT.as_secs()),
+    };
+    Err(Failure::new(t!("directive-not-proposed", reason = reason)))
+}
+
+/// Like [`propose`], but returns the earlier proposal if the author has signed the same exclusion
+/// before. So a form that is sent twice proposes it once.
+pub async fn propose_once(
+    client: &Client,
+    federation: &Federation,
+    signed: &SignedDirective,
+    audience: Audience,
+) -> Result<Hash, Failure> {
+    let (directive, author) = (parse(signed)?, client.author().await?.id());
+    let is_repeated = |one: &Proposal| {
+        let earlier = drafted(one).and_then(|signed| parse(signed).ok());
+        one.approvals.contains(&author) && earlier.is_some_and(|one| one.order == directive.order)
+    };
+
+    match same(client, federation, &directive).await.into_iter().find(is_repeated) {
+        Some(proposal) => Ok(proposal.hash),
+        None => propose(client, federation, signed, audience).await,
     }
 }
 
@@ -98,23 +120,27 @@ pub async fn withdrawal(client: &Client, proposal: Hash) -> Result<Command, Fail
     })
 }
 
-/// Signs a proposed directive with the context's key. Fails if the directive is no longer valid, or
-/// if somebody tampered with it.
+/// Signs the previewed directive of a proposal with the context's key. Fails if there is an
+/// obstacle, if the directive is no longer valid, or if somebody tampered with it.
 pub async fn add_signature(
     client: &Client,
     federation: &Federation,
     proposal: &Proposal,
+    preview: &Preview,
 ) -> Result<Signed, Failure> {
-    let mut signed = drafted(proposal).ok_or_else(|| Failure::internal("no directive"))?.clone();
-    let author = client.author().await?;
-    sign_directive(author, &mut signed)?;
+    let complete = |signed| {
+        Signed::Complete(Box::new(Received { directive: preview.directive.clone(), signed }))
+    };
+
+    let signed = signing::sign(client, preview).await?;
     if is_complete(&signed, federation)? {
-        return Ok(Signed::Complete(signed));
+        return Ok(complete(signed));
     }
+
     if let Some(draft) = Draft::named(client, &proposal.hash).await? {
         let signed = draft.sign(client, federation, signed).await?;
         if is_complete(&signed, federation)? {
-            return Ok(Signed::Complete(signed));
+            return Ok(complete(signed));
         }
         let (have, need) = (
             u32::try_from(signed.signatures.len()).unwrap_or(u32::MAX),
@@ -122,7 +148,9 @@ pub async fn add_signature(
         );
         return Ok(Signed::Waits(Accepted::Waiting { subject: proposal.hash, have, need }));
     }
-    let own = signed.signatures.into_iter().find(|one| one.key == author.id());
+
+    let author = client.author().await?.id();
+    let own = signed.signatures.into_iter().find(|one| one.key == author);
     let signature = own.ok_or_else(|| Failure::internal("no signature"))?.signature;
     let command = Command::SignDirective { proposal: proposal.hash, signature };
     let accepted = client.write(t!("about-approve", hash = proposal.hash.short()), command).await?;
@@ -136,21 +164,5 @@ fn is_complete(signed: &SignedDirective, federation: &Federation) -> Result<bool
         Ok(_) => Ok(true),
         Err(DirectiveError::TooFew { .. }) => Ok(false),
         Err(error) => Err(error.into()),
-    }
-}
-
-/// Signs a proposed directive without following its enforcement. After the last signature, it
-/// submits the directive to one site, which informs the others, and returns the hash.
-pub async fn sign_and_hand_in(
-    client: &Client,
-    federation: &Federation,
-    proposal: &Proposal,
-    tell: &(dyn Fn(&str) + Sync),
-) -> Result<Option<Hash>, Failure> {
-    match add_signature(client, federation, proposal).await? {
-        Signed::Complete(signed) => {
-            Ok(Some(submit::hand_in_anywhere(client, &to_file(&signed), tell).await?.hash))
-        }
-        Signed::Waits(_) => Ok(None),
     }
 }

@@ -167,8 +167,10 @@ impl Draft {
             let failure = Failure::new(t!("sealed-only-target", site = site.as_str()));
             return Err(failure.remedy(t!("directive-warns-target-remedy")));
         }
+
         let Content { salt, .. } = self.content(client, federation).await?;
         write(client, federation, &Content { salt, directive: signed.clone() }).await?;
+
         let now = Self::all(&client.list(Kind::SealedSignature).await?.value)?;
         match now.iter().find(|draft| draft.name == self.name) {
             Some(draft) => Ok(draft.content(client, federation).await?.directive),

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use futures::StreamExt as _;
+use futures::future::join_all;
 use futures::stream::FuturesUnordered;
 use hyper::body::Bytes;
 use serde::Serialize;
@@ -11,14 +12,15 @@ use tokio::time::Instant;
 use verbund_api::port::DirectiveView;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, SiteEndpoint};
-use verbund_identity::directive::from_file;
-use verbund_model::{NodeId, SiteName};
+use verbund_identity::Directive;
+use verbund_identity::directive::to_file;
+use verbund_model::{Hash, NodeId, SiteName};
 use verbund_texts::t;
 
-use crate::members::directive;
+use super::signing::Received;
 
 /// Timeout for reaching a site.
-pub const REACH: Duration = Duration::from_secs(10);
+const REACH: Duration = Duration::from_secs(10);
 /// How long to wait for the excluded sites to receive the directive.
 const FAREWELL: Duration = Duration::from_millis(200);
 /// Polling interval in the first seconds, when most receipts arrive.
@@ -49,49 +51,85 @@ pub struct Progress {
     pub directive: Option<DirectiveView>,
 }
 
-/// Submits a directive to all sites that the client knows, and returns the answer of the first one
-/// that accepts it. Fails if none does.
-pub async fn hand_in_anywhere(
-    client: &Client,
-    file: &[u8],
-    tell: &(dyn Fn(&str) + Sync),
-) -> Result<DirectiveView, Failure> {
-    let directive = directive::parse(&from_file(file)?)?;
-    let excluded = directive.order.sites().iter().map(|site| site.site.clone()).collect();
-    let mut progress = Progress::default();
-    hand_in(
-        &client.endpoints(),
-        &Bytes::copy_from_slice(file),
-        &excluded,
-        Instant::now(),
-        &mut progress,
-        tell,
-    )
-    .await?;
-    progress.directive.ok_or_else(|| Failure::new(t!("directive-nowhere")))
+/// A directive that a site has accepted.
+pub struct Submission {
+    pub hash: Hash,
+    pub progress: Progress,
+    endpoints: Vec<SiteEndpoint>,
+    /// The position of the endpoint that has accepted it.
+    taken_by: usize,
+    excluded: BTreeSet<SiteName>,
+    bytes: Bytes,
+    begun: Instant,
 }
 
-/// Submits a directive to all sites at the same time. Returns as soon as a site that stays has
-/// accepted it, because that site informs the others. Only this submission informs the excluded
-/// sites, because the others no longer answer them afterwards. Fails if no site that stays accepts
-/// it.
-pub async fn hand_in<'a>(
-    endpoints: &'a [SiteEndpoint],
+/// Submits a directive to `sites`, or to all sites that the client knows. Needs neither a login nor
+/// a quorum. Fails if no site that stays accepts it.
+pub async fn submit(
+    client: &Client,
+    received: &Received,
+    sites: &[SiteName],
+    tell: &(dyn Fn(&str) + Sync),
+) -> Result<Submission, Failure> {
+    let Received { directive, signed } = received;
+    let mut endpoints = client.endpoints();
+    if !sites.is_empty() {
+        let names = join_all(endpoints.iter().map(site_of)).await;
+        let mut names = names.into_iter();
+        endpoints.retain(|_| names.next().flatten().is_some_and(|name| sites.contains(&name)));
+    }
+    let recovery = directive.order.recovery();
+    let survivor = recovery.and_then(|recovery| recovery.survivors_end()).map(|end| &end.site);
+    prefer_survivor(&mut endpoints, survivor, |endpoint| endpoint.site.as_ref());
+
+    let excluded = directive.order.sites().into_iter().map(|site| site.site).collect();
+    let (bytes, begun) = (Bytes::from(to_file(signed)), Instant::now());
+    let mut progress = Progress::default();
+    let taken_by = hand_in(&endpoints, &bytes, &excluded, begun, &mut progress, tell).await?;
+
+    let hash = Directive::hash_of(signed);
+    Ok(Submission { hash, progress, endpoints, taken_by, excluded, bytes, begun })
+}
+
+async fn site_of(endpoint: &SiteEndpoint) -> Option<SiteName> {
+    tokio::time::timeout(REACH, endpoint.find_site()).await.ok().flatten()
+}
+
+/// Keeps only the survivor of a recovery, if it is among the endpoints. It decides whether the
+/// recovery is carried out, and gives a reason if not.
+fn prefer_survivor<T>(
+    endpoints: &mut Vec<T>,
+    survivor: Option<&SiteName>,
+    site: fn(&T) -> Option<&SiteName>,
+) {
+    let is_survivor = |endpoint: &T| survivor.is_some() && site(endpoint) == survivor;
+    if endpoints.iter().any(is_survivor) {
+        endpoints.retain(is_survivor);
+    }
+}
+
+/// Submits a directive to all sites at the same time. Returns the position of the first site that
+/// stays and accepts it, because that site informs the others. Only this submission informs the
+/// excluded sites, because the others no longer answer them afterwards.
+async fn hand_in(
+    endpoints: &[SiteEndpoint],
     bytes: &Bytes,
     excluded: &BTreeSet<SiteName>,
     begun: Instant,
     progress: &mut Progress,
     tell: &(dyn Fn(&str) + Sync),
-) -> Result<&'a SiteEndpoint, Failure> {
-    let hand = |endpoint: &'a SiteEndpoint| async move {
+) -> Result<usize, Failure> {
+    let hand = |at: usize| async move {
+        let endpoint = &endpoints[at];
         let handed = tokio::time::timeout(REACH, endpoint.hand_in(bytes.clone())).await;
         let leaves = endpoint.answered().await.is_some_and(|site| excluded.contains(&site));
-        (endpoint, handed, leaves)
+        (at, handed, leaves)
     };
-    let mut handed: FuturesUnordered<_> = endpoints.iter().map(hand).collect();
+    let mut handed: FuturesUnordered<_> = (0..endpoints.len()).map(hand).collect();
+
     let mut last = None;
-    while let Some((endpoint, result, leaves)) = handed.next().await {
-        let name = endpoint.name();
+    while let Some((at, result, leaves)) = handed.next().await {
+        let name = endpoints[at].name();
         match result {
             Ok(Ok(_)) if leaves => drop(progress.handed_in.insert(name, "taken".to_owned())),
             Ok(Ok(view)) => {
@@ -103,7 +141,7 @@ pub async fn hand_in<'a>(
                 if !excluded.is_empty() {
                     let _ = tokio::time::timeout(FAREWELL, farewell).await;
                 }
-                return Ok(endpoint);
+                return Ok(at);
             }
             Ok(Err(error)) => {
                 tell(&t!("directive-not-taken", site = name.as_str(), reason = error.to_string()));
@@ -117,40 +155,39 @@ pub async fn hand_in<'a>(
             }
         }
     }
+
     Err(match last {
         Some(error) => error.failure(t!("directive-handing-in")),
         None => Failure::new(t!("directive-nowhere")).remedy(t!("client-unreachable-remedy")),
     })
 }
 
-/// Polls until all nodes have enforced the directive and the log has recorded it. Returns false if
-/// the time runs out first.
-pub async fn follow(
-    endpoint: &mut &SiteEndpoint,
-    bytes: &Bytes,
-    (begun, end): (Instant, Instant),
-    progress: &mut Progress,
-    tell: &(dyn Fn(&str) + Sync),
-) -> bool {
-    loop {
-        if progress.directive.as_ref().is_some_and(|view| view.awaited.is_empty() && view.recorded)
-        {
-            return true;
+impl Submission {
+    /// Polls until all nodes have enforced the directive and the log has recorded it. Returns false
+    /// if that takes longer than `wait` from the submission.
+    pub async fn follow(&mut self, wait: Duration, tell: &(dyn Fn(&str) + Sync)) -> bool {
+        let is_done = |view: &DirectiveView| view.awaited.is_empty() && view.recorded;
+        while !self.progress.directive.as_ref().is_some_and(is_done) {
+            let elapsed = self.begun.elapsed();
+            if elapsed >= wait {
+                return false;
+            }
+            let pause = if elapsed < Duration::from_secs(3) { FAST_POLL } else { SLOW_POLL };
+            tokio::time::sleep(pause).await;
+
+            // Submitting it again changes nothing, and returns the latest receipts.
+            if let Ok(view) = self.endpoints[self.taken_by].hand_in(self.bytes.clone()).await {
+                note(&view, self.begun, &mut self.progress, tell);
+                self.progress.directive = Some(view);
+            }
         }
-        if Instant::now() >= end {
-            return false;
-        }
-        tokio::time::sleep(if begun.elapsed() < Duration::from_secs(3) {
-            FAST_POLL
-        } else {
-            SLOW_POLL
-        })
-        .await;
-        // Submitting it again changes nothing, and returns the latest receipts.
-        if let Ok(view) = endpoint.hand_in(bytes.clone()).await {
-            note(&view, begun, progress, tell);
-            progress.directive = Some(view);
-        }
+        true
+    }
+
+    /// Returns the context's pinned site, if the directive excludes it.
+    pub async fn excluded_own_site(&self) -> Option<SiteName> {
+        let pinned = self.endpoints.iter().find(|endpoint| endpoint.site.is_none())?;
+        pinned.answered().await.filter(|site| self.excluded.contains(site))
     }
 }
 
@@ -181,6 +218,7 @@ fn note(
             lines,
         });
     }
+
     if view.recorded && progress.recorded_after_ms.is_none() {
         progress.recorded_after_ms = Some(millis(begun));
         tell(&t!("directive-recorded", ms = millis(begun)));
@@ -189,4 +227,24 @@ fn note(
 
 fn millis(since: Instant) -> u64 {
     u64::try_from(since.elapsed().as_millis()).unwrap_or(u64::MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn recovery_goes_only_to_a_known_survivor() {
+        let site = |name: &str| name.parse::<SiteName>().ok();
+        let all = vec![None, site("nord"), site("ost")];
+        let kept = |survivor: Option<SiteName>| {
+            let mut endpoints = all.clone();
+            prefer_survivor(&mut endpoints, survivor.as_ref(), Option::as_ref);
+            endpoints
+        };
+
+        assert_eq!(kept(site("ost")), [site("ost")]);
+        assert_eq!(kept(site("west")), all);
+        assert_eq!(kept(None), all);
+    }
 }

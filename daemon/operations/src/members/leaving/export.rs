@@ -37,6 +37,7 @@ fn belongs(resource: &Resource, leaver: &Leaver) -> bool {
     let is_cluster = |name: &str| leaver.clusters.iter().any(|cluster| cluster.as_str() == name);
     let is_whole = leaver.site.is_none();
     let is_organisation = |name: &str| is_whole && leaver.organisation.as_str() == name;
+
     let name = resource.metadata.name.as_str();
     let itself = match resource.kind {
         Kind::Organisation => is_organisation(name),

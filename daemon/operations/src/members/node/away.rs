@@ -14,6 +14,7 @@ use verbund_model::view::Kind;
 use verbund_model::{Command, NodeId, SiteName, WorkloadName, WrittenResource};
 use verbund_texts::{age, listed, t};
 
+use crate::action::Loss;
 use crate::cache::lists::Lists;
 use crate::changes::change;
 
@@ -24,7 +25,7 @@ const CLOCK_SKEW: Millis = 15_000;
 /// The consequences of a node's absence.
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Outlook {
+pub struct Preview {
     node: NodeId,
     site: SiteName,
     for_ms: Millis,
@@ -41,12 +42,32 @@ pub struct Outlook {
 }
 
 /// Returns the failure for a node that is not an active member.
-#[must_use]
-pub fn unknown(node: NodeId) -> Failure {
+fn unknown(node: NodeId) -> Failure {
     Failure::new(t!("away-unknown", node = node.to_string())).remedy(t!("away-unknown-remedy"))
 }
 
-impl Outlook {
+/// The end of an absence.
+pub enum Return {
+    Change(Box<Change>),
+    /// The node is not away. Its absence may have ended by itself, which a script cannot know.
+    NotAway {
+        version: u64,
+    },
+}
+
+/// Ends the absence of a node early. Fails if the node is unknown.
+pub async fn back(client: &Client, node: NodeId) -> Result<Return, Failure> {
+    let (kind, name) = (Kind::NodeAbsence, node.to_string());
+    if client.get(kind, &name).await?.is_none() {
+        let read = client.get(Kind::Node, &name).await?.ok_or_else(|| unknown(node))?;
+        return Ok(Return::NotAway { version: read.value.metadata.resource_version });
+    }
+
+    let about = t!("about-node-back", node = name.as_str());
+    Ok(Return::Change(Box::new(change(about, Command::Delete { kind, name }))))
+}
+
+impl Preview {
     /// Determines the consequences of an absence of `millis`. Fails if that is too long, if the
     /// node is unknown, or if its site is lost.
     pub async fn read(client: &Client, node: NodeId, millis: Millis) -> Result<Self, Failure> {
@@ -60,25 +81,25 @@ impl Outlook {
         let status = client.status().await?;
         let away =
             absences.iter().filter(|one| status.now < one.until).map(|one| one.node).collect();
-        let mut outlook = Self::of(&status, &away, node, millis)?;
+        let mut preview = Self::of(&status, &away, node, millis)?;
 
         let clusters = client.all_typed::<Cluster>(Kind::Cluster).await?;
         let here: BTreeSet<_> =
-            clusters.iter().filter(|one| one.site == outlook.site).map(|one| &one.name).collect();
+            clusters.iter().filter(|one| one.site == preview.site).map(|one| &one.name).collect();
         for placement in client.all_typed::<Placement>(Kind::Placement).await? {
             let copies = placement.copies.iter();
             for copy in
                 copies.filter(|copy| copy.role == CopyRole::Active && here.contains(&copy.cluster))
             {
                 let names = if copy.generation > 0 {
-                    &mut outlook.exclusive
+                    &mut preview.exclusive
                 } else {
-                    &mut outlook.parallel
+                    &mut preview.parallel
                 };
                 names.insert(placement.workload.clone());
             }
         }
-        Ok(outlook)
+        Ok(preview)
     }
 
     /// Returns the consequences for the site and the quorum, while the nodes in `away` are away,
@@ -117,8 +138,8 @@ impl Outlook {
     }
 
     /// Fails if the quorum would be lost, unless that is accepted.
-    pub fn check(&self, accept_quorum_loss: bool) -> Result<(), Failure> {
-        if self.spare.is_some() || accept_quorum_loss {
+    pub fn check(&self, accepted: &[Loss]) -> Result<(), Failure> {
+        if self.spare.is_some() || accepted.contains(&Loss::QuorumLoss) {
             return Ok(());
         }
         Err(Failure::new(t!("refusal-away-ends-quorum", node = self.node.to_string()))
@@ -154,12 +175,11 @@ impl Outlook {
     }
 
     /// Returns the change that announces the absence. Its time counts from now, by the clock of the
-    /// node that answers.
-    pub async fn announcement(
-        &self,
-        client: &Client,
-        accept_quorum_loss: bool,
-    ) -> Result<Change, Failure> {
+    /// node that answers. Fails like [`Preview::check`].
+    pub async fn change(&self, client: &Client, accepted: &[Loss]) -> Result<Change, Failure> {
+        self.check(accepted)?;
+
+        let accept_quorum_loss = accepted.contains(&Loss::QuorumLoss);
         let until = client.status().await?.now + self.for_ms.min(MAX_AWAY - CLOCK_SKEW);
         let resource = WrittenResource::NodeAbsence(NodeAbsence {
             node: self.node,
@@ -189,8 +209,8 @@ mod tests {
         status
     }
 
-    fn outlook(status: &Status, away: &[u64], node: u64) -> Outlook {
-        Outlook::of(status, &away.iter().copied().map(NodeId).collect(), NodeId(node), 60_000)
+    fn preview(status: &Status, away: &[u64], node: u64) -> Preview {
+        Preview::of(status, &away.iter().copied().map(NodeId).collect(), NodeId(node), 60_000)
             .unwrap()
     }
 
@@ -201,25 +221,25 @@ mod tests {
     #[test]
     fn silent_and_announced_voters_do_not_count() {
         let mut status = status();
-        assert_eq!(outlook(&status, &[], 1).spare, Some(0));
-        assert_eq!(outlook(&status, &[2], 1).spare, None);
+        assert_eq!(preview(&status, &[], 1).spare, Some(0));
+        assert_eq!(preview(&status, &[2], 1).spare, None);
 
         silence(&mut status.sites[1].nodes[0]);
-        let outlook = outlook(&status, &[], 1);
-        assert_eq!(outlook.check(false).unwrap_err().exit(), Exit::CheckFailed);
-        outlook.check(true).unwrap();
+        let preview = preview(&status, &[], 1);
+        assert_eq!(preview.check(&[]).unwrap_err().exit(), Exit::CheckFailed);
+        preview.check(&[Loss::QuorumLoss]).unwrap();
     }
 
     #[test]
-    fn outlook_depends_on_the_other_nodes_of_the_site() {
+    fn preview_depends_on_the_other_nodes_of_the_site() {
         let (mut status, site) = (status(), "sued");
-        let says = |outlook: Outlook, line: String| {
-            assert!(outlook.text().contains(&line), "{}", outlook.text())
+        let says = |preview: Preview, line: String| {
+            assert!(preview.text().contains(&line), "{}", preview.text())
         };
-        says(outlook(&status, &[], 2), t!("away-stand-ins", nodes = "0.3", site = site));
-        says(outlook(&status, &[3], 2), t!("away-site", site = site));
+        says(preview(&status, &[], 2), t!("away-stand-ins", nodes = "0.3", site = site));
+        says(preview(&status, &[3], 2), t!("away-site", site = site));
 
         silence(&mut status.sites[1].nodes[1]);
-        says(outlook(&status, &[], 2), t!("away-unprotected", nodes = "0.3", site = site));
+        says(preview(&status, &[], 2), t!("away-unprotected", nodes = "0.3", site = site));
     }
 }

@@ -3,44 +3,93 @@
 
 use verbund_api::Status;
 use verbund_api::status::{NodeStatus, SiteStatus};
-use verbund_client::Client;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_model::{NodeId, SiteName};
+use verbund_client::{Change, Client};
+use verbund_model::resource::Action;
+use verbund_model::{Command, NodeId, SiteName};
 use verbund_texts::{age, t};
 
+use crate::action::Loss;
+use crate::changes::change;
 use crate::status::{HEARD_MS, SILENT_MS};
 
-/// Returns the site of a node, and a translated text about its last contact. Returns `None` if the
-/// node that answers does not know it.
-#[must_use]
-pub fn known(status: &Status, lost: NodeId) -> Option<(SiteName, String)> {
-    find(status, lost).map(|(site, node)| (site.site.clone(), heard(status, node)))
+/// What the answering site knows about a voter that is to be replaced.
+pub struct Preview {
+    lost: NodeId,
+    /// `None` if the site does not know the node. The log then rejects it, with the reason.
+    pub contact: Option<LastContact>,
 }
 
-/// Returns the same in a sentence, for those who approve the replacement.
+pub struct LastContact {
+    pub site: SiteName,
+    /// When the node was last heard, as a translated text.
+    pub heard: String,
+    risk: Option<Risk>,
+}
+
+/// A sign that the node is not lost.
+#[derive(Clone, Copy)]
+enum Risk {
+    Answers,
+    /// It stopped answering a moment ago, and counts as silent in so many seconds.
+    SilentBriefly {
+        seconds: u64,
+    },
+}
+
+pub async fn preview(client: &Client, lost: NodeId) -> Result<Preview, Failure> {
+    Ok(Preview::of(&client.status().await?, lost))
+}
+
+/// Describes the last contact in a sentence, for those who approve the replacement.
 pub async fn describe(client: &Client, lost: NodeId) -> Option<String> {
-    let (site, heard) = known(&client.status().await.ok()?, lost)?;
+    let LastContact { site, heard, .. } = preview(client, lost).await.ok()?.contact?;
     Some(t!("node-heard", site = site.to_string(), heard = heard))
 }
 
-/// Fails if the node still answers, or did so a moment ago.
-pub fn check(status: &Status, lost: NodeId) -> Result<(), Failure> {
-    let Some((site, node)) = find(status, lost).filter(|(_, node)| status.answers(node)) else {
-        return Ok(());
-    };
-    let (lost, site, heard) = (lost.to_string(), site.site.to_string(), heard(status, node));
-    let failure = match node.last_seen_ms.filter(|_| Some(node.node) != status.node) {
-        // Its site may already count as lost, and the site's workloads cannot wait any longer.
-        Some(ms) if ms > HEARD_MS => {
-            let seconds = SILENT_MS.saturating_sub(ms).div_ceil(1000).max(1);
-            Failure::new(t!("node-silent-briefly", node = lost, site = site, heard = heard))
-                .remedy(t!("node-silent-briefly-remedy", seconds = seconds))
+impl Preview {
+    fn of(status: &Status, lost: NodeId) -> Self {
+        let contact = find(status, lost).map(|(site, node)| {
+            let risk = match node.last_seen_ms.filter(|_| Some(lost) != status.node) {
+                // Its site may already count as lost, and the site's workloads cannot wait any
+                // longer.
+                Some(ms) if ms > HEARD_MS => Risk::SilentBriefly {
+                    seconds: SILENT_MS.saturating_sub(ms).div_ceil(1000).max(1),
+                },
+                _ => Risk::Answers,
+            };
+
+            let risk = status.answers(node).then_some(risk);
+            LastContact { site: site.site.clone(), heard: heard(status, node), risk }
+        });
+        Self { lost, contact }
+    }
+
+    /// Proposes the replacement. Fails if the node still answers or did so a moment ago, unless
+    /// that is accepted.
+    pub fn change(&self, accepted: &[Loss]) -> Result<Change, Failure> {
+        let node = self.lost.to_string();
+        if let Some(LastContact { site, heard, risk: Some(risk) }) = &self.contact
+            && !accepted.contains(&Loss::RunningNode)
+        {
+            let (site, heard) = (site.as_str(), heard.as_str());
+            let failure = match *risk {
+                Risk::SilentBriefly { seconds } => {
+                    Failure::new(t!("node-silent-briefly", node = node, site = site, heard = heard))
+                        .remedy(t!("node-silent-briefly-remedy", seconds = seconds))
+                }
+                Risk::Answers => {
+                    Failure::new(t!("node-answers", node = node, site = site, heard = heard))
+                        .remedy(t!("node-answers-remedy"))
+                }
+            };
+            return Err(failure.exit_with(Exit::CheckFailed));
         }
-        _ => Failure::new(t!("node-answers", node = lost, site = site, heard = heard))
-            .remedy(t!("node-answers-remedy")),
-    };
-    Err(failure.exit_with(Exit::CheckFailed))
+
+        let action = Action::ReplaceVoter { lost: self.lost };
+        Ok(change(t!("about-replace-voter", node = node), Command::Propose { action }))
+    }
 }
 
 fn find(status: &Status, wanted: NodeId) -> Option<(&SiteStatus, &NodeStatus)> {
@@ -62,6 +111,10 @@ mod tests {
     use super::*;
     use crate::status::example;
 
+    fn check(status: &Status, node: NodeId) -> Result<Change, Failure> {
+        Preview::of(status, node).change(&[])
+    }
+
     #[test]
     fn answering_node_cannot_be_replaced() {
         let mut status = example();
@@ -73,15 +126,19 @@ mod tests {
             said.contains("0.2") && said.contains("sued") && said.contains("--accept running-node"),
             "{said}"
         );
+        Preview::of(&status, node).change(&[Loss::RunningNode]).unwrap();
+
         // The positive control: an unresponsive node.
         (status.sites[1].nodes[0].connected, status.sites[1].nodes[0].last_seen_ms) =
             (false, Some(60_000));
         check(&status, node).unwrap();
+
         // A node that stopped answering a moment ago may return. Waiting takes only seconds, so the
         // error does not suggest `--accept`.
         status.sites[1].nodes[0].last_seen_ms = Some(4_000);
         let said = check(&status, node).unwrap_err().to_string();
         assert!(said.contains(" 6 s") && !said.contains("--accept running-node"), "{said}");
+
         // The node that answers this request is not lost, either.
         assert!(check(&status, status.node.unwrap()).is_err());
     }

@@ -6,6 +6,7 @@ use verbund_client::{Client, say};
 use verbund_model::resource::{Federation, Proposal};
 use verbund_operations::members::coordinators::CoordinatorNames;
 use verbund_operations::members::directive::proposed::{Signed, add_signature};
+use verbund_operations::members::directive::signing::{self, Received};
 use verbund_operations::members::directive::{self, drafted};
 use verbund_texts::t;
 use verbund_view::directives;
@@ -24,26 +25,27 @@ pub async fn approve(
     confirm: &Confirm,
 ) -> Result<Exit, Failure> {
     let draft = drafted(proposal).ok_or_else(|| Failure::internal("no directive"))?;
-    let directive = directive::parse(draft)?;
-    if directive.federation != client.context().federation {
-        return Err(Failure::new(t!("directive-other-federation", context = app.context()?.0)));
-    }
-    say(&directives::directive(&directive, draft, &CoordinatorNames::read(client).await));
-    let what = directive::act(&directive.order);
+    let received = Received::new(draft.clone(), client, &app.context()?.0)?;
+    say(&directives::directive(received.directive(), draft, &CoordinatorNames::read(client).await));
+    let what = directive::act(&received.directive().order);
     if proposal.done {
         return app
             .output
             .value(proposal, || t!("proposal-carried-out", what = what) + "\n")
             .map(|()| Exit::Ok);
     }
-    let impact = sign::show_impact(client, &directive).await?;
-    app.confirm(&t!("directive-question", what = what.as_str()), confirm.yes)?;
-    match add_signature(client, federation, proposal).await? {
+
+    let preview = signing::preview(client, received).await;
+    sign::show_impact(&preview)?;
+    sign::confirm_signature(app, &preview, confirm)?;
+
+    match add_signature(client, federation, proposal, &preview).await? {
         Signed::Waits(accepted) => {
             app.tell(&t!("about-sign-directive", what = what.as_str()), &accepted, None)
         }
         Signed::Complete(signed) => {
-            submit::everywhere(app, client, (&signed, impact.as_ref()), &[], None).await
+            submit::everywhere(app, client, &signed, preview.outlook.impact.as_ref(), &[], None)
+                .await
         }
     }
 }

@@ -54,9 +54,11 @@ pub(super) fn seal(
     let (directive, draft) = (parse(&content.directive)?, content.draft());
     let own = content.directive.signatures.iter().find(|one| one.key == signer);
     let own = own.ok_or_else(|| Failure::internal("no signature"))?;
+
     let mut text = serde_json::to_vec(content)?;
     text.resize(text.len().next_multiple_of(PADDING), b' ');
     let (key, context) = (SharedKey::generate()?, context(federation, &draft));
+
     Ok(SealedSignature {
         name: sha256(&own.signature.0),
         draft,
@@ -80,6 +82,7 @@ pub(super) fn open(
     let contents: Vec<Content> =
         sealed.iter().filter_map(|one| open_one(one, federation, reader, opener)).collect();
     let first = contents.first()?;
+
     let mut directive =
         SignedDirective { payload: first.directive.payload.clone(), signatures: Vec::new() };
     for signature in contents.iter().flat_map(|one| &one.directive.signatures) {

@@ -112,6 +112,7 @@ fn another_directive_under_the_same_name_is_ignored() {
     let scene = Scene::new();
     let mut content = scene.draft("ost", "sold");
     let honest = scene.sign(&mut content, 0, &[2]);
+
     // A coordinator seals another directive, and binds it to the name of the first.
     let mut other = Content { salt: content.salt, ..scene.draft("west", "sold") };
     let mut forged = SealedSignature { draft: honest.draft, ..scene.sign(&mut other, 1, &[2]) };
@@ -125,12 +126,15 @@ fn another_directive_under_the_same_name_is_ignored() {
     forged.recipients.values_mut().for_each(|one| {
         one.sealed = sealed(reader.public_key(), CONTENT_KEY, &key.scalar().unwrap())
     });
+
     let with = |content: &Content| {
         let ciphertext = sealed(key.public_key(), CONTENT, &serde_json::to_vec(content).unwrap());
         SealedSignature { ciphertext, ..forged.clone() }
     };
+
     assert!(scene.open(&[with(&other)], 2).is_none());
     assert_eq!(scene.open(&[with(&other), honest], 2).unwrap().directive, content.directive);
+
     // Control: the same construction opens with the right directive.
     assert!(scene.open(&[with(&content)], 2).is_some());
 }
