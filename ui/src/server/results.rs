@@ -3,9 +3,8 @@
 use parking_lot::Mutex;
 use verbund_client::failure::Failure;
 use verbund_client::{Change, now};
+use verbund_model::Accepted;
 use verbund_model::resource::Millis;
-use verbund_model::{Accepted, Command};
-use verbund_operations::changes::change;
 use verbund_texts::t;
 
 use crate::WebUi;
@@ -56,14 +55,6 @@ impl Results {
 }
 
 impl WebUi {
-    pub async fn write(
-        &self,
-        about: impl Into<String>,
-        command: Command,
-    ) -> Result<Accepted, Failure> {
-        self.write_if(change(about.into(), command)).await
-    }
-
     pub async fn write_if(&self, change: Change) -> Result<Accepted, Failure> {
         let about = change.about.clone();
         let accepted = self.client.write_if(change).await?;
