@@ -241,6 +241,7 @@ pub fn requested(
         return written(kind, name, spec)
             .map(|resource| Some(RequestedChange::Commands(vec![Command::Apply { resource }])));
     }
+
     let command = match kind {
         Kind::Workload => {
             return workload(name, spec, origin)
@@ -410,6 +411,7 @@ fn organisation(name: &str, mut spec: Value) -> Result<Command, String> {
 /// `get` prints are ignored.
 fn site(name: &str, mut spec: Value) -> Result<Vec<Command>, String> {
     let site: SiteName = named(name)?;
+
     let fields = spec.as_object_mut().ok_or_else(|| t!("document-object", field = "spec"))?;
     let unknown = fields.keys().find(|key| {
         let shown =
@@ -423,6 +425,7 @@ fn site(name: &str, mut spec: Value) -> Result<Vec<Command>, String> {
             allowed = "land, facts, maintenance"
         ));
     }
+
     let mut commands = Vec::new();
     if let Some(land) = fields.remove("land") {
         commands.push(Command::UpdateSite { site: site.clone(), land: at("land", land)? });
@@ -435,6 +438,7 @@ fn site(name: &str, mut spec: Value) -> Result<Vec<Command>, String> {
     if let Some(given) = fields.remove("maintenance") {
         commands.push(Command::SetSiteMaintenance { site, maintenance: at("maintenance", given)? });
     }
+
     if commands.is_empty() {
         return Err(t!("document-nothing", allowed = "land, facts, maintenance"));
     }

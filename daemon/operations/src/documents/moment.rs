@@ -91,6 +91,7 @@ mod tests {
         };
         let read = |text: &str| Moment::read(text, &berlin);
         let between = |first: &str, last: &str| Some(Moment { first: utc(first), last: utc(last) });
+
         assert_eq!(read("2026-12-15"), between("2026-12-14T23:00:00Z", "2026-12-15T22:59:59.999Z"));
         // The day on which clocks go back has 25 hours.
         assert_eq!(read("2026-10-25"), between("2026-10-24T22:00:00Z", "2026-10-25T22:59:59.999Z"));
@@ -106,6 +107,7 @@ mod tests {
             read("2026-12-15T03:10:07Z"),
             between("2026-12-15T03:10:07Z", "2026-12-15T03:10:07.999Z")
         );
+
         for wrong in ["", "yesterday", "2026-13-01", "15.12.2026", "2026-12"] {
             assert_eq!(read(wrong), None, "{wrong}");
         }

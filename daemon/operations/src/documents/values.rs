@@ -148,10 +148,12 @@ pub fn public_key(text: &str) -> Result<PublicKey, String> {
     if text.starts_with("p256:") || text.starts_with("p384:") {
         return text.parse().map_err(|_| t!("words-public-key", got = shortened(text)));
     }
+
     let path = text.strip_prefix('@').unwrap_or(text);
     let said = files::read_argument(Path::new(path), MAX_KEY_FILE).map_err(|error| {
         t!("words-public-key-file", path = path, reason = verbund_errors::io(&error))
     })?;
+
     let is_part = |c: char| c.is_ascii_alphanumeric() || ":_-".contains(c);
     let mut keys: Vec<PublicKey> =
         said.split(|c| !is_part(c)).filter_map(|word| word.parse().ok()).collect();
@@ -301,6 +303,7 @@ mod tests {
     fn misspelled_kind_suggests_the_right_one() {
         assert_eq!(kind("catalogue"), Ok(Kind::CatalogueEntry));
         assert_eq!(kind("roles"), Ok(Kind::RoleBinding));
+
         for (typed, meant) in [
             ("catalog", "catalogue"),
             ("site", "sites"),
@@ -314,6 +317,7 @@ mod tests {
                 "{outcome:?}"
             );
         }
+
         assert!(kind("catalog").unwrap_err().contains("mean catalogue?"));
         assert!(unknown_kind("CatalogEntry", Kind::as_str).contains("mean CatalogueEntry?"));
         let error = kind("quux").unwrap_err();
@@ -332,6 +336,7 @@ mod tests {
     #[test]
     fn public_key_is_read_from_text_or_file() {
         use verbund_keys::{KdfParameters, KeyFile, KeyLabel, Passphrase};
+
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("anna.key");
         let cheap = KdfParameters { memory_kib: 8, passes: 1, lanes: 1 };
@@ -342,9 +347,11 @@ mod tests {
             cheap,
         )
         .unwrap();
+
         let (key, name) = (file.public_key(), path.display().to_string());
         assert_eq!(public_key(&key.to_string()).as_ref(), Ok(key));
         assert_eq!(public_key(&name).as_ref(), Ok(key), "the key file itself");
+
         let copied = directory.path().join("copied");
         let in_file = |text: &str| {
             std::fs::write(&copied, text).unwrap();
@@ -355,6 +362,7 @@ mod tests {
             in_file(&format!("Its public half:\n{key}\nIts fingerprint: 1234\n")).as_ref(),
             Ok(key)
         );
+
         // Neither one of two keys, nor half a key.
         let other = PublicKey::from_point(Algorithm::P256, [&[4][..], &[7; 64]].concat()).unwrap();
         assert!(in_file(&format!("{key}\n{other}\n")).is_err());

@@ -215,6 +215,7 @@ impl<'a> Composer<'a> {
             return Err(t!("yaml-deep", line = self.line, most = MAX_DEPTH));
         }
         self.count(1)?;
+
         let (anchor, node) = match event {
             Event::Scalar(text, style, anchor, tag) => {
                 (anchor, scalar(text.into_owned(), style, tag.as_deref(), self.line)?)
@@ -237,6 +238,7 @@ impl<'a> Composer<'a> {
             }
             _ => return Err(t!("yaml-form", line = self.line, reason = "?")),
         };
+
         if anchor != 0 {
             self.anchors.insert(anchor, node.clone());
         }
@@ -250,6 +252,7 @@ impl<'a> Composer<'a> {
             if event == Event::MappingEnd {
                 return Ok(fields);
             }
+
             let key = self.node(event, depth)?;
             let line = self.line;
             let event = self.next()?;
@@ -258,6 +261,7 @@ impl<'a> Composer<'a> {
                 fields.push(Field { line, key, value, merged: false });
                 continue;
             }
+
             // If several sources have the same key, the first one counts.
             let sources = if let Node::List(sources) = value { sources } else { vec![value] };
             for source in sources.into_iter().rev() {
@@ -339,6 +343,7 @@ fn object(
 ) -> Result<Value, String> {
     let mut all: Map<String, Value> = Map::new();
     let mut written: BTreeMap<String, bool> = BTreeMap::new();
+
     for Field { line, key, value, merged } in fields {
         let key = match key {
             Node::Text(text) => text,
@@ -354,6 +359,7 @@ fn object(
             Some(false) if !matches!(reading, Reading::Kubernetes) => continue,
             _ => {}
         }
+
         written.insert(key.clone(), merged);
         let value = read(&key, value)?;
         all.insert(key, value);

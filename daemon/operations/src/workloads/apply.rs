@@ -185,9 +185,11 @@ impl RequestedChanges {
         let results = send(client, sequences, tell).await?;
         // Sites at which a workload may run only since this change could not be recipients before.
         let as_it_is = SecretsAmong { renew_secrets: false, ..how.secrets };
+
         for described in &sealed {
             ready(client, described, &as_it_is).await?.seal_further(client, tell).await?;
         }
+
         for described in self.workloads().filter(|described| described.workload.spec.data.is_some())
         {
             database::lacks_operator(client, &described.workload.name)
@@ -195,6 +197,7 @@ impl RequestedChanges {
                 .iter()
                 .for_each(|text| tell(text));
         }
+
         let all = self.prepared.into_iter().zip(present).zip(results);
         let applied = |((one, present), result): ((Prepared, Option<Resource>), _)| Applied {
             kind: one.kind,
@@ -222,6 +225,7 @@ async fn settle(
 ) -> Result<Option<Described>, Failure> {
     let about = one.about();
     let RequestedChange::Workload(described) = &mut one.requested else { return Ok(None) };
+
     let ready = ready(client, described, &how.secrets).await?;
     if let Some(seen) = how.plan {
         one.expect = ready.expected(client, seen).await?;
@@ -229,6 +233,7 @@ async fn settle(
     if let Some(text) = ready.fate(how.secrets.plain_secrets) {
         tell(&text);
     }
+
     let (expect, precondition) = (one.expect, one.precondition);
     let first = |bare: Workload| Change {
         about,
@@ -238,6 +243,7 @@ async fn settle(
     if ready.seal(client, first, tell).await? {
         (one.expect, one.precondition) = (None, None);
     }
+
     let sealed = ready.has_sealed().then(|| (**described).clone());
     described.workload = ready.workload;
     Ok(sealed)
@@ -295,6 +301,7 @@ async fn sequence(
         }
         RequestedChange::Order(name, spec) => return Ok(ordering(client, one, name, spec).await),
     };
+
     if let Some(now) = now {
         remove_unchanged(&mut commands, &one.requested, now);
         if commands.is_empty() {
@@ -302,6 +309,7 @@ async fn sequence(
             return Ok(Sequence { result, ..Sequence::of(one, commands) });
         }
     }
+
     // Of a document's changes, the log checks only windows and freezes. They go first, so that a
     // refusal leaves nothing half stored.
     commands.sort_by_key(|command| !matches!(command, Command::SetSiteMaintenance { .. }));
@@ -388,6 +396,7 @@ async fn send(
             });
             sent.push(one);
         }
+
         if changes.is_empty() {
             break;
         }
@@ -395,6 +404,7 @@ async fn send(
             one.take(answer, tell);
         }
     }
+
     Ok(sequences
         .into_iter()
         .map(|one| one.result.unwrap_or_else(|| Err(Failure::internal(""))))
@@ -592,6 +602,7 @@ async fn existing(
         }
         return Ok(existed);
     }
+
     let mut all = BTreeMap::new();
     for kind in prepared.iter().map(|p| p.kind).collect::<BTreeSet<_>>() {
         all.extend(

@@ -51,12 +51,14 @@ pub async fn plan_one(
     if let Some(text) = ready.fate(secrets.plain_secrets) {
         tell(&text);
     }
+
     let before = placing::placement(client, &ready.workload.name).await?;
     let dry = client.plan(&ready.planned()).await?.value;
     let server = match server {
         true => Some(ask(client, &ready.planned(), &dry.plan.placement).await?),
         false => None,
     };
+
     let fields = changed(
         ready.now.as_ref().map(document::shown).as_ref(),
         &document::shown(&ready.workload),

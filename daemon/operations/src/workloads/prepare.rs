@@ -81,6 +81,7 @@ pub async fn ready(
         .await?
         .map(|read| from_resource(&read.value))
         .transpose()?;
+
     let Parted { mut workload, volatile, names, fixed, generated, authority, bound } =
         part(described, how.plain_secrets);
     if workload.spec.has_data_or_names()
@@ -93,10 +94,12 @@ pub async fn ready(
         check_format(client, &workload, "failover: within-rpo", verbund_machine::DATABASE_CHECKS)
             .await?;
     }
+
     database::require_operator(&mut workload, now.as_ref());
     let bound =
         json!([&workload.organisation, &workload.customer, without_manifests(&workload), bound]);
     let bound = Hash(Sha256::digest(bound.to_string()).into());
+
     let (mut parts, mut kept) = (Vec::new(), Vec::new());
     if !fixed.is_empty() {
         let (name, old) = existing(client, &name, FIXED.to_owned()).await?;
@@ -106,11 +109,13 @@ pub async fn ready(
         workload.spec.sealed_manifests.insert(name.clone());
         parts.push(Part { name, values: fixed, old, same, delegated: false });
     }
+
     let mut missing: BTreeSet<&String> = generated.keys().collect();
     for number in 1.. {
         if missing.is_empty() {
             break;
         }
+
         let (name, old) = existing(client, &name, format!("{GENERATED}{number}")).await?;
         let before = missing.len();
         if let Some((_, old)) = old.as_ref().filter(|_| !how.renew_secrets) {
@@ -121,6 +126,7 @@ pub async fn ready(
             }
             continue;
         }
+
         let mut values = SecretValues::default();
         for key in std::mem::take(&mut missing) {
             values.insert(key.clone(), generated[key].clone());
@@ -129,6 +135,7 @@ pub async fn ready(
         // Only its sites will ever know these values, so they may seal them for further sites.
         parts.push(Part { name, values, old, same: false, delegated: true });
     }
+
     if let Some(secret) = workload.spec.data.as_ref().and_then(Data::authority) {
         workload.spec.secrets.insert(secret.clone());
         match prepare_authority(client, &workload, secret, authority).await? {
@@ -136,6 +143,7 @@ pub async fn ready(
             Authority::ToSeal(part) => parts.push(part),
         }
     }
+
     let bytes: usize =
         parts.iter().flat_map(|part| part.values.iter()).map(|(_, value)| value.len()).sum();
     if bytes as u64 > MAX_SECRET_BYTES {
@@ -147,6 +155,7 @@ pub async fn ready(
             most = most
         )));
     }
+
     let newly_sealed = parts.iter().any(|part| !part.same);
     keep(&mut workload, &volatile, now.as_ref(), how.renew_secrets, newly_sealed);
     Ok(Ready { workload, now, secrets: names, bound, parts, kept })
@@ -163,6 +172,7 @@ async fn check_format(
     if current >= format {
         return Ok(());
     }
+
     let name = workload.name.to_string();
     Err(Failure::new(t!(
         "database-format",
@@ -206,10 +216,12 @@ async fn prepare_authority(
         }
         return Ok(Authority::Kept(old.clone()));
     }
+
     let values = match &given {
         Some(given) => authority::given(&name, &given.secret)?,
         None => authority::create(&workload.name, &name)?,
     };
+
     if old.is_none() {
         // The plan and the first command leave `data` out until the CA is sealed. This finds
         // mistakes in it before that.
@@ -218,6 +230,7 @@ async fn prepare_authority(
         whole.spec.names.clear();
         client.plan(&whole).await?;
     }
+
     let same = old
         .as_ref()
         .is_some_and(|(_, old)| Note::read(client, old).is_some_and(|note| note.is_of(&values)));
@@ -253,6 +266,7 @@ fn keep(
     newly_sealed: bool,
 ) {
     let Some(now) = now.filter(|_| !renew) else { return };
+
     let with = |all: bool| -> Workload {
         let mut workload = workload.clone();
         for (manifest, volatile) in workload.spec.manifests.iter_mut().zip(volatile) {
@@ -262,6 +276,7 @@ fn keep(
         }
         workload
     };
+
     let whole = with(true);
     *workload = if !newly_sealed && whole.spec == now.spec { whole } else { with(false) };
 }
@@ -376,9 +391,11 @@ impl Ready {
         if self.parts.is_empty() && self.workload.spec.data.is_none() {
             return Ok(false);
         }
+
         if self.now.is_none() {
             client.write_if(first(self.bare())).await?;
         }
+
         let Some(to) = self.recipients(client).await? else {
             // The workload waits for a place. Its Secrets are sealed when it is applied again.
             if !self.parts.is_empty() {
@@ -401,6 +418,7 @@ impl Ready {
                 old.sealed.recipients.get(site).is_some_and(|found| found.key == *key)
             })
         };
+
         for old in self.kept.iter().filter(|old| !opens(old)) {
             let (secret, sites) = (old.name.to_string(), listed(old.sealed.recipients.keys()));
             let workload = old.workload.to_string();
@@ -410,10 +428,12 @@ impl Ready {
                 t!("among-generated", workload = workload, secret = secret, sites = sites)
             });
         }
+
         for part in &self.parts {
             if part.same && part.old.as_ref().is_some_and(|(_, old)| opens(old)) {
                 continue;
             }
+
             let to_seal = secret::SecretToSeal {
                 workload: &self.workload,
                 name: &part.name,
@@ -426,6 +446,7 @@ impl Ready {
             if !part.delegated {
                 Note::write(client, &self.workload.name, &part.name, revision, &part.values)?;
             }
+
             if self.is_authority(&part.name) && !part.same {
                 let (workload, secret) = (self.workload.name.to_string(), part.name.to_string());
                 tell(&t!(

@@ -47,6 +47,7 @@ pub async fn run(app: &App, plan: Plan) -> Result<Exit, Failure> {
     if plan.render {
         return super::workload::run(app, WorkloadCommand::Render(plan.of)).await;
     }
+
     let documents = apply::in_files(&plan.of.files.files, plan.of.files.recursive)?;
     let clusters = super::apply::clusters(app, &documents).await?;
     let origin = Origin {
@@ -55,17 +56,20 @@ pub async fn run(app: &App, plan: Plan) -> Result<Exit, Failure> {
         clusters: &clusters,
     };
     let (workloads, others) = apply::workloads(documents, origin, &mut say)?;
+
     if others > 0 {
         say(&t!("plan-others", count = others));
     }
     if workloads.is_empty() {
         return Err(Failure::usage(t!("plan-nothing")));
     }
+
     let client = app.client()?;
     let mut all = Vec::with_capacity(workloads.len());
     for workload in &workloads {
         all.push(plan_one(&client, workload, &plan.secrets.how(), plan.server, &mut say).await?);
     }
+
     let values: Vec<Value> = all.iter().map(value).collect();
     app.output.value(&values, || {
         all.iter().map(|one| screen(one, &plan, app.output.paint())).collect()
@@ -120,6 +124,7 @@ fn screen(one: &Planned, plan: &Plan, paint: Paint) -> String {
     if let Some(more) = one.fields.len().checked_sub(SHOWN).filter(|more| *more > 0) {
         text += &format!("  {}\n", t!("plan-more", count = more));
     }
+
     if !dry.plan.changed {
         let stays = if one.fields.is_empty() { t!("plan-stays") } else { t!("plan-place-stays") };
         text += &format!("  {stays}\n");
@@ -127,6 +132,7 @@ fn screen(one: &Planned, plan: &Plan, paint: Paint) -> String {
     for row in difference(one.before.as_ref(), &dry.plan.placement).painted(paint).lines() {
         text += &format!("  {row}\n");
     }
+
     if let Some(waiting) = &dry.plan.placement.waiting {
         text += &format!("  {}\n", paint.paint(Tone::Bad, &placing::waiting(waiting)));
     }
@@ -137,6 +143,7 @@ fn screen(one: &Planned, plan: &Plan, paint: Paint) -> String {
     if is_explained {
         text += &format!("\n{}\n", super::why::screen(&dry.plan.report, paint));
     }
+
     let without = MissingVolumes::of(&one.workload, one.before.as_ref(), &dry.plan.placement);
     for line in without
         .iter()
@@ -150,6 +157,7 @@ fn screen(one: &Planned, plan: &Plan, paint: Paint) -> String {
     for line in one.server.iter().flat_map(|tried| server::lines(tried, paint)) {
         text += &format!("  {line}\n");
     }
+
     text += &format!("  {}\n", t!("plan-id", id = one.id.to_string(), index = dry.index));
     if not_placeable(dry) {
         // An older daemon gives no reasons.
@@ -159,6 +167,7 @@ fn screen(one: &Planned, plan: &Plan, paint: Paint) -> String {
             text + &format!("  {}\n", t!("plan-why", workload = name))
         };
     }
+
     let flags = [
         (without.is_some(), " --accept empty-volumes"),
         (plan.secrets.plain_secrets, " --plain-secrets"),

@@ -243,8 +243,10 @@ fn excluded_site_has_an_empty_bundle() {
     let (nord, sued) = (Site::new(&cli, "nord"), Site::new(&cli, "sued"));
     let _at_nord = found(&cli, &nord);
     let _at_sued = join(&cli, &sued, "DE-BY");
+
     let before = nord.bundle_of(&cli, "sued.dvc");
     assert_eq!(before["keys"].as_array().map(Vec::len), Some(1), "{before}");
+
     let file = cli.text("exclusion.json");
     let exclude = [
         "--context",
@@ -261,6 +263,7 @@ fn excluded_site_has_an_empty_bundle() {
     cli.run(&exclude).expect(0);
     let said = cli.run(&["--context", "one", "directive", "submit", &file, "--wait", "20s"]);
     assert!(matches!(said.code, Some(0 | 4)), "{}", said.all());
+
     let after = nord.bundle_of(&cli, "sued.dvc");
     assert_eq!(after["keys"].as_array().map(Vec::len), Some(0), "{after}");
     assert!(

@@ -136,6 +136,7 @@ fn chart_renders_to_manifests() {
         ["CustomResourceDefinition", "Deployment"],
         "the chart's test and notes are not applied"
     );
+
     let deployment = &found[1];
     // The document's values override the chart's. Release, namespace and Kubernetes version follow
     // from the workload.
@@ -149,15 +150,18 @@ fn chart_renders_to_manifests() {
     assert_eq!(metadata["labels"], json!({ "app": "kfz" }));
     assert_eq!(metadata["annotations"]["kubernetes"], "33");
     assert_eq!(metadata["annotations"]["chart.verbund.de/name"], "kfz-1.2.3");
+
     // The digest depends on the chart's files, but not on its path.
     let first = digest(deployment);
     assert!(first.strip_prefix("sha256:").is_some_and(|hash| hash.len() == 64), "{first}");
     assert_eq!(digest(&found[0]), first);
+
     std::fs::create_dir(scene.cli.path("charts")).unwrap();
     std::fs::rename(scene.cli.path("chart"), scene.cli.path("charts/kfz")).unwrap();
     scene.document(json!({ "path": "charts/kfz" }));
     let again = scene.manifests();
     assert_eq!((digest(&again[1]), &again[1]["spec"]["replicas"]), (first.clone(), &json!(1)));
+
     std::fs::write(scene.cli.path("charts/kfz/README.md"), "anders").unwrap();
     assert_ne!(digest(&scene.manifests()[1]), first);
 }
@@ -166,15 +170,18 @@ fn chart_renders_to_manifests() {
 fn packed_chart_renders_the_same_objects() {
     let scene = Scene::new();
     let unpacked = scene.manifests();
+
     let (chart, out) = (scene.cli.text("chart"), scene.cli.text(""));
     let packed =
         Command::new(helm().unwrap()).args(["package", &chart, "-d", &out]).output().unwrap();
     assert!(packed.status.success(), "{packed:?}");
+
     scene.document(json!({ "path": "kfz-1.2.3.tgz", "values": { "replicas": 3 } }));
     let found = scene.manifests();
     let hash =
         HEXLOWER.encode(&Sha256::digest(std::fs::read(scene.cli.path("kfz-1.2.3.tgz")).unwrap()));
     assert_eq!(digest(&found[1]), format!("sha256:{hash}"));
+
     let bare = |objects: &[Value]| {
         let mut objects = objects.to_vec();
         for object in &mut objects {
@@ -242,6 +249,7 @@ fn size_time_and_memory_of_charts_are_limited() {
     let scene = Scene::new();
     let bad = "templates/bad.yaml";
     let object = "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: c-{{ $i }}}\ndata: {x: '{{ repeat 100000 \"x\" }}'}\n";
+
     scene.file(bad, &format!("{{{{ range $i := until 200 }}}}\n{object}{{{{ end }}}}\n"));
     scene.assert_rejected(&["8 MiB"]);
     scene.file(bad, "{{ range until 100000 }}{{ range until 100000 }}{{ end }}{{ end }}\n");
@@ -250,11 +258,13 @@ fn size_time_and_memory_of_charts_are_limited() {
     scene.assert_rejected(&["memory"]);
     scene.file(bad, "{{ fail \"der Wert fehlt\" }}\n");
     scene.assert_rejected(&["der Wert fehlt"]);
+
     std::fs::remove_file(scene.cli.path("chart").join(bad)).unwrap();
     scene.file("large.bin", &"x".repeat(17 << 20));
     scene.assert_rejected(&["16 MiB"]);
     std::fs::remove_file(scene.cli.path("chart/large.bin")).unwrap();
     assert_eq!(scene.manifests().len(), 2);
+
     for number in 0..2_001 {
         scene.file(&format!("many/{number}"), "");
     }
@@ -278,13 +288,16 @@ fn rendering_a_chart_uses_no_network() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     listener.set_nonblocking(true).unwrap();
     let address = listener.local_addr().unwrap();
+
     scene.file(
         "values.schema.json",
         &json!({ "$ref": format!("http://{address}/schema.json") }).to_string(),
     );
     let asked = |listener: &TcpListener| listener.accept().is_ok();
+
     assert_eq!(scene.manifests().len(), 2);
     assert!(!asked(&listener), "helm asked {address}");
+
     // Without Verbund, helm does fetch the URL. Otherwise this test would prove nothing.
     let mut control = Command::new(helm().unwrap());
     control.args(["template", "kfz", &scene.cli.text("chart")]).env("HOME", scene.cli.text(""));
@@ -296,6 +309,7 @@ fn rendering_a_chart_uses_no_network() {
         seen = asked(&listener);
         std::thread::sleep(Duration::from_millis(20));
     }
+
     let _ = child.kill();
     let _: std::io::Result<Output> = child.wait_with_output();
     assert!(seen, "VOID: helm itself did not fetch the URL");

@@ -12,6 +12,7 @@ fn help_lists_values_in_one_language() {
         let all: Vec<&str> = arguments.iter().copied().chain(["--help"]).collect();
         cli.bare(&all).expect(0).out
     };
+
     for (arguments, values) in [
         (&["found"][..], &["koordinierungsstelle", "DE-NI"][..]),
         (&["org", "create"], &["plattformbetreiber", "softwarelieferant"]),
@@ -27,6 +28,7 @@ fn help_lists_values_in_one_language() {
             assert_eq!(text.contains("[OPTIONEN]"), lang == "de", "{text}");
         }
     }
+
     assert!(help(&["--lang", "de"]).contains("<BEFEHL>"));
     let join = help(&["--lang", "de", "join"]);
     assert!(
@@ -59,6 +61,7 @@ fn missing_files_and_wrong_passphrases_are_explained() {
     let cli = UserCli::new();
     let key = cli.text("anna.key");
     cli.key("user", "anna.key");
+
     let said = cli.run(&["--lang", "de", "keys", "show", "/nonexistent/key"]).expect(1);
     assert!(
         said.talk.contains("nicht vorhanden") && !said.talk.contains("os error"),
@@ -67,11 +70,13 @@ fn missing_files_and_wrong_passphrases_are_explained() {
     );
     let said = cli.run(&["--lang", "de", "keys", "new", "--kind", "user", "--out", &key]).expect(1);
     assert!(said.talk.contains("gibt es schon"), "{}", said.talk);
+
     // Open a site's keys with a wrong passphrase.
     let data = cli.text("data");
     cli.run(&["init", "--site", "nord", "--federation", "dvc", "--data-dir", &data]).expect(0);
     cli.secret("passphrase", "wrong\n");
     let invitation = invitation(&cli);
+
     for (lang, words) in [("de", "falsche Passphrase"), ("en", "wrong passphrase")] {
         let said = cli
             .run(&["--lang", lang, "join", &invitation, "--data-dir", &data, "--land", "DE-SH"])
@@ -154,6 +159,7 @@ fn passphrase_source_follows_the_documented_order() {
     let cli = UserCli::new();
     let file = cli.text("verbund.yaml");
     cli.secret("verbund.yaml", "passphraseSource: file:/of/the/file\n");
+
     let config = |arguments: &[&str], variable: Option<&str>| {
         let mut command =
             cli.command(&[&["-o", "json", "config"], arguments, &["--config", &file]].concat());
@@ -169,10 +175,12 @@ fn passphrase_source_follows_the_documented_order() {
             setting["source"].as_str().unwrap().to_owned(),
         )
     };
+
     assert_eq!(
         shown(&config(&["show"], None)),
         ("file:/of/the/file".to_owned(), format!("{file}:1"))
     );
+
     // For the site's keys, the file overrides the variable, which is meant for users' keys.
     let said = config(&["show"], Some("env:X"));
     assert_eq!(
@@ -181,6 +189,7 @@ fn passphrase_source_follows_the_documented_order() {
         "{}",
         said.all()
     );
+
     // The flag overrides both.
     for variable in [None, Some("env:X")] {
         let said = config(&["show", "--passphrase-source", "prompt"], variable);
@@ -191,6 +200,7 @@ fn passphrase_source_follows_the_documented_order() {
             said.all()
         );
     }
+
     // `config check` tries to read the passphrase file.
     let said = config(&["check"], None).expect(3);
     assert!(
@@ -200,6 +210,7 @@ fn passphrase_source_follows_the_documented_order() {
     );
     config(&["check", "--passphrase-source", &format!("file:{}", cli.text("passphrase"))], None)
         .expect(0);
+
     // Without the setting in the file, the variable applies.
     cli.secret("verbund.yaml", "site: nord\n");
     let said = config(&["show"], Some("env:X"));
@@ -221,10 +232,12 @@ fn configured_passphrase_source_opens_the_sites_keys() {
         "verbund.yaml",
         &format!("site: nord\ndataDir: {data}\npassphraseSource: {of_site}\n"),
     );
+
     // The environment contains the source of a user's passphrase, which is a different one.
     cli.run(&["init", "--federation", "dvc", "--config", &config]).expect(0);
     let invitation = invitation(&cli);
     let join = ["--lang", "en", "join", &invitation, "--config", &config, "--land", "DE-SH"];
+
     // The user's passphrase does not open the site's keys. As a flag, it overrides the
     // configuration.
     let of_cli = format!("file:{}", cli.text("passphrase"));
@@ -234,6 +247,7 @@ fn configured_passphrase_source_opens_the_sites_keys() {
         "{}",
         said.talk
     );
+
     // The passphrase from the configuration opens them. Only the contact does not answer.
     cli.run(&join).expect(1);
     assert!(cli.path("data/join.json").exists());
@@ -245,6 +259,7 @@ fn missing_configuration_is_reported() {
     if std::path::Path::new("/etc/verbund/verbund.yaml").exists() {
         return;
     }
+
     for (lang, words) in [("en", "no configuration found"), ("de", "keine Konfiguration gefunden")]
     {
         // Operators would put a matrix of mere defaults into a firewall request.
@@ -257,6 +272,7 @@ fn missing_configuration_is_reported() {
         let said = cli.run(&["--lang", lang, "config", "check"]).expect(4);
         assert!(said.talk.contains(words), "{}", said.all());
     }
+
     // A file or a flag is enough.
     cli.secret("verbund.yaml", "site: nord\n");
     let file = cli.text("verbund.yaml");
@@ -275,6 +291,7 @@ fn json_and_yaml_do_not_depend_on_the_language() {
         &format!("site: nord\ndataDir: {data}\nadvertise: ['nord.example:7100']\n"),
     );
     cli.run(&["init", "--federation", "dvc", "--config", &config]).expect(0);
+
     let pin = "ab".repeat(32);
     let other = format!("sued={pin}");
     let (address, of_sued) = ("127.0.0.1:7101", "sued=127.0.0.1:7201");
@@ -282,6 +299,7 @@ fn json_and_yaml_do_not_depend_on_the_language() {
         vec!["context", "add", "one", "--address", address, "--federation", &pin, "--pin", &pin];
     add.extend(["--other", of_sued, "--other-pin", &other]);
     cli.run(&add).expect(0);
+
     let reference = format!("file:{key}");
     let keys = cli.text("data/keys");
     let commands: [&[&str]; 12] = [
@@ -309,6 +327,7 @@ fn json_and_yaml_do_not_depend_on_the_language() {
         &["init", "--federation", "dvc", "--config", &config],
         &["context", "add", "one", "--replace", "--key", &reference],
     ];
+
     let mut data = 0;
     for command in commands {
         for format in ["json", "yaml"] {
@@ -320,6 +339,7 @@ fn json_and_yaml_do_not_depend_on_the_language() {
         }
     }
     assert!(data >= 16, "most commands print data: {data}");
+
     // The text output differs, so the language was in effect.
     let said = |lang| cli.run(&["--lang", lang, "keys", "list", &keys]).out;
     assert_ne!(said("de"), said("en"));
@@ -336,6 +356,7 @@ fn every_command_has_a_manual_page_in_both_languages() {
             approve.contains(r"\-\-fingerprint") && approve.contains(&format!(".SH {heading}\n")),
             "{approve}"
         );
+
         // All pages to which a page refers exist.
         let (mut below, mut seen) = (vec!["verbund.1".to_owned()], 0);
         while let Some(name) = below.pop() {
@@ -347,6 +368,7 @@ fn every_command_has_a_manual_page_in_both_languages() {
         assert_eq!(std::fs::read_dir(cli.path(lang)).unwrap().count(), seen);
         assert!(seen > 100, "{seen}");
     }
+
     let said = cli.bare(&["--lang", "de", "man", "/dev/null/man"]).expect(1);
     assert!(
         said.talk.contains("/dev/null/man") && !said.talk.contains("os error"),

@@ -13,6 +13,7 @@ fn log_format_is_upgraded_step_by_step() {
     let _running = founded_as(&cli, &nord, |genesis| Genesis { format: 1, ..genesis });
     let one =
         |arguments: &[&str]| cli.run(&[&["--lang", "en", "--context", "one"], arguments].concat());
+
     let rename = [
         "--lang",
         "en",
@@ -26,11 +27,13 @@ fn log_format_is_upgraded_step_by_step() {
     ];
     let said = cli.run(&rename).expect(1);
     assert!(said.talk.contains("verbund federation upgrade"), "{}", said.all());
+
     for format in 2..=verbund_machine::FORMAT {
         let plan = format!("Every node supports log format {format}; {} is in use", format - 1);
         assert!(one(&["upgrade", "plan"]).expect(5).out.contains(&plan));
         one(&["upgrade", "apply", "--yes"]).expect(0);
     }
+
     cli.run(&rename).expect(0);
     let in_use = format!("Log format {} is in use", verbund_machine::FORMAT);
     assert!(one(&["upgrade", "plan"]).expect(0).out.contains(&in_use));
@@ -47,14 +50,17 @@ fn proving_a_key_extends_its_validity() {
     let one = |arguments: &[&str]| {
         cli.run(&[&["--lang", "en", "--context", "one", "coordinator"], arguments].concat())
     };
+
     let said = one(&["list"]).expect(0);
     assert!(
         said.out.contains("valid") && said.out.contains("1 of 1 coordinators can decide"),
         "{}",
         said.all()
     );
+
     let said = one(&["prove"]).expect(0);
     assert!(said.out.contains("The key is valid until"), "{}", said.all());
+
     // Sites cannot appoint coordinators while enough are left.
     let said = one(&[
         "appoint",
@@ -96,6 +102,7 @@ fn founded_as(cli: &UserCli, site: &Site, change: impl FnOnce(Genesis) -> Genesi
     let (coordinator, anna) = (cli.key("coordinator", "c1"), cli.key("user", "anna"));
     let api = format!("api=127.0.0.1:{}", site.admin);
     let (data, config) = (cli.text("nord/data"), cli.text("nord.yaml"));
+
     let mut found = vec![
         "--context",
         "one",
@@ -129,6 +136,7 @@ fn founded_as(cli: &UserCli, site: &Site, change: impl FnOnce(Genesis) -> Genesi
     found.extend(["--config", &config, "--address", &peers, "--address", &api]);
     let own = format!("file:{}", cli.text("c1"));
     cli.run(&[&found[..], &["--key", &own]].concat()).expect(0);
+
     let path = cli.path("nord/data/genesis.json");
     let (genesis, id) = Genesis::from_bytes(&std::fs::read(&path).unwrap()).unwrap();
     let changed = change(genesis).to_bytes();
@@ -142,6 +150,7 @@ fn founded_as(cli: &UserCli, site: &Site, change: impl FnOnce(Genesis) -> Genesi
         )
         .unwrap();
     }
+
     let running = site.serve(cli);
     let (address, key) =
         (format!("127.0.0.1:{}", site.admin), format!("file:{}", cli.text("anna")));

@@ -74,11 +74,13 @@ fn agreed(
     config.alpn_protocols = vec![alpn.as_bytes().to_vec()];
     let mut session =
         ClientConnection::new(Arc::new(config), "verbund.invalid".try_into().unwrap()).unwrap();
+
     let mut socket = TcpStream::connect(("127.0.0.1", port))?;
     socket.set_read_timeout(Some(std::time::Duration::from_secs(30)))?;
     let mut tls = Stream::new(&mut session, &mut socket);
     tls.write_all(b"GET /livez HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")?;
     tls.read_exact(&mut [0])?;
+
     Ok(session.negotiated_key_exchange_group().unwrap().name())
 }
 

@@ -102,6 +102,7 @@ impl Vault {
         let (cli, uri) = (&self.cli, self.uri(None));
         let (peers, admin, data) = (port(), port(), cli.text("data"));
         let (at_peers, at_admin) = (format!("127.0.0.1:{peers}"), format!("127.0.0.1:{admin}"));
+
         let mut found = vec![
             "found",
             "--name",
@@ -131,6 +132,7 @@ impl Vault {
         ]);
         found.extend(["--coordinator", alice, "--data-dir", &data, "--custody", &uri]);
         self.run(&found).expect(0);
+
         let config = format!(
             "dataDir: {data}\nlisten:\n  peers: ['{at_peers}']\n  admin: ['{at_admin}']\nadvertise: ['{at_peers}']\n\
              custody: '{uri}'\nlowDiskBytes: 1MiB\nraft: {{heartbeatMs: 100, electionMinMs: 400, electionMaxMs: 800}}\n"
@@ -139,6 +141,7 @@ impl Vault {
         let yaml = cli.text("verbund.yaml");
         let serving =
             Running::start(self.command(&["serve", "--config", &yaml], "first"), &cli.path("log"));
+
         let key = self.uri(Some("alice"));
         self.run(&[
             "context",
@@ -381,6 +384,7 @@ fn wrong_pin_creates_no_keys() {
     let vault = Vault::new();
     let (uri, data) = (vault.uri(None), vault.cli.text("data"));
     vault.cli.secret("pin", "0000");
+
     for (lang, words) in [("de", "hat die PIN abgelehnt"), ("en", "rejected the PIN")] {
         let init = [
             "--lang",
@@ -399,6 +403,7 @@ fn wrong_pin_creates_no_keys() {
         assert!(said.talk.contains(words) && !said.talk.contains("0000"), "{}", said.talk);
     }
     assert!(!vault.cli.path("data/keys/root.key").exists());
+
     let said = vault
         .run(&[
             "--lang",

@@ -16,12 +16,14 @@ fn document(cli: &UserCli, name: &str, mode: &Value, labels: &Value) -> String {
         "spec": { "securityContext": context, "containers": [container] } });
     let deployment = data!({ "apiVersion": "apps/v1", "kind": "Deployment", "metadata": { "name": "web" },
         "spec": { "replicas": 1, "selector": { "matchLabels": { "app": "web" } }, "template": pod } });
+
     let amounts = data!({ "cpuMillis": 500, "memoryBytes": 536_870_912, "pods": 4 });
     let requirements = data!({ "zone": "internal", "schutzbedarf": "normal", "confidentiality": "internal",
         "stage": "production", "labels": labels, "amounts": amounts });
     let workload = data!({ "apiVersion": "verbund.de/v1", "kind": "Workload", "metadata": { "name": name }, "spec": {
         "organisation": "dataport", "requirements": requirements, "mode": mode, "stopBudget": 1000,
         "failover": "automatic", "manifests": [deployment] } });
+
     let path = cli.text(&format!("{name}.json"));
     std::fs::write(&path, workload.to_string()).unwrap();
     path
@@ -112,18 +114,21 @@ fn continues_after_an_interruption(cli: &UserCli) {
     });
     drop(interrupted);
     let note = sites_left_narrowed(cli);
+
     let said = cli.run(&drain).expect(6);
     assert!(
         said.out.contains("One copy has not moved") && said.out.contains("verbund why fixed"),
         "{}",
         said.all()
     );
+
     for (workload, at) in [("kfz", "nord-2"), ("web", "nord-2"), ("fixed", "nord-1")] {
         assert_eq!(active(cli, workload), [at], "{workload}");
     }
     let sites = &json(&cli.run(&["-o", "json", "get", "workloads", "fixed"]).expect(0))["spec"]["requirements"]
         ["sites"];
     assert!(*sites == data!([]) && !note.exists(), "the workload allows every site again: {sites}");
+
     let again = json(&cli.run(&[&["-o", "json"][..], &drain[2..]].concat()).expect(6));
     assert_eq!(
         (again["copies"].as_array().unwrap().len(), &again["copies"][0]["workload"]),
@@ -159,10 +164,12 @@ fn uncordon_brings_workloads_back(cli: &UserCli) {
         said.all()
     );
     assert_eq!((standing(cli), active(cli, "kfz")), (data!("active"), vec!["nord-2".to_owned()]));
+
     cli.run(&["cluster", "uncordon", "nord-1", "--bring-back", "--yes"]).expect(0);
     for workload in ["kfz", "web", "fixed"] {
         assert_eq!(active(cli, workload), ["nord-1"], "{workload}");
     }
+
     let said = cli
         .run(&["--lang", "en", "cluster", "uncordon", "nord-1", "--bring-back", "--yes"])
         .expect(0);

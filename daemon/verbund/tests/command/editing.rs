@@ -151,10 +151,12 @@ fn files(cli: &UserCli) {
     };
     let cluster = "{apiVersion: verbund.de/v1, kind: Cluster, metadata: {name: nord-1}, spec: {zone: internal, schutzbedarf: normal, \
                    confidentiality: internal, stage: production, price: 500}}";
+
     std::fs::create_dir(cli.path("folder")).unwrap();
     let (one, two) = (cli.text("folder/a.yaml"), cli.text("folder/b.yml"));
     std::fs::write(&one, site("DE-SH")).unwrap();
     std::fs::write(&two, cluster).unwrap();
+
     anna(cli, &["apply", "-f", &one, "-f", &two]).expect(0);
     let state = || {
         (
@@ -163,10 +165,12 @@ fn files(cli: &UserCli) {
         )
     };
     assert_eq!(state(), (json!("DE-SH"), json!(500)));
+
     std::fs::write(&one, site("DE-HH")).unwrap();
     std::fs::write(&two, cluster.replace("500", "600")).unwrap();
     anna(cli, &["apply", "-f", &cli.text("folder")]).expect(0);
     assert_eq!(state(), (json!("DE-HH"), json!(600)));
+
     // An error in the second file names that file, and the first one is not applied either.
     std::fs::write(&one, site("DE-SH")).unwrap();
     std::fs::write(&two, cluster.replace("zone", "zonne")).unwrap();

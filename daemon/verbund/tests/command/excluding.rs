@@ -10,6 +10,7 @@ fn exclusion_impact_comes_from_a_remaining_site() {
     let (nord, sued) = (Site::new(&cli, "nord"), Site::new(&cli, "sued"));
     let running = found(&cli, &nord);
     let _other = join(&cli, &sued, "DE-BY");
+
     let (at, data, key) =
         (format!("127.0.0.1:{}", sued.admin), cli.text("sued/data"), cli.text("c1"));
     let key = format!("file:{key}");
@@ -20,6 +21,7 @@ fn exclusion_impact_comes_from_a_remaining_site() {
         cli.run(&["--context", "there", "get", "sites"]);
         said.out.contains("nord")
     });
+
     // Without an answer to the question, nothing is signed.
     let exclude = [
         "--lang",
@@ -35,6 +37,7 @@ fn exclusion_impact_comes_from_a_remaining_site() {
     let itself = "the site to be excluded";
     let said = cli.run(&exclude);
     assert!(said.talk.contains("copied keys") && !said.talk.contains(itself), "{}", said.all());
+
     drop(running);
     let said = cli.run(&exclude);
     assert!(

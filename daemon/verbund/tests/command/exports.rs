@@ -12,6 +12,7 @@ use crate::cli::{UserCli, until};
 fn interrupted_export_leaves_no_file() {
     let cli = UserCli::new();
     cli.key("user", "anna");
+
     // This site accepts connections, but never answers.
     let silent = TcpListener::bind("127.0.0.1:0").unwrap();
     silent.set_nonblocking(true).unwrap();
@@ -31,9 +32,11 @@ fn interrupted_export_leaves_no_file() {
         &key,
     ];
     cli.run(&add).expect(0);
+
     std::fs::create_dir(cli.path("out")).unwrap();
     let files = || std::fs::read_dir(cli.path("out")).unwrap().count();
     let out = cli.text("out/record");
+
     for command in [["audit", "export", "--out", &out], ["backup", "create", "--out", &out]] {
         let mut export = cli.with_passphrase(&command);
         let mut export = export.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
@@ -43,6 +46,7 @@ fn interrupted_export_leaves_no_file() {
             calls.borrow_mut().extend(silent.accept());
             !calls.borrow().is_empty() || files() > 0
         });
+
         kill_process(Pid::from_child(&export), Signal::INT).unwrap();
         export.wait().unwrap();
         assert_eq!(files(), 0, "{command:?}");

@@ -342,6 +342,7 @@ fn invite_while_own_site_is_down(cli: &UserCli) {
     ];
     let said = cli.run(&invite).expect(0);
     assert!(said.talk.contains("nord"), "nord answered: {}", said.talk);
+
     let (config, address) = (cli.text("west/verbund.yaml"), format!("127.0.0.1:{}", port()));
     let join = [
         "join",
@@ -355,6 +356,7 @@ fn invite_while_own_site_is_down(cli: &UserCli) {
         &address,
     ];
     let said = cli.run(&join).expect(8);
+
     let hash = said
         .talk
         .lines()
@@ -378,16 +380,19 @@ fn audit(cli: &UserCli) {
         let word = said.talk.split("the first is ").nth(1)?;
         Some(word.split('.').next()?.to_owned())
     };
+
     cli.until(&["--context", "one", "status"], |_| {
         let said = export("1").expect(1);
         named(&said).is_some_and(|first| export(&first).code == Some(0))
     });
+
     // `audit list` reads the exported file, too. Its JSON is the same in every language.
     let list = |lang: &str, more: &[&str]| {
         let arguments =
             [&["--lang", lang, "--context", "one", "audit", "list", &out], more].concat();
         cli.run(&arguments).expect(0)
     };
+
     // The first export may end before the entry about bert. A later one contains it.
     cli.until(&["--context", "one", "status"], |_| {
         std::fs::remove_file(&out).unwrap();
@@ -397,6 +402,7 @@ fn audit(cli: &UserCli) {
     let said = list("en", &["--author", "bert"]);
     assert!(said.out.contains("gave akdb/bert the role plattformbetreiber"), "{}", said.all());
     assert!(!said.out.contains("coordinator"), "{}", said.all());
+
     let json = |lang| list(lang, &["-o", "json"]).out;
     assert_eq!(json("en"), json("de"));
     let all: serde_json::Value = serde_json::from_str(&json("en")).unwrap();
@@ -408,6 +414,7 @@ fn audit(cli: &UserCli) {
         (&created["outcome"], &created["author"]["owner"]),
         (&"accepted".into(), &"coordinator".into())
     );
+
     let index = created["index"].to_string();
     let said = cli
         .run(&[
@@ -453,9 +460,11 @@ fn reject_request(cli: &UserCli, site: &Site) {
     cli.run(&["invite", site.name, "--org", "akdb", "--out", &invitation]).expect(0);
     let join = ["--lang", "de", "join", &invitation, "--config", &config, "--land", "DE-BY"];
     let mut joining = Running::start(cli.with_passphrase(&join), &cli.path("refused.log"));
+
     let hash = request_of(cli, site.name);
     cli.run(&["--context", "one", "site", "approve", site.name, "--hash", &hash, "--yes"])
         .expect(8);
+
     let reason = "Fingerabdruck passt nicht";
     let refuse =
         ["--context", "two", "site", "refuse", site.name, "--hash", &hash, "--reason", reason];
@@ -465,9 +474,11 @@ fn reject_request(cli: &UserCli, site: &Site) {
     );
     let said = cli.run(&[&refuse[..], &["--yes", "--lang", "en"]].concat()).expect(0);
     assert!(said.talk.contains("verbund invite sued --org akdb"), "{}", said.talk);
+
     assert_eq!(joining.ended(), Some(1));
     let said = std::fs::read_to_string(cli.path("refused.log")).unwrap();
     assert!(said.contains(reason) && said.contains("endgültig abgelehnt"), "{said}");
+
     // Another `join` prints the reason again, and so does a late approval.
     assert!(cli.run(&join).expect(1).talk.contains(reason));
     let approve = [
@@ -488,6 +499,7 @@ fn reject_request(cli: &UserCli, site: &Site) {
         "{}",
         said.talk
     );
+
     assert!(
         !cli.run(&["--context", "one", "status"]).out.contains(site.name),
         "a rejected request no longer waits"

@@ -30,6 +30,7 @@ impl Answers {
             asked: asked.clone(),
             granted: granted.clone(),
         };
+
         // It ends with the test's process.
         std::thread::spawn(move || {
             let mut bytes = [0; 512];

@@ -148,10 +148,12 @@ pub fn two_sites(cli: &UserCli) -> ([Site; 2], [Running; 2]) {
 fn cluster(cli: &UserCli, sued: &Site) -> (Running, u16) {
     cli.run(&["--context", "bert", "role", "bind", "bert", "plattformbetreiber", "--org", "akdb"])
         .expect(0);
+
     let facts = "apiVersion: verbund.de/v1\nkind: Site\nmetadata: {name: sued}\nspec:\n  land: DE-BY\n  facts: {coordinates: \
                  {latitude: 48.1, longitude: 11.5}, country: DE, operator: public, fallback: true}\n";
     std::fs::write(cli.path("facts.yaml"), facts).unwrap();
     cli.run(&["--context", "bert", "apply", "-f", &cli.text("facts.yaml")]).expect(0);
+
     let (folder, agents) = (cli.text("agent"), format!("127.0.0.1:{}", sued.agents));
     let add = [
         "--context",
@@ -225,6 +227,7 @@ fn create_users(cli: &UserCli, nord: &Site, sued: &Site) {
         "dataport",
     ])
     .expect(0);
+
     for user in ["clara", "dora"] {
         let key = cli.key("user", user);
         cli.run(&["--context", "anna", "user", "create", user, "--org", "dataport", "--key", &key])
@@ -233,6 +236,7 @@ fn create_users(cli: &UserCli, nord: &Site, sued: &Site) {
     }
     cli.run(&["--context", "anna", "role", "bind", "clara", "auditor", "--org", "dataport"])
         .expect(0);
+
     nord.context(cli, "bert-at-nord", "bert");
     sued.context(cli, "anna-at-sued", "anna");
 }
@@ -323,12 +327,14 @@ fn check_server_plan(cli: &UserCli) {
         let (context, file) = (["--lang", "en", "--context", context], cli.text(file));
         cli.run(&[&context[..], &["plan", "--server", "-f", &file]].concat())
     };
+
     let said = plan("anna", "register.yaml").expect(0);
     assert!(
         said.out.contains("API server of sued-1: 0 new, 0 changed, 2 unchanged"),
         "{}",
         said.all()
     );
+
     let document = std::fs::read_to_string(cli.path("register.yaml")).unwrap();
     std::fs::write(cli.path("other.yaml"), document.replace("app: web", "app: other")).unwrap();
     let said = plan("anna", "other.yaml").expect(3);
@@ -337,12 +343,14 @@ fn check_server_plan(cli: &UserCli) {
         "{}",
         said.all()
     );
+
     // The plan for a new workload creates nothing, neither in the cluster nor in the federation.
     std::fs::write(cli.path("new.yaml"), document.replace("name: register", "name: melderegister"))
         .unwrap();
     let said = plan("anna", "new.yaml").expect(5);
     assert!(said.out.contains("API server of sued-1: 2 new"), "{}", said.all());
     cli.run(&["--context", "anna", "get", "workloads", "melderegister"]).expect(1);
+
     let said = plan("dora", "register.yaml").expect(1);
     assert!(said.talk.contains("softwarebetreiber"), "{}", said.all());
 }
@@ -352,6 +360,7 @@ fn check_permissions(cli: &UserCli) {
         let said = cli.run(&["--context", context, "logs", "register"]).expect(0);
         assert!(said.out.contains(LINE), "{context}: {}", said.all());
     }
+
     // Auditors may read the cluster's events, but not the logs of the customer's containers.
     cli.run(&["--context", "clara", "events", "register"]).expect(0);
     let said = cli.run(&["--lang", "de", "--context", "clara", "logs", "register"]).expect(1);
@@ -361,6 +370,7 @@ fn check_permissions(cli: &UserCli) {
         let said = cli.run(&["--lang", "en", "--context", "dora", noun, "register"]).expect(1);
         assert!(said.out.is_empty() && said.talk.contains("user dataport.dora"), "{}", said.all());
     }
+
     // The node of sued rejected the request, not the node that received it.
     let log = |site: &str| std::fs::read_to_string(cli.path(&format!("{site}.log"))).unwrap();
     assert!(
@@ -380,9 +390,11 @@ fn check_following(cli: &UserCli) {
         cli.with_passphrase(&["--context", "anna", "events", "register", "-w"]),
         &cli.path("watched"),
     );
+
     let first = format!("sued-1 web-1/simulated: {LINE}\n");
     let read = |path: &Path| std::fs::read_to_string(path).unwrap_or_default();
     until("the first line did not arrive", || read(&followed).contains(&first));
+
     apply(cli, 2);
     until("the line of the second pod did not arrive", || {
         read(&followed).contains(&format!("sued-1 web-2/simulated: {LINE}\n"))
@@ -390,6 +402,7 @@ fn check_following(cli: &UserCli) {
     until("the event of the second pod did not arrive", || {
         read(&cli.path("watched")).contains("Pod/web-2")
     });
+
     drop((running, watched));
     assert_eq!(read(&followed).matches(&first).count(), 1, "{}", read(&followed));
 }

@@ -113,11 +113,13 @@ fn invalid_manifests_are_rejected_by_object_and_field() {
         &deployment(twice, ""),
         &["apps/v1/Deployment web", "containers[0].env", "\"STUFE\"", "twice"],
     );
+
     scene.refused(
         "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  labels:\n    app: a\n    app: b\n",
         &["line 6", "app"],
     );
     scene.refused(&format!("{ONE}---\n{ONE}data: {{a: b}}\n"), &["ConfigMap amt/eins", "twice"]);
+
     let numbers = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: eins, annotations: {prometheus.io/port: 8080}}\ndata: {PORT: 8080, DEBUG: on}\n";
     let fields = [
         "metadata.annotations.prometheus.io/port",
@@ -127,8 +129,10 @@ fn invalid_manifests_are_rejected_by_object_and_field() {
         "quotes",
     ];
     scene.refused(numbers, &fields);
+
     let large = format!("{ONE}data: {{a: {}}}\n", "x".repeat(300_000));
     scene.refused(&large, &["the workload has 293 KiB; the limit is 256. Split it"]);
+
     // The same in German.
     let german = ["--lang", "de", "workload", "render", "-f", &scene.cli.text("amt.yaml")];
     assert!(
@@ -171,10 +175,12 @@ fn charts_render_for_a_current_kubernetes_version() {
     let template = "apiVersion: {{ if semverCompare \">=1.21-0\" .Capabilities.KubeVersion.Version }}policy/v1{{ else }}policy/v1beta1{{ end }}\n\
                     kind: PodDisruptionBudget\nmetadata: {name: web}\nspec: {maxUnavailable: 1, selector: {matchLabels: {app: web}}}\n";
     std::fs::write(chart.join("pdb.yaml"), template).unwrap();
+
     scene.render(ONE.as_bytes());
     let document = std::fs::read_to_string(scene.cli.path("amt.yaml")).unwrap();
     let document = document.replace("manifestFiles: [manifests]", "chart: {path: chart}");
     std::fs::write(scene.cli.path("amt.yaml"), document).unwrap();
+
     // By itself, this helm renders for a very old Kubernetes release, because `go install` built
     // it.
     let mut command =

@@ -61,10 +61,12 @@ fn dashboard_queries_and_example_are_valid() {
         .map(|(expr, n)| serde_json::json!({ "record": format!("q{n}"), "expr": expr }))
         .collect();
     assert!(rules.len() > 20);
+
     let cli = UserCli::new();
     let file = serde_json::json!({ "groups": [{ "name": "dashboard", "rules": rules }] });
     std::fs::write(cli.path("rules.yaml"), file.to_string()).unwrap();
     promtool(&["check", "rules", &cli.text("rules.yaml")]);
+
     for name in ["deploy/docs/de/ueberwachung.md", "deploy/docs/en/monitoring.md"] {
         let manual = text(name);
         let begun = manual.lines().skip_while(|line| line.trim() != "# prometheus.yml");

@@ -37,10 +37,12 @@ async fn federation(named: &Named, ports: [u16; 3]) -> Federation {
     let extra = |site: usize| {
         format!("listen.names: ['127.0.0.1:{}']\nnames: {{keyFiles: [{key:?}]}}", ports[site])
     };
+
     let mut federation = Federation::found(Settings::default(), None).await.unwrap();
     federation.sites[0].terminate().unwrap();
     federation.configure(0, &extra(0)).unwrap();
     federation.start(0).await.unwrap();
+
     for _ in 1..ports.len() {
         let site = federation.invite().unwrap();
         federation.configure(site, &extra(site)).unwrap();
@@ -49,12 +51,14 @@ async fn federation(named: &Named, ports: [u16; 3]) -> Federation {
     federation.settle().await.unwrap();
     federation.switch_all_on().unwrap();
     federation.simulate_clusters().await.unwrap();
+
     for site in 0..ports.len() {
         let spec =
             json!({ "addresses": { NETWORK: [ingress(site)], "internet": ["203.0.113.99"] } });
         let document = document("ClusterAddresses", &federation.sites[site].clusters[0].name, spec);
         federation.apply(site, "addresses", &document).unwrap();
     }
+
     apply_zone(&federation, "dvc.example", "servers", json!({ "ns.dvc.example": ["127.0.0.1"] }));
     apply_zone(
         &federation,

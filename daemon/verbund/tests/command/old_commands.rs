@@ -79,6 +79,7 @@ fn member_commands_keep_their_output() {
     ["bob", "dave"].iter().for_each(|name| old.key(Coordinator, name));
     let [api, _] = found(&old);
     let _nord = serve(&old, &api);
+
     old.tell(
         "alice",
         "coordinator name Leitstelle --organisation dataport --contact 0511
@@ -97,6 +98,7 @@ fn member_commands_keep_their_output() {
          task set bsi --summary Notify --due 3d --organisation dataport
          task set tls-alt --summary Mend --due 2099-03-31 --organisation dataport",
     );
+
     old.file("report.md", "TLS 1.0\n");
     old.file("policy.yaml", "text: x\n");
     old.file("evidence.yaml", EVIDENCE);
@@ -115,6 +117,7 @@ fn member_commands_keep_their_output() {
          finding delete old --yes",
     );
     old.text("", "finding open tls-alt --data-dir nord");
+
     old.tell(
         "alice",
         "evidence reject c5-nord --reason building --yes
@@ -128,6 +131,7 @@ fn member_commands_keep_their_output() {
          invite sued --org akdb --out second.invitation
          proposal set-coordinators --threshold 2 --coordinator alice.pub --coordinator bob.pub --yes",
     );
+
     old.text("alice", "invite west --org akdb --contact 127.0.0.1:1");
     let west = old.name("invitations", "/spec/site", "west");
     old.tell("alice", &format!("invitation revoke {west}"));
@@ -136,6 +140,7 @@ fn member_commands_keep_their_output() {
     }
     decide(&old);
     replace_root(&old);
+
     old.read(
         "anna",
         "org list
@@ -159,6 +164,7 @@ fn member_commands_keep_their_output() {
          crypto show
          get organisations akdb",
     );
+
     // Its table is the one that may change: today it shows all details.
     old.tell("anna", "describe sites nord");
     old.list(
@@ -168,8 +174,10 @@ fn member_commands_keep_their_output() {
     );
     old.watch("anna", "watch organisations --from 1");
     old.watch("anna", "get organisations --watch");
+
     join(&old);
     part(&old);
+
     let key = old.name("keys", "/spec/owner/user/user", "carl");
     old.tell(
         "anna",
@@ -256,6 +264,7 @@ fn part(old: &Transcript) {
     );
     old.tell("anna", "site update nord --land DE-HH");
     old.tell("bert", "site leave sued --no-wait --yes");
+
     // Without sealing keys, an exclusion stays out of the log, as in the first release. The
     // recording binary needs none.
     old.run("bob", "", "coordinator sealing-key");
@@ -265,8 +274,10 @@ fn part(old: &Transcript) {
     old.tell("bob", "directive submit akdb.json --site nord --wait 1s");
     old.read("anna", "directive list\ndirective show 1");
     old.list("anna", "directives");
+
     old.tell("alice", "task set later --summary Later --due 3d --directive 1");
     old.tell("fred", "org leave lgln --no-wait --yes");
+
     old.wait("anna", "audit list", |list| {
         list["items"].as_array().unwrap().iter().any(|one| one["kind"] == "recordDirective")
     });
@@ -280,6 +291,7 @@ fn key_and_audit_commands_keep_their_output() {
     let [api, agents] = found(&old);
     age(&old);
     let _nord = serve(&old, &api);
+
     desk(&old);
     old.tell(
         "anna",
@@ -291,6 +303,7 @@ fn key_and_audit_commands_keep_their_output() {
              coordinator appoint new --threshold 1 --coordinator bob.pub --out first.json"
         ),
     );
+
     old.tell("", "coordinator appoint sign first.json --data-dir nord --yes");
     let submitted = old.tell("anna", "coordinator appoint submit first.json");
     let first = submitted["appointment"].as_str().unwrap();
@@ -298,6 +311,7 @@ fn key_and_audit_commands_keep_their_output() {
     old.list("anna", "appointments");
     old.tell("anna", &format!("coordinator appoint withdraw {first} --site nord"));
     old.tell("alice", &format!("coordinator appoint object {first}"));
+
     certify(&old);
     keep(&old);
     old.end();
@@ -341,6 +355,7 @@ fn desk(old: &Transcript) {
          context add other --address 127.0.0.1:1 --data-dir nord --key keys/user
          context add other --replace --other sued=127.0.0.1:2",
     );
+
     old.tell("", "config show --config nord.yaml");
     old.read(
         "",
@@ -353,6 +368,7 @@ fn desk(old: &Transcript) {
     );
     old.exits("", "context use anna\ncontext remove other --yes");
     old.exits("anna", "context certificate --out reader.pem");
+
     // The results depend on the machine.
     for command in
         ["check --config nord.yaml", "check --pre --config nord.yaml --address 127.0.0.1:1"]
@@ -379,6 +395,7 @@ fn certify(old: &Transcript) {
     let is_users = |one: &&Value| one["name"].as_str().unwrap().contains("/user/");
     let serial =
         issued.as_array().unwrap().iter().rfind(is_users).unwrap()["serial"].as_str().unwrap();
+
     old.tell(
         "anna",
         &format!(
@@ -387,11 +404,13 @@ fn certify(old: &Transcript) {
              keys rotate root withdraw --data-dir nord --yes"
         ),
     );
+
     std::fs::create_dir(old.cli.path("safe")).unwrap();
     let copied =
         Command::new("cp").args(["-a", &old.cli.text("nord/keys"), &old.cli.text("safe")]).status();
     assert!(copied.unwrap().success());
     std::fs::remove_file(old.cli.path("nord/keys/root.key")).unwrap();
+
     old.tell(
         "anna",
         "keys rotate ca renew --request ca.csr --data-dir nord
@@ -423,6 +442,7 @@ fn keep(old: &Transcript) {
          recover draw --reason lost --yes
          network check --config nord.yaml",
     );
+
     old.tell(
         "",
         "audit verify audit
@@ -431,6 +451,7 @@ fn keep(old: &Transcript) {
          backup restore backup --data-dir restored --ca-dir nord --found
          recover report --data-dir nord",
     );
+
     old.read("anna", "audit list --author anna");
     old.sheet("anna", "audit list --author anna --csv -");
     assert!(old.first_line("anna", "", "ui --no-browser").starts_with("http://"));
@@ -483,6 +504,7 @@ fn workload_commands_keep_their_output() {
     old.key(User, "bert");
     let [api, agents_at_nord] = found(&old);
     let _nord = serve(&old, &api);
+
     old.tell(
         "alice",
         // On a busy machine, a site answers late and must not count as lost.
@@ -490,6 +512,7 @@ fn workload_commands_keep_their_output() {
          org create akdb --display-name AKDB --role plattformbetreiber --role softwarebetreiber \
          --role cloud-service-kunde --administrator bert --administrator-key bert.pub",
     );
+
     old.exits("alice", "invite sued --org akdb --out sued.invitation");
     let [_, agents_at_sued] = site(&old, "sued");
     let join =
@@ -500,6 +523,7 @@ fn workload_commands_keep_their_output() {
     old.exits("", join);
     let _sued = start(&old, "serve --config sued.yaml", "sued.log");
     old.wait("bert", "get sites", |sites| sites["items"].is_array());
+
     old.tell(
         "bert",
         "role bind bert plattformbetreiber --org akdb
@@ -511,6 +535,7 @@ fn workload_commands_keep_their_output() {
         "role bind anna softwarebetreiber --org dataport
          role bind anna cloud-service-anbieter --org dataport",
     );
+
     let add = |context, name, agents, facts| {
         old.tell(
             context,
@@ -532,6 +557,7 @@ fn workload_commands_keep_their_output() {
             "--site sued --coordinates 48.1,11.5 --fallback --label a=b",
         ),
     ];
+
     old.wait("anna", "list clusters", |clusters| {
         clusters["items"]
             .as_array()
@@ -539,6 +565,7 @@ fn workload_commands_keep_their_output() {
             .iter()
             .all(|cluster| cluster["status"]["observation"]["ready"] == true)
     });
+
     place(&old);
     look(&old);
     shift(&old);
@@ -556,6 +583,7 @@ fn place(old: &Transcript) {
             })
         });
     };
+
     old.file("kfz.yaml", KFZ);
     old.file("others.yaml", OTHERS);
     old.file(
@@ -567,8 +595,10 @@ fn place(old: &Transcript) {
     old.file("pw", "secret");
     old.file("db.env", "USER=kfz\n");
     old.text("", "workload render -f kfz.yaml");
+
     old.tell("bert", "apply -f amt.yaml\nconsent give amt --customer akdb --site sued");
     copies("amt", 1);
+
     old.tell("bert", "cluster cordon sued-1");
     old.tell(
         "anna",
@@ -579,6 +609,7 @@ fn place(old: &Transcript) {
     );
     copies("kfz", 1);
     old.tell("bert", "cluster uncordon sued-1");
+
     old.file(
         "kfz.yaml",
         &KFZ.replace("  stopBudget", "  standby: {distance: georedundant}\n  stopBudget"),
@@ -597,6 +628,7 @@ fn look(old: &Transcript) {
          exception request near --workload kfz --reason near --expires 3d",
     );
     old.tell("alice", "exception approve near --yes");
+
     old.read(
         "anna",
         "workload list
@@ -615,6 +647,7 @@ fn look(old: &Transcript) {
          capacity",
     );
     old.list("anna", "catalogue workloads placements leases licence-vetoes secrets");
+
     old.tell(
         "anna",
         "plan -f kfz.yaml --server
@@ -635,6 +668,7 @@ fn shift(old: &Transcript) {
          relocate amt --to nord-1 --yes
          workload clear amt --cluster sued-1 --yes",
     );
+
     old.tell(
         "anna",
         "relocate kfz --to sued-1 --yes
@@ -650,6 +684,7 @@ fn shift(old: &Transcript) {
          secret set old --workload kfz --from-file password=pw --yes
          secret delete old --workload kfz --yes",
     );
+
     old.exits("anna", "cluster enrol nord-1 --agent-dir other");
     old.tell("alice", "exception end near --reason over --yes");
     old.tell("bert", "consent withdraw amt --yes");

@@ -113,6 +113,7 @@ impl Newcomer {
     fn type_in(&mut self, words: &[String], number: usize) {
         let verbs = ["serve", "join", "invite", "approve", "agent"];
         let verb = words.iter().skip(1).find(|word| verbs.contains(&word.as_str()));
+
         match verb.map(String::as_str) {
             Some("serve") => {
                 if let Some((mut joined, log)) = self.joining.take() {

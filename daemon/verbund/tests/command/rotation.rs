@@ -22,6 +22,7 @@ fn phases(cli: &UserCli) -> Vec<(String, String)> {
         "-o",
         "json",
     ]);
+
     let all = json(&said.expect(0));
     let one = |ca: &serde_json::Value| {
         (ca["phase"].as_str().unwrap().to_owned(), ca["key"].as_str().unwrap().to_owned())

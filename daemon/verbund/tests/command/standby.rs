@@ -116,6 +116,7 @@ fn names(scene: &Scene) {
         let spec = json!({ "organisations": [organisation], "network": "ndb", "servers": { "ns.example": [] } });
         scene.apply("one", "Zone", "dvc.example", &spec).expect(0)
     };
+
     zone("dataport");
     assert!(zone("dataport").out.contains("unchanged"));
     let listed = scene.run("anna", "get zones").expect(0).out;
@@ -123,12 +124,14 @@ fn names(scene: &Scene) {
         ["dvc.example", "dataport", "ndb", "ns.example"].iter().all(|part| listed.contains(part)),
         "{listed}"
     );
+
     let mut spec = workload(&[]);
     spec["names"] = json!([{ "host": "fach.dvc.example" }]);
     apply(scene, &spec);
     scene.run("bert", "update cluster sued-1 --address internet=192.0.2.2").expect(0);
     scene.check(4, "name", "gap", "no address in the network ndb");
     assert!(scene.warning().unwrap().contains("fach.dvc.example"));
+
     let addresses = || {
         scene
             .apply(
@@ -144,14 +147,17 @@ fn names(scene: &Scene) {
     scene.check(0, "name", "unchecked", "no active copy has an address");
     assert!(scene.run("anna", "get cluster-addresses").out.contains("ndb=10.0.0.2"));
     assert_eq!(scene.warning(), None);
+
     scene.run("bert", "delete cluster-addresses sued-1 --yes").expect(0);
     scene.check(4, "name", "gap", "");
     addresses();
+
     zone("akdb");
     scene.check(4, "name", "gap", "does not list dataport");
     scene.run("one", "delete zone dvc.example --yes").expect(0);
     scene.check(4, "name", "gap", "not in a zone");
     zone("dataport");
+
     assert!(
         scene
             .run("one", "audit list")
@@ -167,10 +173,12 @@ fn name_servers(scene: &Scene) {
     let updates = json!({ "server": named.address(), "keyName": "verbund" });
     let zone = json!({ "organisations": ["dataport"], "network": "ndb", "updates": updates });
     scene.apply("one", "Zone", "amt.example", &zone).expect(0);
+
     let mut spec = workload(&[]);
     spec["names"] = json!([{ "host": "fach.amt.example" }]);
     apply(scene, &spec);
     scene.run("anna", "update cluster nord-1 --address ndb=10.0.0.1").expect(0);
+
     scene.check(
         4,
         "name",
@@ -178,8 +186,10 @@ fn name_servers(scene: &Scene) {
         "answers without an address instead of 10.0.0.1. Check that a site has the zone's key",
     );
     assert_eq!(scene.warning(), None, "status asks no name server");
+
     named.edit("update add fach.amt.example 2 A 10.0.0.1");
     scene.check(4, "name", "gap", "no site has written it");
+
     drop(named);
     scene.check(4, "name", "unknown", "no name server answers this machine");
     apply(scene, &workload(&[]));

@@ -12,6 +12,7 @@ pub fn federation(cli: &UserCli) -> (Site, Running) {
     let (coordinator, anna) = (cli.key("coordinator", "c1"), cli.key("user", "anna"));
     let nord = Site::new(cli, "nord");
     let (peers, data) = (format!("127.0.0.1:{}", nord.peers), cli.text("nord/data"));
+
     let mut found = vec![
         "found",
         "--name",
@@ -44,12 +45,14 @@ pub fn federation(cli: &UserCli) -> (Site, Running) {
     ]);
     found.extend(["--coordinator", &coordinator, "--data-dir", &data]);
     cli.run(&found).expect(0);
+
     let running = nord.serve(cli);
     nord.context(cli, "anna", "anna");
     cli.until(&["status"], |said| matches!(said.code, Some(0 | 4)));
     for role in ["plattformbetreiber", "softwarebetreiber"] {
         cli.run(&["role", "bind", "anna", role, "--org", "dataport"]).expect(0);
     }
+
     let facts = "apiVersion: verbund.de/v1\nkind: Site\nmetadata: {name: nord}\nspec:\n  facts: {coordinates: \
                  {latitude: 54.3, longitude: 10.1}, country: DE, operator: public, fallback: true}\n";
     std::fs::write(cli.path("facts.yaml"), facts).unwrap();

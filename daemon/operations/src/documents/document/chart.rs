@@ -55,6 +55,7 @@ impl Chart {
     ) -> Result<Vec<(Value, Volatile)>, String> {
         let source = self.source(directory)?;
         let helm = Helm::find()?;
+
         // The copy ensures that the digest covers what is rendered, even if somebody changes the
         // chart meanwhile.
         let desk =
@@ -62,14 +63,17 @@ impl Chart {
         let copied = copy::into(&source, desk.path())?;
         let chart = copied.path.as_os_str();
         let word = OsStr::new;
+
         let about = helm.run(desk.path(), &[word("show"), word("chart"), chart])?;
         let about =
             apply::parse(&self.path, &about).map_err(|error| error.to_string())?.into_iter().next();
         let about: Option<About> = about.and_then(|about| serde_json::from_value(about).ok());
         let about = about.ok_or_else(|| t!("chart-form", path = self.path.as_str()))?;
+
         let values = desk.path().join("values.json");
         std::fs::write(&values, json!(self.values).to_string())
             .map_err(|error| t!("chart-desk", reason = error.to_string()))?;
+
         let mut arguments =
             vec![word("template"), word(workload), chart, word("--namespace"), word(workload)];
         arguments.extend([
@@ -84,6 +88,7 @@ impl Chart {
         arguments.extend([word("--kube-version"), word(&version)]);
         let apis = version::api_versions(wanted, clusters);
         arguments.extend(apis.iter().flat_map(|api| [word("--api-versions"), word(api)]));
+
         let rendered = || {
             let text = helm.run(desk.path(), &arguments)?;
             apply::parse(&self.path, &text).map_err(|error| error.to_string())
@@ -122,12 +127,14 @@ fn finished(mut objects: Vec<Value>, label: &str, digest: &str) -> Result<Vec<Va
     if objects.is_empty() {
         return Err(t!("chart-empty", chart = label));
     }
+
     for object in &mut objects {
         let text = |field: &Value| field.as_str().unwrap_or_default().to_owned();
         let shown = format!("{} {}", text(&object["kind"]), text(&object["metadata"]["name"]));
         let Some(metadata) = object.get_mut("metadata").and_then(Value::as_object_mut) else {
             return Err(t!("chart-object", chart = label));
         };
+
         let annotations = metadata.entry("annotations").or_insert(Value::Null);
         if annotations.is_null() {
             *annotations = json!({});
@@ -138,6 +145,7 @@ fn finished(mut objects: Vec<Value>, label: &str, digest: &str) -> Result<Vec<Va
         if let Some(hook) = annotations.get(HOOK) {
             return Err(t!("chart-hook", object = shown, hook = text(hook)));
         }
+
         annotations.insert(NAME.to_owned(), json!(label));
         annotations.insert(DIGEST.to_owned(), json!(digest));
     }

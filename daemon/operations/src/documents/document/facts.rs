@@ -8,9 +8,11 @@ use verbund_texts::t;
 /// either.
 pub fn in_millionths(mut facts: Value) -> Result<Value, String> {
     let (mut whole_degrees, mut millionths) = (None, false);
+
     for (name, most) in [("latitude", 90_i64), ("longitude", 180)] {
         let Some(value) = facts.pointer_mut(&format!("/coordinates/{name}")) else { continue };
         let field = format!("spec.facts.coordinates.{name}");
+
         if let Some(whole) = value.as_i64() {
             if whole.abs() > most * 1_000_000 {
                 return Err(t!(
@@ -30,6 +32,7 @@ pub fn in_millionths(mut facts: Value) -> Result<Value, String> {
             *value = json!(whole * 1_000_000);
             continue;
         }
+
         #[allow(clippy::cast_precision_loss, reason = "90 and 180")]
         let degrees =
             value.as_f64().filter(|degrees| degrees.abs() <= most as f64).ok_or_else(|| {
@@ -48,6 +51,7 @@ pub fn in_millionths(mut facts: Value) -> Result<Value, String> {
         let in_millionths = (degrees * 1_000_000.0).round() as i64;
         *value = json!(in_millionths);
     }
+
     match whole_degrees {
         Some((field, found)) if millionths => {
             Err(t!("document-degrees-or-millionths", field = field, found = found))

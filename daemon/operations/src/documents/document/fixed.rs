@@ -91,15 +91,18 @@ mod tests {
         };
         let there = json!({ "displayName": "Dataport", "roles": ["koordinierungsstelle", "plattformbetreiber"], "parent": null });
         let of = |roles: Value| stated(&[document(roles)])[0].differences(&there);
+
         assert!(
             of(json!(["plattformbetreiber", "koordinierungsstelle"])).is_empty(),
             "the order of roles has no meaning"
         );
+
         let told = of(json!(["plattformbetreiber", "softwarebetreiber"]));
         assert!(
             told.len() == 1 && told[0].contains("spec.roles") && told[0].contains("dataport"),
             "{told:?}"
         );
+
         assert!(
             stated(&[json!({ "kind": "Policy", "metadata": { "name": "p" }, "spec": {} })])
                 .is_empty()

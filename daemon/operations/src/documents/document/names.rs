@@ -48,6 +48,7 @@ impl Walk<'_> {
             .collect();
         // The schema of a map has a pattern for its keys. The parser checks those.
         let of_map = schema["patternProperties"].as_object().and_then(|all| all.values().next());
+
         let mut meant = Vec::new();
         for (name, value) in fields {
             let field = below(path, &name.escape_debug().to_string());
@@ -69,6 +70,7 @@ impl Walk<'_> {
                 inner => self.value(&field, inner, value),
             }
         }
+
         let required =
             schema["required"].as_array().into_iter().flatten().filter_map(Value::as_str);
         let missing = required

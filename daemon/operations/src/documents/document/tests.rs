@@ -27,11 +27,13 @@ fn workload_reads_manifests_from_files() {
     spec["manifestFiles"] = json!(["all.yaml"]);
     spec["manifests"] =
         json!([{ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "c" } }]);
+
     let workload = workload("kfz", spec.clone(), origin(directory.path())).unwrap().workload;
     let kinds: Vec<_> =
         workload.spec.manifests.iter().map(|m| m.to_value()["kind"].clone()).collect();
     assert_eq!(kinds, ["Secret", "Service", "ConfigMap"]);
     assert_eq!(shown(&workload)["organisation"], "dataport");
+
     for (files, part) in
         [(json!(["none.yaml"]), "spec.manifestFiles[0]"), (json!("all.yaml"), "spec.manifestFiles")]
     {
@@ -58,6 +60,7 @@ fn errors_name_the_field() {
         change(&mut spec);
         workload("kfz", spec, origin(Path::new("."))).unwrap_err()
     };
+
     for (error, parts) in [
         (
             of(|s| s["requirements"]["zone"] = json!("outer")),
@@ -122,6 +125,7 @@ fn site_coordinates_can_be_in_degrees() {
 #[test]
 fn reads_evidence_vetoes_consents_and_clusters() {
     let of = |kind, name: &str, spec: Value| requested(kind, name, &spec, origin(Path::new(".")));
+
     let evidence = json!({ "subject": { "site": "nord" }, "kind": "c5", "issuer": "BSI", "document": "ab".repeat(32),
         "validUntil": "2027-01-01T00:00:00Z" });
     let found = of(Kind::Evidence, "nord-c5", evidence.clone()).unwrap();
@@ -131,12 +135,15 @@ fn reads_evidence_vetoes_consents_and_clusters() {
     let mut soon = evidence;
     soon["validUntil"] = json!("soon");
     assert!(of(Kind::Evidence, "nord-c5", soon).unwrap_err().contains("spec.validUntil"));
+
     let veto = json!({ "site": "nord", "workload": "kfz", "reason": "licence" });
     assert!(of(Kind::LicenceVeto, "nord.kfz", veto.clone()).is_ok());
     assert!(of(Kind::LicenceVeto, "sued.kfz", veto).is_err());
+
     let consent = json!({ "customer": "stadt", "workload": "kfz", "sites": ["nord"] });
     assert!(of(Kind::Consent, "kfz", consent.clone()).is_ok());
     assert!(of(Kind::Consent, "other", consent).is_err());
+
     let cluster = json!({ "site": "nord", "zone": "internal", "schutzbedarf": "normal", "confidentiality": "internal", "stage": "test" });
     assert!(matches!(
         of(Kind::Cluster, "nord-a", cluster),
@@ -157,6 +164,7 @@ fn reads_maintenance_windows_and_freezes() {
         Ok(other) => panic!("{other:?}"),
         Err(error) => Err(error),
     };
+
     // Other fields that `get` prints may be there, too.
     let found = commands(
         Kind::Organisation,
@@ -170,12 +178,14 @@ fn reads_maintenance_windows_and_freezes() {
         matches!(&found[..], [Command::UpdateSite { .. }, Command::SetSiteMaintenance { .. }]),
         "{found:?}"
     );
+
     let mut spec = spec();
     spec["maintenance"] = said.clone();
     assert_eq!(
         json!(workload("kfz", spec, origin(Path::new("."))).unwrap().workload.spec.maintenance),
         said
     );
+
     for (wrong, part) in [
         (json!({ "windows": [{ "days": ["sat"], "from": "25:00", "to": "04:00" }] }), "25:00"),
         (
@@ -191,6 +201,7 @@ fn reads_maintenance_windows_and_freezes() {
         let error = commands(Kind::Site, json!({ "maintenance": wrong })).unwrap_err();
         assert!(error.contains("spec.maintenance") && error.contains(part), "{error}");
     }
+
     assert!(
         commands(Kind::Organisation, json!({ "displayName": "Nord" }))
             .unwrap_err()
@@ -223,6 +234,7 @@ fn reads_tasks_and_names_wrong_fields() {
         spec[field] = value;
         requested(Kind::Task, name, &spec, origin(Path::new(".")))
     };
+
     // As `get` prints it.
     let Ok(Some(RequestedChange::Commands(commands))) = read("bsi", "done", Value::Null) else {
         panic!()
@@ -231,6 +243,7 @@ fn reads_tasks_and_names_wrong_fields() {
         panic!("{commands:?}")
     };
     assert_eq!((task.name.as_str(), task.due), ("bsi", 32_472_144_000_000));
+
     for (name, field, value, part) in [
         ("bsi", "due", json!("soon"), "spec.due"),
         ("bsi", "summary", json!(7), "spec.summary"),

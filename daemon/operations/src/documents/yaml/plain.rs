@@ -105,10 +105,12 @@ fn resolved(text: &str) -> Option<Value> {
         }
         _ => {}
     }
+
     let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
     if matches!(unsigned, ".inf" | ".Inf" | ".INF") || matches!(text, ".nan" | ".NaN" | ".NAN") {
         return None;
     }
+
     let number = match text.bytes().next() {
         Some(b'0'..=b'9' | b'+' | b'-') => {
             let bare = text.replace('_', "");
@@ -134,6 +136,7 @@ fn whole(text: &str) -> Option<Number> {
         [b'0', _, ..] => (8, &digits[1..]),
         _ => (10, digits),
     };
+
     // The parser would accept a second sign.
     let digits = Some(digits).filter(|digits| digits.bytes().all(|b| b.is_ascii_alphanumeric()))?;
     if negative {

@@ -72,6 +72,7 @@ fn manifests_are_read_as_kubectl_reads_them() {
             "{text}"
         );
     }
+
     for (text, wanted) in [
         ("{0755: a}", json!({ "493": "a" })),
         ("{on: a}", json!({ "true": "a" })),
@@ -91,6 +92,7 @@ fn manifests_are_read_as_kubectl_reads_them() {
     ] {
         assert_eq!(one(&format!("apiVersion: v1\na: {text}"))["a"], wanted, "{text}");
     }
+
     assert_eq!(one(r#"{"apiVersion": "v1", "b": [1e2, 0.5]}"#)["b"].to_string(), "[100,0.5]");
 }
 
@@ -121,6 +123,7 @@ fn unquoted_codes_stay_text_in_the_catalogue() {
         ("2026-12-18", json!("2026-12-18"), json!("2026-12-18"), json!("2026-12-18")),
     ] {
         let found = ours(text);
+
         assert_eq!(found["field"], field, "{text}");
         assert_eq!(found["document"]["x"], typed, "{text}");
         assert_eq!(found["manifests"][0]["x"], kubernetes, "{text}");
@@ -160,6 +163,7 @@ fn catalogue_values_match_earlier_releases() {
         let before: Value = serde_saphyr::from_str(text).unwrap();
         assert_eq!(ours(text)["document"]["x"], before, "{text}");
     }
+
     for code in ["01067", "0431.12345", "-007", "+4943112345", "0e1234", "123456789012345678901234"]
     {
         assert_eq!(ours(code)["document"]["x"], json!(code), "{code}");
@@ -187,9 +191,11 @@ fn reads_yaml_json_and_lists() {
         })
         .collect::<Vec<_>>()
     };
+
     let map = |name: &str| format!("apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: {name}}}\n");
     let (one, two) = (map("eins"), map("zwei"));
     let json = r#"{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"eins"}}"#;
+
     for text in [
         format!("{one}---\n{two}"),
         format!("---\n{one}---\n---\n# nothing\n---\n{two}"),
@@ -203,6 +209,7 @@ fn reads_yaml_json_and_lists() {
     ] {
         assert_eq!(names(&text), ["ConfigMap eins", "ConfigMap zwei"], "{text}");
     }
+
     // Text that only looks like JSON is YAML, and a byte order mark within a text belongs to it.
     assert_eq!(names("{apiVersion: v1, kind: A, metadata: {name: b}}"), ["A b"]);
     assert_eq!(super::documents("a: \"x\u{feff}\"\n").unwrap()[0]["a"], "x\u{feff}");
@@ -212,6 +219,7 @@ fn reads_yaml_json_and_lists() {
 #[test]
 fn errors_name_the_line() {
     let deep = format!("{}1{}", "[".repeat(150), "]".repeat(150));
+
     for (text, parts) in [
         ("a: 1\nlabels:\n  app: a\n  app: b\n", &["line 4", "app"][..]),
         ("{\"a\": 1,\n \"a\": 2}", &["line 2", "a"]),

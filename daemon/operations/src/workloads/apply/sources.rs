@@ -113,11 +113,13 @@ fn collect(folder: &Path, recursive: bool, all: &mut Vec<PathBuf>) -> Result<(),
         let path = folder.display().to_string();
         Failure::new(t!("file-unreadable", path = path, reason = verbund_errors::io(&error)))
     };
+
     let entries = fs::read_dir(folder)
         .and_then(Iterator::collect::<Result<Vec<_>, _>>)
         .map_err(unreadable)?;
     let mut paths: Vec<PathBuf> = entries.into_iter().map(|entry| entry.path()).collect();
     paths.sort();
+
     for path in paths {
         if path.is_dir() {
             // A chart's files are templates and values, not documents.

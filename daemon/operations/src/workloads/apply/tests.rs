@@ -43,6 +43,7 @@ fn reads_multiple_documents_and_json_lists() {
 fn error_names_every_invalid_document() {
     let bad = ENTRY.replace("geodaten", "Geo!").replace("dataport", "x");
     let foreign = ENTRY.replace("verbund.de/v1", "v1");
+
     let Err(error) = read(&format!("{ENTRY}---\n{bad}---\n{foreign}---\n{ENTRY}")) else {
         panic!()
     };
@@ -50,6 +51,7 @@ fn error_names_every_invalid_document() {
     for part in ["2 (Geo!)", "3 (geodaten)", "4 (geodaten)"] {
         assert!(text.contains(part), "{part}: {text}");
     }
+
     for bad in [
         "",
         "a: [",
@@ -89,6 +91,7 @@ fn only_missing_changes_are_sent() {
         "spec": { "organisation": "dataport", "land": "DE-SH", "facts": facts, "maintenance": { "windows": [], "freezes": [] } },
         "status": null });
     let now: Resource = serde_json::from_value(there.clone()).unwrap();
+
     let sent = |field: &str, value: Value| {
         let mut document = there.clone();
         *document.pointer_mut(field).unwrap() = value;
@@ -98,6 +101,7 @@ fn only_missing_changes_are_sent() {
         remove_unchanged(&mut commands, &one.requested, &now);
         commands
     };
+
     assert!(sent("/spec/land", json!("DE-SH")).is_empty());
     assert!(matches!(&sent("/spec/land", json!("DE-HH"))[..], [Command::UpdateSite { .. }]));
     assert!(matches!(

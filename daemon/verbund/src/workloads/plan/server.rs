@@ -21,6 +21,7 @@ pub fn lines(all: &[Tried], paint: Paint) -> Vec<String> {
             lines.push(paint.paint(Tone::Warning, &text));
             continue;
         }
+
         let objects = found.as_deref().unwrap_or_default();
         let count = |is: fn(&TryOutcome) -> bool| {
             objects.iter().filter(|object| is(&object.outcome)).count()
@@ -32,6 +33,7 @@ pub fn lines(all: &[Tried], paint: Paint) -> Vec<String> {
             changed = count(|outcome| *outcome == TryOutcome::Changed),
             unchanged = count(|outcome| *outcome == TryOutcome::Unchanged)
         ));
+
         for TriedObject { object, outcome, warnings } in objects {
             match outcome {
                 TryOutcome::Refused { reason } => {

@@ -19,6 +19,7 @@ impl Load {
     pub fn start(cli: &Arc<UserCli>, sites: &[(&'static str, &'static str)]) -> Self {
         let (stop, written) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicUsize::new(0)));
         let failed = Arc::new(Mutex::new(Vec::new()));
+
         let threads = sites.iter().map(|(context, site)| {
             let (cli, stop, written, failed) =
                 (cli.clone(), stop.clone(), written.clone(), failed.clone());
@@ -37,6 +38,7 @@ impl Load {
                 }
             })
         });
+
         let threads = threads.collect();
         Self { stop, written, failed, threads }
     }

@@ -62,6 +62,7 @@ pub fn found(cli: &UserCli, first: &Site) -> Running {
     let (peers, api) =
         (format!("127.0.0.1:{}", first.peers), format!("api=127.0.0.1:{}", first.admin));
     let data = cli.text(&format!("{}/data", first.name));
+
     let mut found = vec![
         "found",
         "--timings",
@@ -88,12 +89,14 @@ pub fn found(cli: &UserCli, first: &Site) -> Running {
     found.extend(["--coordinator", &coordinator, "--data-dir", &data]);
     let own = format!("file:{}", cli.text("c1"));
     cli.run(&[&found[..], &["--context", "one", "--key", &own]].concat()).expect(0);
+
     let running = first.serve(cli);
     let (address, key) =
         (format!("127.0.0.1:{}", first.admin), format!("file:{}", cli.text("anna")));
     cli.run(&["context", "add", "anna", "--address", &address, "--data-dir", &data, "--key", &key])
         .expect(0);
     cli.until(&["--context", "one", "status"], |said| matches!(said.code, Some(0 | 4)));
+
     let bind =
         ["--context", "anna", "role", "bind", "anna", "plattformbetreiber", "--org", "dataport"];
     cli.run(&bind).expect(0);
@@ -116,6 +119,7 @@ pub fn join(cli: &UserCli, site: &Site, land: &str) -> Running {
         &key,
     ]);
     cli.run(&create).expect(0);
+
     let (invitation, config) =
         (cli.text(&format!("{}.inv", site.name)), cli.text(&format!("{}.yaml", site.name)));
     cli.run(&[
@@ -129,6 +133,7 @@ pub fn join(cli: &UserCli, site: &Site, land: &str) -> Running {
         &invitation,
     ])
     .expect(0);
+
     let (api, key) =
         (format!("api=127.0.0.1:{}", site.admin), format!("file:{}", cli.text(&person)));
     let peers = format!("127.0.0.1:{}", site.peers);
@@ -137,6 +142,7 @@ pub fn join(cli: &UserCli, site: &Site, land: &str) -> Running {
     join.extend(["--address", &api, "--context", site.name, "--key", &key]);
     let log = cli.path(&format!("{}.join.log", site.name));
     let mut joining = Running::start(cli.with_passphrase(&join), &log);
+
     let list = ["--context", "one", "list", "admissions", "-o", "json"];
     let hash = |said: &Said| {
         let all: serde_json::Value = serde_json::from_str(&said.out).ok()?;
@@ -148,6 +154,7 @@ pub fn join(cli: &UserCli, site: &Site, land: &str) -> Running {
     cli.run(&["--context", "one", "site", "approve", site.name, "--hash", &hash, "--yes"])
         .expect(0);
     assert_eq!(joining.ended(), Some(0), "{}", std::fs::read_to_string(log).unwrap());
+
     let running = site.serve(cli);
     cli.until(&["--context", site.name, "get", "sites"], |said| said.code == Some(0));
     let bind = [

@@ -46,6 +46,7 @@ fn missing(place: &str, old: &Value, new: &Value, lost: &mut Vec<String>) {
         missing("", old, new, &mut lost);
         lost.is_empty()
     };
+
     match (old, new) {
         (Value::Object(old), Value::Object(new)) => {
             for (name, old) in old {
@@ -111,6 +112,7 @@ fn shorten(value: &mut Value, place: &str, seen: &mut HashMap<String, String>) {
         }
         seen.insert(text, place.to_owned());
     }
+
     match value {
         Value::Object(fields) => fields.iter_mut().for_each(|(name, value)| {
             // Escaped as in a JSON pointer (RFC 6901).
@@ -159,11 +161,13 @@ fn lay_out(value: &Value, indent: usize, out: &mut String) {
         }
         _ => (Vec::new(), [""; 2]),
     };
+
     let short = value.to_string();
     if items.is_empty() || indent + short.len() < WIDTH {
         *out += &short;
         return;
     }
+
     *out += brackets[0];
     for (at, (name, value)) in items.iter().enumerate() {
         *out += &format!("{}\n{}{name}", if at == 0 { "" } else { "," }, " ".repeat(indent + 1));

@@ -246,11 +246,13 @@ impl Transcript {
         let parts = parts.into_iter().filter(|(_, value)| !value.is_null());
         let mut entry: Map<String, Value> =
             parts.map(|(name, value)| (name.to_owned(), value)).collect();
+
         if said.code != Some(0) {
             // Cargo shows this if the test fails.
             println!("{context}: {command} ended with {:?}: {}", said.code, said.talk.trim());
             entry.insert("exit".to_owned(), said.code.into());
         }
+
         let command = self.steady(format!("{context}: {command}").trim_start_matches(": "));
         let mut entries = self.entries.lock().unwrap();
         let (mut name, mut times) = (command.clone(), 1);
@@ -287,12 +289,14 @@ impl Transcript {
                 (has_heading, begins) = (false, true);
                 continue;
             }
+
             let is_name =
                 |cell: &&str| cell.contains(char::is_alphabetic) && cell.to_uppercase() == **cell;
             if begins && cells.iter().all(is_name) {
                 (has_heading, begins) = (true, false);
                 continue;
             }
+
             begins = false;
             // Without a heading, the first cell is a label, unless it names a resource.
             let is_fact = !has_heading && !cells[0].contains('/');
@@ -377,6 +381,7 @@ impl Transcript {
         if is_date || (word.contains(':') && clock.all(|part| part.len() == 2 && digits(part))) {
             return Some("TIME".to_owned());
         }
+
         if word.starts_with("p256:") || word.starts_with("p384:") {
             return Some("KEY".to_owned());
         }
@@ -386,15 +391,18 @@ impl Transcript {
         {
             return Some(format!("{kind}HASH"));
         }
+
         let (before, last) = word.split_at(word.rfind(':').map_or(0, |colon| colon + 1));
         if self.is_port(last) {
             return Some(format!("{before}PORT"));
         }
+
         // The name of a placement's change contains the index of its log entry.
         if let Some((_, workload)) = name.strip_prefix("chg-").and_then(|rest| rest.split_once('-'))
         {
             return Some(format!("{kind}chg-N-{workload}"));
         }
+
         let has = |is: fn(&u8) -> bool| word.as_bytes().iter().any(is);
         let is_base64 =
             word.len() >= 40 && has(u8::is_ascii_uppercase) && has(u8::is_ascii_lowercase);

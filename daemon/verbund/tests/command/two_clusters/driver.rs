@@ -83,6 +83,7 @@ impl TestCluster {
         let round = postgres["parameters"]["verbund.round"]
             .as_str()
             .filter(|_| postgres["synchronous"].is_object());
+
         let values = [
             ("writable", if writable { "1" } else { "0" }),
             ("position", "100"),

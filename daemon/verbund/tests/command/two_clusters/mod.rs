@@ -45,6 +45,7 @@ impl Scene {
         let cli = UserCli::new();
         let (sites, daemons) = two_sites(&cli);
         let scene = Self { _daemons: daemons, cli };
+
         scene.run("anna", "create role anna softwarebetreiber --org dataport").expect(0);
         for (site, (user, organisation, latitude)) in
             sites.iter().zip([("anna", "dataport", 54.3), ("bert", "akdb", 48.1)])
@@ -55,6 +56,7 @@ impl Scene {
             let coordinates = json!({ "latitude": latitude, "longitude": 10.1 });
             let facts = json!({ "coordinates": coordinates, "country": "DE", "operator": "public", "fallback": true });
             scene.apply(user, "Site", site.name, &json!({ "facts": facts })).expect(0);
+
             let (name, port) = (site.name, site.agents);
             let folder = scene.cli.text(&format!("{name}-1"));
             scene
@@ -120,6 +122,7 @@ impl Scene {
             format!("file:{}", self.cli.text("passphrase")).parse().unwrap();
         let signer =
             Enrolment::open_key(&folder, &source.obtain(name, Asking::Existing).unwrap()).unwrap();
+
         let (stop, stopped) = oneshot::channel::<()>();
         let run = async move {
             let (enrolment, clock) = (Enrolment::read(&folder).unwrap(), Arc::new(SystemClock));
@@ -147,6 +150,7 @@ impl Scene {
                 _ = stopped => {}
             }
         };
+
         let thread = std::thread::spawn(|| {
             tokio::runtime::Builder::new_current_thread()
                 .enable_all()
@@ -155,6 +159,7 @@ impl Scene {
                 .block_on(run);
         });
         let agent = RunningAgent(Some((stop, thread)));
+
         self.until(&format!("get leases {name} -o json"), |said| {
             said.out.contains("\"open\": true")
         });

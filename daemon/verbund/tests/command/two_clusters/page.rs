@@ -26,6 +26,7 @@ impl Page {
             &port.to_string(),
         ];
         let process = Running::start(cli.with_passphrase(&arguments), &log);
+
         let address = || {
             let text = std::fs::read_to_string(&log).unwrap();
             let lines = text.split_inclusive('\n').filter(|line| line.ends_with('\n'));
@@ -36,12 +37,14 @@ impl Page {
         };
         until("the page did not start", || address().is_some());
         let address = address().unwrap();
+
         let (host, ticket) = address.trim_start_matches("http://").split_once('/').unwrap();
         let mut page = Self {
             port,
             head: format!("Host: {host}\r\nOrigin: http://{host}\r\n"),
             _process: process,
         };
+
         let opened = page.send(&format!("GET /{ticket}"), "");
         let cookie = opened
             .lines()

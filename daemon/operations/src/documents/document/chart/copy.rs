@@ -34,8 +34,10 @@ pub fn into(source: &Path, desk: &Path) -> Result<Copied, String> {
         fs::write(&path, &bytes).map_err(|error| unreadable(&path, &error))?;
         return Ok(Copied { path, digest: text(&Sha256::digest(&bytes)) });
     }
+
     let (mut files, mut left) = (BTreeMap::new(), MAX_BYTES);
     gather(source, "", &mut files, &mut left, 0)?;
+
     let path = desk.join("chart");
     let mut hash = Sha256::new();
     for (name, bytes) in &files {
@@ -66,6 +68,7 @@ fn gather(
     if depth > MAX_DEPTH {
         return Err(t!("chart-deep", path = directory.display().to_string(), most = MAX_DEPTH));
     }
+
     for entry in fs::read_dir(directory).map_err(|error| unreadable(directory, &error))? {
         let entry = entry.map_err(|error| unreadable(directory, &error))?;
         let at = entry.path();
@@ -76,6 +79,7 @@ fn gather(
         let name = format!("{prefix}{name}");
         // This is the type of the entry itself, because links are not followed.
         let kind = entry.file_type().map_err(|error| unreadable(&at, &error))?;
+
         if kind.is_symlink() {
             return Err(t!("chart-link", path = at.display().to_string()));
         } else if kind.is_dir() {

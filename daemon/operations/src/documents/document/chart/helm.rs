@@ -56,6 +56,7 @@ impl Helm {
         let failed = |error: &dyn std::fmt::Display| t!("chart-helm", reason = error.to_string());
         let seconds =
             std::env::var(LIMIT).ok().and_then(|text| text.parse().ok()).unwrap_or(SECONDS);
+
         let mut command = Command::new("/bin/sh");
         command
             .args(["-c", &format!("ulimit -v {MAX_MEMORY} && exec \"$0\" \"$@\"")])
@@ -79,9 +80,11 @@ impl Helm {
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped());
+
         let mut child = command.spawn().map_err(|error| failed(&error))?;
         let out = read(child.stdout.take(), MAX_OUTPUT + 1, false);
         let complaint = read(child.stderr.take(), MAX_COMPLAINT, true);
+
         let end = Instant::now() + Duration::from_secs(seconds);
         let status = loop {
             if let Some(status) = child.try_wait().map_err(|error| failed(&error))? {
@@ -95,6 +98,7 @@ impl Helm {
             }
             thread::sleep(Duration::from_millis(10));
         };
+
         let (out, complaint) = (joined(out), joined(complaint));
         if out.len() as u64 > MAX_OUTPUT {
             return Err(t!("chart-output", most = MAX_OUTPUT >> 20));

@@ -90,6 +90,7 @@ mod tests {
             cluster.observation.as_mut().unwrap().kinds = kinds.iter().map(kind).collect();
             cluster
         };
+
         let (service, monitor, route) = (
             ("", "v1", "Service"),
             ("monitoring.coreos.com", "v1", "ServiceMonitor"),
@@ -100,6 +101,7 @@ mod tests {
             with(&[service, monitor], &json!({})),
             with(&[], &json!({ "stage": "production" })),
         ];
+
         let found = api_versions(&wanted(&json!({})), &clusters);
         let all = [
             "monitoring.coreos.com/v1",
@@ -126,6 +128,7 @@ mod tests {
         ];
         let version =
             |more: Value, clusters: &[Cluster]| oldest(&wanted(&more), clusters).to_string();
+
         assert_eq!(version(json!({}), &clusters), "1.35");
         assert_eq!(
             version(json!({ "kubernetesMin": { "major": 1, "minor": 36 } }), &clusters),
