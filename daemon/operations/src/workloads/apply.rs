@@ -1,6 +1,7 @@
 //! Documents that describe resources. All of them are read before the first change is submitted.
 
 mod notes;
+mod preview;
 mod sources;
 #[cfg(test)]
 mod tests;
@@ -20,7 +21,8 @@ use verbund_model::view::{API_VERSION, Kind, Resource};
 use verbund_model::{Accepted, Command, Document, Hash, NodeId, OrgName, SiteName, UserId};
 use verbund_texts::t;
 
-pub use self::sources::{FileDocument, in_files};
+pub use self::preview::{Preview, preview, submit};
+pub use self::sources::{FileDocument, in_files, in_text};
 use self::versions::outdated;
 use crate::documents::document::{Described, Origin, RequestedChange, named, read};
 use crate::documents::{document, yaml};
@@ -155,14 +157,9 @@ impl RequestedChanges {
         })
     }
 
-    /// Fails if a document has another value for a field that documents cannot change.
-    pub async fn check(&self, client: &Client) -> Result<(), Failure> {
-        document::fixed::check(client, &self.stated).await
-    }
-
-    /// Submits all changes. The user has already agreed to the workloads that may start without the
-    /// content of their volumes.
-    pub async fn carry_out(
+    /// Submits all changes, even if a workload then starts without the content of its volumes.
+    /// Changes of users go through [`submit`].
+    pub(crate) async fn carry_out(
         mut self,
         client: &Client,
         how: &How<'_>,

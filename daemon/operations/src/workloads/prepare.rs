@@ -156,8 +156,14 @@ pub async fn ready(
         )));
     }
 
-    let newly_sealed = parts.iter().any(|part| !part.same);
-    keep(&mut workload, &volatile, now.as_ref(), how.renew_secrets, newly_sealed);
+    let scope = if how.renew_secrets {
+        Keep::Nothing
+    } else if parts.iter().all(|part| part.same) {
+        Keep::AllIfUnchanged
+    } else {
+        Keep::InSecrets
+    };
+    keep(&mut workload, &volatile, now.as_ref(), scope);
     Ok(Ready { workload, now, secrets: names, bound, parts, kept })
 }
 
@@ -255,17 +261,25 @@ async fn existing(
     Ok((name, old))
 }
 
-/// Keeps the earlier values of what a chart generates at each rendering. In Secrets that are not
-/// sealed, they are always kept. Elsewhere a new value restarts pods, so the earlier ones are kept
-/// if nothing else has changed.
+/// Which earlier values of a chart stay.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Keep {
+    /// The user has asked for new values.
+    Nothing,
+    /// Those in Secrets that are not sealed.
+    InSecrets,
+    /// Also those elsewhere, if nothing else has changed, because a new value restarts pods.
+    AllIfUnchanged,
+}
+
+/// Keeps the earlier values of what a chart generates at each rendering.
 fn keep(
     workload: &mut Workload,
     volatile: &[volatile::Volatile],
     now: Option<&Workload>,
-    renew: bool,
-    newly_sealed: bool,
+    scope: Keep,
 ) {
-    let Some(now) = now.filter(|_| !renew) else { return };
+    let Some(now) = now.filter(|_| scope != Keep::Nothing) else { return };
 
     let with = |all: bool| -> Workload {
         let mut workload = workload.clone();
@@ -278,7 +292,8 @@ fn keep(
     };
 
     let whole = with(true);
-    *workload = if !newly_sealed && whole.spec == now.spec { whole } else { with(false) };
+    *workload =
+        if scope == Keep::AllIfUnchanged && whole.spec == now.spec { whole } else { with(false) };
 }
 
 impl Ready {

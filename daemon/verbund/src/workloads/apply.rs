@@ -92,6 +92,7 @@ pub async fn run(app: &App, apply: Apply) -> Result<Exit, Failure> {
             Plan { of: Render { files, organisation }, secrets, server: false, render: false };
         return super::plan::run(app, plan).await;
     }
+
     let documents = in_files(&apply.files.files, apply.files.recursive)?;
     let clusters = clusters(app, &documents).await?;
     let origin = Origin {
@@ -104,13 +105,15 @@ pub async fn run(app: &App, apply: Apply) -> Result<Exit, Failure> {
     if apply.plan.is_some() && workloads != 1 {
         return Err(Failure::usage(t!("apply-plan-one", found = workloads)));
     }
+
     let client = app.client()?;
-    requested.check(&client).await?;
-    volumes::agree_to_apply(app, &client, requested.workloads(), &apply).await?;
     let emergency = apply.urgency.emergency();
     let how =
         How { plan: apply.plan, secrets: apply.secrets.how(), emergency: emergency.as_deref() };
-    let all = requested.carry_out(&client, &how, &mut say).await?;
+    let preview = apply::preview(&client, requested, how, &apply.accept).await?;
+    let accepted = [apply.accept.clone(), volumes::ask_each(app, &preview.risks)?].concat();
+    let all = apply::submit(&client, preview, &accepted, &mut say).await?;
+
     let is_applied = |one: &&Applied| one.kind == Kind::Workload && one.result.is_ok();
     let applied = all.iter().filter(is_applied).filter_map(|one| one.name.parse().ok()).collect();
     let exit = report(app, all)?;
@@ -129,6 +132,7 @@ async fn say_unplaced(client: &Client, applied: &BTreeSet<WorkloadName>) {
         Some(_) => read_all(client, Kind::Placement).await,
     };
     let placements = placements.unwrap_or_default();
+
     let is_unplaced = |one: &&Placement| {
         one.waiting == Some(Waiting::NotPlaceable) && applied.contains(&one.workload)
     };
@@ -154,6 +158,7 @@ pub async fn clusters(app: &App, documents: &[FileDocument]) -> Result<Vec<Clust
 fn report(app: &App, all: Vec<Applied>) -> Result<Exit, Failure> {
     let mut exit = Exit::Ok;
     let (mut table, mut values) = (Table::plain(), Vec::new());
+
     for one in all {
         let name = format!("{}/{}", one.kind.plural(), one.name);
         let ((key, word), result) = (one.word(), one.result);
@@ -178,6 +183,7 @@ fn report(app: &App, all: Vec<Applied>) -> Result<Exit, Failure> {
         values.push(json!({ "resource": name, "result": key, "outcome": result.ok() }));
         table.row(vec![name, word]);
     }
+
     app.output.value(&values, || table.render())?;
     Ok(exit)
 }

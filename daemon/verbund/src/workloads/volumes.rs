@@ -3,13 +3,11 @@
 use std::io::IsTerminal as _;
 
 use verbund_client::failure::Failure;
-use verbund_client::{Client, say};
+use verbund_client::say;
 use verbund_operations::action::Loss;
-use verbund_operations::documents::document::Described;
-use verbund_operations::workloads::volumes::{MissingVolumes, applied};
+use verbund_operations::workloads::volumes::MissingVolumes;
 use verbund_texts::t;
 
-use super::apply::Apply;
 use super::moves::Agreed;
 use crate::app::App;
 
@@ -32,21 +30,14 @@ pub fn agree(
     }
 }
 
-/// Asks the same before workloads are applied, if that would move one. Fails like [`agree`], or if
-/// there is no plan.
-pub async fn agree_to_apply(
-    app: &App,
-    client: &Client,
-    workloads: impl Iterator<Item = &Described>,
-    apply: &Apply,
-) -> Result<(), Failure> {
-    for described in workloads.filter(|_| !apply.accept.contains(&Loss::EmptyVolumes)) {
-        if let Some(without) = applied(client, described, &apply.secrets.how()).await? {
-            say(&without.text());
-            ask(app, &without, "--accept empty-volumes")?;
-        }
+/// Asks the same for each workload that `apply` would move, and returns the accepted losses. Fails
+/// like [`agree`].
+pub fn ask_each(app: &App, risks: &[MissingVolumes]) -> Result<Vec<Loss>, Failure> {
+    for without in risks {
+        say(&without.text());
+        ask(app, without, "--accept empty-volumes")?;
     }
-    Ok(())
+    Ok(risks.first().map(|_| Loss::EmptyVolumes).into_iter().collect())
 }
 
 /// Asks whether a workload may start with empty volumes. Without a terminal, fails and names the

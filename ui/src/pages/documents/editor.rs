@@ -6,20 +6,20 @@ use std::sync::Arc;
 use axum::body::Bytes;
 use serde_json::{Value, json};
 use verbund_client::failure::Failure;
-use verbund_client::say;
 use verbund_model::catalogue::Offer;
 use verbund_model::resource::Cluster;
 use verbund_model::view::{API_VERSION, Kind, Resource};
-use verbund_operations::action::Risk as _;
-use verbund_operations::documents::document::Origin;
+use verbund_operations::action::{Loss, Risk as _};
+use verbund_operations::documents::document::{Origin, units};
 use verbund_operations::documents::yaml::text as yaml;
 use verbund_operations::services::catalogue;
 use verbund_operations::services::catalogue::Entry;
-use verbund_operations::workloads::apply::{Applied, How, RequestedChanges, SecretsAmong};
+use verbund_operations::workloads::apply::{
+    Applied, FileDocument, How, RequestedChanges, SecretsAmong,
+};
 use verbund_operations::workloads::plan::{Changed, Planned, changed, plan_one};
 use verbund_operations::workloads::standby::outgrown::unfit_standbys;
-use verbund_operations::workloads::volumes::MissingVolumes;
-use verbund_operations::workloads::{apply, moves, placing, volumes};
+use verbund_operations::workloads::{apply, moves, placing};
 use verbund_texts::t;
 
 use crate::WebUi;
@@ -98,14 +98,32 @@ fn editor(text: String) -> Section {
 /// A document that does not describe a workload: its kind, name and fields.
 type Other = (Kind, String, Value);
 
+/// The documents of a form.
+struct Documents {
+    requested: RequestedChanges,
+    others: Vec<Other>,
+    /// Warnings and explanations about them.
+    notes: Vec<String>,
+}
+
+/// Returns a document that does not describe a workload, with the units in which it is stored.
+fn other(document: &Value) -> Option<Other> {
+    let kind: Kind = document["kind"].as_str()?.parse().ok()?;
+    let name = document["metadata"]["name"].as_str()?.to_owned();
+
+    let mut spec = document["spec"].clone();
+    units::convert(kind, &mut spec).ok()?;
+    (kind != Kind::Workload).then_some((kind, name, spec))
+}
+
 /// Returns the uploaded charts that documents name. Fails if a document names any other file: only
 /// the command line reads files of this machine.
-fn charts_of(documents: &[Value], charts: &Charts) -> Result<Vec<(String, Bytes)>, Failure> {
+fn charts_of(documents: &[FileDocument], charts: &Charts) -> Result<Vec<(String, Bytes)>, Failure> {
     let refused = |field: &str| {
         Failure::usage(t!("page-no-files", field = field)).remedy(t!("page-no-files-remedy"))
     };
     let mut named = Vec::new();
-    for spec in documents.iter().map(|document| &document["spec"]) {
+    for spec in documents.iter().map(|document| &document.value["spec"]) {
         if !spec["manifestFiles"].is_null() {
             return Err(refused("manifestFiles"));
         }
@@ -118,29 +136,38 @@ fn charts_of(documents: &[Value], charts: &Charts) -> Result<Vec<(String, Bytes)
 }
 
 /// Parses the documents of a form, and renders their charts. Fails if one has a mistake.
-async fn read(ui: &WebUi, text: &str) -> Result<(RequestedChanges, Vec<Other>), Failure> {
-    let documents = apply::parse(&t!("page-document"), text)?;
+async fn read(ui: &WebUi, text: &str) -> Result<Documents, Failure> {
+    let documents = apply::in_text(&t!("page-document"), text)?;
     let charts = charts_of(&documents, &ui.charts)?;
-    let other = |document: &Value| {
-        let kind =
-            document["kind"].as_str()?.parse().ok().filter(|kind| *kind != Kind::Workload)?;
-        Some((kind, document["metadata"]["name"].as_str()?.to_owned(), document["spec"].clone()))
-    };
-    let others = documents.iter().filter_map(other).collect();
+    let others: Vec<Other> = documents.iter().filter_map(|one| other(&one.value)).collect();
     let clusters: Vec<Cluster> =
         ui.live.typed(Kind::Cluster).into_iter().map(Arc::unwrap_or_clone).collect();
-    let prepare = move || {
+
+    let prepare = move || -> Result<Documents, Failure> {
         let directory = tempfile::tempdir()?;
         charts
             .iter()
             .try_for_each(|(name, chart)| std::fs::write(directory.path().join(name), chart))?;
+
         let origin =
             Origin { directory: directory.path(), organisation: None, clusters: &clusters };
-        RequestedChanges::read(documents.into_iter().map(Into::into).collect(), origin, &mut say)
+        let mut notes = Vec::new();
+        let requested = RequestedChanges::read(documents, origin, &mut collect(&mut notes))?;
+        Ok(Documents { requested, others, notes })
     };
+
     // Helm may take seconds, and all pages share one thread.
     let lang = verbund_texts::lang();
-    Ok((tokio::task::spawn_blocking(move || verbund_texts::within(lang, prepare)).await??, others))
+    tokio::task::spawn_blocking(move || verbund_texts::within(lang, prepare)).await?
+}
+
+/// Returns a function that keeps the messages which the command line would print.
+fn collect(notes: &mut Vec<String>) -> impl FnMut(&str) + Send {
+    move |note: &str| notes.push(note.to_owned())
+}
+
+fn warnings(notes: Vec<String>) -> Vec<Block> {
+    notes.into_iter().map(|note| Block::alert(Tone::Warning, note)).collect()
 }
 
 /// Shows what applying the documents would change. Plain Kubernetes manifests lead to the form for
@@ -164,27 +191,18 @@ pub async fn look(ui: &WebUi, form: &Input) -> Page {
 
 /// Returns the page with the changes that documents would cause, and the form that applies them.
 pub async fn preview(ui: &WebUi, text: &str) -> Result<Page, Failure> {
-    let (requested, others) = read(ui, text).await?;
-    requested.check(&ui.client).await?;
+    let Documents { requested, others, mut notes } = read(ui, text).await?;
+    let preview = apply::preview(&ui.client, requested, How::default(), &[]).await?;
 
-    let mut sections = Vec::new();
-    let mut fields = vec![Field::Hidden("document", text.to_owned())];
-    let mut empty = false;
-    let mut blocks = Vec::new();
-    for described in requested.workloads() {
+    let (mut blocks, secrets) = (Vec::new(), SecretsAmong::default());
+    for described in preview.requested().workloads() {
         let planned =
-            plan_one(&ui.client, described, &SecretsAmong::default(), false, &mut say).await?;
-        let without = MissingVolumes::of(
-            &planned.workload,
-            planned.before.as_ref(),
-            &planned.dry.plan.placement,
-        );
-        empty |= without.is_some();
-        blocks.extend(workload(
-            &planned,
-            ui.live.one(Kind::Workload, planned.workload.name.as_str()).is_none(),
-        ));
-        blocks.extend(without.map(|without| Block::alert(Tone::Warning, without.text())));
+            plan_one(&ui.client, described, &secrets, false, &mut collect(&mut notes)).await?;
+        let name = planned.workload.name.as_str();
+        blocks.extend(workload(&planned, ui.live.one(Kind::Workload, name).is_none()));
+
+        let risk = preview.risks.iter().find(|risk| risk.workload == name);
+        blocks.extend(risk.map(|risk| Block::alert(Tone::Warning, risk.text())));
     }
     for (kind, name, spec) in &others {
         let before = ui.live.one(*kind, name).map(|resource| resource.spec.clone());
@@ -193,8 +211,10 @@ pub async fn preview(ui: &WebUi, text: &str) -> Result<Page, Failure> {
             &changed(before.as_ref(), spec),
         )));
     }
+    blocks.extend(warnings(notes));
 
-    if empty {
+    let mut fields = vec![Field::Hidden("document", text.to_owned())];
+    if !preview.risks.is_empty() {
         fields.push(Field::Tick { name: "start-empty", label: t!("page-start-empty-all") });
     }
     let form = Form {
@@ -204,8 +224,8 @@ pub async fn preview(ui: &WebUi, text: &str) -> Result<Page, Failure> {
         ..Form::default()
     };
     blocks.push(Block::Form(form));
-    sections.push(section("would", t!("page-would-happen"), blocks));
-    sections.push(editor(text.to_owned()));
+
+    let sections = vec![section("would", t!("page-would-happen"), blocks), editor(text.to_owned())];
     Ok(Page { title: t!("page-apply"), sections, ..Page::default() })
 }
 
@@ -240,20 +260,19 @@ fn workload(planned: &Planned, is_new: bool) -> Vec<Block> {
 
 /// Applies the documents and shows the results.
 pub async fn apply(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
-    let (requested, _) = read(ui, form.get("document")).await?;
-    requested.check(&ui.client).await?;
-    if !form.has("start-empty") {
-        for described in requested.workloads() {
-            if volumes::applied(&ui.client, described, &SecretsAmong::default()).await?.is_some() {
-                let workload = described.workload.name.to_string();
-                return Err(Failure::new(t!("page-not-agreed", workload = workload))
-                    .remedy(t!("page-tick")));
-            }
-        }
-    }
+    let requested = read(ui, form.get("document")).await?.requested;
+    let accepted = Vec::from_iter(form.has("start-empty").then_some(Loss::EmptyVolumes));
+    let preview = apply::preview(&ui.client, requested, How::default(), &accepted).await?;
 
-    let all = requested.carry_out(&ui.client, &How::default(), &mut say).await?;
+    let mut notes = Vec::new();
+    let submitted = apply::submit(&ui.client, preview, &accepted, &mut collect(&mut notes)).await;
+    let all = submitted.map_err(|error| {
+        error.explain(|risk| {
+            Failure::new(t!("page-not-agreed", workload = risk.workload)).remedy(t!("page-tick"))
+        })
+    })?;
     ui.live.hurry();
+
     let row = |one: &Applied| {
         let to = if one.kind == Kind::Workload {
             path("/workloads", &one.name)
@@ -287,11 +306,14 @@ pub async fn apply(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
     sections.extend(
         all.iter().any(|one| one.result.is_err()).then(|| editor(form.get("document").to_owned())),
     );
-    let workloads =
-        all.iter().filter(|one| one.kind == Kind::Workload).filter_map(|one| one.name.parse().ok());
-    let warnings = unfit_standbys(&ui.client, workloads).await.into_iter();
-    let lead = warnings.map(|text| Block::alert(Tone::Warning, text)).collect();
-    Ok(Page { title: t!("page-apply"), lead, sections, ..Page::default() })
+
+    let workloads: Vec<_> = all
+        .iter()
+        .filter(|one| one.kind == Kind::Workload)
+        .filter_map(|one| one.name.parse().ok())
+        .collect();
+    notes.extend(unfit_standbys(&ui.client, workloads).await);
+    Ok(Page { title: t!("page-apply"), lead: warnings(notes), sections, ..Page::default() })
 }
 
 #[cfg(test)]
@@ -301,10 +323,23 @@ mod tests {
     use super::*;
 
     #[test]
+    fn value_with_a_unit_equals_the_stored_number() {
+        let spec = |service: Value| {
+            let document = json!({ "plans": [], "service": service });
+            json!({ "schemaVersion": Offer::SCHEMA, "document": document })
+        };
+        let typed = spec(json!({ "reaction": "1h" }));
+        let entry = json!({ "kind": "CatalogueEntry", "metadata": { "name": "a" }, "spec": typed });
+
+        let (_, _, after) = other(&entry).unwrap();
+        assert_eq!(after, spec(json!({ "reactionMinutes": 60 })));
+    }
+
+    #[test]
     fn documents_that_refer_to_local_files_are_refused() {
         let charts = Charts::default();
         let uploaded = charts.keep(Bytes::from_static(b"chart"));
-        let named = |spec: Value| charts_of(&[json!({ "spec": spec })], &charts);
+        let named = |spec: Value| charts_of(&[json!({ "spec": spec }).into()], &charts);
         assert!(named(json!({ "manifestFiles": ["/etc/passwd"] })).is_err());
         for path in ["/srv", "chart.tgz", &format!("../{uploaded}")] {
             assert!(named(json!({ "chart": { "path": path } })).is_err(), "{path}");

@@ -279,9 +279,9 @@ pub fn doubtful(requested: &RequestedChange) -> Vec<(&'static str, u64, &'static
             let amounts = &spec.requirements.amounts;
             vec![
                 ("spec.stopBudget", spec.stop_budget.into(), "ms", 500),
-                ("spec.requirements.amounts.cpuMillis", amounts.cpu_millis, "m CPU", 10),
-                ("spec.requirements.amounts.memoryBytes", amounts.memory_bytes, "B", 1 << 20),
-                ("spec.requirements.amounts.storageBytes", amounts.storage_bytes, "B", 1 << 20),
+                ("spec.requirements.amounts.cpu", amounts.cpu_millis, "m CPU", 10),
+                ("spec.requirements.amounts.memory", amounts.memory_bytes, "B", 1 << 20),
+                ("spec.requirements.amounts.storage", amounts.storage_bytes, "B", 1 << 20),
             ]
         }
         RequestedChange::Cluster { spec, .. } => vec![("spec.price", spec.price.into(), "ct", 100)],

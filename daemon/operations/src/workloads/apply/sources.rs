@@ -98,13 +98,17 @@ pub fn in_files(paths: &[PathBuf], recursive: bool) -> Result<Vec<FileDocument>,
 
 fn in_file(file: &Path) -> Result<Vec<FileDocument>, Failure> {
     let text = verbund_client::read_argument(file, MAX_FILE)?;
-    let values = parse(&file.display().to_string(), &text)?;
+    let all = in_text(&file.display().to_string(), &text)?;
+    Ok(all.into_iter().map(|one| FileDocument { file: Some(file.to_owned()), ..one }).collect())
+}
 
-    let retyped = yaml::retyped(&text, &values);
+/// Parses the documents in a text. Errors call it `name`.
+pub fn in_text(name: &str, text: &str) -> Result<Vec<FileDocument>, Failure> {
+    let values = parse(name, text)?;
+
+    let retyped = yaml::retyped(text, &values);
     let all = values.into_iter().zip(retyped);
-    Ok(all
-        .map(|(value, retyped)| FileDocument { value, file: Some(file.to_owned()), retyped })
-        .collect())
+    Ok(all.map(|(value, retyped)| FileDocument { value, file: None, retyped }).collect())
 }
 
 /// Adds the documents in a folder to `all`, sorted by file name.
