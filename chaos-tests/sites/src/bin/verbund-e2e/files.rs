@@ -26,8 +26,11 @@ pub struct Options {
     /// Directory that `.ci/files` prints.
     programs: PathBuf,
     /// Page with the recipe.
-    #[arg(long, default_value = "deploy/docs/en/files.md")]
+    #[arg(long, default_value = "deploy/docs/en/other-data.md")]
     manual: PathBuf,
+    /// Manifests that the recipe names.
+    #[arg(long, default_value = "deploy/examples/rsync.yaml")]
+    manifests: PathBuf,
     #[command(flatten)]
     location: Location,
     /// Keeps the federation running until Ctrl-C, and prints how to reach it.
@@ -35,9 +38,28 @@ pub struct Options {
     keep: bool,
 }
 
+/// The two files that the manual tells a user to write.
+struct Recipe {
+    workload: String,
+    manifests: String,
+}
+
+impl Recipe {
+    fn read(options: &Options) -> Result<Self> {
+        let read = |path: &Path| {
+            fs::read_to_string(path).with_context(|| format!("reading {}", path.display()))
+        };
+        let page = read(&options.manual)?;
+
+        let blocks = page.split("```yaml\n").skip(1).filter_map(|rest| rest.split("```").next());
+        let blocks: Vec<&str> = blocks.collect();
+        ensure!(blocks.len() == 1, "the workload must be the only block of YAML on the page");
+        Ok(Self { workload: blocks[0].to_owned(), manifests: read(&options.manifests)? })
+    }
+}
+
 pub async fn run(options: &Options) -> Result<()> {
-    let page = fs::read_to_string(&options.manual)
-        .with_context(|| format!("reading {}", options.manual.display()))?;
+    let recipe = Recipe::read(options)?;
     let image = image(&options.programs)?;
 
     let (directory, _temporary) = options.location.create()?;
@@ -45,7 +67,7 @@ pub async fn run(options: &Options) -> Result<()> {
     let mut federation = Federation::up(&directory, &Plan::of(3, Guards::LeftOut)).await?;
     prepare(&federation, &image).await?;
 
-    let ended = steps(&mut federation, &page).await;
+    let ended = steps(&mut federation, &recipe).await;
     if options.keep {
         println!(
             "{ended:?}\n\nThe federation keeps running until Ctrl-C:\n{}",
@@ -86,30 +108,38 @@ fn verbund(federation: &Federation, arguments: &[&str]) -> Result<String> {
     federation.cli().run(&[&["--context", OPERATOR], arguments].concat())
 }
 
-/// Applies the two blocks of YAML on the page, with the names of the testbed, and with a copy every
-/// 5 s.
-fn deploy(federation: &Federation, page: &str) -> Result<()> {
-    let mut page = page.to_owned();
-    for (example, here) in [
-        ("dataport", federation.organisation()),
+/// Replaces each example in a text. Fails if the text lacks one.
+fn replaced(text: &str, examples: &[(&str, &str)]) -> Result<String> {
+    let mut text = text.to_owned();
+    for &(example, here) in examples {
+        ensure!(text.contains(example), "the recipe lacks {example}");
+        text = text.replace(example, here);
+    }
+    Ok(text)
+}
+
+/// Applies the recipe with the names of the testbed, and with a copy every 5 s.
+fn deploy(federation: &Federation, recipe: &Recipe) -> Result<()> {
+    let workload = replaced(&recipe.workload, &[("dataport", federation.organisation())])?;
+    let mitte = federation.cluster(0)?.address().to_string();
+    let nord = federation.cluster(1)?.address().to_string();
+    let examples = [
         ("registry.example/akten:1", IMAGE),
         ("registry.example/rsync:1", IMAGE),
-        ("mitte.example", &federation.cluster(0)?.address().to_string()),
-        ("nord.example", &federation.cluster(1)?.address().to_string()),
+        ("mitte.example", mitte.as_str()),
+        ("nord.example", nord.as_str()),
         ("sleep 60", "sleep 5"),
-    ] {
-        ensure!(page.contains(example), "the manual no longer contains {example}");
-        page = page.replace(example, here);
-    }
+    ];
+    let manifests = replaced(&recipe.manifests, &examples)?;
 
     let write = |name: &str, text: &str| {
         let path = federation.cli().path(name);
         fs::write(&path, text).map(|()| path.display().to_string())
     };
-    let mut blocks = page.split("```yaml\n").skip(1).filter_map(|rest| rest.split("```").next());
-    let document = write("workload.yaml", blocks.next().context("the page has no workload")?)?;
-    write("akten.yaml", blocks.next().context("the page has no manifests")?)?;
+    let document = write("akten.yaml", &workload)?;
+    write("rsync.yaml", &manifests)?;
     let key = format!("psk={}", write("psk", &format!("akten:{:032x}\n", rand::random::<u128>()))?);
+
     verbund(federation, &["apply", "-f", &document])?;
     verbund(
         federation,
@@ -118,8 +148,8 @@ fn deploy(federation: &Federation, page: &str) -> Result<()> {
     .map(drop)
 }
 
-async fn steps(federation: &mut Federation, page: &str) -> Result<()> {
-    deploy(federation, page)?;
+async fn steps(federation: &mut Federation, recipe: &Recipe) -> Result<()> {
+    deploy(federation, recipe)?;
     let first = until("the application starts", async || {
         let placed = federation.placed(WORKLOAD)?;
         federation.kit.site_of(placed.serving().with_context(|| format!("{placed:?}"))?)
