@@ -5,7 +5,6 @@
 //!
 //! **Never in this crate**: names of commands, tables, questions to users.
 
-mod asking;
 mod author;
 pub mod context;
 mod crypto;
@@ -26,6 +25,7 @@ mod session;
 mod sse;
 mod typed;
 mod watch;
+mod workload_query;
 mod write;
 
 #[cfg(test)]

@@ -49,7 +49,7 @@ impl Elsewhere {
         let [text, plain] =
             [notice, words].map(|say| format!("{}: {}", self.site, say(&self.alarm)));
         let plain = Some(plain);
-        StatusIssue { text, plain, ..StatusIssue::told(true, &self.alarm) }
+        StatusIssue { text, plain, ..StatusIssue::of_notice(Severity::Error, &self.alarm) }
             .about(Kind::Site, &self.site)
     }
 }
@@ -99,11 +99,19 @@ fn later_generation(here: &Status, other: &Status) -> Option<Elsewhere> {
     })
 }
 
+/// How urgent an issue is. The worse one is greater.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Severity {
+    /// Something needs attention.
+    Warning,
+    /// Something is wrong.
+    Error,
+}
+
 /// Something in a status that is wrong, or needs attention.
 #[derive(Debug, PartialEq, Eq)]
 pub struct StatusIssue {
-    /// True if something is wrong; false if it only needs attention.
-    pub bad: bool,
+    pub severity: Severity,
     /// The problem and its remedy.
     pub text: String,
     /// The text for the page, if that differs: without the name under which the manual lists it, or
@@ -118,24 +126,29 @@ pub struct StatusIssue {
 }
 
 impl StatusIssue {
-    fn new(bad: bool, text: String) -> Self {
-        Self { bad, text, plain: None, about: None, is_about_workloads: false, name: None }
+    fn new(severity: Severity, text: String) -> Self {
+        Self { severity, text, plain: None, about: None, is_about_workloads: false, name: None }
     }
 
-    fn told(bad: bool, told: &Notice) -> Self {
+    fn of_notice(severity: Severity, told: &Notice) -> Self {
         Self {
             name: Some(told.name.clone()),
             plain: Some(words(told)),
-            ..Self::new(bad, notice(told))
+            ..Self::new(severity, notice(told))
         }
     }
 
-    fn wrong(text: String) -> Self {
-        Self::new(true, text)
+    fn error(text: String) -> Self {
+        Self::new(Severity::Error, text)
     }
 
-    fn worth(text: String) -> Self {
-        Self::new(false, text)
+    fn warning(text: String) -> Self {
+        Self::new(Severity::Warning, text)
+    }
+
+    #[must_use]
+    pub fn is_error(&self) -> bool {
+        self.severity == Severity::Error
     }
 
     /// Returns the text for a page, without the name under which the manual lists it.
@@ -186,7 +199,7 @@ pub fn stops_writes(status: &Status, site: &SiteStatus) -> bool {
 pub fn to_sign(waiting: &Waiting) -> Option<StatusIssue> {
     let waits = waiting.proposals.iter().find(|one| one.urgent && one.mine)?;
     Some(
-        StatusIssue::wrong(t!("status-exclusion-waits", what = waits.line()))
+        StatusIssue::error(t!("status-exclusion-waits", what = waits.line()))
             .about(Kind::Proposal, &waits.name),
     )
 }
@@ -202,7 +215,7 @@ pub fn to_prove(status: &Status, own: Option<KeyId>) -> Option<StatusIssue> {
     let told = status.alarms.iter().find(is_own)?;
     Some(StatusIssue {
         name: Some(told.name.clone()),
-        ..StatusIssue::wrong(t!("status-own-key-lost"))
+        ..StatusIssue::error(t!("status-own-key-lost"))
     })
 }
 
@@ -222,13 +235,14 @@ pub fn judge(
 
     // An ended generation makes all other advice wrong. But it is only another site's word, so it
     // must not hide anything.
-    issues.sort_by_key(|issue| (issue.name.as_deref() != Some(GENERATION_ENDED), !issue.bad));
+    issues
+        .sort_by_key(|issue| (issue.name.as_deref() != Some(GENERATION_ENDED), !issue.is_error()));
     issues
 }
 
 /// Returns the exit code for all issues together.
 pub fn verdict(issues: &[StatusIssue]) -> Exit {
-    match (issues.iter().any(|f| f.bad), issues.is_empty()) {
+    match (issues.iter().any(StatusIssue::is_error), issues.is_empty()) {
         (true, _) => Exit::CheckFailed,
         (false, false) => Exit::Warnings,
         (false, true) => Exit::Ok,
@@ -275,52 +289,59 @@ pub fn issues(status: &Status, now: u64) -> Vec<StatusIssue> {
     // The other sites have excluded this one, so they no longer answer it. Report only that,
     // because it causes the other issues.
     if let Some(alarm) = status.alarms.iter().find(|alarm| alarm.name == EXCLUDED) {
-        return vec![StatusIssue::told(true, alarm)];
+        return vec![StatusIssue::of_notice(Severity::Error, alarm)];
     }
     let mut all: Vec<StatusIssue> =
-        status.alarms.iter().map(|alarm| StatusIssue::told(true, alarm)).collect();
-    let mut add = |bad, text| all.push(StatusIssue::new(bad, text));
+        status.alarms.iter().map(|alarm| StatusIssue::of_notice(Severity::Error, alarm)).collect();
+    let mut add = |severity, text| all.push(StatusIssue::new(severity, text));
     let quorum = &status.quorum;
     let lost = quorum.reachable < quorum.needed;
     if lost && status.leader.is_some() {
         // A majority answers, but accepts no writes.
-        add(true, t!("status-no-writes", reachable = quorum.reachable, needed = quorum.needed));
+        add(
+            Severity::Error,
+            t!("status-no-writes", reachable = quorum.reachable, needed = quorum.needed),
+        );
     } else if lost {
-        add(true, t!("status-no-quorum", reachable = quorum.reachable, needed = quorum.needed));
+        add(
+            Severity::Error,
+            t!("status-no-quorum", reachable = quorum.reachable, needed = quorum.needed),
+        );
     } else if !quorum.held {
-        add(true, t!("status-no-leader"));
+        add(Severity::Error, t!("status-no-leader"));
     } else if quorum.spare == 0 && quorum.voters > 1 {
-        add(false, t!("status-no-spare", voters = quorum.voters));
+        add(Severity::Warning, t!("status-no-spare", voters = quorum.voters));
     }
     if status.role == Role::Halted {
-        add(true, t!("status-halted"));
+        add(Severity::Error, t!("status-halted"));
     }
     // The node's own alarm contains the same, with its time.
     if status.disk.writes_refused && !status.alarms.iter().any(|alarm| alarm.name == LOW_DISK) {
-        add(true, t!("status-disk", free = size(status.disk.free)));
+        add(Severity::Error, t!("status-disk", free = size(status.disk.free)));
     }
     if status.applied == 0 && matches!(status.role, Role::Joining | Role::Learner) {
         // The state at the founding does not list a node that was added later.
-        add(false, t!("status-empty"));
+        add(Severity::Warning, t!("status-empty"));
     } else if status.node.is_some()
         && status.sites.iter().flat_map(|site| &site.nodes).all(|n| Some(n.node) != status.node)
     {
-        add(true, t!("status-removed", site = status.site.to_string()));
+        add(Severity::Error, t!("status-removed", site = status.site.to_string()));
     }
     all.extend(sites::issues(status, lost));
-    let mut add = |bad, text| all.push(StatusIssue::new(bad, text));
+    let mut add = |severity, text| all.push(StatusIssue::new(severity, text));
     if let Some(end) = status.certificate_not_after
         && end < status.now.saturating_add(CERTIFICATE_MS)
     {
-        add(end < status.now, t!("status-certificate", end = local(end)));
+        let severity = if end < status.now { Severity::Error } else { Severity::Warning };
+        add(severity, t!("status-certificate", end = local(end)));
     }
     if status.now.abs_diff(now) > CLOCK_MS {
-        add(false, t!("status-clock", difference = age(status.now.abs_diff(now))));
+        add(Severity::Warning, t!("status-clock", difference = age(status.now.abs_diff(now))));
     }
     // The missing leader was reported above.
     let told = lost || !quorum.held;
     let warnings = status.warnings.iter().filter(|warning| !(told && warning.name == NO_LEADER));
-    all.extend(warnings.map(|warning| StatusIssue::told(false, warning)));
+    all.extend(warnings.map(|warning| StatusIssue::of_notice(Severity::Warning, warning)));
     all
 }
 
@@ -381,7 +402,9 @@ mod tests {
         });
         let found = issues(&status, status.now);
         assert!(
-            found.len() == 1 && found[0].bad && found[0].text.contains("this site is excluded"),
+            found.len() == 1
+                && found[0].is_error()
+                && found[0].text.contains("this site is excluded"),
             "{found:?}"
         );
     }
@@ -414,7 +437,7 @@ mod tests {
         assert!(other.len() == 1 && other[0].site.to_string() == "west", "{other:?}");
         let issue = found[0].issue();
         assert!(
-            issue.bad && issue.text.starts_with("sued: ") && issue.text.contains("full"),
+            issue.is_error() && issue.text.starts_with("sued: ") && issue.text.contains("full"),
             "{issue:?}"
         );
     }
@@ -437,7 +460,7 @@ mod tests {
         here.quorum.reachable = 1;
         let found = judge(&here, &elsewhere(&here, std::slice::from_ref(&sued)), Vec::new());
         assert!(
-            found.len() > 1 && found[0].bad && found[0].text.contains("can run twice"),
+            found.len() > 1 && found[0].is_error() && found[0].text.contains("can run twice"),
             "{found:?}"
         );
 

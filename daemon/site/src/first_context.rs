@@ -19,21 +19,26 @@ pub struct FirstContext {
     contexts: PathBuf,
 }
 
-/// The federation in a context: its id, and the pin of the site's trust anchor.
-pub type Known = (FederationId, Hash);
+/// The site to which a context leads.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct Target {
+    pub federation: FederationId,
+    /// The pin of the site's trust anchor.
+    pub pin: Hash,
+}
 
 impl FirstContext {
-    /// Prepares a context for an existing key. `known` is where the context will lead, if that is
+    /// Prepares a context for an existing key. `target` is where the context will lead, if that is
     /// already fixed. An existing context of this name that leads there was added by an earlier
     /// run. Fails if the key cannot be used, or if the name is taken.
     pub fn of_key(
         key: &str,
         name: String,
-        known: Option<Known>,
+        target: Option<Target>,
         passphrase: &PassphraseSource,
     ) -> Result<Self, Failure> {
         let key = key_reference(key)?;
-        Self::check_free(&name, known)?;
+        Self::check_free(&name, target)?;
         let contexts = Paths::from_environment()?.contexts();
         let public_key = match &key {
             KeyReference::File(path) => KeyFile::read(path)?.public_key().clone(),
@@ -44,10 +49,12 @@ impl FirstContext {
         Ok(Self { name, key, public_key, contexts })
     }
 
-    /// Fails if another context has this name. For `known`, see [`Self::of_key`].
-    pub fn check_free(name: &str, known: Option<Known>) -> Result<(), Failure> {
+    /// Fails if another context has this name. For `target`, see [`Self::of_key`].
+    pub fn check_free(name: &str, target: Option<Target>) -> Result<(), Failure> {
         let there = Contexts::read(&Paths::from_environment()?.contexts())?.contexts.remove(name);
-        if there.is_some_and(|there| known != Some((there.federation, there.pin))) {
+        if there.is_some_and(|there| {
+            target != Some(Target { federation: there.federation, pin: there.pin })
+        }) {
             return Err(Failure::new(t!("first-context-exists", name = name))
                 .remedy(t!("first-context-exists-remedy", name = name)));
         }
@@ -66,7 +73,11 @@ impl FirstContext {
 
     /// Adds the context. It replaces one of the same name that leads to the same site. Fails if the
     /// address of the API is not known, or if the file cannot be written.
-    pub fn add(self, api: Option<Address>, (federation, pin): Known) -> Result<(), Failure> {
+    pub fn add(
+        self,
+        api: Option<Address>,
+        Target { federation, pin }: Target,
+    ) -> Result<(), Failure> {
         let api = api.ok_or_else(no_api)?;
         let key = Some(self.key);
         let (others, other_pins) = (Vec::new(), std::collections::BTreeMap::new());

@@ -98,7 +98,7 @@ fn write_request(keys: &Path, path: &Path) -> Result<(), Failure> {
 }
 
 /// Accepts the certificate with which an authority's PKI answered. Returns the pin of the site's
-/// trust anchor, and the certificate's defects that do not make it useless.
+/// trust anchor, and warnings about the certificate.
 pub fn accept(
     said: Option<PathBuf>,
     config: Option<&Path>,

@@ -28,7 +28,7 @@ use verbund_tls::Proxy;
 
 pub use self::invitation::read_token;
 use self::invitation::{check_invited, check_open};
-use crate::first_context::{FirstContext, no_api};
+use crate::first_context::{FirstContext, Target, no_api};
 use crate::found::already_member;
 use crate::local_site::{anchor_pin, api_address, configuration, data_dir, keys_directory};
 use crate::new_site::{NewSite, SiteSettings};
@@ -190,8 +190,8 @@ fn first_context(
     let pin = anchor_pin(&keys_directory(data_dir))?;
     let Some(key) = &options.key else { return Ok(None) };
     let name = options.context.clone().unwrap_or_else(|| options.token.site.to_string());
-    let known = pin.map(|pin| (options.token.federation, pin));
-    FirstContext::of_key(key, name, known, &passphrases.own).map(Some)
+    let target = pin.map(|pin| Target { federation: options.token.federation, pin });
+    FirstContext::of_key(key, name, target, &passphrases.own).map(Some)
 }
 
 /// Opens the site's keys. They are created here only if a configuration names their directory. With

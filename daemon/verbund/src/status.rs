@@ -95,8 +95,11 @@ fn screen(status: &Status, issues: &[StatusIssue], waiting: &Waiting, paint: Pai
     };
     let mut text = paint.paint(tone, &word) + "\n";
     for issue in issues {
-        let mark =
-            if issue.bad { paint.paint(Tone::Bad, "✗") } else { paint.paint(Tone::Warning, "!") };
+        let mark = if issue.is_error() {
+            paint.paint(Tone::Bad, "✗")
+        } else {
+            paint.paint(Tone::Warning, "!")
+        };
         text += &format!("  {mark} {}\n", issue.text);
     }
     for known in &status.notes {
@@ -336,7 +339,7 @@ mod tests {
         let told = issues(&status, 1_000_000);
         assert_eq!(told.len(), 2, "{told:?}");
         assert!(
-            told[0].bad && told[0].text.contains("1 ") && told[1].text.contains("0.2"),
+            told[0].is_error() && told[0].text.contains("1 ") && told[1].text.contains("0.2"),
             "{told:?}"
         );
         assert!(
@@ -383,6 +386,9 @@ mod tests {
         status.sites[0].nodes[0].last_seen_ms = Some(1);
         assert_eq!(judged(&status), Exit::CheckFailed);
         let told = issues(&status, 1_000_000);
-        assert!(told.iter().any(|f| f.bad && f.text.contains("verbund node add")), "{told:?}");
+        assert!(
+            told.iter().any(|f| f.is_error() && f.text.contains("verbund node add")),
+            "{told:?}"
+        );
     }
 }

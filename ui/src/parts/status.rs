@@ -9,7 +9,7 @@ use crate::parts::path;
 
 /// Returns an issue with a link to the affected resource.
 pub fn line(issue: &StatusIssue) -> Cell {
-    let cell = Cell { tone: issue.bad.then_some(Tone::Bad), ..issue.plain().into() };
+    let cell = Cell { tone: issue.is_error().then_some(Tone::Bad), ..issue.plain().into() };
     match &issue.about {
         Some((Kind::Workload, name)) => cell.to(path("/workloads", name)),
         Some((Kind::Site, name)) => cell.to(path("/sites", name)),

@@ -31,7 +31,7 @@ const ENDING_MS: Millis = 30 * 24 * 60 * 60 * 1000;
 pub async fn issues(lists: &impl Lists, status: &Status) -> Vec<StatusIssue> {
     // If the state cannot be read, the status must not look as if all were well.
     let unread = |failure: Failure| {
-        vec![StatusIssue::worth(t!("status-placing-unread", reason = failure.problem()))]
+        vec![StatusIssue::warning(t!("status-placing-unread", reason = failure.problem()))]
     };
     read(lists, status).await.unwrap_or_else(unread)
 }
@@ -67,7 +67,7 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
         verbund_client::now(),
     )?);
     if !orphans.is_empty() {
-        all.push(StatusIssue::worth(t!("status-placing-orphaned", workloads = listed(orphans))));
+        all.push(StatusIssue::warning(t!("status-placing-orphaned", workloads = listed(orphans))));
     }
     Ok(all)
 }
@@ -107,7 +107,7 @@ fn ending(
             all.push(t!("status-evidence-ending", name = name, subject = subject, until = until));
         }
     }
-    Ok(all.into_iter().map(StatusIssue::worth).collect())
+    Ok(all.into_iter().map(StatusIssue::warning).collect())
 }
 
 /// Resources that may need a person's attention, as the node lists them.
@@ -187,7 +187,7 @@ fn of_lost_site(site: &SiteName, since: Millis, down: &[&Placement]) -> Option<S
         }
         None => t!("status-site-next", workload = first.workload.to_string()),
     };
-    Some(StatusIssue::wrong(format!("{cause} {next}")).about_workloads())
+    Some(StatusIssue::error(format!("{cause} {next}")).about_workloads())
 }
 
 /// Returns the first cluster where a workload is active, if none of these clusters answers.
@@ -226,7 +226,7 @@ fn awaited(incidents: &[Arc<Resource>]) -> Vec<StatusIssue> {
             reason = reason,
             decision = decision
         );
-        Some((cell("cluster"), StatusIssue::wrong(text).about(Kind::Workload, &workload)))
+        Some((cell("cluster"), StatusIssue::error(text).about(Kind::Workload, &workload)))
     };
     merged(incidents.iter().filter(|incident| ticket::is_open(incident)).filter_map(decision))
 }
@@ -250,7 +250,7 @@ fn unreviewed(changes: &[Arc<Resource>], own: Option<&OrgName>) -> Option<Status
         t!("status-placing-unreviewed-others", count = count, name = first.as_str())
     };
     let plain = mine.then(|| t!("status-unreviewed-plain", count = count));
-    Some(StatusIssue { plain, ..StatusIssue::worth(text) }.about(Kind::Change, &first))
+    Some(StatusIssue { plain, ..StatusIssue::warning(text) }.about(Kind::Change, &first))
 }
 
 /// Reports a workload that waits. It is worse if no copy runs than if only one is missing.
@@ -273,17 +273,17 @@ fn waits(
         && let Some(copy) = placement.copies.iter().find(|copy| copy.cluster == *cluster)
     {
         let command = confirmation(&placement.workload, cluster, copy.epoch);
-        StatusIssue::wrong(if is_lost(cluster) {
+        StatusIssue::error(if is_lost(cluster) {
             t!("status-placing-lost", workload = workload, waiting = waiting, command = command)
         } else {
             t!("status-placing-fence", workload = workload, waiting = waiting, command = command)
         })
     } else if runs && *waits == Waiting::NotPlaceable {
-        StatusIssue::worth(t!("status-placing-partly", workload = workload, count = count))
+        StatusIssue::warning(t!("status-placing-partly", workload = workload, count = count))
     } else if runs {
-        StatusIssue::worth(t!("status-placing-waits", workload = workload, waiting = waiting))
+        StatusIssue::warning(t!("status-placing-waits", workload = workload, waiting = waiting))
     } else {
-        StatusIssue::wrong(t!("status-placing-nowhere", workload = workload, waiting = waiting))
+        StatusIssue::error(t!("status-placing-nowhere", workload = workload, waiting = waiting))
     };
     Some(issue.about(Kind::Workload, &placement.workload))
 }
@@ -306,12 +306,15 @@ fn of_cluster(cluster: &Cluster, silence: Option<&Silence>, count: usize) -> Opt
                 count = count
             );
             // If only the agent does not answer, the copies most likely continue to run.
-            StatusIssue::new(!matches!(silence, Silence::AgentSilent { .. }), text)
+            match silence {
+                Silence::AgentSilent { .. } => StatusIssue::warning(text),
+                _ => StatusIssue::error(text),
+            }
         }
         (Some(Silence::AgentSilent { since: None }), _) => {
-            StatusIssue::worth(t!("status-placing-unheard", cluster = name))
+            StatusIssue::warning(t!("status-placing-unheard", cluster = name))
         }
-        (Some(silence @ Silence::AgentSilent { .. }), _) => StatusIssue::worth(t!(
+        (Some(silence @ Silence::AgentSilent { .. }), _) => StatusIssue::warning(t!(
             "status-placing-silent",
             cluster = name,
             why = silence::text(silence)
@@ -319,7 +322,7 @@ fn of_cluster(cluster: &Cluster, silence: Option<&Silence>, count: usize) -> Opt
         // The site is reported already.
         (Some(_), _) => return None,
         (None, Some(reason)) => {
-            StatusIssue::worth(t!("status-placing-impaired", cluster = name, reason = reason))
+            StatusIssue::warning(t!("status-placing-impaired", cluster = name, reason = reason))
         }
         (None, None) => return None,
     };
@@ -412,7 +415,7 @@ mod tests {
         let (own, other) = ("dataport".parse().unwrap(), "lgln".parse().unwrap());
         let found = unreviewed(&all, Some(&own)).unwrap();
         assert!(
-            !found.bad && found.text.contains('2') && found.text.contains("close change c"),
+            !found.is_error() && found.text.contains('2') && found.text.contains("close change c"),
             "{}",
             found.text
         );
@@ -487,7 +490,7 @@ mod tests {
         assert_eq!(found.len(), 1);
         let text = &found[0].text;
         for part in ["kfz", "inc-3", "the site nord is lost", "verbund failover kfz", "30"] {
-            assert!(found[0].bad && text.contains(part), "{text}");
+            assert!(found[0].is_error() && text.contains(part), "{text}");
         }
         assert!(awaited(&all[..2]).is_empty());
         // Its placement is not reported again.
@@ -513,7 +516,7 @@ mod tests {
         let found = of(&[placement(Value::Null, copy("active"))], &clusters, &silences);
         assert!(
             found.len() == 1
-                && !found[0].bad
+                && !found[0].is_error()
                 && found[0].text.contains("nord-a: no report from the agent since"),
             "{found:?}"
         );
@@ -535,7 +538,7 @@ mod tests {
         let silences = Silences::of(&status, &clusters, &[]);
         let stuck = placement(json!("notPlaceable"), copy("active"));
         let found = of(&[stuck.clone(), stuck], &clusters, &silences);
-        assert!(found.len() == 1 && found[0].bad, "{found:?}");
+        assert!(found.len() == 1 && found[0].is_error(), "{found:?}");
         for part in [
             "2 workloads are down because nord is lost",
             "No cluster has room for 2",
@@ -554,7 +557,7 @@ mod tests {
     fn impaired_cluster_is_reported() {
         let found = of(&[], &[cluster(1_000, false)], &Silences::default());
         assert!(
-            found.len() == 1 && !found[0].bad && found[0].text.contains("no nodes"),
+            found.len() == 1 && !found[0].is_error() && found[0].text.contains("no nodes"),
             "{found:?}"
         );
     }
@@ -565,13 +568,13 @@ mod tests {
             of(&[placement(waiting, copies)], clusters, &Silences::default()).pop().unwrap()
         };
         let fence = || json!({ "fence": { "cluster": "nord-a" } });
-        assert!(told(fence(), json!([]), &[cluster(0, true)]).bad);
+        assert!(told(fence(), json!([]), &[cluster(0, true)]).is_error());
         // The receipt of an excluded site does not count, so that a person has to confirm.
         let command = "verbund cluster confirm-stopped kfz --cluster nord-a --epoch 7";
         assert!(told(fence(), copy("stopping"), &[]).text.contains(command));
         assert!(!told(fence(), copy("stopping"), &[cluster(0, true)]).text.contains(command));
         let partly = told(json!("notPlaceable"), copy("active"), &[]);
-        assert!(!partly.bad && partly.text.contains("one copy runs"), "{partly:?}");
-        assert!(!told(json!("turn"), copy("active"), &[]).bad);
+        assert!(!partly.is_error() && partly.text.contains("one copy runs"), "{partly:?}");
+        assert!(!told(json!("turn"), copy("active"), &[]).is_error());
     }
 }

@@ -8,7 +8,7 @@ use verbund_model::resource::Standing;
 use verbund_model::view::Kind;
 use verbund_texts::{age, local, t};
 
-use super::StatusIssue;
+use super::{Severity, StatusIssue};
 
 /// Returns what is wrong with sites, or needs attention. With `no_quorum`, nothing can be changed,
 /// so no node can be replaced.
@@ -22,24 +22,27 @@ pub(super) fn issues(status: &Status, no_quorum: bool) -> Vec<StatusIssue> {
 
 fn of_site(status: &Status, site: &SiteStatus, no_quorum: bool, all: &mut Vec<StatusIssue>) {
     let name = site.site.to_string();
-    let mut add = |bad, text| all.push(StatusIssue::new(bad, text).about(Kind::Site, &site.site));
+    let mut add =
+        |severity, text| all.push(StatusIssue::new(severity, text).about(Kind::Site, &site.site));
     if site.standing == Standing::Suspended {
-        add(false, t!("status-suspended", site = name.as_str()));
+        add(Severity::Warning, t!("status-suspended", site = name.as_str()));
     }
     if site.standing == Standing::Leaving {
-        add(false, t!("status-leaving", site = name.as_str()));
+        add(Severity::Warning, t!("status-leaving", site = name.as_str()));
     }
     if site.nodes.is_empty() {
         // A site without nodes cannot answer, so it is not reported as lost, too.
-        add(false, t!("status-no-node", site = name));
+        add(Severity::Warning, t!("status-no-node", site = name));
         return;
     }
     match &site.lost {
         // The site has never run, so nothing was lost. Each of its nodes is reported with the way
         // to start it.
         Some(_) if !site.started => {}
-        Some(loss) if status.returns(site) => add(false, returning(&name, loss)),
-        Some(loss) => add(true, t!("status-lost", site = name.as_str(), since = local(loss.since))),
+        Some(loss) if status.returns(site) => add(Severity::Warning, returning(&name, loss)),
+        Some(loss) => {
+            add(Severity::Error, t!("status-lost", site = name.as_str(), since = local(loss.since)))
+        }
         None => {}
     }
     let subject = format!("site {name}");
@@ -65,7 +68,7 @@ fn of_site(status: &Status, site: &SiteStatus, no_quorum: bool, all: &mut Vec<St
             }
             () => silent(site, node, no_quorum),
         };
-        add(false, text);
+        add(Severity::Warning, text);
     }
 }
 
@@ -123,19 +126,28 @@ mod tests {
         let lost = |left: Option<u64>| json!({ "since": 1_000, "returnsInMs": left, "beforeStart": false });
         // It answers, and the remaining time is shown.
         let found = issues(&status(Some(119), lost(Some(7_400)), true), false);
-        assert!(found.len() == 1 && !found[0].bad && found[0].text.contains(" 8 s"), "{found:?}");
+        assert!(
+            found.len() == 1 && !found[0].is_error() && found[0].text.contains(" 8 s"),
+            "{found:?}"
+        );
         let found = issues(&status(Some(119), lost(None), true), false);
         assert!(
-            found.len() == 1 && !found[0].bad && found[0].text.contains("verbund describe timings"),
+            found.len() == 1
+                && !found[0].is_error()
+                && found[0].text.contains("verbund describe timings"),
             "{found:?}"
         );
         // It does not answer, so it is lost.
         let found = issues(&status(Some(60_000), lost(None), true), false);
-        assert_eq!(found.iter().map(|f| f.bad).collect::<Vec<_>>(), [true, false], "{found:?}");
+        assert_eq!(
+            found.iter().map(StatusIssue::is_error).collect::<Vec<_>>(),
+            [true, false],
+            "{found:?}"
+        );
         assert_eq!(found[0].text, t!("status-lost", site = "sued", since = local(1_000)));
         let found = issues(&status(Some(4_000), lost(None), true), false);
         assert_eq!(
-            found.iter().map(|f| f.bad).collect::<Vec<_>>(),
+            found.iter().map(StatusIssue::is_error).collect::<Vec<_>>(),
             [true],
             "the node stopped answering a moment ago: {found:?}"
         );
@@ -143,7 +155,7 @@ mod tests {
         let mut own = status(None, lost(None), true);
         own.node = Some(own.sites[1].nodes[0].node);
         let found = issues(&own, false);
-        assert!(found.iter().all(|f| !f.bad), "{found:?}");
+        assert!(found.iter().all(|f| !f.is_error()), "{found:?}");
     }
 
     #[test]
@@ -175,7 +187,7 @@ mod tests {
             false,
         );
         let found = issues(&new, false);
-        assert!(found.len() == 1 && !found[0].bad, "{found:?}");
+        assert!(found.len() == 1 && !found[0].is_error(), "{found:?}");
         // Seconds after its first start, it is not reported as lost.
         let mut starting = status(
             Some(119),
@@ -186,7 +198,7 @@ mod tests {
             starting.sites[1].lost.as_mut().unwrap().returns_in_ms = left;
             let found = issues(&starting, false);
             assert!(
-                found.len() == 1 && !found[0].bad && !found[0].text.contains("lost"),
+                found.len() == 1 && !found[0].is_error() && !found[0].text.contains("lost"),
                 "{found:?}"
             );
         }

@@ -31,7 +31,10 @@ pub(super) async fn issues(
             subject = subject.as_str(),
             gap = check.text()
         );
-        ((Reverse(check.state), subject), StatusIssue::worth(text).about(Kind::Workload, &workload))
+        (
+            (Reverse(check.state), subject),
+            StatusIssue::warning(text).about(Kind::Workload, &workload),
+        )
     };
     Ok(merged(gaps(lists, placements, clusters, silences).await?.into_iter().map(issue)))
 }

@@ -4,7 +4,7 @@ use verbund_client::Client;
 use verbund_model::view::Kind;
 use verbund_operations::services::order;
 use verbund_operations::services::order::Due;
-use verbund_operations::status::{EXCLUDED, StatusIssue, assess};
+use verbund_operations::status::{EXCLUDED, Severity, StatusIssue, assess};
 
 use super::{Finding, Verdict, What, number_of};
 
@@ -46,7 +46,10 @@ fn finding(issue: StatusIssue) -> Finding {
     });
     Finding::new(
         number,
-        if issue.bad { Verdict::Failed } else { Verdict::Warning },
+        match issue.severity {
+            Severity::Error => Verdict::Failed,
+            Severity::Warning => Verdict::Warning,
+        },
         What::Issue(issue.text),
     )
 }
@@ -60,7 +63,7 @@ mod tests {
         let issue = |name: Option<&str>, about: Option<(Kind, String)>| {
             let name = name.map(str::to_owned);
             finding(StatusIssue {
-                bad: true,
+                severity: Severity::Error,
                 text: String::new(),
                 plain: None,
                 about,

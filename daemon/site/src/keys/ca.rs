@@ -88,8 +88,7 @@ fn read(path: &Path) -> Result<Vec<u8>, Failure> {
     })
 }
 
-/// Accepts the certificate of a CA that the root signed elsewhere. Returns its defects that do not
-/// make it useless.
+/// Accepts the certificate of a CA that the root signed elsewhere. Returns warnings about it.
 fn accept(keys: &Path, answer: &Path) -> Result<Vec<CertificateIssue>, Failure> {
     Ok(SiteKeys::accept_authority(keys, read(answer)?, OffsetDateTime::now_utc())?.1)
 }

@@ -14,7 +14,7 @@ use verbund_model::resource::{Address, Land, OrgRole, TimingsProfile};
 use verbund_model::{OrgName, PublicKey, SiteName, UserId};
 use verbund_operations::documents::values;
 use verbund_operations::shell::quoted;
-use verbund_site::first_context::FirstContext;
+use verbund_site::first_context::{FirstContext, Target};
 use verbund_site::found::{
     Coordinators, Description, Founding, NewFederation, Options, Organisation, Site,
 };
@@ -149,7 +149,7 @@ fn tell(app: &App, founded: NewFederation) -> Result<Exit, Failure> {
     match (contexts.first().map(|first| first.name.clone()), pin) {
         (Some(name), Some(pin)) => {
             for first in contexts {
-                first.add(api.clone(), (federation, pin))?;
+                first.add(api.clone(), Target { federation, pin })?;
             }
             say(&t!("found-next-added", name = name));
             if let Some(context) = administrator {

@@ -16,6 +16,7 @@ use verbund_keys::{Publication, TokenUri};
 use verbund_model::resource::{Address, Land};
 use verbund_operations::documents::duration::Span;
 use verbund_operations::shell::quoted;
+use verbund_site::first_context::Target;
 use verbund_site::join::{Admission, AdmittedSite, Options, own_key, prepare, read_token};
 use verbund_site::keys::public_file;
 use verbund_site::next_step;
@@ -127,7 +128,7 @@ fn tell(app: &App, joined: AdmittedSite, organisation: &str) -> Result<Exit, Fai
     match (first, pin) {
         (Some(first), Some(pin)) => {
             let name = first.name.clone();
-            first.add(api, (enrolment.federation, pin))?;
+            first.add(api, Target { federation: enrolment.federation, pin })?;
             say(&t!("join-next-added", name = name.as_str()));
             say(&t!("next-administrator", organisation = organisation, context = name));
         }

@@ -398,7 +398,8 @@ pub async fn held(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
         Some(last) => issues_of_placings(&ui.live, &last.status).await,
         None => Vec::new(),
     };
-    let (down, open): (Vec<_>, Vec<_>) = issues.into_iter().partition(|issue| issue.bad);
+    let (down, open): (Vec<_>, Vec<_>) =
+        issues.into_iter().partition(verbund_operations::status::StatusIssue::is_error);
     let down: Vec<Cell> = down.iter().map(status::line).collect();
     let mut to_do: Vec<Block> =
         left_to_do(ui, &directive.order, open.iter().map(status::line)).await;

@@ -69,7 +69,7 @@ fn answer(issues: &[StatusIssue], losses: &[SiteLoss]) -> Vec<Block> {
 
     let mut issues: Vec<&StatusIssue> = issues.iter().collect();
     // Workloads that are down are the greatest harm.
-    issues.sort_by_key(|issue| (!issue.bad, !issue.is_about_workloads));
+    issues.sort_by_key(|issue| (!issue.is_error(), !issue.is_about_workloads));
     let mut lines: Vec<Cell> = issues.into_iter().map(line).collect();
     if !needed.is_empty() && tone != Tone::Bad {
         lines.push(Cell::link(t!("page-sites-needed", sites = listed(needed)), "/#losses"));
