@@ -53,6 +53,7 @@ use verbund_config::files;
 use verbund_keys::{Author, PassphraseSource};
 use verbund_model::KeyId;
 use verbund_texts::t;
+use verbund_tls::Backoff;
 pub use watch::Watched;
 pub use write::{Change, now};
 
@@ -82,6 +83,8 @@ const DEADLINE: Duration = Duration::from_secs(30);
 const UNREACHABLE_DEADLINE: Duration = Duration::from_secs(10);
 /// After this time, the user sees the reason for the delay.
 const EXPLAIN_DELAY_AFTER: Duration = Duration::from_secs(2);
+/// The delays between the attempts of a request.
+const RETRY_DELAYS: Backoff = Backoff::new(Duration::from_millis(100), Duration::from_secs(2));
 
 pub struct Settings {
     /// The source of the passphrase for the author's key.

@@ -18,7 +18,7 @@ use verbund_model::view::{Kind, Resource};
 use verbund_texts::t;
 
 use super::routes::Routes;
-use super::{ApiError, Client, EXPLAIN_DELAY_AFTER, Http, now};
+use super::{ApiError, Client, EXPLAIN_DELAY_AFTER, Http, RETRY_DELAYS, now};
 use crate::failure::Failure;
 
 /// This many resources always fit into one answer, because each was signed in an envelope of at
@@ -341,8 +341,9 @@ impl Client {
     ) -> Result<T, ApiError> {
         let began = tokio::time::Instant::now();
         let end = began + self.deadline;
-        let mut pause = Duration::from_millis(100);
+        let mut delays = RETRY_DELAYS;
         let (mut told, mut last) = (false, None);
+
         loop {
             let error = match tokio::time::timeout_at(end, attempt()).await {
                 Ok(Ok(value)) => return Ok(value),
@@ -355,15 +356,17 @@ impl Client {
                     return Err(last.unwrap_or_else(late));
                 }
             };
+
+            let pause = delays.next_delay();
             let over = tokio::time::Instant::now() + pause >= end;
             let hopeless = error.is_nobody_there() && began.elapsed() >= self.unreachable_deadline;
             if !error.is_passing() || over || hopeless || is_refused_handshake(&error) {
                 return Err(error);
             }
+
             self.explain_delay(&error, began, &mut told);
             last = Some(error);
             tokio::time::sleep(pause).await;
-            pause = (pause * 2).min(Duration::from_secs(2));
         }
     }
 

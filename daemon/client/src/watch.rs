@@ -10,6 +10,7 @@ use verbund_api::wire::Bookmark;
 use verbund_api::{ProblemDocument, ProblemKind};
 use verbund_model::view::{Event, Kind, Resource};
 use verbund_texts::t;
+use verbund_tls::Backoff;
 
 use super::read::escape;
 use super::sse::{SseEvent, SseParser};
@@ -48,7 +49,8 @@ impl Client {
         mut each: impl FnMut(Watched) -> Result<bool, Failure>,
     ) -> Result<(), Failure> {
         let mut from = from;
-        let mut pause = Duration::from_millis(200);
+        let mut delays = Backoff::new(Duration::from_millis(200), Duration::from_secs(10));
+
         loop {
             let before = from.clone();
             let error = match self.watch_once(consistency, kinds, &mut from, &mut each).await? {
@@ -56,17 +58,18 @@ impl Client {
                 Some(error) => error,
             };
             if before != from {
-                pause = Duration::from_millis(200);
+                delays.reset();
             }
+
             let goes_on = error.is_passing() || error.kind() == Some(ProblemKind::Lagged);
             if error.kind() == Some(ProblemKind::Unauthenticated) {
                 self.log_out().await?;
             } else if !goes_on {
                 return Err(error.failure(t!("client-watching")));
             }
+
             crate::say(&t!("client-watch-again", reason = error.to_string()));
-            tokio::time::sleep(pause).await;
-            pause = (pause * 2).min(Duration::from_secs(10));
+            tokio::time::sleep(delays.next_delay()).await;
         }
     }
 

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::time::Duration;
 
 use ::http::Method;
 use futures::StreamExt as _;
@@ -17,7 +16,7 @@ use verbund_model::{Accepted, Command, Outcome, Phrase, Refusal};
 use verbund_texts::t;
 
 use super::session::{Reserved, Session, SessionFile};
-use super::{ApiError, Client, Http, Pending};
+use super::{ApiError, Client, Http, Pending, RETRY_DELAYS};
 use crate::exit::Exit;
 use crate::failure::Failure;
 
@@ -226,9 +225,10 @@ impl Client {
         let bytes = hyper::body::Bytes::from(envelope.to_bytes());
         let began = tokio::time::Instant::now();
         let end = began + self.deadline;
-        let mut pause = Duration::from_millis(100);
+        let mut delays = RETRY_DELAYS;
         let (mut doubt, mut told) = (false, false);
         let mut last: Option<ApiError> = None;
+
         loop {
             let attempt = http.json::<Submitted>(
                 Method::POST,
@@ -246,6 +246,7 @@ impl Client {
                 }
                 _ = tokio::signal::ctrl_c() => return Fate::Unknown(ApiError::Broken(t!("client-interrupted"))),
             };
+
             doubt |= error.leaves_doubt();
             if let ApiError::Problem(problem) = &error
                 && let Some(refusal) = &problem.refusal
@@ -258,17 +259,19 @@ impl Client {
                     Fate::Refused(Box::new(refusal.clone()), text)
                 };
             }
+
+            let pause = delays.next_delay();
             let over = tokio::time::Instant::now() + pause >= end;
             let hopeless =
                 !doubt && error.is_nobody_there() && began.elapsed() >= self.unreachable_deadline;
             if over || hopeless || !error.is_passing() {
                 return if doubt { Fate::Unknown(error) } else { Fate::Failed(error) };
             }
+
             self.explain_delay(&error, began, &mut told);
             last = Some(error);
             http.turn_elsewhere().await;
             tokio::time::sleep(pause).await;
-            pause = (pause * 2).min(Duration::from_secs(2));
         }
     }
 
