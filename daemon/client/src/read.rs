@@ -407,6 +407,8 @@ pub(super) fn is_refused_certificate(error: &ApiError) -> bool {
     error.kind() == Some(ProblemKind::Unauthenticated) || is_refused_handshake(error)
 }
 
+/// Returns true if the site has sent a TLS alert. The HTTP/2 library keeps only the text of an error
+/// of rustls.
 pub(super) fn is_refused_handshake(error: &ApiError) -> bool {
     let (ApiError::Broken(text) | ApiError::Unreachable(text)) = error else { return false };
     text.contains("fatal alert")
@@ -426,4 +428,18 @@ pub fn escape(text: &str) -> String {
     text.bytes()
         .map(|b| if unreserved(b) { char::from(b).to_string() } else { format!("%{b:02X}") })
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn alert_of_rustls_is_a_refused_handshake() {
+        let broken = |error: rustls::Error| ApiError::Broken(error.to_string());
+        let alert = rustls::Error::AlertReceived(rustls::AlertDescription::UnknownCA);
+
+        assert!(is_refused_handshake(&broken(alert)));
+        assert!(!is_refused_handshake(&broken(rustls::Error::DecryptError)));
+    }
 }

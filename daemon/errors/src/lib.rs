@@ -1,15 +1,18 @@
 //! Translates errors of lower crates, which have only English texts, into the language of the
 //! process. Unknown errors keep their text.
+//!
+//! **Never in this crate**: errors of crates that depend on this one. Those use `t!` themselves, or
+//! their caller translates them. And no input or output.
 
 mod manifest;
 mod tls;
+mod values;
 
 use std::error::Error;
 use std::io;
 use std::num::ParseIntError;
 use std::path::Path;
 use std::str::ParseBoolError;
-use std::sync::OnceLock;
 
 use verbund_identity::{DirectiveError, TokenError as InvitationError};
 use verbund_keys::custody::{CreateError, KdfError, PassphraseError, ReadError, UnlockError};
@@ -17,10 +20,9 @@ use verbund_keys::{
     FileError, IssueError, Mechanism, OpenError, OpenSecretError, PassphraseSource, SignError,
     SiteKeysError, SourceError, TokenError, TokenUriError,
 };
-use verbund_model::id::{HashError, HostError, NameError};
 use verbund_model::phrase::ToPhrase as _;
 use verbund_model::{Phrase, Refusal};
-use verbund_texts::{form, kinds, local, t};
+use verbund_texts::{form, local, t};
 use verbund_tls::{AttemptError, DialError, ProxyError, TrustError};
 
 pub use self::manifest::unfit;
@@ -40,24 +42,13 @@ pub fn question(question: verbund_keys::Question<'_>) -> String {
     }
 }
 
-/// Returns an error in the language of the process, or `None` for unknown types.
-type Translate = fn(&(dyn Error + 'static)) -> Option<String>;
-
-static ABOVE: OnceLock<Translate> = OnceLock::new();
-
-/// Also translates errors of crates that this one cannot depend on. Only the first call has an
-/// effect.
-pub fn also(translate: Translate) {
-    let _ = ABOVE.set(translate);
-}
-
 /// Returns an error and its causes in one line, translated where possible.
 #[must_use]
 pub fn chain(error: &(dyn Error + 'static)) -> String {
     let mut text = String::new();
     let mut next = Some(error);
     while let Some(error) = next {
-        let known = ABOVE.get().and_then(|above| above(error)).or_else(|| of(error));
+        let known = of(error);
         let own = error.to_string();
         let said = known.clone().unwrap_or_else(|| own.clone());
         if text.is_empty() {
@@ -123,34 +114,7 @@ pub fn of(error: &(dyn Error + 'static)) -> Option<String> {
     if let Some(error) = error.downcast_ref::<PassphraseError>() {
         return Some(passphrase(error));
     }
-    if let Some(error) = error.downcast_ref::<NameError>() {
-        return Some(t!("words-name", got = error.got.as_str(), max = error.max));
-    }
-    if let Some(error) = error.downcast_ref::<HostError>() {
-        return Some(t!("words-host", got = error.got.as_str()));
-    }
-    if let Some(error) = error.downcast_ref::<HashError>() {
-        return Some(t!("words-hash", got = error.got.as_str()));
-    }
-    if let Some(error) = error.downcast_ref::<verbund_model::id::NodeIdError>() {
-        return Some(t!("words-node-id", got = error.got.as_str()));
-    }
-    if let Some(error) = error.downcast_ref::<verbund_model::key::KeyError>() {
-        return Some(t!("words-public-key", got = error.got.as_str()));
-    }
-    if let Some(error) = error.downcast_ref::<verbund_model::resource::LandError>() {
-        return Some(t!(
-            "words-land",
-            got = error.got.as_str(),
-            all = verbund_model::resource::LAENDER.join(", ")
-        ));
-    }
-    if let Some(error) = error.downcast_ref::<verbund_model::resource::AddressError>() {
-        return Some(t!("words-address", got = error.got.as_str()));
-    }
-    if let Some(error) = error.downcast_ref::<verbund_model::view::KindError>() {
-        return Some(t!("words-kind", got = error.got.as_str(), all = kinds().join(", ")));
-    }
+
     if let Some(error) = error.downcast_ref::<DirectiveError>() {
         return Some(phrase(&error.to_phrase()));
     }
@@ -163,13 +127,14 @@ pub fn of(error: &(dyn Error + 'static)) -> Option<String> {
     if let Some(error) = error.downcast_ref::<InvitationError>() {
         return Some(invitation(error));
     }
+
     if error.is::<serde_json::Error>()
         || error.is::<ParseIntError>()
         || error.is::<ParseBoolError>()
     {
         return Some(form(&error.to_string()));
     }
-    error.downcast_ref::<io::Error>().and_then(known_io)
+    values::of(error).or_else(|| error.downcast_ref().and_then(known_io))
 }
 
 /// Describes a CA that cannot issue, because it has expired or the clock is wrong. `what` is the
@@ -242,8 +207,7 @@ pub fn attempt(error: &AttemptError) -> String {
             )
         }
         AttemptError::Untrusted(error) => t!("words-untrusted", reason = error.to_string()),
-        // Either side may report this. In both cases, it is another listener (RFC 7301, 3.2).
-        AttemptError::Tls(error) if error.to_string().contains("NoApplicationProtocol") => {
+        AttemptError::Tls(error) if tls::is_other_protocol(error) => {
             t!("words-alpn")
         }
         // A proxy accepts connections even if there is no server behind it.
@@ -601,6 +565,13 @@ mod tests {
             t!("words-hung-up"),
             "other errors are not reported as a closed connection"
         );
+    }
+
+    #[test]
+    fn listener_for_another_protocol_is_reported() {
+        let alert = rustls::Error::AlertReceived(rustls::AlertDescription::NoApplicationProtocol);
+        let error = io::Error::new(io::ErrorKind::InvalidData, alert);
+        assert_eq!(attempt(&AttemptError::Tls(error)), t!("words-alpn"));
     }
 
     #[test]

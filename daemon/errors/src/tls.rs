@@ -9,7 +9,7 @@ use verbund_texts::t;
 /// Returns the reason, in the language of the process.
 #[must_use]
 pub fn tls(error: &io::Error) -> String {
-    let Some(error) = error.get_ref().and_then(|inner| inner.downcast_ref::<Error>()) else {
+    let Some(error) = of_rustls(error) else {
         return super::io(error);
     };
     match error {
@@ -31,6 +31,19 @@ pub fn tls(error: &io::Error) -> String {
         Error::InvalidMessage(_) => t!("tls-no-tls"),
         other => other.to_string(),
     }
+}
+
+/// Returns true if the two sides have no protocol in common, so the address belongs to another
+/// listener. Either side may report it (RFC 7301, 3.2).
+pub(crate) fn is_other_protocol(error: &io::Error) -> bool {
+    matches!(
+        of_rustls(error),
+        Some(Error::NoApplicationProtocol | Error::AlertReceived(Alert::NoApplicationProtocol))
+    )
+}
+
+fn of_rustls(error: &io::Error) -> Option<&Error> {
+    error.get_ref()?.downcast_ref()
 }
 
 fn certificate(reason: &Certificate) -> String {

@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use verbund_identity::{Genesis, GenesisError};
 use verbund_keys::files;
 use verbund_model::{FederationId, NodeId, SiteName};
+use verbund_texts::t;
 
 use crate::protocol::Member;
 
@@ -44,22 +45,15 @@ pub struct Enrolment {
 
 #[derive(Debug, thiserror::Error)]
 pub enum EnrolmentError {
-    #[error(
-        "{dir} does not contain a node. Check the directory, and whether its disk is mounted; for a new site, run \
-         `verbund found` or `verbund join`"
-    )]
+    #[error("{}", t!("words-no-enrolment", dir = dir.display().to_string()))]
     None { dir: PathBuf },
-    #[error(
-        "{dir} contains a request for admission that is still open; run the same `verbund join …` again to fetch the \
-         answer"
-    )]
+    #[error("{}", t!("words-enrolment-waits", dir = dir.display().to_string()))]
     Waiting { dir: PathBuf },
-    #[error(
-        "{dir} already belongs to node {node} of federation {federation}; use another directory"
-    )]
+    #[error("{}", enrolled(dir, *federation, *node))]
     Exists { dir: PathBuf, federation: FederationId, node: NodeId },
-    #[error("cannot access {path}: {source}")]
-    Io { path: PathBuf, source: std::io::Error },
+    /// The text contains the cause, so it is not the error's source.
+    #[error("{}", verbund_errors::file_io(path, cause))]
+    Io { path: PathBuf, cause: std::io::Error },
     #[error("{path} is damaged: {reason}. Restore it from a copy, or join as a new node")]
     Damaged { path: PathBuf, reason: String },
     #[error(
@@ -68,6 +62,11 @@ pub enum EnrolmentError {
     OtherGenesis { path: PathBuf, found: FederationId, wanted: FederationId },
     #[error(transparent)]
     Genesis(#[from] GenesisError),
+}
+
+fn enrolled(dir: &Path, federation: FederationId, node: NodeId) -> String {
+    let (dir, federation) = (dir.display().to_string(), federation.to_string());
+    t!("words-enrolled", dir = dir, federation = federation, node = node.to_string())
 }
 
 impl Enrolment {
@@ -89,7 +88,7 @@ impl Enrolment {
         // The enrolment comes last, so that a directory with one is complete.
         let path = dir.join(GENESIS);
         files::replace(&path, genesis, files::SECRET)
-            .map_err(|error| EnrolmentError::Io { path, source: error.into() })?;
+            .map_err(|error| EnrolmentError::Io { path, cause: error.into() })?;
         self.replace(dir)
     }
 
@@ -104,7 +103,7 @@ impl Enrolment {
     pub fn replace(&self, dir: &Path) -> Result<(), EnrolmentError> {
         let path = dir.join(ENROLMENT);
         files::replace_json(&path, self, files::SECRET)
-            .map_err(|error| EnrolmentError::Io { path, source: error.into() })
+            .map_err(|error| EnrolmentError::Io { path, cause: error.into() })
     }
 
     /// Reads the enrolment and the bytes of the genesis document. Fails if one is missing or
@@ -120,7 +119,7 @@ impl Enrolment {
                     EnrolmentError::None { dir }
                 });
             }
-            Err(source) => return Err(EnrolmentError::Io { path, source }),
+            Err(cause) => return Err(EnrolmentError::Io { path, cause }),
             Ok(text) => text,
         };
 
@@ -135,7 +134,7 @@ impl Enrolment {
 
         let path = dir.join(GENESIS);
         let genesis =
-            fs::read(&path).map_err(|source| EnrolmentError::Io { path: path.clone(), source })?;
+            fs::read(&path).map_err(|cause| EnrolmentError::Io { path: path.clone(), cause })?;
         let (_, found) = Genesis::from_bytes(&genesis)?;
         if found != enrolment.federation {
             return Err(EnrolmentError::OtherGenesis { path, found, wanted: enrolment.federation });
@@ -157,5 +156,17 @@ mod tests {
         assert!(matches!(read(), EnrolmentError::Waiting { .. }));
         let said = verbund_errors::chain(&read());
         assert!(said.contains("verbund join") && !said.contains("found"), "{said}");
+    }
+
+    #[test]
+    fn unreadable_enrolment_is_reported_once_in_german() {
+        let directory = tempfile::tempdir().unwrap();
+        fs::create_dir(directory.path().join(ENROLMENT)).unwrap();
+        let error = Enrolment::read(directory.path()).unwrap_err();
+
+        verbund_texts::within(verbund_texts::Lang::De, || {
+            let said = verbund_errors::chain(&error);
+            assert_eq!(said.matches(&t!("words-io-directory")).count(), 1, "{said}");
+        });
     }
 }

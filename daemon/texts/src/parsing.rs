@@ -1,5 +1,9 @@
 //! Translates errors about the form of a document, a query or a value to German. The parsers that
 //! report them know only English.
+//!
+//! Errors of the model are translated by their type, in `verbund_errors`. But serde keeps only the
+//! text of an error that occurs inside a document, so [`of_model`] must recognise that text. A test
+//! builds each of these errors from its type, and fails if one is reworded.
 
 use verbund_model::HostName;
 
@@ -29,35 +33,7 @@ const MESSAGES: &[(&str, &str)] = &[
     ("key must be a string", "der Name eines Feldes muss in Anführungszeichen stehen"),
     ("trailing comma", "das letzte Komma ist zu viel"),
     ("trailing characters", "nach dem Ende steht noch mehr Text"),
-    // `verbund_model::id::HostError`.
-    (
-        "\"{}\" is not a DNS name such as fach.example: {}",
-        "„{0}“ ist kein DNS-Name wie fach.example. Erlaubt sind a-z, 0-9, '-' und Punkte zwischen den Teilen, ohne Punkt am Ende",
-    ),
-    // `verbund_model::id::DnsNameError`.
-    (
-        "\"{}\" is not a DNS name: {}",
-        "„{0}“ ist kein DNS-Name. Erlaubt sind a-z, 0-9, '-', '_' und Punkte zwischen den Teilen, ohne Punkt am Ende",
-    ),
     ("invalid IP address syntax", "das ist keine IP-Adresse"),
-    // The errors of `verbund_model::catalogue` and `verbund_model::local`.
-    (
-        "\"{}\" is not a number with up to 6 decimals; write {}",
-        "„{0}“ ist keine Zahl mit Punkt und bis zu 6 Nachkommastellen. Schreiben Sie {1}",
-    ),
-    (
-        "\"{}\" is not a version; {}",
-        "„{0}“ ist keine Version. Erlaubt sind bis zu 32 der Zeichen a-z, 0-9 und '.', etwa \"17.1\"",
-    ),
-    ("\"{}\" is no date: {}", "„{0}“ ist kein Datum. Schreiben Sie es wie 2026-12-18"),
-    ("\"{}\" is not a month; {}", "„{0}“ ist kein Monat. Schreiben Sie ihn wie 2027-01"),
-    // `verbund_model::id::NameError`.
-    (
-        "{} \"{}\" is not allowed: use 1 to {} of the characters a-z, 0-9 and '-', beginning and ending with a letter or \
-         digit",
-        "„{1}“ ist kein gültiger Name. Erlaubt sind 1 bis {2} der Zeichen a-z, 0-9 und '-', am Anfang und am Ende ein \
-         Buchstabe oder eine Ziffer",
-    ),
 ];
 
 /// Templates of messages with a value and the expected type, which are in [`TYPES`].
@@ -109,7 +85,7 @@ pub fn form(message: &str) -> String {
         return advice;
     }
 
-    german(message).filter(|_| lang() == Lang::De).unwrap_or_else(|| english(message))
+    (lang() == Lang::De).then(|| german(message)).flatten().unwrap_or_else(|| english(message))
 }
 
 /// Returns the advice for a host name with umlauts. Replacing `ü` by `ue` would name another
@@ -152,9 +128,37 @@ fn german(message: &str) -> Option<String> {
         Some(_) => "eine Gruppe von Feldern".to_owned(),
         None => by_beginning(part, TYPES).unwrap_or_else(|| or(part)),
     };
-    let words = translated(text, MESSAGES, or).or_else(|| translated(text, MISFITS, value))?;
+
+    let words = of_model(text)
+        .or_else(|| translated(text, MESSAGES, or))
+        .or_else(|| translated(text, MISFITS, value))?;
     let names_field = field.is_empty() || words.contains(&format!("„{field}“"));
     Some(if names_field { words + &place } else { format!("{field}: {words}{place}") })
+}
+
+/// Translates the text that serde has kept of an error of the model.
+fn of_model(text: &str) -> Option<String> {
+    let quoted = |got: &str| format!("„{got}“");
+    if let Some([_, got, max, _]) =
+        parts(text, "{} \"{}\" is not allowed: use 1 to {} of the characters {}").as_deref()
+    {
+        return Some(t!("words-name", got = quoted(got), max = *max));
+    }
+
+    let (got, reason) = text.strip_prefix('"')?.rsplit_once("\" is ")?;
+    if let Some(example) = reason.strip_prefix("not a number with up to 6 decimals; write ") {
+        return Some(t!("words-not-decimal", got = got, example = example));
+    }
+
+    Some(match reason.split([':', ';']).next()? {
+        "not a DNS name such as fach.example" => t!("words-host", got = quoted(got)),
+        "not a DNS name" => t!("words-dns-name", got = got),
+        "not a version" => t!("words-not-version", got = got),
+        "no date" => t!("words-not-date", got = got),
+        "no time of day" => t!("words-not-time", got = got),
+        "not a month" => t!("words-not-month", got = got),
+        _ => return None,
+    })
 }
 
 /// Splits off the line and the column at the end of a message.
@@ -213,6 +217,10 @@ fn parts<'a>(text: &'a str, template: &str) -> Option<Vec<&'a str>> {
 #[cfg(test)]
 mod tests {
     use serde::Deserialize;
+    use serde::de::Error as _;
+    use verbund_model::catalogue::{DecimalError, VersionError};
+    use verbund_model::id::{DnsNameError, HostError, NameError};
+    use verbund_model::local::LocalError;
 
     use super::*;
     use crate::within;
@@ -264,6 +272,37 @@ mod tests {
             assert_eq!(within(Lang::De, || parse_error(message)), german);
             assert_eq!(within(Lang::En, || parse_error(message)), message);
         }
+    }
+
+    /// Returns the message that serde makes of an error, in German.
+    fn through_serde(error: impl std::fmt::Display) -> String {
+        within(Lang::De, || form(&serde_json::Error::custom(error).to_string()))
+    }
+
+    #[test]
+    fn errors_of_the_model_are_recognised_by_their_text() {
+        let got = || "X".to_owned();
+        let name = NameError { what: "site name", got: got(), max: 40 };
+        let decimal = DecimalError { got: got(), example: "1.5".to_owned() };
+
+        for (text, part) in [
+            (through_serde(name), "kein gültiger Name. Erlaubt sind 1 bis 40 "),
+            (through_serde(HostError { got: got() }), "kein DNS-Name wie fach.example"),
+            (through_serde(DnsNameError { got: got() }), "kein DNS-Name. "),
+            (through_serde(decimal), "Nachkommastellen. Schreiben Sie 1.5"),
+            (through_serde(VersionError(got())), "keine Version"),
+            (through_serde(LocalError::Date(got())), "kein Datum"),
+            (through_serde(LocalError::Time(got())), "keine Uhrzeit"),
+            (through_serde(LocalError::Month(got())), "kein Monat"),
+        ] {
+            assert!(text.starts_with("„X“ ist ") && text.contains(part), "{text}");
+        }
+    }
+
+    #[test]
+    fn host_with_an_umlaut_gets_its_ascii_form() {
+        let text = through_serde(HostError { got: "lübeck.example".to_owned() });
+        assert!(text.ends_with("xn--lbeck-kva.example"), "{text}");
     }
 
     #[derive(Deserialize, Debug)]

@@ -1,46 +1,21 @@
 //! Translates errors of the daemon into the language of the process, with advice.
 
-use std::error::Error;
-
-use verbund_errors::{file_io, io, site_keys, source};
-use verbund_join::enrolment::EnrolmentError;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_errors::{chain, io, site_keys, source};
 use verbund_node::Ended;
 use verbund_serve::ServeError;
 use verbund_texts::t;
 
-/// Returns the text of an error. Returns `None` for types that are not known here.
-#[must_use]
-pub fn of(error: &(dyn Error + 'static)) -> Option<String> {
-    if let Some(error) = error.downcast_ref::<EnrolmentError>() {
-        return enrolment(error);
-    }
-    if let Some(error) = error.downcast_ref::<ServeError>() {
-        return serve(error);
-    }
-    None
+/// Returns the failure with which `verbund serve` ends.
+pub fn of_daemon(error: &ServeError) -> Failure {
+    let failure = Failure::new(translated(error).unwrap_or_else(|| chain(error)));
+    if error.refuses_secret() { failure.exit_with(Exit::SecretRefused) } else { failure }
 }
 
-fn enrolment(error: &EnrolmentError) -> Option<String> {
+/// Returns `None` if the error needs no other text than its own and that of its causes.
+fn translated(error: &ServeError) -> Option<String> {
     Some(match error {
-        EnrolmentError::None { dir } => t!("words-no-enrolment", dir = dir.display().to_string()),
-        EnrolmentError::Waiting { dir } => {
-            t!("words-enrolment-waits", dir = dir.display().to_string())
-        }
-        EnrolmentError::Exists { dir, federation, node } => t!(
-            "words-enrolled",
-            dir = dir.display().to_string(),
-            federation = federation.to_string(),
-            node = node.to_string()
-        ),
-        EnrolmentError::Io { path, source } => file_io(path, source),
-        _ => return None,
-    })
-}
-
-/// Also translates the errors inside: a transparent error does not have them among its causes.
-fn serve(error: &ServeError) -> Option<String> {
-    Some(match error {
-        ServeError::Enrolment(error) => return enrolment(error),
         ServeError::Keys(error) => return site_keys(error),
         ServeError::OtherSite { configured, found, data_dir } => {
             let (configured, found) = (configured.to_string(), found.to_string());

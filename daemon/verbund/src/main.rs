@@ -42,7 +42,6 @@ fn main() -> ExitCode {
 
     verbund_texts::init(Lang::choose(&arguments, |name| std::env::var(name).ok()));
     verbund_keys::ask_with(verbund_errors::question);
-    verbund_errors::also(errors::of);
     // If a shell asks for completions, the program prints them and exits here.
     clap_complete::CompleteEnv::with_factory(|| cli::with_old_names(cli::command())).complete();
 

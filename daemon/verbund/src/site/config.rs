@@ -45,12 +45,8 @@ pub fn node_config(app: &App, file: ConfigFile, matches: &ArgMatches) -> Result<
 /// Runs the daemon until it stops.
 pub async fn serve(app: &App, file: &ConfigFile, matches: &ArgMatches) -> Result<Exit, Failure> {
     let loaded = gather(app, file, matches)?;
-    match verbund_serve::run(loaded.config).await {
-        Err(error) if error.refuses_secret() => {
-            Err(Failure::from(error).exit_with(Exit::SecretRefused))
-        }
-        other => Ok(other.map(|()| Exit::Ok)?),
-    }
+    verbund_serve::run(loaded.config).await.map_err(|error| crate::errors::of_daemon(&error))?;
+    Ok(Exit::Ok)
 }
 
 /// Reads the configuration from file, environment and flags.
