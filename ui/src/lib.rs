@@ -7,6 +7,9 @@
 //! `server` keeps out other web pages and other users of this machine, and holds the live state of
 //! the federation. `routes` lists all addresses. `pages` builds each page, with sections from
 //! `parts`, and handles its forms. `html` renders the result.
+//!
+//! **Never in this crate**: the rules of an action, or a command for the log. Those are in
+//! [`verbund_operations`], which the command line uses too. Nor a listener outside loopback.
 
 mod html;
 mod pages;

@@ -3,6 +3,9 @@
 //! Each message has an id, and `t!` returns its text in the language of the process. Both languages
 //! have the same ids and variables, except that English refusals may use the words of the model.
 //! Tests check that, and that every id in the code exists.
+//!
+//! **Never in this crate**: a decision about the federation, a request, or output. Nor a text that
+//! replicas hash: those are in [`verbund_model`].
 
 mod happened;
 mod lang;

@@ -1,4 +1,7 @@
 //! Tables with aligned columns and without frames, so that other programs can cut and search them.
+//!
+//! A crate for tables would only replace the padding. The web page and CSV files are made from the
+//! same cells, which carry a tone and the resource that they name.
 
 use unicode_width::UnicodeWidthStr as _;
 use verbund_model::view::Kind;

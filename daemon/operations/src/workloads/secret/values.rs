@@ -1,5 +1,8 @@
 //! Reads the values of secrets: from files, from a file with lines `KEY=VALUE`, or from standard
 //! input. Errors contain no values.
+//!
+//! Parsers for `.env` files remove quotes and expand `$NAME`, which would change a password without
+//! notice. So lines are parsed here, and each value stays literal.
 
 use std::fs::File;
 use std::io::{self, Read as _};
