@@ -22,7 +22,6 @@ use std::sync::{Arc, Weak};
 use parking_lot::Mutex;
 use tokio::io::{AsyncBufReadExt as _, BufReader};
 use tokio::net::TcpListener;
-use tokio::task::LocalSet;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, say};
@@ -73,8 +72,8 @@ pub struct Options {
 
 /// Serves the page until Ctrl-C. Fails if the client's key cannot be opened or the port is in use.
 ///
-/// Needs a runtime with one thread, because handlers are local tasks, and must not run in parallel
-/// with the watch on the state.
+/// Needs a runtime with one thread, because handlers must not run in parallel with the watch on
+/// the state.
 pub async fn run(client: Client, options: Options) -> Result<Exit, Failure> {
     let Options { context, port, opens_browser, print } = options;
     // Asks for the key's passphrase here, once, so that no page has to.
@@ -111,14 +110,11 @@ pub async fn run(client: Client, options: Options) -> Result<Exit, Failure> {
         browse(&open);
     }
 
-    let local = LocalSet::new();
-    // Lets the tasks of connections start local tasks too.
-    let _entered = local.enter();
     ui.spawn(|ui| async move { ui.live.follow(&ui.client).await });
     ui.spawn(|ui| async move { ui.rejections.follow(&ui).await });
     ui.spawn(move |ui| async move { hand_out_tickets(&ui, print).await });
     tokio::select! {
-        served = local.run_until(server::router::serve(&ui, listener)) => served?,
+        served = server::router::serve(&ui, listener) => served?,
         _ = tokio::signal::ctrl_c() => {}
     }
     Ok(Exit::Ok)
@@ -152,11 +148,14 @@ fn browse(address: &str) {
 
 impl WebUi {
     /// Runs work in the background, in the language of the last request.
-    fn spawn<F: Future<Output = ()> + 'static>(&self, work: impl FnOnce(Arc<Self>) -> F + 'static) {
+    fn spawn<F>(&self, work: impl FnOnce(Arc<Self>) -> F + Send + 'static)
+    where
+        F: Future<Output = ()> + Send + 'static,
+    {
         if let Some(ui) = self.itself.upgrade() {
-            tokio::task::spawn_local(async move {
-                in_language(|| *ui.lang.lock(), work(Arc::clone(&ui))).await
-            });
+            tokio::spawn(
+                async move { in_language(|| *ui.lang.lock(), work(Arc::clone(&ui))).await },
+            );
         }
     }
 }

@@ -196,7 +196,7 @@ impl Client {
             super::author::sign_login(author, self.context.federation, super::write::now(), csr)?;
         let body = serde_json::to_vec(&request)?;
         let anonymous = Http::new(Arc::clone(&self.routes), None);
-        let issued = self.until_deadline(async || {
+        let issued = self.until_deadline(|| async {
             let content = Some(("application/json", body.clone().into()));
             let issued = anonymous
                 .json::<IssuedCertificate>(Method::POST, "/v1/certificates", content)

@@ -262,9 +262,7 @@ impl Client {
         self.status().await?;
         let http = self.reader().await?;
         let response = self
-            .until_deadline(async || {
-                http.send(Method::GET, &path, &[], hyper::body::Bytes::new()).await
-            })
+            .until_deadline(|| http.send(Method::GET, &path, &[], hyper::body::Bytes::new()))
             .await;
         response
             .map(::http::Response::into_body)
@@ -291,7 +289,7 @@ impl Client {
         loop {
             let http = self.reader().await?;
             let result = self
-                .until_deadline(async || {
+                .until_deadline(|| async {
                     let content = body.clone().map(|body| ("application/json", body));
                     let result = http.json::<T>(method.clone(), path, content).await;
                     // Stay with a site that refuses our certificate, because it will issue another
@@ -334,10 +332,11 @@ impl Client {
         }
     }
 
-    /// Retries until the attempt succeeds, fails permanently, or the deadline is over.
-    pub(super) async fn until_deadline<T>(
+    /// Retries until the attempt succeeds, fails permanently, or the deadline is over. It does not
+    /// take an `AsyncFnMut`, because the compiler cannot prove that the future of one is `Send`.
+    pub(super) async fn until_deadline<T, F: Future<Output = Result<T, ApiError>>>(
         &self,
-        mut attempt: impl AsyncFnMut() -> Result<T, ApiError>,
+        mut attempt: impl FnMut() -> F,
     ) -> Result<T, ApiError> {
         let began = tokio::time::Instant::now();
         let end = began + self.deadline;

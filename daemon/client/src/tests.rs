@@ -388,9 +388,9 @@ async fn reads_move_to_a_site_with_quorum() {
 async fn deadline_reports_the_last_error() {
     let site = Site::start().await;
     let client = site.client(SHORT);
-    let mut first = true;
-    let result = client.until_deadline(async || {
-        if std::mem::take(&mut first) {
+    let first = std::cell::Cell::new(true);
+    let result = client.until_deadline(|| async {
+        if first.take() {
             let problem = verbund_api::Problem::from(verbund_api::port::ReadError::NoQuorum);
             return Err(ApiError::Problem(Box::new(problem.document(verbund_texts::Lang::En, ""))));
         }

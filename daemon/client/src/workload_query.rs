@@ -45,7 +45,7 @@ impl Client {
             };
             let path = path(question, cluster);
             let answer = self
-                .until_deadline(async || {
+                .until_deadline(|| async {
                     let answer = once(&http, &path, question, (&key, &login)).await;
                     if answer
                         .as_ref()

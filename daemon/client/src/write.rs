@@ -101,12 +101,14 @@ impl Client {
         let mut results: Vec<Option<Result<Accepted, Failure>>> =
             changes.iter().map(|_| None).collect();
         let mut organisations = None;
+
         // The second round repeats the changes whose session the server no longer knew.
         for last in [false, true] {
             let open: Vec<usize> = (0..changes.len()).filter(|i| results[*i].is_none()).collect();
             if open.is_empty() {
                 break;
             }
+
             let reserved = self.reserve(author, open.len() as u64).await?;
             let statements: Vec<Statement> = open
                 .iter()
@@ -114,11 +116,18 @@ impl Client {
                 .map(|(i, n)| self.statement(author, &reserved, n, &changes[*i]))
                 .collect();
             let envelopes = author.sign_batch(&statements)?;
-            let fates = futures::stream::iter(open.iter().zip(envelopes).map(|(i, envelope)| {
+
+            // A stream that holds a closure would keep this future from being `Send`.
+            let mut sending = Vec::new();
+            for (i, envelope) in open.into_iter().zip(envelopes) {
                 let http = &http;
-                async move { (*i, self.send_until_known(http, &envelope).await, envelope) }
-            }));
-            let fates: Vec<_> = fates.buffer_unordered(MAX_IN_FLIGHT).collect().await;
+                sending.push(
+                    async move { (i, self.send_until_known(http, &envelope).await, envelope) },
+                );
+            }
+            let fates: Vec<_> =
+                futures::stream::iter(sending).buffer_unordered(MAX_IN_FLIGHT).collect().await;
+
             for (i, fate, envelope) in fates {
                 if let Fate::Refused(refusal, _) = &fate
                     && !last
@@ -127,6 +136,7 @@ impl Client {
                     self.session_file(author).hold()?.discard(reserved.session.number)?;
                     continue;
                 }
+
                 let fate = self.explained(fate, &mut organisations).await;
                 let hint = match fate.refusal() {
                     Some(refusal) => self.other_kind_than(refusal).await,

@@ -23,7 +23,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use tokio::signal::unix::{SignalKind, signal};
-use tokio::task::{LocalSet, spawn_local};
 use tracing::Level;
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::prelude::*;
@@ -52,6 +51,9 @@ struct Portal {
 }
 
 /// Serves until Ctrl-C or SIGTERM. `client_of` returns the client of a context.
+///
+/// Needs a runtime with one thread, because the mirror's watch and its readers must not run in
+/// parallel.
 pub async fn run(
     config: PortalConfig,
     client_of: impl Fn(&str) -> Result<Client, Failure>,
@@ -84,29 +86,25 @@ pub async fn run(
     let portal = Arc::new(Portal { callers, mirror: Mirror::default(), store, subscriptions });
 
     let mut terminated = signal(SignalKind::terminate())?;
-    let serving = async {
-        for at in 0..portal.subscriptions.len() {
-            let portal = Arc::clone(&portal);
-            spawn_local(async move { portal.subscriptions[at].send(&portal).await });
-        }
-        // Without the mirror, answers would lack parts.
-        let listening = async {
-            while !portal.mirror.is_known() {
-                tokio::time::sleep(std::time::Duration::from_millis(20)).await;
-            }
-            futures::future::join_all(listeners.into_iter().map(|listener| listener.serve(&portal)))
-                .await
-        };
-        tokio::select! {
-            () = portal.follow() => {}
-            _ = listening => {}
-            _ = tokio::signal::ctrl_c() => {}
-            _ = terminated.recv() => {}
-        }
-    };
+    for at in 0..portal.subscriptions.len() {
+        let portal = Arc::clone(&portal);
+        tokio::spawn(async move { portal.subscriptions[at].send(&portal).await });
+    }
 
-    // The mirror needs its watch and its readers on one thread.
-    LocalSet::new().run_until(serving).await;
+    // Without the mirror, answers would lack parts.
+    let listening = async {
+        while !portal.mirror.is_known() {
+            tokio::time::sleep(std::time::Duration::from_millis(20)).await;
+        }
+        futures::future::join_all(listeners.into_iter().map(|listener| listener.serve(&portal)))
+            .await
+    };
+    tokio::select! {
+        () = portal.follow() => {}
+        _ = listening => {}
+        _ = tokio::signal::ctrl_c() => {}
+        _ = terminated.recv() => {}
+    }
     Ok(())
 }
 

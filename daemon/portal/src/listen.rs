@@ -1,9 +1,7 @@
 //! Accepts connections, and limits their number.
 //!
-//! `axum::serve` has no limits for connections or headers, and would move requests off the mirror's
-//! thread.
+//! `axum::serve` has no limits for connections or headers.
 
-use std::cell::Cell;
 use std::convert::Infallible;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -12,6 +10,7 @@ use std::time::Duration;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioIo, TokioTimer};
+use parking_lot::Mutex;
 use rustls::ServerConfig;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -87,7 +86,7 @@ impl Listener {
             let Ok(slot) = addresses.enter(remote.ip()) else { continue };
 
             let (portal, tls, network) = (Arc::clone(portal), self.tls.clone(), self.network);
-            tokio::task::spawn_local(async move {
+            tokio::spawn(async move {
                 match tls {
                     None => converse(&portal, network, stream, slot).await,
                     Some(tls) => {
@@ -148,9 +147,10 @@ async fn converse(
     stream: impl AsyncRead + AsyncWrite + Unpin,
     slot: Option<ConnectionSlot>,
 ) {
-    let slot = Cell::new(slot);
+    let slot = Mutex::new(slot);
     let service = service_fn(|request| async {
-        Ok::<_, Infallible>(routing::answer(portal, network, request, || slot.set(None)).await)
+        let logged_in = || *slot.lock() = None;
+        Ok::<_, Infallible>(routing::answer(portal, network, request, logged_in).await)
     });
 
     let mut builder = http1::Builder::new();

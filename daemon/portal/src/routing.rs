@@ -6,8 +6,7 @@ use axum::body::Body;
 use axum::response::{IntoResponse as _, Response};
 use axum::routing::any;
 use axum::{Extension, Router};
-use futures::FutureExt as _;
-use futures::future::RemoteHandle;
+use futures::future::BoxFuture;
 use http::header::ALLOW;
 use http::{Method, Request, StatusCode};
 use hyper::body::Incoming;
@@ -83,27 +82,19 @@ async fn route(mut request: Request<Body>, id: &str) -> Reply {
 }
 
 /// Makes a handler for axum from a function that answers a call or fails.
-///
-/// The function runs as a local task. So it stays on the mirror's thread, and its future need not
-/// be `Send`, which those of the client are not. The task ends when the connection closes.
 pub fn handler<F>(
     handle: impl Fn(Arc<Call>) -> F + Clone + Send + Sync + 'static,
-) -> impl Fn(Extension<Arc<Call>>) -> RemoteHandle<Reply> + Clone + Send + Sync + 'static
+) -> impl Fn(Extension<Arc<Call>>) -> BoxFuture<'static, Reply> + Clone + Send + Sync + 'static
 where
-    F: Future<Output = Result<Reply, Failure>> + 'static,
+    F: Future<Output = Result<Reply, Failure>> + Send + 'static,
 {
     move |Extension(call)| {
-        let (language, answer) =
-            (preferred_language(&call.head.headers), handle(Arc::clone(&call)));
-        let reply = async move {
+        let answer = handle(Arc::clone(&call));
+        Box::pin(async move {
             answer.await.unwrap_or_else(|failure| {
                 refusal(call.head.uri.path(), &call.explained(failure), &call.id)
             })
-        };
-
-        let (task, reply) = in_language(move || language, reply).remote_handle();
-        tokio::task::spawn_local(task);
-        reply
+        })
     }
 }
 

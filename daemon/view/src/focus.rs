@@ -2,6 +2,7 @@
 //! every language.
 
 use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 use std::sync::Arc;
 
 use verbund_client::failure::Failure;
@@ -122,19 +123,17 @@ pub async fn csv(lists: &impl Lists, statements: &[MonthlyStatement]) -> Result<
     let (organisations, mut offers) = (lists.all_typed(Kind::Organisation).await?, BTreeMap::new());
     let mut out = csv::Writer::from_writer(Vec::new());
     out.write_record(COLUMNS.iter().map(|(name, _)| name))?;
-    for (statement, line) in
-        statements.iter().flat_map(|one| one.lines.iter().map(move |line| (one, line)))
-    {
-        let key = (&statement.entry, &line.version);
-        let offer = match offers.entry(key) {
-            std::collections::btree_map::Entry::Occupied(known) => known.into_mut(),
-            std::collections::btree_map::Entry::Vacant(place) => {
-                place.insert(offer(lists, statement, line).await?)
-            }
-        };
-        let charge =
-            Charge { statement, line, offer: offer.as_deref(), organisations: &organisations };
-        out.write_record(COLUMNS.iter().map(|(_, cell)| cell(&charge)))?;
+
+    for statement in statements {
+        for line in &statement.lines {
+            let offer = match offers.entry((&statement.entry, &line.version)) {
+                Entry::Occupied(known) => known.into_mut(),
+                Entry::Vacant(place) => place.insert(offer(lists, statement, line).await?),
+            };
+            let charge =
+                Charge { statement, line, offer: offer.as_deref(), organisations: &organisations };
+            out.write_record(COLUMNS.iter().map(|(_, cell)| cell(&charge)))?;
+        }
     }
     Ok(out.into_inner().map_err(csv::IntoInnerError::into_error)?)
 }

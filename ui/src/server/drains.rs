@@ -48,10 +48,10 @@ impl WebUi {
         &self,
         cluster: &ClusterName,
         leaving: Option<usize>,
-        work: impl FnOnce(Arc<Self>, Arc<Job>) -> F + 'static,
+        work: impl FnOnce(Arc<Self>, Arc<Job>) -> F + Send + 'static,
     ) -> Result<(), Failure>
     where
-        F: Future<Output = Result<Vec<CopyMove>, Failure>> + 'static,
+        F: Future<Output = Result<Vec<CopyMove>, Failure>> + Send + 'static,
     {
         self.drains.forget(cluster)?;
         let job = Arc::new(Job { leaving, ..Job::default() });

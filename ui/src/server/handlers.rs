@@ -11,9 +11,7 @@ use axum::body::Body;
 use axum::extract::State;
 use axum::routing::{MethodRouter, any};
 use http::{HeaderMap, StatusCode, Uri};
-use tokio::task::JoinSet;
 use verbund_client::failure::Failure;
-use verbund_texts::in_language;
 
 use crate::html::{self, Page};
 use crate::pages::{self, Done};
@@ -36,16 +34,14 @@ impl Pages {
         show: impl Fn(Ui, [String; N], Input) -> F + Copy + Send + Sync + 'static,
     ) -> Self
     where
-        F: Future<Output: Shown> + 'static,
+        F: Future<Output: Shown> + Send + 'static,
     {
-        let handler = move |State(ui): State<Ui>, uri: Uri| {
-            locally(async move {
-                let names = names(pattern, uri.path()).map(|name| decoded(&name));
-                let shown =
-                    show(Arc::clone(&ui), names, Input::of_query(uri.query().unwrap_or_default()))
-                        .await;
-                ui.answer_with_page(&uri, shown.page())
-            })
+        let handler = move |State(ui): State<Ui>, uri: Uri| async move {
+            let names = names(pattern, uri.path()).map(|name| decoded(&name));
+            let shown =
+                show(Arc::clone(&ui), names, Input::of_query(uri.query().unwrap_or_default()))
+                    .await;
+            ui.answer_with_page(&uri, shown.page())
         };
         Self(self.0.route(pattern, any(handler)))
     }
@@ -70,7 +66,7 @@ impl Forms {
         submit: impl Fn(Ui, [String; N], Input) -> F + Copy + Send + Sync + 'static,
     ) -> Self
     where
-        F: Future<Output = Result<T, Failure>> + 'static,
+        F: Future<Output = Result<T, Failure>> + Send + 'static,
         T: Into<Done> + 'static,
     {
         Self(self.0.route(pattern, form(pattern, submit)))
@@ -86,34 +82,19 @@ fn form<const N: usize, F, T>(
     submit: impl Fn(Ui, [String; N], Input) -> F + Copy + Send + Sync + 'static,
 ) -> MethodRouter<Ui>
 where
-    F: Future<Output = Result<T, Failure>> + 'static,
+    F: Future<Output = Result<T, Failure>> + Send + 'static,
     T: Into<Done> + 'static,
 {
-    any(move |State(ui): State<Ui>, uri: Uri, headers: HeaderMap, body: Body| {
-        locally(async move {
-            ui.results.clear();
-            let done = match input::read(&headers, body).await {
-                Ok(form) => {
-                    submit(Arc::clone(&ui), names(pattern, uri.path()), form).await.map(Into::into)
-                }
-                Err(failure) => Err(failure),
-            };
-            ui.answer_form(uri.path(), &headers, done)
-        })
+    any(move |State(ui): State<Ui>, uri: Uri, headers: HeaderMap, body: Body| async move {
+        ui.results.clear();
+        let done = match input::read(&headers, body).await {
+            Ok(form) => {
+                submit(Arc::clone(&ui), names(pattern, uri.path()), form).await.map(Into::into)
+            }
+            Err(failure) => Err(failure),
+        };
+        ui.answer_form(uri.path(), &headers, done)
     })
-}
-
-/// Runs a handler in the `LocalSet` of [`crate::run`]. axum needs futures that are `Send`, and the
-/// compiler cannot prove that for those of the client. The handler stops if the browser closes the
-/// connection.
-fn locally(handler: impl Future<Output = Answer> + 'static) -> impl Future<Output = Answer> + Send {
-    let (mut task, lang) = (JoinSet::new(), verbund_texts::lang());
-    task.spawn_local(in_language(move || lang, handler));
-
-    async move {
-        let answer = task.join_next().await.and_then(Result::ok);
-        answer.unwrap_or_else(|| Answer::refused(StatusCode::INTERNAL_SERVER_ERROR))
-    }
 }
 
 /// The result of a function that builds a page.
