@@ -114,6 +114,7 @@ impl Client {
             WantedExclusion::ExcludeSite { site, .. } => return Ok(vec![site.clone()]),
             WantedExclusion::ExcludeOrganisation { organisation, .. } => vec![organisation.clone()],
         };
+
         let all = self.list_stale(Kind::Organisation).await?;
         let mut others: Vec<Organisation> =
             all.iter().map(from_resource).collect::<Result<_, _>>()?;
@@ -123,6 +124,7 @@ impl Client {
         {
             owners.push(others.swap_remove(at).name);
         }
+
         Ok(sites
             .into_iter()
             .filter(|site| owners.contains(&site.organisation))

@@ -118,6 +118,7 @@ impl ApiError {
                 None => self.kind().and_then(remedy),
             },
         };
+
         let mut failure = Failure::new(format!("{tried}: {self}")).exit_with(exit);
         if let Some(kind) = self.kind().or(self.is_passing().then_some(ProblemKind::NoQuorum)) {
             failure = failure.of_kind(kind);
@@ -224,11 +225,13 @@ mod tests {
         let resource = |kind, name: &str| Phrase::Resource(kind, name.to_owned());
         let anna = resource(Kind::User, "dataport.anna");
         let refused = |needed| of_refusal(&Refusal::NotAuthorised { author: anna.clone(), needed });
+
         assert!(
             refused(phrase::user_with_role("auditor")).unwrap().contains("create role"),
             "the user can get a role"
         );
         assert!(!refused(phrase::a_coordinator()).unwrap().contains("create role"));
+
         let by_coordinator = |role| {
             let (author, needed) =
                 (phrase::coordinator("ab12"), phrase::user_with_role_in(role, "amt"));
@@ -241,8 +244,10 @@ mod tests {
                 .unwrap()
                 .contains("create role")
         );
+
         let later = Refusal::NotEnabled { what: phrase::commands_of_format(5_u32) };
         assert!(of_refusal(&later).unwrap().contains("verbund federation upgrade"));
+
         let there = |what| of_refusal(&Refusal::AlreadyExists { what, version: 3 });
         let none =
             of_refusal(&Refusal::NotFound { what: resource(Kind::Cluster, "nord-9") }).unwrap();

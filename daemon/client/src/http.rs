@@ -115,6 +115,7 @@ impl Http {
         timeout: Duration,
     ) -> Result<Response<Incoming>, ApiError> {
         let mut connection = self.connection().await?;
+
         let mut request = Request::builder()
             .method(method)
             .uri(format!("https://{HOST}{path}"))
@@ -126,6 +127,7 @@ impl Http {
             request = request.header(name, *value);
         }
         let request = request.body(Full::new(body)).map_err(|e| ApiError::Odd(e.to_string()))?;
+
         let response = match tokio::time::timeout(timeout, connection.sender.send_request(request))
             .await
         {
@@ -139,6 +141,7 @@ impl Http {
                 return Err(connection.error(&error).await);
             }
         };
+
         if response.status().is_success() {
             return Ok(response);
         }
@@ -209,6 +212,7 @@ impl Http {
         {
             return Ok(open.clone());
         }
+
         let dial = |addresses: Vec<_>, pinned| async move {
             self.dialer.dial_pinned(&addresses, &pinned, Alpn::H2, self.identity.as_ref()).await
         };
@@ -216,6 +220,7 @@ impl Http {
         if let Some(peer) = line.peer() {
             self.routes.note_site(at, &peer.id.trust_domain.site);
         }
+
         let handshake = hyper::client::conn::http2::Builder::new(TokioExecutor::new())
             .timer(TokioTimer::new())
             .keep_alive_interval(Duration::from_secs(10))
@@ -223,6 +228,7 @@ impl Http {
             .handshake(TokioIo::new(line));
         let (sender, driver) =
             handshake.await.map_err(|e| ApiError::Unreachable(crate::failure::chain(&e)))?;
+
         let (broken, fault) = watch::channel(None);
         // The task ends with the connection.
         tokio::spawn(async move {
@@ -230,6 +236,7 @@ impl Http {
                 broken.send_replace(Some(crate::failure::chain(&error)));
             }
         });
+
         let made = Connection { at, sender, fault };
         *connection = Some(made.clone());
         Ok(made)

@@ -51,6 +51,7 @@ impl Client {
         let Ok(Ok((learned, moved))) = tokio::time::timeout(timeout, self.learn()).await else {
             return;
         };
+
         // Another process may have replaced or removed the context in the meantime, or the file may
         // not be writable.
         let followed = Contexts::change(&self.paths.contexts(), |contexts| {
@@ -60,6 +61,7 @@ impl Client {
             context.pin = follows.map_or(context.pin, |moved| moved.pin);
             Ok(follows.is_some())
         });
+
         if let (Ok(true), Some(Moved { site, pin })) = (followed, moved) {
             let (site, pin) = (site.to_string(), pin.to_string());
             say(&t!("context-follows", site = site, context = self.name.as_str(), pin = pin));
@@ -92,12 +94,14 @@ impl Client {
         let identity = self.cached_identity()?.ok_or_else(|| Failure::internal(""))?;
         let routes = Arc::new(Routes::pinned(&self.context));
         let http = Http::new(Arc::clone(&routes), Some(identity));
+
         let (federations, index) = all(&http, Kind::Federation).await?;
         let federation: Federation =
             from_resource(federations.first().ok_or_else(|| Failure::internal(""))?)?;
         let (sites, _) = all(&http, Kind::Site).await?;
         let (nodes, _) = all(&http, Kind::Node).await?;
         let nodes = nodes.iter().map(from_resource).collect::<Result<Vec<Node>, Failure>>()?;
+
         let (mut others, mut moved) = (Vec::new(), None);
         for resource in &sites {
             let site: Site = from_resource(resource)?;
@@ -112,6 +116,7 @@ impl Client {
                 moved = pins.first().map(|pin| Moved { site: site.name, pin: *pin });
                 continue;
             }
+
             let of_site =
                 nodes.iter().filter(|n| n.site == site.name && n.standing == NodeStanding::Active);
             let addresses =
@@ -120,6 +125,7 @@ impl Client {
             let trust_domain = TrustDomain { site: site.name, federation: federation.name.clone() };
             others.push(OtherSite { trust_domain, pins: pins.into_iter().collect(), addresses });
         }
+
         let coordinators = &federation.coordinators;
         let needed =
             Some(Needed { version: coordinators.version, threshold: coordinators.threshold });
@@ -139,6 +145,7 @@ async fn all(http: &Http, kind: Kind) -> Result<(Vec<Resource>, u64), Failure> {
             .and_then(|value| value.to_str().ok())
             .and_then(|text| text.parse().ok());
         let index = *first.get_or_insert(index.unwrap_or(page.metadata.index));
+
         for item in page.items {
             items.push(serde_json::from_value(item)?);
         }

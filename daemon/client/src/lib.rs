@@ -107,6 +107,7 @@ impl Client {
         let (deadline, unreachable_deadline) =
             (deadline.unwrap_or(DEADLINE), deadline.unwrap_or(UNREACHABLE_DEADLINE));
         let name = name.to_owned();
+
         Self {
             name,
             context,

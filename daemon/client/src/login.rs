@@ -162,6 +162,7 @@ impl Client {
                 Arc::new(cached)
             }
         };
+
         if cached.not_after < super::write::now().saturating_add(LEAST_LIFE) {
             return Ok(None);
         }
@@ -195,6 +196,7 @@ impl Client {
         let request =
             super::author::sign_login(author, self.context.federation, super::write::now(), csr)?;
         let body = serde_json::to_vec(&request)?;
+
         let anonymous = Http::new(Arc::clone(&self.routes), None);
         let issued = self.until_deadline(|| async {
             let content = Some(("application/json", body.clone().into()));
@@ -210,6 +212,7 @@ impl Client {
             Ok(issued) => issued,
             Err(error) => return Err(error.failure(t!("client-login"))),
         };
+
         let scalar = BASE64URL_NOPAD.encode(&key.scalar()?);
         Ok(CachedLogin {
             chain: issued.chain,

@@ -112,9 +112,11 @@ impl Client {
             "/v1/{}?consistency={consistency}&limit={limit}{selecting}{next}",
             kind.plural()
         );
+
         let page = self.read::<ResourceList>(&path).await?;
         let page =
             page.map_err(|error| error.failure(t!("client-reading", what = kind.plural())))?;
+
         let Read { value, index, age, bytes } = page;
         let items =
             value.items.into_iter().map(serde_json::from_value).collect::<Result<_, _>>()?;
@@ -150,6 +152,7 @@ impl Client {
         let mut items = Vec::new();
         let mut next = String::new();
         let mut limit = SAFE_LIMIT;
+
         loop {
             let path = format!(
                 "/v1/{}?consistency={consistency}&limit={limit}{query}{next}",
@@ -169,6 +172,7 @@ impl Client {
                 }
                 Err(error) => return Err(error.failure(t!("client-reading", what = kind.plural()))),
             };
+
             limit = next_limit(page.bytes, page.value.items.len());
             for item in page.value.items {
                 items.push(serde_json::from_value(item)?);
@@ -288,6 +292,7 @@ impl Client {
         let (mut refused, mut turned) = (None, false);
         loop {
             let http = self.reader().await?;
+
             let result = self
                 .until_deadline(|| async {
                     let content = body.clone().map(|body| ("application/json", body));
@@ -300,6 +305,7 @@ impl Client {
                     result
                 })
                 .await;
+
             match result {
                 // The site's disk is full, so it does not have the newest state. Other sites do.
                 Err(error) if !turned && error.kind() == Some(ProblemKind::LowDisk) => {
@@ -319,6 +325,7 @@ impl Client {
                     if let Some(version) = number(&VERBUND_DIRECTORY) {
                         http.note_directory(version).await;
                     }
+
                     // The maximum means that the site does not know the age.
                     let known = |age: &u64| *age < (1 << 53) - 1;
                     let (index, age) = (

@@ -173,17 +173,20 @@ impl Routes {
         let mut rest = self.order().into_iter();
         let mut running = FuturesUnordered::new();
         let mut problems = Vec::new();
+
         loop {
             if let Some((at, addresses)) = rest.next() {
                 let dialling = dial(addresses, self.targets[at].pinned.clone());
                 running.push(async move { (at, dialling.await) });
             }
+
             let more = rest.len() > 0;
             let outcome = if more {
                 tokio::time::timeout(HEAD_START, running.next()).await.unwrap_or(None)
             } else {
                 running.next().await
             };
+
             match outcome {
                 Some((at, Ok(line))) => {
                     self.reached(at);

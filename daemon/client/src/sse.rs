@@ -35,6 +35,7 @@ impl SseParser {
                 self.line.push(*byte);
                 continue;
             }
+
             let line = std::mem::take(&mut self.line);
             let line =
                 String::from_utf8_lossy(line.strip_suffix(b"\r").unwrap_or(&line)).into_owned();

@@ -45,14 +45,17 @@ async fn envelope_is_resent_until_its_outcome_is_known() {
         Answer::Problem(ProblemKind::NoLeader),
         Answer::Done,
     ]);
+
     let client = site.client(LONG);
     assert_eq!(client.write("test", entry("a")).await.unwrap(), DONE);
+
     let seen = site.seen();
     assert_eq!(seen.len(), 5);
     assert!(matches!(statement(&seen[0]).command, Command::OpenSession {}));
     assert!(seen[1..].iter().all(|bytes| *bytes == seen[1]), "each attempt sends the same bytes");
     assert_eq!((statement(&seen[1]).session, statement(&seen[1]).sequence), (1, 1));
     assert!(site.pending().is_empty());
+
     // The session is kept for the next process, with the next number.
     site.script([Answer::Done]);
     assert_eq!(site.client(LONG).write("test", entry("b")).await.unwrap(), DONE);
@@ -121,6 +124,7 @@ async fn batched_changes_share_a_valid_signature() {
     site.then(Answer::Done);
     let change =
         |n| Change { about: String::new(), command: entry(&format!("e{n}")), precondition: None };
+
     let results = site.client(LONG).write_all((0..700).map(change).collect()).await.unwrap();
     assert_eq!(
         results
@@ -129,6 +133,7 @@ async fn batched_changes_share_a_valid_signature() {
             .count(),
         700
     );
+
     let mut signatures = std::collections::BTreeSet::new();
     for bytes in &site.seen()[1..] {
         let envelope = Envelope::from_bytes(bytes).unwrap();
@@ -140,6 +145,7 @@ async fn batched_changes_share_a_valid_signature() {
         assert!(AwsVerifier.verify(&site.author_key(), &signed.message, signed.signature));
     }
     assert_eq!(signatures.len(), 2, "512 and 188 statements");
+
     let sequences: std::collections::BTreeSet<u64> =
         site.seen()[1..].iter().map(|b| statement(b).sequence).collect();
     assert_eq!(sequences.len(), 700);
@@ -149,6 +155,7 @@ async fn batched_changes_share_a_valid_signature() {
 async fn exported_certificate_has_its_own_key() {
     use rustls::pki_types::pem::PemObject as _;
     use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+
     let site = Site::start().await;
     let client = site.client(LONG);
     let read = async || {
@@ -163,6 +170,7 @@ async fn exported_certificate_has_its_own_key() {
             .unwrap();
         pem
     };
+
     assert_ne!(*read().await, *read().await);
     assert!(
         client.cached_identity().unwrap().is_none(),
@@ -251,17 +259,20 @@ async fn unknown_organisation_is_not_reported_as_missing_role() {
         let needed = phrase::user_with_role_in("administrator", organisation);
         Answer::Refused(Refusal::NotAuthorised { author, needed })
     };
+
     let organisation =
         site::resource(Kind::Organisation, "akdb", json!({}), json!({ "standing": "active" }));
     site.hold(Kind::Organisation, organisation);
     site.script([Answer::Session, refused("dataprt"), refused("akdb")]);
     let client = site.client(LONG);
+
     let said = client.write("test", entry("a")).await.unwrap_err().to_string();
     assert!(
         said.contains("organisation dataprt does not exist")
             && said.contains("verbund get organisations"),
         "{said}"
     );
+
     // Positive control: the organisation exists, but the author lacks the role.
     let said = client.write("test", entry("a")).await.unwrap_err().to_string();
     assert!(said.contains("may not do this") && said.contains("create role"), "{said}");
@@ -275,9 +286,11 @@ async fn hint_tells_sites_from_clusters() {
         Kind::Cluster,
         site::resource(Kind::Cluster, "nord-1", json!({ "site": "nord" }), json!({})),
     );
+
     let missing =
         |kind, name: &str| Refusal::NotFound { what: Phrase::Resource(kind, name.to_owned()) };
     let other = Refusal::SessionNotNew { session: 1, last: 1 };
+
     for (refusal, wanted) in [
         (missing(Kind::Cluster, "nord"), Some("nord-1")),
         (missing(Kind::Site, "nord-1"), Some("site nord")),
@@ -299,6 +312,7 @@ async fn refusal_suggests_context_with_the_right_key() {
     let passphrase = verbund_keys::Passphrase::new("test").unwrap();
     verbund_keys::KeyFile::create(&path, verbund_keys::KeyLabel::Coordinator, &passphrase, cheap)
         .unwrap();
+
     let key = Some(crate::context::KeyReference::File(path));
     let of_coordinator = crate::context::Context { key, ..site.context() };
     crate::context::Contexts::change(&site.contexts(), |all| {
@@ -306,6 +320,7 @@ async fn refusal_suggests_context_with_the_right_key() {
         all.add("alice", of_coordinator, false)
     })
     .unwrap();
+
     let author = Phrase::Resource(Kind::User, "dataport.anna".to_owned());
     let hint = |needed| {
         site.client(LONG).other_contexts(&Refusal::NotAuthorised { author: author.clone(), needed })
@@ -333,8 +348,10 @@ async fn learned_site_answers_if_pinned_site_is_silent() {
     let passphrase = || PassphraseSource::File(nord.passphrase());
     let mut context = nord.context();
     context.addresses = vec![address];
+
     // Positive control: no other site is known.
     assert!(nord.client_of(context.clone(), SHORT, passphrase()).list(Kind::Site).await.is_err());
+
     context.learned = learned(vec![sued.as_other()], now());
     let client = nord.client_of(context.clone(), LONG, passphrase());
     let begun = std::time::Instant::now();
@@ -344,9 +361,11 @@ async fn learned_site_answers_if_pinned_site_is_silent() {
         begun.elapsed() < LONG / 4,
         "the unresponsive site cost its head start, not the deadline"
     );
+
     // Writes also go to sued, without waiting for nord again.
     sued.script([Answer::Session, Answer::Done]);
     assert_eq!(client.write("test", entry("a")).await.unwrap(), DONE);
+
     // Sites that were learned too long ago no longer count.
     context.learned = learned(vec![sued.as_other()], 1);
     assert!(nord.client_of(context, SHORT, passphrase()).list(Kind::Site).await.is_err());
@@ -406,6 +425,7 @@ async fn sites_are_learned_only_from_the_pinned_site() {
         all.add("test", nord.context(), false)
     })
     .unwrap();
+
     let key = nord.author_key().to_string();
     let coordinators = json!({ "version": 1, "keys": [key], "threshold": 1 });
     let (id, status) = (nord.context().federation, json!({ "standing": "active" }));
@@ -414,18 +434,22 @@ async fn sites_are_learned_only_from_the_pinned_site() {
         Kind::Federation,
         site::resource(Kind::Federation, "dvc", federation, json!({ "id": id, "generation": 0 })),
     );
+
     nord.hold(Kind::Site, nord.resource());
     nord.hold(Kind::Site, sued.resource());
     let mut addresses = sued.as_other().addresses;
     addresses.push("peers.example:7100".parse().unwrap());
     let node = json!({ "site": "sued", "key": Hash([4; 32]), "addresses": addresses });
     nord.hold(Kind::Node, site::resource(Kind::Node, "0.2", node, status));
+
     let kept = || {
         crate::context::Contexts::read(&nord.contexts()).unwrap().contexts["test"].learned.clone()
     };
+
     let client = nord.client(LONG);
     client.keep_learning().await;
     assert_eq!(kept(), None, "no sites are learned before the first read");
+
     client.list(Kind::Site).await.unwrap();
     client.keep_learning().await;
     let first = kept().unwrap();
@@ -434,6 +458,7 @@ async fn sites_are_learned_only_from_the_pinned_site() {
         (kept_context(&nord).threshold(1), kept_context(&nord).threshold(2)),
         (Some(1), None)
     );
+
     // They were learned a moment ago, so they are read again only if the site reports a changed
     // directory.
     let learning = async || {
@@ -443,13 +468,16 @@ async fn sites_are_learned_only_from_the_pinned_site() {
         client.keep_learning().await;
         kept().unwrap()
     };
+
     let west = Site::named("west").await;
     nord.hold(Kind::Site, west.resource());
     assert_eq!(learning().await, first);
+
     nord.turn_directory(2);
     let second = learning().await;
     assert_eq!((second.index, second.sites.len()), (2, 2));
     assert_eq!(learning().await, second, "the sites are read once for each version");
+
     // The learned sites are old. Another site answers, but it is not trusted for an update.
     let mut context = nord.context();
     let (_listener, address) = hanging_site();

@@ -21,6 +21,7 @@ pub fn from_resource<T: serde::de::DeserializeOwned>(resource: &Resource) -> Res
     for part in [&resource.spec, &resource.status] {
         fields.extend(part.as_object().cloned().unwrap_or_default());
     }
+
     // Times are text in resources, and numbers in the model.
     for field in resource.kind.times() {
         if let Some(value) = fields.get_mut(*field)
@@ -29,6 +30,7 @@ pub fn from_resource<T: serde::de::DeserializeOwned>(resource: &Resource) -> Res
             *value = json!(time.as_millisecond());
         }
     }
+
     let name = &resource.metadata.name;
     match resource.kind {
         Kind::Node => {
@@ -81,6 +83,7 @@ pub fn from_resource<T: serde::de::DeserializeOwned>(resource: &Resource) -> Res
         Kind::OrganisationKey | Kind::CatalogueVersion | Kind::Statement | Kind::NodeAbsence => {}
         _ => drop(fields.insert("name".to_owned(), json!(name))),
     }
+
     let odd = |error: serde_json::Error| {
         Failure::new(t!(
             "client-odd-answer",

@@ -81,6 +81,7 @@ impl Client {
         each: &mut impl FnMut(Watched) -> Result<bool, Failure>,
     ) -> Result<Option<ApiError>, Failure> {
         let http = self.reader().await?;
+
         let mut query = Vec::new();
         if !kinds.is_empty() {
             query.push(format!(
@@ -93,6 +94,7 @@ impl Client {
         }
         query.push(format!("consistency={}", consistency.as_str()));
         let path = format!("/v1/watch?{}", query.join("&"));
+
         let accept = [(HeaderName::from_static("cache-control"), "no-store")];
         let response = match http.send(Method::GET, &path, &accept, Bytes::new()).await {
             Ok(response) => response,
@@ -103,10 +105,12 @@ impl Client {
                 return Ok(Some(error));
             }
         };
+
         let mut body = response.into_body();
         let mut parser = SseParser::default();
         // Until the state is complete, there is no position to continue from.
         let mut whole = from.is_some();
+
         while let Some(frame) = body.frame().await {
             let bytes = match frame.map(hyper::body::Frame::into_data) {
                 Ok(Ok(bytes)) => bytes,

@@ -43,6 +43,7 @@ impl Client {
                 self.log_out().await?;
                 continue;
             };
+
             let path = path(question, cluster);
             let answer = self
                 .until_deadline(|| async {
@@ -56,6 +57,7 @@ impl Client {
                     answer
                 })
                 .await;
+
             if let Err(error) = &answer
                 && self.log_in_again(error, &mut refused).await?
             {
@@ -78,6 +80,7 @@ async fn once<T: DeserializeOwned>(
     let message = AskedBy::message(&login.federation, &login.key, time, &question_bytes(question));
     let signature = key.sign(&message).map_err(|error| odd(error.to_string()))?;
     let proof = write_asked(&AskedBy { login: login.clone(), time, signature });
+
     let mut headers = vec![(VERBUND_ASKED, &*proof)];
     let (method, body) = match question {
         Question::Clear(_) => (Method::DELETE, Bytes::new()),
@@ -90,6 +93,7 @@ async fn once<T: DeserializeOwned>(
         }
         Question::Logs(_) | Question::Events(_) | Question::Data(_) => (Method::GET, Bytes::new()),
     };
+
     let response = http.send_within(method, path, &headers, body, ANSWER_TIMEOUT).await?;
     let body = http.body(response).await?;
     serde_json::from_slice(&body).map_err(|error| odd(error.to_string()))
@@ -99,6 +103,7 @@ async fn once<T: DeserializeOwned>(
 fn path(question: &Question, cluster: Option<&ClusterName>) -> String {
     let workload = escape(question.workload().as_str());
     let mut query: Vec<(&str, String)> = Vec::new();
+
     let noun = match question {
         Question::Events(_) => "events",
         Question::Data(_) => "data",
@@ -116,6 +121,7 @@ fn path(question: &Question, cluster: Option<&ClusterName>) -> String {
             "logs"
         }
     };
+
     query.extend(cluster.map(|cluster| ("cluster", escape(cluster.as_str()))));
     let query: Vec<String> =
         query.into_iter().map(|(name, value)| format!("{name}={value}")).collect();
@@ -138,9 +144,11 @@ mod tests {
             path(&Question::Data(workload.clone()), Some(&cluster)),
             "/v1/workloads/kfz/data?cluster=nord-1"
         );
+
         let clearing = Clearing { workload: workload.clone(), cluster: cluster.clone(), epoch: 7 };
         let cleared = path(&Question::Clear(clearing), Some(&cluster));
         assert_eq!(cleared, "/v1/workloads/kfz/data?epoch=7&cluster=nord-1");
+
         let mut query = LogQuery {
             workload,
             pod: None,
@@ -150,6 +158,7 @@ mod tests {
             previous: false,
         };
         assert_eq!(path(&Question::Logs(query.clone()), None), "/v1/workloads/kfz/logs?tail=5");
+
         query.pod = Some("web 1&tail=9".to_owned());
         (query.container, query.since, query.previous) = (Some("main".to_owned()), Some(7), true);
         let all = "/v1/workloads/kfz/logs?tail=5&pod=web%201%26tail%3D9&container=main&since=7&previous=true&cluster=nord-1";

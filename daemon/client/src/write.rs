@@ -217,6 +217,7 @@ impl Client {
             Fate::Unknown(error) => {
                 let (context, federation) = (self.name.clone(), self.context.federation);
                 let pending = Pending { context, federation, about: about.to_owned(), envelope };
+
                 let kept = pending
                     .keep(&self.paths.pending())
                     .or_else(|_| pending.keep(&std::env::temp_dir()));
@@ -316,6 +317,7 @@ impl Client {
         let document = document.map_err(|error| error.failure(t!("client-session")))?.value;
         let mut number = last.max(document.session.map_or(0, |session| session.number));
         let http = Http::new(Arc::clone(&self.routes), None);
+
         // Another machine with the same key may open a session at the same time. One of the next
         // numbers will be free.
         for _ in 0..5 {
@@ -332,6 +334,7 @@ impl Client {
                 0,
                 &change,
             ))?;
+
             match self.send_until_known(&http, &envelope).await {
                 Fate::Done(Submitted {
                     outcome: Outcome::Accepted(Accepted::SessionOpened { until }),

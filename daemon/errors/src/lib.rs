@@ -47,6 +47,7 @@ pub fn question(question: verbund_keys::Question<'_>) -> String {
 pub fn chain(error: &(dyn Error + 'static)) -> String {
     let mut text = String::new();
     let mut next = Some(error);
+
     while let Some(error) = next {
         let known = of(error);
         let own = error.to_string();
@@ -242,6 +243,7 @@ fn known_io(error: &io::Error) -> Option<String> {
     if let Some(inner) = error.get_ref() {
         return of(inner);
     }
+
     Some(match error.kind() {
         K::NotFound => t!("words-io-none"),
         K::PermissionDenied => t!("words-io-denied"),
@@ -356,6 +358,7 @@ fn token(error: &TokenError) -> String {
     use TokenError as E;
     let listed =
         |all: &[String]| if all.is_empty() { t!("words-token-none") } else { all.join(", ") };
+
     match error {
         E::NotBuilt => t!("words-token-not-built"),
         E::NoModule { token, variable } => {

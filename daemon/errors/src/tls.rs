@@ -12,6 +12,7 @@ pub fn tls(error: &io::Error) -> String {
     let Some(error) = of_rustls(error) else {
         return super::io(error);
     };
+
     match error {
         Error::InvalidCertificate(reason) => certificate(reason),
         Error::AlertReceived(Alert::CertificateRequired) => t!("tls-wants-certificate"),

@@ -64,6 +64,7 @@ pub fn elsewhere(here: &Status, others: &[Status]) -> Vec<Elsewhere> {
         known.is_none_or(|site| site.standing.is_member())
     };
     all.extend(others.iter().filter(takes_part).find_map(|other| later_generation(here, other)));
+
     for other in others.iter().filter(takes_part) {
         // A site without a quorum does not learn that the workloads have moved.
         let counts = |alarm: &&Notice| {
@@ -291,9 +292,11 @@ pub fn issues(status: &Status, now: u64) -> Vec<StatusIssue> {
     if let Some(alarm) = status.alarms.iter().find(|alarm| alarm.name == EXCLUDED) {
         return vec![StatusIssue::of_notice(Severity::Error, alarm)];
     }
+
     let mut all: Vec<StatusIssue> =
         status.alarms.iter().map(|alarm| StatusIssue::of_notice(Severity::Error, alarm)).collect();
     let mut add = |severity, text| all.push(StatusIssue::new(severity, text));
+
     let quorum = &status.quorum;
     let lost = quorum.reachable < quorum.needed;
     if lost && status.leader.is_some() {
@@ -312,6 +315,7 @@ pub fn issues(status: &Status, now: u64) -> Vec<StatusIssue> {
     } else if quorum.spare == 0 && quorum.voters > 1 {
         add(Severity::Warning, t!("status-no-spare", voters = quorum.voters));
     }
+
     if status.role == Role::Halted {
         add(Severity::Error, t!("status-halted"));
     }
@@ -327,8 +331,10 @@ pub fn issues(status: &Status, now: u64) -> Vec<StatusIssue> {
     {
         add(Severity::Error, t!("status-removed", site = status.site.to_string()));
     }
+
     all.extend(sites::issues(status, lost));
     let mut add = |severity, text| all.push(StatusIssue::new(severity, text));
+
     if let Some(end) = status.certificate_not_after
         && end < status.now.saturating_add(CERTIFICATE_MS)
     {
@@ -338,6 +344,7 @@ pub fn issues(status: &Status, now: u64) -> Vec<StatusIssue> {
     if status.now.abs_diff(now) > CLOCK_MS {
         add(Severity::Warning, t!("status-clock", difference = age(status.now.abs_diff(now))));
     }
+
     // The missing leader was reported above.
     let told = lost || !quorum.held;
     let warnings = status.warnings.iter().filter(|warning| !(told && warning.name == NO_LEADER));
@@ -419,11 +426,14 @@ mod tests {
         };
         let (mut here, mut sued, mut west) = (status(), status(), status());
         (sued.site, west.site) = ("sued".parse().unwrap(), "west".parse().unwrap());
+
         here.alarms.push(alarm("fork"));
         sued.alarms.extend([alarm("fork"), alarm(LOW_DISK)]);
         west.alarms.push(alarm("fork"));
+
         let found = elsewhere(&here, &[sued.clone(), west.clone()]);
         assert_eq!(found.len(), 1, "{found:?}");
+
         // Sites describe the same alarm of a node in different words. Alarms of two nodes are two
         // alarms.
         let of = |node: &str, words: &str| Notice {
@@ -435,6 +445,7 @@ mod tests {
         (sued.alarms, west.alarms) = (vec![of("0.3", "my disk")], vec![of("0.4", "my disk")]);
         let other = elsewhere(&here, &[sued, west]);
         assert!(other.len() == 1 && other[0].site.to_string() == "west", "{other:?}");
+
         let issue = found[0].issue();
         assert!(
             issue.is_error() && issue.text.starts_with("sued: ") && issue.text.contains("full"),
@@ -519,6 +530,7 @@ mod tests {
             change(&mut status);
             judged(&status)
         };
+
         assert_eq!(bad(|s| s.quorum.held = false), Exit::CheckFailed);
         assert_eq!(bad(|s| s.quorum.reachable = 1), Exit::CheckFailed);
         assert_eq!(bad(|s| s.disk.writes_refused = true), Exit::CheckFailed);

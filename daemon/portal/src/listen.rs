@@ -47,6 +47,7 @@ impl Listener {
         let failed = |reason: String| {
             Failure::new(t!("portal-listen", address = address.as_str(), reason = reason))
         };
+
         let tls = match (&settings.certificate, &settings.key) {
             (Some(certificate), Some(key)) => {
                 let tls = acceptor(&config.text(certificate)?, &config.text(key)?);
@@ -57,6 +58,7 @@ impl Listener {
             (None, None) if settings.address.ip().is_loopback() => None,
             _ => return Err(failed(t!("portal-needs-tls"))),
         };
+
         let socket = TcpListener::bind(settings.address)
             .await
             .map_err(|error| failed(verbund_errors::io(&error)))?;

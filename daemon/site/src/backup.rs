@@ -102,6 +102,7 @@ impl Backup {
             anchors: site.value.anchors.clone(),
             addresses: node.value.addresses.clone(),
         };
+
         let federation = &self.state.federation().value;
         Enrolment {
             v: Enrolment::VERSION,
@@ -124,6 +125,7 @@ impl Backup {
             restoring.begin_with(start)?;
             last = start.applied().index;
         }
+
         each(BufReader::new(&self.file), &mut |content| {
             match content {
                 Content::Head(head) => heads.push(head),
@@ -139,6 +141,7 @@ impl Backup {
             }
             Ok(())
         })?;
+
         restoring.checkpoint(last, &heads)?;
         Ok(restoring.finish(&self.state)?)
     }

@@ -113,12 +113,15 @@ impl Founding {
             Some(new) => new.data_dir.clone(),
             None => data_dir(said_dir, config.as_ref())?,
         };
+
         if Enrolment::exists(&data_dir) {
             return Err(already_member(&data_dir, &Enrolment::read(&data_dir)?.0)
                 .remedy(t!("found-exists-remedy")));
         }
+
         let mut founding = Self::gather(said, file, options, config, data_dir)?;
         founding.first = founding.own_context(passphrases)?;
+
         let has_api = new_site.is_some()
             || api_address(&founding.addresses, founding.config.as_ref()).is_some();
         if !has_api && (founding.first.is_some() || founding.founder.is_some()) {
@@ -143,6 +146,7 @@ impl Founding {
         let configured = config.as_ref().map_or_else(Vec::new, |config| config.advertise.clone());
         let addresses =
             or(or(parsed(&said.site.addresses)?, parsed(&file.site.addresses)?), configured);
+
         let keys = or(said.coordinators.keys, file.coordinators.keys);
         let administrator_keys =
             or(said.organisation.administrator_keys, file.organisation.administrator_keys);
@@ -151,6 +155,7 @@ impl Founding {
         let organisation = said.organisation.name.or(file.organisation.name);
         let site = said.site.name.or(file.site.name).or_else(|| config.as_ref()?.site.clone());
         let land = said.site.land.or(file.site.land);
+
         let missing: Vec<&str> = [
             (keys.is_empty() && (!is_short || options.key.is_some()), "--coordinator"),
             (addresses.is_empty(), "--address"),
@@ -168,6 +173,7 @@ impl Founding {
             return Err(Failure::usage(t!("found-missing", missing = missing.join(", ")))
                 .remedy(t!("found-missing-remedy")));
         };
+
         let founder = if is_short {
             Some(Founder::wanted(options.context.as_deref(), &name, &site, options.key.is_some())?)
         } else {
@@ -176,6 +182,7 @@ impl Founding {
         let threshold = said.coordinators.threshold.or(file.coordinators.threshold);
         let coordinators =
             coordinators(keys, threshold, founder.as_ref().is_some_and(Founder::is_coordinator))?;
+
         let roles = or(or(said.organisation.roles, file.organisation.roles), FIRST_ROLES.to_vec());
         let display_name = said.organisation.display_name.or(file.organisation.display_name);
         let display_name = display_name.unwrap_or_else(|| organisation.to_string());
@@ -185,6 +192,7 @@ impl Founding {
                 None => ADMINISTRATOR.parse()?,
             };
         let empty = || Document::from_value(&json!({})).ok_or_else(|| Failure::internal("{}"));
+
         Ok(Self {
             name,
             coordinators,
@@ -242,6 +250,7 @@ impl Founding {
             self.organisation.administrator_keys.push(made.administrator);
             contexts.extend(made.contexts);
         }
+
         if let Some(new) = self.new_site.take() {
             let said = SiteSettings {
                 site: &self.site,
@@ -254,12 +263,15 @@ impl Founding {
             self.options.config = Some(written.file);
             self.config = Some(written.config);
         }
+
         let keys = keys_directory(&self.data_dir);
         let site_keys = self.site_keys(&keys, passphrases, tell)?;
+
         let genesis = self.genesis(&site_keys);
         let bytes = genesis.to_bytes();
         let (_, federation) = Genesis::from_bytes(&bytes)?;
         enrolment(&genesis, federation).write(&self.data_dir, &bytes)?;
+
         let pin = anchor_pin(&keys)?;
         Ok(NewFederation {
             federation,
@@ -282,6 +294,7 @@ impl Founding {
         let trust_domain = TrustDomain { site: self.site.clone(), federation: self.name.clone() };
         let custody = self.options.custody.clone();
         let unlocking = Unlocking::to_make(passphrases, self.config.as_ref(), keys, custody, tell)?;
+
         // A site keeps keys that it created below an authority's PKI.
         if anchor_pin(keys)?.is_none() || keys.join("root.pem").exists() {
             init::make_missing(
@@ -292,6 +305,7 @@ impl Founding {
                 &unlocking,
             )?;
         }
+
         let site_keys = SiteKeys::open(keys, unlocking.access())?;
         if *site_keys.trust_domain() != trust_domain {
             let found = site_keys.trust_domain().to_string();
@@ -372,6 +386,7 @@ fn enrolment(genesis: &Genesis, federation: FederationId) -> Enrolment {
         anchors: genesis.site.anchors.clone(),
         addresses: genesis.site.addresses.clone(),
     };
+
     Enrolment {
         v: Enrolment::VERSION,
         federation,

@@ -128,6 +128,7 @@ pub fn prepare(
         Some(new) => new.data_dir.clone(),
         None => data_dir(options.data_dir.clone(), config.as_ref())?,
     };
+
     if Enrolment::exists(&data_dir) {
         let (enrolment, _) = Enrolment::read(&data_dir)?;
         if enrolment.federation != options.token.federation || enrolment.site != options.token.site
@@ -139,8 +140,10 @@ pub fn prepare(
         let joined = Local { data_dir, config: options.config, api, first }.joined(enrolment)?;
         return Ok(Admission::Member(Box::new(joined)));
     }
+
     check_invited(&options.token, config.as_ref())?;
     let first = first_context(&options, &data_dir, passphrases)?;
+
     if let Some(new) = new_site {
         check_open(&options.token)?;
         let said = SiteSettings {
@@ -155,12 +158,14 @@ pub fn prepare(
         options.config = Some(written.file);
         config = Some(written.config);
     }
+
     let config = config.as_ref();
     let addresses = own_addresses(std::mem::take(&mut options.addresses), config);
     let api = api_address(&addresses, config);
     if first.is_some() && api.is_none() {
         return Err(no_api());
     }
+
     let keys = open_keys(&options, config, &data_dir, passphrases, tell)?;
     let proxy = options.proxy.as_ref().map(|address| address.authority().parse()).transpose()?;
     let proxy = proxy.map(|address| Proxy { address, auth: None, except: Vec::new() });
@@ -210,6 +215,7 @@ fn open_keys(
         TrustDomain { site: token.site.clone(), federation: token.federation_name.clone() };
     let is_configured = config.is_some_and(|config| config.data_dir == data_dir);
     let is_there = keys.join("site.json").exists();
+
     if !is_there && is_configured && options.data_dir.is_none() {
         check_open(token)?;
         let unlocking =
@@ -224,6 +230,7 @@ fn open_keys(
         tell(&t!("join-made-keys", directory = keys.display().to_string()));
         return Ok(SiteKeys::open(&keys, unlocking.access())?);
     }
+
     if !is_there {
         let (site, federation) = (&trust_domain.site, &trust_domain.federation);
         let mut command = format!(
@@ -237,6 +244,7 @@ fn open_keys(
         return Err(Failure::new(t!("join-no-keys", directory = data_dir.display().to_string()))
             .remedy(t!("join-no-keys-remedy", command = command)));
     }
+
     let opened = SiteKeys::open(
         &keys,
         Unlocking::to_open(passphrases.of_site(config, tell), &keys)?.access(),
@@ -370,6 +378,7 @@ fn result(result: Result<Admitted, JoinError>) -> Result<Admitted, Failure> {
             }
             _ => None,
         };
+
         let failure = Failure::from(error);
         let failure = match remedy {
             Some(remedy) => failure.remedy(remedy),

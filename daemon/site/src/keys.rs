@@ -79,9 +79,11 @@ pub(crate) fn make(
             reason = verbund_errors::io(error)
         ))
     };
+
     if let Some(parent) = path.parent().filter(|parent| !parent.as_os_str().is_empty()) {
         files::make_directory(parent).map_err(|error| unwritable(parent, &error))?;
     }
+
     let file = KeyFile::create(path, label, passphrase, passphrase_cost())?;
     let public = public_file(path);
     files::create_public(&public, format!("{}\n", file.public_key()).as_bytes())

@@ -78,6 +78,7 @@ impl Peers {
             },
             None => Self { source: t!("network-nothing"), ..Self::default() },
         };
+
         if let Some(enrolment) = enrolment {
             if peers.all.is_empty() {
                 peers.source = t!("network-enrolment", index = enrolment.index);
@@ -86,6 +87,7 @@ impl Peers {
             peers.federation.get_or_insert(enrolment.federation_name);
             peers.own_site = Some(enrolment.site);
         }
+
         peers.all.retain(|peer| Some(peer.node) != own);
         // Peers do not call each other's HTTP API.
         peers
@@ -101,6 +103,7 @@ impl Peers {
         let sites = client.list_stale(Kind::Site).await?;
         let sites = sites.iter().map(from_resource).collect::<Result<Vec<Site>, Failure>>()?;
         let nodes = client.read_stale(Kind::Node).await?;
+
         let mut all = Vec::new();
         for resource in &nodes.value {
             let node: Node = from_resource(resource)?;
@@ -116,12 +119,14 @@ impl Peers {
                 });
             }
         }
+
         let federation = client.list_stale(Kind::Federation).await?;
         let federation =
             federation.first().map(from_resource::<Federation>).transpose()?.map(|one| one.name);
         let databases = connections::read(client).await;
         let zones = client.list_stale(Kind::Zone).await?;
         let zones = zones.iter().map(from_resource).collect::<Result<_, _>>()?;
+
         Ok(Self {
             source: t!("network-state", index = nodes.index),
             federation,
@@ -175,6 +180,7 @@ async fn call(
     let mut problem = Some(verbund_texts::text_in(Lang::En, "network-no-anchor", &[]));
     let (mut said, mut clock_ahead) = (t!("network-no-anchor"), None);
     let mut millis = 0;
+
     for pin in &peer.pins {
         let domain = federation
             .map(|name| TrustDomain { site: peer.site.clone(), federation: name.clone() });
@@ -193,12 +199,14 @@ async fn call(
             }
             Err(error) => Err((error.to_string(), verbund_errors::chain(&error))),
         };
+
         let Err((error, for_people)) = called else {
             problem = None;
             break;
         };
         (problem, said) = (Some(error), for_people);
     }
+
     let (node, site, address, works) =
         (peer.node, peer.site.clone(), address.to_string(), problem.is_none());
     Tried { node, site, address, works, millis, problem, clock_ahead, said }

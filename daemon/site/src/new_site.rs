@@ -53,6 +53,7 @@ impl NewSite {
             (None, Some(_)) => return Ok(None),
             (None, None) => PathBuf::from(DEFAULT_PATH),
         };
+
         let environment = |name: &str| std::env::var(name).ok();
         let by_variables = || {
             let sources = Sources { file: None, environment: &environment, flags: Vec::new() };
@@ -61,6 +62,7 @@ impl NewSite {
         if file.exists() || (config.is_none() && by_variables()) {
             return Ok(None);
         }
+
         let beside = || {
             if file == Path::new(DEFAULT_PATH) {
                 "/var/lib/verbund".into()
@@ -95,6 +97,7 @@ impl NewSite {
             PassphraseSource::File(secret.clone())
         };
         let made = source == PassphraseSource::File(secret.clone());
+
         // Others must be able to read the configuration. They have no access to a directory that is
         // created for a secret.
         std::fs::create_dir_all(self.file.parent().unwrap_or(&self.file))
@@ -103,6 +106,7 @@ impl NewSite {
             let text = BASE64URL_NOPAD.encode(&rand::random::<[u8; 24]>()) + "\n";
             files::create(&secret, text.as_bytes()).map_err(|error| unwritable(&secret, &error))?;
         }
+
         let text = self.text(said, listen.as_ref(), &source);
         files::create_public(&self.file, text.as_bytes())
             .map_err(|error| unwritable(&self.file, &error))?;
@@ -112,6 +116,7 @@ impl NewSite {
         } else {
             tell(&t!("new-site-source", source = source.to_string()));
         }
+
         let config =
             configuration(Some(&self.file))?.ok_or_else(|| Failure::internal("configuration"))?;
         Ok(Written { config, file: self.file, pki_url: listen.and_then(|listen| listen.pki_url) })
@@ -135,12 +140,14 @@ impl NewSite {
     ) -> String {
         // A string in JSON quotes is also valid in YAML.
         let quoted = |text: &str| serde_json::Value::from(text).to_string();
+
         let mut text = format!("# {}\n", t!("new-site-comment"));
         text += &format!(
             "dataDir: {}\nsite: {}\n",
             quoted(&self.data_dir.display().to_string()),
             said.site
         );
+
         match listen {
             Some(Listening { host, ports: [peers, admin, agents, pki], advertise, .. }) => {
                 text += "listen:\n";
@@ -203,6 +210,7 @@ impl Listening {
         let [Some(mut admin), Some(agents), Some(pki)] = ports else {
             return Err(Failure::usage(t!("new-site-port", port = u32::from(first.port))));
         };
+
         let mut advertise = addresses.to_vec();
         match addresses.iter().find(|address| address.network == API_NETWORK) {
             Some(said) => admin = said.port,
@@ -212,6 +220,7 @@ impl Listening {
                 ..first.clone()
             }),
         }
+
         let host = bound_host(first);
         let at = Address { network: "default".to_owned(), port: pki, ..first.clone() };
         let pki_url = format!("http://{}", at.authority()).parse().ok();
@@ -241,6 +250,7 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let file = directory.path().join("a \"b\"/verbund.yaml");
         let site: SiteName = "nord".parse().unwrap();
+
         for (said, admin, advertised) in [
             (&["nord.example:7100"][..], "[::]:7101", 2),
             (&["127.0.0.1:7110", "api=nord.example:443"], "127.0.0.1:443", 2),
@@ -256,6 +266,7 @@ mod tests {
                 listen.as_ref(),
                 &PassphraseSource::File(beside(&file, "passphrase")),
             );
+
             std::fs::create_dir_all(file.parent().unwrap()).unwrap();
             std::fs::write(&file, &text).unwrap();
             let sources =
@@ -263,6 +274,7 @@ mod tests {
             let config = verbund_config::load(&sources)
                 .unwrap_or_else(|error| panic!("{text}{error}"))
                 .config;
+
             assert_eq!(config.site.as_ref(), Some(&site));
             assert_eq!(config.inbound, said.iter().any(|address| !address.starts_with("api=")));
             assert_eq!(
@@ -271,6 +283,7 @@ mod tests {
             );
             assert_eq!(config.passphrase, PassphraseSource::File(beside(&file, "passphrase")));
         }
+
         assert!(Listening::of(&addresses(&["nord.example:65533"])).is_err());
     }
 

@@ -94,11 +94,13 @@ fn give_entries(directory: &OwnedFd, user: u32, group: u32) -> io::Result<()> {
         if name == c"." || name == c".." {
             continue;
         }
+
         let found = match statat(directory, name, AtFlags::SYMLINK_NOFOLLOW) {
             // A running daemon replaces files.
             Err(Errno::NOENT) => continue,
             found => found?,
         };
+
         if found.st_uid == 0 {
             chownat(directory, name, Some(user_id), Some(group_id), AtFlags::SYMLINK_NOFOLLOW)?;
         }

@@ -203,6 +203,7 @@ fn bundle(lang: Lang) -> &'static FluentBundle<FluentResource> {
         Lang::En => (&TEXTS[0], ENGLISH, "en"),
         Lang::De => (&TEXTS[1], GERMAN, "de"),
     };
+
     slot.get_or_init(|| {
         let mut bundle = FluentBundle::new_concurrent(id.parse().into_iter().collect());
         // Direction marks around values would get into what people copy from the terminal.

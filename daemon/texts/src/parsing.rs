@@ -324,6 +324,7 @@ mod tests {
                     .to_string(),
             )
         };
+
         assert_eq!(
             said(r#"{"nane": "x"}"#),
             "das Feld „nane“ gibt es hier nicht; möglich: `name` oder `count`"
@@ -334,6 +335,7 @@ mod tests {
             said(r#"{"name": "x", "count": "1"}"#),
             "hier steht der Text \"1\", verlangt ist eine ganze Zahl ab 0"
         );
+
         let (name_alone, no_fields) = (
             "invalid type: unit variant, expected struct variant",
             "invalid type: null, expected struct Metadata",
@@ -344,6 +346,7 @@ mod tests {
         );
         assert_eq!(in_german(no_fields), "hier steht nichts, verlangt ist eine Gruppe von Feldern");
         assert_eq!(english(name_alone), "invalid type: only a name, expected a group of fields");
+
         assert_eq!(
             in_german(&"x".parse::<u64>().unwrap_err().to_string()),
             "das ist keine ganze Zahl"

@@ -15,9 +15,11 @@ pub fn phrase(lang: Lang, said: &Phrase, time: &dyn Fn(u64) -> String) -> String
     let joined = |all: &[Whole], between| {
         all.iter().map(|Whole(one)| phrase(lang, one, time)).collect::<Vec<_>>().join(between)
     };
+
     if let Some(text) = shortage(lang, said) {
         return text;
     }
+
     match said {
         Phrase::Text(text) => text.clone(),
         Phrase::Number(number) => number.to_string(),
@@ -55,11 +57,13 @@ fn shortage(lang: Lang, said: &Phrase) -> Option<String> {
         ("free_are", "storage") => ("shortage-storage", 1 << 30),
         _ => return None,
     };
+
     let decimal = |thousandths: u128| {
         let separator = if lang == Lang::De { ',' } else { '.' };
         let text = format!("{}{separator}{:03}", thousandths / 1_000, thousandths % 1_000);
         Arg::from(text.trim_end_matches('0').trim_end_matches(separator).to_owned())
     };
+
     let scaled =
         |amount: &Phrase| Some(u128::from(amount.to_string().parse::<u64>().ok()?) * 1_000);
     // They are rounded apart, so that they never look equal.
@@ -133,10 +137,12 @@ mod tests {
             "daemon/api",
             "daemon/serve",
         ];
+
         for one in crates {
             let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(one).join("src");
             walk(&folder, &mut |source| sources.push_str(source));
         }
+
         let names = sources.split("phrase::").skip(1);
         let said: BTreeSet<&str> = names
             .map(|rest| rest.split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap())
@@ -150,6 +156,7 @@ mod tests {
     fn refusals_are_whole_sentences_in_german() {
         let german = |refusal: Refusal| phrase(Lang::De, &refusal.phrase(), &|at| at.to_string());
         let resource = |kind, name: &str| Phrase::Resource(kind, name.to_owned());
+
         let (author, needed) = (
             resource(Kind::User, "dataport.anna"),
             user_with_role_for("plattformbetreiber", "nord"),
@@ -160,6 +167,7 @@ mod tests {
         );
         let missing = Refusal::NotFound { what: resource(Kind::Organisation, "akdb") };
         assert_eq!(german(missing), "Organisation akdb ist nicht vorhanden");
+
         let spent = Refusal::InvitationSpent { reason: used_for("e611950e53fc") };
         assert_eq!(
             german(spent),
@@ -169,6 +177,7 @@ mod tests {
         assert_eq!(german(gone), "Mitgliedsstandort west ist nicht vorhanden");
         let owned = Refusal::Conflict { what: workload_of_another("kfz", "lgln") };
         assert_eq!(german(owned), "Das Fachverfahren kfz gehört der Organisation lgln");
+
         let role = Refusal::Invalid {
             field: "role".to_owned(),
             reason: cannot_give_role("lgln", "softwarebetreiber"),
@@ -183,6 +192,7 @@ mod tests {
     #[test]
     fn values_in_phrases_are_translated() {
         let say = |lang, said: &Phrase| phrase(lang, said, &|at| format!("<{at}>"));
+
         let cluster = Phrase::Resource(Kind::Cluster, "nord-1".to_owned());
         let one = copies_lie_on(1_u64, &cluster);
         assert_eq!(
@@ -194,6 +204,7 @@ mod tests {
             say(Lang::De, &copies_lie_on(2_u64, &cluster))
                 .starts_with("2 Fachverfahren haben eine Kopie auf Cluster")
         );
+
         assert_eq!(say(Lang::De, &not_found(&cluster)), "Cluster nord-1 ist nicht vorhanden");
         assert_eq!(say(Lang::En, &not_found(cluster)), "cluster nord-1 does not exist");
         assert_eq!(
@@ -201,6 +212,7 @@ mod tests {
             "Der Schlüssel { $key } ist gesperrt",
             "a value is not read as a template"
         );
+
         let role = user_with_role_for("plattformbetreiber", "nord");
         assert_eq!(
             say(Lang::De, &role),

@@ -21,6 +21,7 @@ pub(crate) fn messages(files: &[(&str, &str)]) -> BTreeMap<String, BTreeSet<Stri
             ids.len(),
             "{name}: a message is not read"
         );
+
         ids.dedup();
         for id in ids {
             let body = message_body(source, id);
@@ -89,6 +90,7 @@ fn used() -> BTreeMap<String, BTreeSet<String>> {
             found.insert(id.to_owned(), arguments(rest));
         }
     };
+
     for folder in SOURCES {
         walk(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(folder), &mut look);
     }

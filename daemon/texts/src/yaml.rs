@@ -13,6 +13,7 @@ pub fn yaml(message: &str) -> String {
     if let Some((key, _)) = twice {
         return t!("words-yaml-twice", key = key);
     }
+
     let says = |any: &[&str]| any.iter().any(|part| message.contains(part));
     if says(&["tabs disallowed", "tab cannot be used", "start with a tab", "found a tab"]) {
         t!("words-yaml-tab")

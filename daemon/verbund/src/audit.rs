@@ -99,10 +99,12 @@ pub async fn fetch(
     if !to_stdout {
         not_there(out)?;
     }
+
     let client = app.client()?;
     // This may ask for a passphrase, and the user may cancel that. So no file is created before a
     // site has answered.
     client.status().await?;
+
     let mut broken_off = signal(SignalKind::interrupt())?;
     let made = async {
         if to_stdout {
@@ -117,6 +119,7 @@ pub async fn fetch(
         made = made => made?,
         _ = broken_off.recv() => return Err(Failure::new(t!("audit-broken-off"))),
     };
+
     if let Some(mut whole) = whole {
         let mut to = std::io::stdout().lock();
         // A closed pipe is an error, too, because half a backup is useless.
@@ -126,6 +129,7 @@ pub async fn fetch(
         })?;
         return Ok(report);
     }
+
     say(&t!("audit-written", path = out.display().to_string()));
     Ok(report)
 }
@@ -162,6 +166,7 @@ pub fn judge(args: &AuditVerify, report: &Report) -> Result<Exit, Failure> {
         say(&format!("{}: {text}", t!("warning-prefix")));
         exit = Exit::Warnings;
     };
+
     if args.federation.is_none() {
         warn(t!("audit-no-federation"));
     }
@@ -171,6 +176,7 @@ pub fn judge(args: &AuditVerify, report: &Report) -> Result<Exit, Failure> {
     for (node, index) in &report.dissent {
         warn(t!("audit-dissent", node = node.to_string(), index = *index));
     }
+
     let old = verbund_client::now().saturating_sub(made(report));
     if args.max_age.is_some_and(|limit| old > limit.millis()) {
         return Err(Failure::new(t!("audit-old", age = age(old)))
@@ -211,6 +217,7 @@ pub fn show(app: &App, report: &Report) -> Result<(), Failure> {
         "sites": report.sites,
         "manifest": report.manifest,
     });
+
     app.output.value(&value, || {
         let mut table = Table::plain();
         table.fact(t!("column-federation"), format!("{} ({})", report.name, report.federation));
@@ -226,12 +233,14 @@ pub fn show(app: &App, report: &Report) -> Result<(), Failure> {
         table.row(vec![t!("audit-age"), age(old)]);
         table.row(vec![t!("audit-crypto"), report.crypto.to_string()]);
         table.row(vec![t!("audit-chain"), report.head.chain.to_string()]);
+
         let sites = report.signed_by.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
         let (signed, all) = (report.signed_by.len(), report.sites);
         table.row(vec![
             t!("audit-signed"),
             t!("audit-signed-value", signed = signed, all = all, sites = sites),
         ]);
+
         let Some(manifest) = &report.manifest else {
             return t!("audit-good") + "\n" + &table.render();
         };
@@ -268,6 +277,7 @@ mod tests {
             (verbund_client::now(), "nord".parse::<verbund_model::SiteName>().unwrap());
         let head = verbund_identity::Head { index: 7, chain: Hash([1; 32]), state: Hash([2; 32]) };
         let federation = FederationId(Hash([1; 32]));
+
         let report = |made: Option<u64>| Report {
             federation,
             name: site.clone(),
@@ -292,12 +302,14 @@ mod tests {
                 sha256: Hash([3; 32]),
             }),
         };
+
         let args = AuditVerify {
             file: "x".into(),
             federation: Some(federation),
             at_least: None,
             max_age: Some("2d".parse().unwrap()),
         };
+
         assert_eq!(
             judge(&args, &report(Some(now - day))).unwrap(),
             Exit::Ok,

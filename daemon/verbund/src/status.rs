@@ -64,14 +64,17 @@ async fn show(app: &App, client: &Client, status: &Status) -> Result<Exit, Failu
         // An older daemon cannot answer the question about formats.
         Waiting { upgrade: formats.ok().as_ref().and_then(upgrade::waits), ..waiting }
     };
+
     let (others, placings, waiting) = tokio::join!(
         client.other_statuses(&status.site),
         issues_of_placings(client, status),
         waiting
     );
+
     let elsewhere = elsewhere(status, &others);
     let mut issues = judge(status, &elsewhere, placings);
     issues.splice(0..0, to_sign(&waiting).into_iter().chain(to_prove(status, client.known_key())));
+
     app.output.value(&Everywhere { status, elsewhere }, || {
         screen(status, &issues, &waiting, app.output.paint())
     })?;
@@ -94,6 +97,7 @@ fn screen(status: &Status, issues: &[StatusIssue], waiting: &Waiting, paint: Pai
         _ => (Tone::Bad, t!("status-bad")),
     };
     let mut text = paint.paint(tone, &word) + "\n";
+
     for issue in issues {
         let mark = if issue.is_error() {
             paint.paint(Tone::Bad, "✗")
@@ -105,6 +109,7 @@ fn screen(status: &Status, issues: &[StatusIssue], waiting: &Waiting, paint: Pai
     for known in &status.notes {
         text += &format!("  {} {}\n", paint.paint(Tone::Faint, "·"), notice(known));
     }
+
     for (title, table) in
         [(t!("status-waiting"), waits(waiting)), (t!("status-waiting-orders"), orders(waiting))]
     {
@@ -113,10 +118,12 @@ fn screen(status: &Status, issues: &[StatusIssue], waiting: &Waiting, paint: Pai
             text += &format!("\n{}\n{rows}", paint.paint(Tone::Strong, &title));
         }
     }
+
     text += "\n";
     text += &facts(status).render();
     text += "\n";
     text += &nodes(status).painted(paint);
+
     let node = status.node.map_or_else(|| "-".to_owned(), |node| node.to_string());
     let said =
         t!("status-source", site = status.site.to_string(), node = node, time = local(status.now));
@@ -132,6 +139,7 @@ fn waits(waiting: &Waiting) -> Table {
             table.row(vec![label(), more(all.len() - SHOWN)]);
         }
     };
+
     some(
         || t!("status-admission"),
         &waiting.sites,
@@ -171,6 +179,7 @@ fn facts(status: &Status) -> Table {
         t!("status-federation"),
         format!("{} ({})", federation.name, federation.id.0.short()),
     ]);
+
     let quorum = &status.quorum;
     let (reachable, voters, spare) = (quorum.reachable, quorum.voters, quorum.spare);
     let value = if reachable < quorum.needed {
@@ -179,6 +188,7 @@ fn facts(status: &Status) -> Table {
         t!("status-quorum-value", reachable = reachable, voters = voters, spare = spare)
     };
     table.row(vec![t!("status-quorum"), value]);
+
     let of_term = |leader: verbund_model::NodeId| {
         t!("status-leader-value", node = leader.to_string(), term = status.term)
     };
@@ -189,6 +199,7 @@ fn facts(status: &Status) -> Table {
         None => t!("status-applied-unknown", index = status.applied),
     };
     table.row(vec![t!("status-applied"), applied]);
+
     let checkpoint = status.checkpoint.map_or_else(|| "-".to_owned(), |index| index.to_string());
     table.row(vec![t!("status-checkpoint"), checkpoint]);
     let certificate = status.certificate_not_after.map_or_else(|| "-".to_owned(), local);
@@ -209,6 +220,7 @@ fn nodes(status: &Status) -> Table {
         t!("column-matched"),
         t!("column-seen"),
     ]);
+
     for site in &status.sites {
         if site.nodes.is_empty() {
             let none = || "-".to_owned();
@@ -221,6 +233,7 @@ fn nodes(status: &Status) -> Table {
                 (site.site.to_string(), site.land.to_string(), site.organisation.to_string());
             table.row(vec![name, land, organisation, none(), part, none(), none()]);
         }
+
         for node in &site.nodes {
             let own = Some(node.node) == status.node;
             let seen = match node.last_seen_ms {
@@ -259,6 +272,7 @@ mod tests {
     fn healthy_status_lists_pending_decisions() {
         let status = status();
         assert_eq!(judged(&status), Exit::Ok);
+
         let waits = |name: &str| Waits {
             text: name.to_owned(),
             command: "x".to_owned(),
@@ -267,9 +281,11 @@ mod tests {
         let proposals = (0..7).map(|number| waits(&format!("proposal {number}"))).collect();
         let (sites, exceptions) = (vec![waits("ost")], vec![waits("near")]);
         let waiting = Waiting { sites, proposals, exceptions, ..Waiting::default() };
+
         let text = screen(&status, &[], &waiting, Paint::new(false));
         let lines: Vec<&str> = text.lines().collect();
         assert_eq!(lines[0], "Everything is all right.");
+
         assert!(
             text.contains("dvc (abababababab)") && text.contains("512 GiB / 1024 GiB"),
             "{text}"
@@ -336,6 +352,7 @@ mod tests {
             subject: None,
             message: words,
         });
+
         let told = issues(&status, 1_000_000);
         assert_eq!(told.len(), 2, "{told:?}");
         assert!(
@@ -346,6 +363,7 @@ mod tests {
             !told[1].text.contains("node replace"),
             "no node can be replaced without a quorum: {told:?}"
         );
+
         let text = screen(&status, &told, &Waiting::default(), Paint::new(false));
         assert!(
             text.contains(&t!(
@@ -356,6 +374,7 @@ mod tests {
             )),
             "{text}"
         );
+
         // If enough voters can be reached, the missing leader is reported instead.
         status.quorum.reachable = 3;
         let told = issues(&status, 1_000_000);
@@ -368,11 +387,13 @@ mod tests {
         let mut status = status();
         status.sites[1].nodes.clear();
         assert_eq!(judged(&status), Exit::Warnings);
+
         let told = issues(&status, 1_000_000);
         assert!(
             told.iter().any(|f| f.text.contains("sued") && f.text.contains("verbund node add")),
             "{told:?}"
         );
+
         // If the site has returned under another name, excluding the old one ends the warning.
         assert!(told.iter().any(|f| f.text.contains("verbund exclude site sued")), "{told:?}");
         let mut excluded = status.clone();
@@ -381,6 +402,7 @@ mod tests {
         let text = screen(&excluded, &[], &Waiting::default(), Paint::new(false));
         let row = text.lines().find(|line| line.starts_with("sued ")).unwrap();
         assert!(row.contains(&t!("standing-excluded")), "{text}");
+
         // The node that answers is the removed one.
         status.node = Some(verbund_model::NodeId::mint(0, 9));
         status.sites[0].nodes[0].last_seen_ms = Some(1);

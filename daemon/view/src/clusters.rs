@@ -17,17 +17,20 @@ pub fn facts(cluster: &Cluster, lease: Option<&Lease>, silences: &Silences) -> T
         t!("cluster-place"),
         format!("{}, {}, {}, {}", spec.zone, spec.schutzbedarf, spec.confidentiality, spec.stage),
     ]);
+
     let standing = match cluster.standing {
         ClusterStanding::Active => t!("cluster-active"),
         ClusterStanding::Cordoned => t!("cluster-cordoned"),
     };
     table.fact(t!("column-standing"), standing);
+
     let lease = match lease {
         None => t!("lease-never"),
         Some(lease) if lease.open => t!("lease-open", generation = lease.generation),
         Some(lease) => t!("lease-closed", generation = lease.generation),
     };
     table.row(vec![t!("cluster-lease"), lease]);
+
     match &cluster.observation {
         None => table.row(vec![t!("cluster-measured"), t!("cluster-never-measured")]),
         Some(seen) => {

@@ -77,6 +77,7 @@ pub fn shown(
         standing: Standing::of(life, now),
         is_own: own == Some(life.key),
     };
+
     let Coordinators { version, threshold, keys } = coordinators;
     Shown {
         version: *version,
@@ -107,6 +108,7 @@ pub fn table(shown: &Shown) -> Table {
     let heads =
         vec![number, name, key, t!("column-proven"), t!("column-until"), t!("column-standing")];
     let mut table = Table::new(heads);
+
     for (number, ShownCoordinator { life, standing, display_name, is_own, .. }) in
         (1..).zip(&shown.coordinators)
     {
@@ -122,6 +124,7 @@ pub fn table(shown: &Shown) -> Table {
         let (key, proven, expires) = (life.key.0.short(), local(life.proven), local(life.expires));
         let number =
             if *is_own { t!("coordinator-own", number = number) } else { number.to_string() };
+
         table.row(vec![
             number.into(),
             name.into(),
@@ -160,6 +163,7 @@ pub fn comparison(
     let heads =
         vec![t!("column-number"), t!("column-name"), t!("column-key"), t!("coordinator-becomes")];
     let mut table = Table::new(heads);
+
     let mut come = next.iter().filter(|key| !now.keys.contains(key));
     for (number, old) in (1_usize..).zip(&now.keys) {
         let becomes = if next.contains(old) {
@@ -174,6 +178,7 @@ pub fn comparison(
     for new in come {
         table.row(vec!["+".to_owned(), name(new), fingerprint(new), t!("coordinator-comes")]);
     }
+
     let (before, after) =
         (t!("appoint-set-size", m = now.threshold, n = now.keys.len()), next.len());
     let rule = t!(
@@ -202,6 +207,7 @@ mod tests {
                 .map(str::to_owned)
                 .collect()
         };
+
         let replaced = lines(&[keys[0].clone(), keys[3].clone(), keys[2].clone()]);
         assert!(
             replaced[1].ends_with(&t!("coordinator-stays"))
@@ -212,8 +218,10 @@ mod tests {
             replaced[2].ends_with(&t!("coordinator-replaced", key = fingerprint(&keys[3]))),
             "{replaced:?}"
         );
+
         let fewer = lines(&keys[..2]);
         assert!(fewer[3].ends_with(&t!("coordinator-goes")), "{fewer:?}");
+
         let more = lines(&keys);
         assert!(more[4].starts_with('+') && more[4].contains(&fingerprint(&keys[3])), "{more:?}");
     }

@@ -31,6 +31,7 @@ pub fn directive(
 pub fn facts(directive: &Directive, signed: &SignedDirective, names: &CoordinatorNames) -> Table {
     let mut table = Table::plain();
     let mut row = |name: String, text: String| table.fact(name, text);
+
     row(t!("column-action"), act(&directive.order));
     row(t!("column-reason"), directive.order.reason().to_owned());
     row(t!("column-federation"), directive.federation.0.short());
@@ -46,6 +47,7 @@ pub fn facts(directive: &Directive, signed: &SignedDirective, names: &Coordinato
         t!("column-quorum"),
         if accepts { t!("directive-accepts") } else { t!("directive-accepts-not") },
     );
+
     if let Some(recovery) = directive.order.recovery() {
         recovers(recovery, directive.generation, &mut row);
     }
@@ -59,12 +61,14 @@ pub fn facts(directive: &Directive, signed: &SignedDirective, names: &Coordinato
         );
         row(t!("column-site"), text);
     }
+
     let organisations: Vec<String> =
         directive.order.organisations().iter().map(ToString::to_string).collect();
     if !organisations.is_empty() {
         row(t!("column-organisation"), organisations.join(", "));
         row(t!("column-keys"), t!("directive-keys", count = directive.order.keys().len()));
     }
+
     for signature in &signed.signatures {
         let key = groups(&signature.key.0.to_string());
         let named = names.get(&signature.key).map(|named| named.display_name.as_str());
@@ -73,6 +77,7 @@ pub fn facts(directive: &Directive, signed: &SignedDirective, names: &Coordinato
             named.map_or_else(|| key.clone(), |name| format!("{name}: {key}")),
         );
     }
+
     row(t!("column-hash"), groups(&Directive::hash_of(signed).to_string()));
     table
 }
@@ -83,6 +88,7 @@ fn recovers(recovery: &Recovery, generation: u32, row: &mut dyn FnMut(String, St
         t!("column-generation"),
         t!("recover-generation", from = generation, to = generation.saturating_add(1)),
     );
+
     let Some(survivor) = recovery.survivors_end() else { return };
     for signed in &recovery.ends {
         let end = &signed.end;
@@ -91,6 +97,7 @@ fn recovers(recovery: &Recovery, generation: u32, row: &mut dyn FnMut(String, St
         let (site, node) = (end.site.to_string(), end.node.to_string());
         row(label, t!("recover-end", site = site, node = node, index = end.index, term = end.term));
     }
+
     for one in &recovery.absent {
         row(t!("column-absent"), absent(one, survivor.index));
     }
@@ -122,6 +129,7 @@ pub fn receipts(view: &DirectiveView) -> Table {
         t!("column-took"),
         t!("column-lines"),
     ]);
+
     for signed in &view.receipts {
         let receipt = &signed.receipt;
         table.row(vec![
@@ -132,6 +140,7 @@ pub fn receipts(view: &DirectiveView) -> Table {
             receipt.lines.to_string(),
         ]);
     }
+
     for awaited in &view.awaited {
         let (site, node) = (awaited.site.to_string(), awaited.node.to_string());
         table.row(vec![site, node, t!("directive-awaited"), "-".to_owned(), "-".to_owned()]);
@@ -168,6 +177,7 @@ pub fn impact_facts(impact: &Impact, unchanged: &Unchanged) -> Table {
             table.fact(name, text);
         }
     };
+
     row(t!("column-quorum"), quorum(&impact.quorum, &unchanged.voters));
     row(t!("column-organisation"), list(&mut impact.organisations.iter().map(ToString::to_string)));
     row(t!("column-site"), list(&mut impact.sites.iter().map(ToString::to_string)));
@@ -250,6 +260,7 @@ pub fn still_to_do(impact: Option<&Impact>, unchanged: &Unchanged) -> Vec<String
     let active: Vec<&Moved> = impact.workloads.iter().filter(|one| one.active).collect();
     let endangered: Vec<String> =
         active.iter().copied().filter(unprotected).map(|one| one.workload.to_string()).collect();
+
     let mut all = Vec::new();
     if !endangered.is_empty() {
         all.push(t!("directive-to-do-workloads", workloads = endangered.join(", ")));
@@ -263,6 +274,7 @@ pub fn still_to_do(impact: Option<&Impact>, unchanged: &Unchanged) -> Vec<String
     if !impact.findings.is_empty() {
         all.push(t!("directive-to-do-findings", findings = listed(&impact.findings)));
     }
+
     all.extend(
         unchanged
             .owners
@@ -317,9 +329,11 @@ mod tests {
             order,
             accept_quorum_loss: true,
         };
+
         let signature = DirectiveSignature { key: KeyId(Hash([9; 32])), signature: Der(vec![1]) };
         let signed =
             SignedDirective { payload: Der(drawn.to_payload()), signatures: vec![signature] };
+
         assert_eq!(parse(&signed).unwrap(), drawn);
         let text = directive(&drawn, &signed, &CoordinatorNames::default());
         for part in ["ost", "0.3", "the keys were copied", "0909 0909", &t!("directive-accepts")] {
@@ -341,12 +355,14 @@ mod tests {
             voters: ["nord".parse().unwrap()].into(),
             owners: [("dataport".parse().unwrap(), ["anna".parse().unwrap()].into())].into(),
         };
+
         let shown = impact(&impact_of(&all, true), &unchanged);
         assert!(
             shown.contains("Afterwards only nord votes")
                 && shown.contains("of dataport keep their keys and roles: anna"),
             "{shown}"
         );
+
         let shown = impact(&impact_of(&all, false), &unchanged);
         for part in ["2 of 3", "o.u", "dns", "ost-a", "nord-a"] {
             assert!(shown.contains(part), "{part} is missing: {shown}");
@@ -360,8 +376,10 @@ mod tests {
             )),
             "{shown}"
         );
+
         let left = |impact: &Impact, unchanged: &Unchanged| still_to_do(Some(impact), unchanged);
         let nothing = Unchanged::default();
+
         // Only time or a person protects the data of these workloads from an active copy at the
         // excluded site.
         let said = left(&impact_of(&all, true), &nothing);
@@ -375,6 +393,7 @@ mod tests {
         );
         assert_eq!(left(&impact_of(&json!([]), true), &unchanged).len(), 1);
         assert_eq!(still_to_do(None, &nothing), [t!("directive-to-do")]);
+
         let findings = ["wiki-old".parse().unwrap()].into();
         let known = Impact {
             secrets: ["kfz.db".to_owned()].into(),
@@ -395,6 +414,7 @@ mod tests {
             let all: Vec<Moved> = serde_json::from_value(json!([one])).unwrap();
             workloads(&all).render().lines().nth(1).unwrap().to_owned()
         };
+
         let shown = row(json!({ "to": ["mitte-1"], "fits": false }));
         assert!(
             shown.contains("mitte-1") && !shown.contains(&t!("impact-nowhere")),
@@ -404,6 +424,7 @@ mod tests {
         assert!(shown.contains(&t!("impact-nowhere")), "{shown}");
         let shown = row(json!({ "to": [], "fits": true, "waiting": "person" }));
         assert!(shown.contains(&t!("waiting-person")), "a person has to decide: {shown}");
+
         // It runs elsewhere, and only loses its standby.
         let shown = row(json!({ "to": [], "fits": false, "active": false }));
         assert!(!shown.contains(&t!("impact-nowhere")), "{shown}");

@@ -11,6 +11,7 @@ pub fn table(report: &Report) -> Table {
     table.row(vec![t!("drill-began"), local_of(&report.began)]);
     table.row(vec![t!("drill-stopped"), time(report.stopped_after)]);
     table.row(vec![t!("drill-ready"), time(report.ready_after)]);
+
     if let Some(outage) = &report.outage {
         let (ms, reason) = (outage.longest, outage.reason.clone().unwrap_or_default());
         let told = if outage.over {
@@ -20,6 +21,7 @@ pub fn table(report: &Report) -> Table {
         };
         table.row(vec![t!("drill-outage"), told]);
     }
+
     let verdict = match report.within_rto {
         None if report.rto > 0 => "-".to_owned(),
         None => t!("drill-no-rto"),

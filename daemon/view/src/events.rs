@@ -40,6 +40,7 @@ pub fn row(copy: &CopyFound<ClusterEvent>, event: &ClusterEvent) -> Vec<Cell> {
     } else {
         event.reason.clone().into()
     };
+
     let (time, count) = (local(event.time), event.count.to_string());
     vec![
         time.into(),

@@ -31,6 +31,7 @@ pub fn of_resources<R: Borrow<Resource>>(resources: &[R]) -> Table {
         Some(kind) if kinds.len() == 1 => columns(*kind),
         _ => &[],
     };
+
     let mut heading = vec![if kinds.len() > 1 { t!("column-resource") } else { t!("column-name") }];
     heading.extend(columns.iter().map(|column| (column.heading)()));
     // Offers and orders have a version of their own.
@@ -38,6 +39,7 @@ pub fn of_resources<R: Borrow<Resource>>(resources: &[R]) -> Table {
         || !(has_offers || kinds.contains(&Kind::Order) || kinds.contains(&Kind::CatalogueVersion));
     heading
         .extend([t!("column-version"), t!("column-changed")].into_iter().filter(|_| has_metadata));
+
     let mut table = Table::new(heading);
     for resource in resources {
         let name = resource.metadata.name.clone();
@@ -46,6 +48,7 @@ pub fn of_resources<R: Borrow<Resource>>(resources: &[R]) -> Table {
         } else {
             name.clone()
         };
+
         let mut row = vec![Cell { text, tone: None, resource: Some((resource.kind, name)) }];
         row.extend(columns.iter().map(|column| column.cell(resource).into()));
         if has_metadata {

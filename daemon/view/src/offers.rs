@@ -45,6 +45,7 @@ pub fn service(offer: &Offer, facts: &Facts) -> Table {
         (&offer.promises, offer.orderable_until.unwrap_or(offer.supported_until));
     let (from, until, supported) =
         (offer.orderable_from.to_string(), last.to_string(), offer.supported_until.to_string());
+
     table([
         (t!("page-category"), category(offer.category)),
         (t!("column-version"), format!("{} ({})", offer.version, life_cycle(facts.life_cycle))),
@@ -78,6 +79,7 @@ pub fn service(offer: &Offer, facts: &Facts) -> Table {
 #[must_use]
 pub fn service_level(offer: &Offer, facts: &Facts) -> Table {
     let level = &offer.service;
+
     table([
         (t!("offer-hours"), level.hours.clone()),
         (
@@ -116,6 +118,7 @@ pub fn provider(offer: &Offer, facts: &Facts) -> Table {
             until = until
         )
     });
+
     table([
         (t!("page-provider"), format!("{} ({})", provider.display_name, provider.name)),
         (t!("column-contact"), listed(&provider.contact)),
@@ -140,6 +143,7 @@ pub fn plans(offer: &Offer) -> Table {
         t!("offer-parameters"),
         t!("offer-approval"),
     ];
+
     let mut table = Table::new(heading.into());
     for plan in &offer.plans {
         let parameters = plan

@@ -24,6 +24,7 @@ pub fn state(order: &Order) -> String {
 #[must_use]
 pub fn meaning(order: &Order) -> String {
     let (provider, until) = (order.provider.as_str(), order.until.map(local).unwrap_or_default());
+
     match order.state {
         OrderState::Failed | OrderState::Closed if order.provider_excluded => {
             t!("order-means-ended-orphaned", provider = provider)
@@ -55,6 +56,7 @@ pub fn facts(order: &Order) -> Table {
     let drill = order
         .drill
         .map(|drill| format!("{} ({})", local(drill.at), age(u64::from(drill.seconds) * 1000)));
+
     let all = [
         (t!("column-entry"), Some(order.entry.to_string())),
         (t!("column-plan"), Some(plan(order.plan.as_str(), order.version.to_string()))),
@@ -146,6 +148,7 @@ pub fn sums(statement: &MonthlyStatement) -> Table {
             .availability
             .map(|_| if millis == 0 { t!("statement-no-downtime") } else { age(millis) })
     };
+
     present([
         (t!("column-month"), Some(format!("{} ({state})", statement.month))),
         (t!("page-provider"), Some(statement.provider.to_string())),
@@ -171,6 +174,7 @@ pub fn lines(statement: &MonthlyStatement) -> Table {
         t!("statement-price"),
         t!("column-net-costs"),
     ];
+
     let mut table = Table::new(heading.into());
     for line in &statement.lines {
         let unit = numbers::unit(&line.unit);

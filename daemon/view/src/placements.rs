@@ -33,6 +33,7 @@ pub fn difference(before: Option<&Placement>, after: &Placement) -> Table {
     let mut names: Vec<_> = old.iter().chain(&after.copies).map(|copy| &copy.cluster).collect();
     names.sort();
     names.dedup();
+
     let mut table = Table::plain();
     for name in names {
         let of = |copies: &'_ [PlacedCopy]| {
@@ -41,6 +42,7 @@ pub fn difference(before: Option<&Placement>, after: &Placement) -> Table {
                 (copy.role, t!("copy-epoch", role = role(copy.role), epoch = copy.epoch))
             })
         };
+
         // A planned move of a workload that may run twice ends the old copy only when the new one
         // runs.
         let leaves = after.target.is_some() && after.home.as_ref() == Some(name);
@@ -91,12 +93,15 @@ mod tests {
             ["sued", "standby", 0],
             ["west", "standby", 0]
         ]));
+
         let text = difference(Some(&before), &after).render();
         let lines: Vec<&str> = text.lines().collect();
         assert!(lines[0].starts_with("~  nord") && lines[1].starts_with("~  ost"), "{text}");
         assert!(lines[2].starts_with("+  sued") && lines[3].starts_with("   west"), "{text}");
+
         let text = difference(Some(&after), &before).render();
         assert!(text.lines().any(|line| line.starts_with("-  sued")), "{text}");
+
         let line = |placement| line(placement, &Silences::default());
         assert!(
             line(&after).contains(&t!("copy-unconfirmed"))

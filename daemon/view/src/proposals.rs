@@ -21,9 +21,11 @@ pub fn facts(
 ) -> Result<Table, Failure> {
     let approved = counted(federation, &proposal.approvals);
     let (have, need) = tally(federation, proposal);
+
     let mut table = Table::plain();
     table.fact(t!("column-proposal"), verbund_texts::groups(&proposal.hash.to_string()));
     table.fact(t!("column-created"), verbund_texts::local_of(&resource.metadata.created));
+
     let current = federation.coordinators.version == proposal.coordinator_set_version;
     let state = match (proposal.done, current) {
         (true, _) => {
@@ -36,6 +38,7 @@ pub fn facts(
         (false, false) => t!("proposal-void"),
     };
     table.fact(t!("column-standing"), state);
+
     // If there is only one approval, it is the proposer's.
     let label = if approved.len() == 1 { t!("column-proposer") } else { t!("column-approvals") };
     for (number, id) in approved {
@@ -52,6 +55,7 @@ pub fn facts(
             table.fact(t!("column-approvals"), format!("{organisation} ({})", key.0.short()));
         }
     }
+
     table.fact(t!("column-action"), act(&proposal.action)?);
     Ok(table)
 }
@@ -63,6 +67,7 @@ pub fn details(
     proposal: &Proposal,
 ) -> Result<String, Failure> {
     let current = federation.coordinators.version == proposal.coordinator_set_version;
+
     Ok(match &proposal.action {
         Action::SetPolicy { document, .. } => verbund_operations::documents::yaml::text(document)?,
         Action::IssueDirective { directive } => {

@@ -31,6 +31,7 @@ pub fn html(exclusion: &Exclusion, view: Option<&DirectiveView>) -> String {
     let received = view.into_iter().flat_map(|view| &view.receipts);
     let checked: Vec<Checked<'_>> =
         received.map(|signed| (&signed.receipt, exclusion.proves(signed, &AwsVerifier))).collect();
+
     let page = html! {
         (DOCTYPE)
         html lang=(verbund_texts::lang().tag()) {
@@ -63,6 +64,7 @@ pub fn html(exclusion: &Exclusion, view: Option<&DirectiveView>) -> String {
             }
         }
     };
+
     // Marks that change the reading direction could make one name look like another, even on paper.
     clean_text(&page.into_string())
 }
@@ -83,6 +85,7 @@ fn summary(exclusion: &Exclusion, checked: &[Checked<'_>]) -> Markup {
     let (need, all) = exclusion.needed;
     let done: Vec<Millis> = proven(checked).map(|receipt| receipt.done).collect();
     let (first, last) = (done.iter().min(), done.iter().max());
+
     html! {
         section {
             table class="facts" {
@@ -139,6 +142,7 @@ fn course(exclusion: &Exclusion, checked: &[Checked<'_>]) -> Markup {
             t!("report-was-enforced", site = receipt.site.to_string(), lines = receipt.lines),
         ));
     }
+
     let mut told = BTreeSet::from([exclusion.head.index]);
     for done in exclusion.matters.iter().filter_map(|matter| matter.done.as_ref()) {
         if told.insert(done.index) {
@@ -146,6 +150,7 @@ fn course(exclusion: &Exclusion, checked: &[Checked<'_>]) -> Markup {
         }
     }
     events.sort();
+
     html! {
         section {
             h2 { (t!("report-course")) }
@@ -159,6 +164,7 @@ fn course(exclusion: &Exclusion, checked: &[Checked<'_>]) -> Markup {
 
 fn consequences(exclusion: &Exclusion) -> Markup {
     let impact = &exclusion.impact;
+
     html! {
         section {
             h2 { (t!("report-consequences")) }
@@ -218,6 +224,7 @@ fn receipts(view: Option<&DirectiveView>, checked: &[Checked<'_>]) -> Markup {
     let proof = |holds: bool| {
         if holds { t!("report-signature-holds") } else { t!("report-signature-wrong") }
     };
+
     html! {
         section {
             h2 { (t!("report-receipts")) }
@@ -294,6 +301,7 @@ fn checking(exclusion: &Exclusion) -> Markup {
         format!("verbund audit verify record.export --federation {federation} --at-least {end}"),
         format!("verbund audit report {} --export record.export --out report.html", exclusion.hash),
     ];
+
     html! {
         section {
             h2 { (t!("report-checking")) }

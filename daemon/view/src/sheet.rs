@@ -20,6 +20,7 @@ pub fn sheet(entries: &[Recorded]) -> csv::Result<Vec<u8>> {
         .delimiter(separator)
         .terminator(Terminator::CRLF)
         .from_writer(BOM.to_vec());
+
     let heading = [
         t!("column-index"),
         t!("column-time"),
@@ -32,6 +33,7 @@ pub fn sheet(entries: &[Recorded]) -> csv::Result<Vec<u8>> {
         t!("column-outcome"),
     ];
     out.write_record(heading.map(|name| capitals(&name)))?;
+
     let listed = |all: &mut dyn Iterator<Item = String>| all.collect::<Vec<_>>().join(", ");
     for entry in entries {
         let cells = [
@@ -47,6 +49,7 @@ pub fn sheet(entries: &[Recorded]) -> csv::Result<Vec<u8>> {
         ];
         out.write_record(cells.map(as_text))?;
     }
+
     out.into_inner().map_err(|error| error.into_error().into())
 }
 
@@ -71,6 +74,7 @@ mod tests {
     fn entry(reason: &str) -> Recorded {
         let owner =
             KeyOwner::User { organisation: "lgln".parse().unwrap(), user: "anna".parse().unwrap() };
+
         Recorded {
             index: 7,
             time: String::new(),
@@ -115,6 +119,7 @@ mod tests {
             "  =1+1",
             "＝1+1",
         ];
+
         for reason in formulas {
             let cells =
                 verbund_texts::within(Lang::De, || read(&sheet(&[entry(reason)]).unwrap(), b';'));
@@ -125,6 +130,7 @@ mod tests {
                 "text before the reason makes it harmless"
             );
         }
+
         let plain =
             ["sagte \"nein\"; und ging\r\nam 3.", "a;b,c", "Größe: 5 €", "'=1", "", "1;\"2\";3"];
         for reason in plain {

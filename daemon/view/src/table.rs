@@ -124,11 +124,13 @@ impl Table {
         let row =
             |row: &Row| row.cells.iter().enumerate().map(|cell| shown(cell, row.names)).collect();
         let rows: Vec<Vec<(String, usize)>> = self.rows.iter().map(row).collect();
+
         let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
         let width = |column: usize| {
             rows.iter().filter_map(|row| row.get(column)).map(|(_, width)| *width).max()
         };
         let widths: Vec<usize> = (0..columns).map(|column| width(column).unwrap_or(0)).collect();
+
         let mut out = String::new();
         for row in &rows {
             let mut line = String::new();

@@ -10,6 +10,7 @@ use crate::Table;
 pub fn facts(workload: &Workload, placement: Option<&Placement>) -> Table {
     let spec = &workload.spec;
     let wanted = &spec.requirements;
+
     let mut table = Table::plain();
     table.fact(t!("column-name"), workload.name.to_string());
     table.fact(t!("column-organisation"), workload.organisation.to_string());
@@ -23,6 +24,7 @@ pub fn facts(workload: &Workload, placement: Option<&Placement>) -> Table {
             wanted.zone, wanted.schutzbedarf, wanted.confidentiality, wanted.stage
         ),
     ]);
+
     table.fact(t!("column-mode"), mode(&spec.mode));
     let standby = spec
         .standby
@@ -37,6 +39,7 @@ pub fn facts(workload: &Workload, placement: Option<&Placement>) -> Table {
     table.row(vec![t!("workload-failover"), authority]);
     let goals = t!("workload-goals-value", rto = spec.rto, rpo = spec.rpo, stop = spec.stop_budget);
     table.row(vec![t!("workload-goals"), goals]);
+
     if let Some(data) = &spec.data {
         table.row(vec![
             t!("workload-database"),
@@ -49,10 +52,12 @@ pub fn facts(workload: &Workload, placement: Option<&Placement>) -> Table {
     for row in placing::maintenance(&spec.maintenance) {
         table.row(vec![t!("workload-maintenance"), row]);
     }
+
     table.row(vec![t!("workload-manifests"), spec.manifests.len().to_string()]);
     if !spec.sealed_manifests.is_empty() {
         table.row(vec![t!("workload-sealed-manifests"), listed(&spec.sealed_manifests)]);
     }
+
     if let Some(placement) = placement {
         table.row(vec![t!("workload-change"), placement.change.to_string()]);
         if let Some(home) = &placement.home {

@@ -70,6 +70,7 @@ pub fn state(ui: &WebUi, cluster: &Cluster, silences: &Silences) -> Cell {
     let Some(seen) = &cluster.observation else {
         return Cell::marked(Tone::Warning, t!("silence-agent-never"));
     };
+
     let old = age(now().saturating_sub(seen.measured));
     match cluster.standing {
         _ if !seen.ready => Cell::marked(

@@ -99,6 +99,7 @@ pub fn counts(all: &[Assessed], address: &str) -> Vec<Cell> {
 
 fn of(placement: Option<&Placement>, silences: &Silences) -> (Health, Option<String>) {
     let Some(placement) = placement else { return (Health::Waits, Some(t!("copy-none"))) };
+
     let active = || placement.copies.iter().filter(|copy| copy.role == CopyRole::Active);
     let is_silent = |copy: &PlacedCopy| silences.of_cluster(&copy.cluster).is_some();
     let state = |copy: &PlacedCopy| Some(placing::state(copy, silences));
@@ -107,6 +108,7 @@ fn of(placement: Option<&Placement>, silences: &Silences) -> (Health, Option<Str
         .as_ref()
         .filter(|waiting| **waiting != Waiting::Window)
         .map(placing::waiting);
+
     let Some(first) = active().next() else {
         return (Health::Down, waiting.or_else(|| Some(t!("copy-none"))));
     };
@@ -120,6 +122,7 @@ fn of(placement: Option<&Placement>, silences: &Silences) -> (Health, Option<Str
     {
         return (Health::Down, state(first));
     }
+
     let detail = waiting.or_else(|| {
         active().find(|copy| is_silent(copy) || copy.phase != CopyPhase::Ready).and_then(state)
     });

@@ -26,9 +26,11 @@ pub async fn show(
             .await?;
     let report = report.cloned().map_err(|failure| failure.problem().to_owned());
     let details = Details::read(&ui.live, workload.clone(), report).await?;
+
     let readiness = assess(&facts, &outline[0], Some(&details));
     let row =
         |check: &Check| vec![check.subject.label().into(), state(check.state), check.text().into()];
+
     let table = Table {
         caption: t!("page-standby"),
         head: vec![t!("page-what"), t!("column-state"), t!("column-result")],

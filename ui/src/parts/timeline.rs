@@ -157,12 +157,14 @@ mod tests {
         let back = VoterFinding::Returned { site: site.clone(), presence: 1 };
         let verdicts =
             [(10, lost()), (18, ended()), (30, back), (40, ended()), (50, lost()), (58, ended())];
+
         let times = |began, until| {
             outage(&verdicts, (&cluster, Some(&site)), (began, until))
                 .iter()
                 .map(|step| step.0)
                 .collect::<Vec<_>>()
         };
+
         assert_eq!(times(18, 18), [10, 18]);
         assert_eq!(times(20, 31), [10, 18, 30], "the site returned during the move");
         assert_eq!(times(40, 40), [40], "only the agent failed");

@@ -170,6 +170,7 @@ impl ToDo {
     fn add_reviews(&mut self, ui: &WebUi) {
         let me = Me::of(ui);
         let Some(own) = me.runs_workloads_of() else { return };
+
         let mut by_cause: BTreeMap<String, Vec<Arc<ChangeTicket>>> = BTreeMap::new();
         for change in ui.live.typed::<ChangeTicket>(Kind::Change) {
             if change.kind == ChangeKind::Emergency && !change.closed && change.organisation == *own
@@ -177,6 +178,7 @@ impl ToDo {
                 by_cause.entry(change.description.clone()).or_default().push(change);
             }
         }
+
         for (description, changes) in &by_cause {
             let first = ui.live.one(Kind::Change, changes[0].name.as_str());
             let text = t!(

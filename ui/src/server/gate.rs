@@ -145,6 +145,7 @@ mod tests {
         let own = gate.host.clone();
         assert!(gate.check_host(&headers(&[(header::HOST, &own)])).is_ok());
         assert!(gate.check_origin(&headers(&[(header::ORIGIN, &format!("http://{own}"))])).is_ok());
+
         for other in ["localhost:7", "127.0.0.1:7", "evil.example", "desk-00000000.localhost:7"] {
             assert!(gate.check_host(&headers(&[(header::HOST, other)])).is_err(), "{other}");
             assert!(
@@ -153,6 +154,7 @@ mod tests {
                 "{other}"
             );
         }
+
         for other in ["null", &format!("https://{own}"), &format!("http://{own}.evil.example")] {
             assert!(gate.check_origin(&headers(&[(header::ORIGIN, other)])).is_err(), "{other}");
         }

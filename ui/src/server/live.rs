@@ -301,6 +301,7 @@ fn summary(status: &Status) -> serde_json::Value {
         .iter()
         .map(|site| (&site.site, site.standing, site.lost.is_some(), nodes(site)))
         .collect();
+
     serde_json::json!([
         status.leader,
         status.quorum,

@@ -94,6 +94,7 @@ impl Context {
             pins: site.pins.clone(),
             addresses: self.addresses_of(&site.trust_domain.site, &site.addresses),
         });
+
         // Pins that the user entered are used while there is no valid list of sites. A site that
         // was not in the last list stays excluded, even after that list has expired.
         let gone = |name: &SiteName| {
@@ -108,6 +109,7 @@ impl Context {
             pins: [*pin].into(),
             addresses: self.addresses_of(name, &[]),
         });
+
         learned.chain(said).filter(|site| !site.addresses.is_empty()).collect()
     }
 
@@ -232,6 +234,7 @@ mod tests {
             ["sued=10.0.0.2:7101", "ost=10.0.0.4:7101"].map(|text| text.parse().unwrap()).into();
         assert!(context.other_sites(0).is_empty());
         assert_eq!(context.unknown_others(0), ["ost", "sued"].into());
+
         context.other_pins =
             ["sued", "ost"].map(|name| (name.parse().unwrap(), Hash([7; 32]))).into();
         let pins = |context: &Context, now| -> Vec<(String, Hash)> {
@@ -243,9 +246,11 @@ mod tests {
             [("ost".to_owned(), Hash([7; 32])), ("sued".to_owned(), Hash([7; 32]))]
         );
         assert!(context.unknown_others(0).is_empty());
+
         // The pinned site does not list ost, and has another anchor for sued.
         context.learn(&context.clone(), learned(5, 1_000));
         assert_eq!(pins(&context, 1_000), [("sued".to_owned(), Hash([3; 32]))]);
+
         // The list has expired, but ost stays excluded.
         assert_eq!(pins(&context, 1_001 + USED_FOR), [("sued".to_owned(), Hash([7; 32]))]);
     }

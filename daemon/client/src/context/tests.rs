@@ -93,6 +93,7 @@ fn invalid_key_references_are_refused() {
     assert_eq!("file:/a/b".parse::<KeyReference>().unwrap().to_string(), "file:/a/b");
     let hsm: KeyReference = "pkcs11:token=dvc;object=anna".parse().unwrap();
     assert_eq!(hsm.to_string(), "pkcs11:token=dvc;object=anna");
+
     for text in
         ["pkcs11:token=dvc", "pkcs11:object=anna", "pkcs11:token=dvc;object=a?pin-value=1234"]
     {
@@ -103,6 +104,7 @@ fn invalid_key_references_are_refused() {
             "{error}"
         );
     }
+
     assert!(matches!("file:a".parse::<KeyReference>(), Err(KeyReferenceError::Relative { .. })));
     for text in ["", "/a", "file:", "pkcs11:", "ssh:x"] {
         assert!(

@@ -93,6 +93,7 @@ impl Site {
         SiteKeys::init(&path, &trust_domain, &passphrase, &options, OffsetDateTime::now_utc())
             .unwrap();
         let keys = SiteKeys::open(&path, &passphrase).unwrap();
+
         let key_file = directory.path().join("anna.key");
         let author = KeyFile::create(&key_file, KeyLabel::User, &passphrase, KDF)
             .unwrap()
@@ -101,6 +102,7 @@ impl Site {
         let secret = directory.path().join("passphrase");
         std::fs::write(&secret, "test\n").unwrap();
         std::fs::set_permissions(&secret, std::fs::Permissions::from_mode(0o600)).unwrap();
+
         let acceptor = acceptor(&keys, &trust_domain).await;
         let port = acceptor.local_addr().port();
         let shared = Arc::new(Shared {
@@ -306,6 +308,7 @@ async fn certificates(
         ip_addresses: Vec::new(),
         lifetime: Duration::from_secs(3600),
     };
+
     let leaf = shared.keys.ca().issue_leaf(&leaf, OffsetDateTime::now_utc()).unwrap();
     let not_after = u64::try_from(leaf.info().unwrap().not_after.unix_timestamp()).unwrap() * 1000;
     let chain = leaf.pem() + &shared.keys.ca().certificate().pem();
@@ -352,6 +355,7 @@ async fn list(
     if let Some(refused) = shared.list_problem.lock().unwrap().clone() {
         return problem(refused);
     }
+
     let held = shared.held.lock().unwrap();
     let all = held.get(&kind.parse::<Kind>().unwrap()).map(Vec::as_slice).unwrap_or_default();
     let from = query.get("continue").map_or(0, |token| token.parse().unwrap());
@@ -364,6 +368,7 @@ async fn list(
         .map(|resource| serde_json::to_value(resource).unwrap())
         .collect();
     let next = (from + page < all.len()).then(|| (from + page).to_string());
+
     let directory = shared.directory.load(Ordering::SeqCst);
     let metadata = ListMetadata { index: directory.max(1), time: 1, next };
     let (api_version, kind) = ("verbund.de/v1".to_owned(), "List".to_owned());

@@ -70,6 +70,7 @@ struct Members<'a> {
 impl Members<'_> {
     fn of(&mut self, kind: &str, fields: &Value) {
         let Some(fields) = fields.as_object() else { return };
+
         for (field, value) in fields.iter().filter(|(field, _)| !WRITTEN.contains(&field.as_str()))
         {
             match value {
@@ -216,6 +217,7 @@ pub fn reason(state: &State, said: &Said<'_>) -> Option<String> {
     if let Some(order) = order(state, said) {
         return Some(order.reason().to_owned());
     }
+
     let Said::Command(_, command) = said else { return None };
     let reason = match command.as_ref() {
         C::RefuseAdmission { reason, .. }
@@ -252,9 +254,11 @@ pub fn act(state: &State, said: &Said<'_>, kind: &str) -> String {
         _ => None,
     };
     let proposed = |action: &Action| variant(serde_json::to_value(action));
+
     if let Some(order) = order(state, said) {
         return variant(serde_json::to_value(&order)).unwrap_or_else(|| kind.to_owned());
     }
+
     let Said::Command(_, command) = said else { return kind.to_owned() };
     let inner = match command.as_ref() {
         Command::Propose { action } => proposed(action),

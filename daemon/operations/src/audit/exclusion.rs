@@ -108,6 +108,7 @@ pub fn read(
         verify_state(export, options, verifier, &mut |state, entry| watcher.visit(state, entry))?;
     watcher.look(&end);
     let Some(found) = watcher.found else { return Ok(None) };
+
     let ReplayedExclusion {
         directive,
         hash,
@@ -126,6 +127,7 @@ pub fn read(
         .collect();
     // The watcher has seen the end state, so it has a head.
     let head = head.unwrap_or(record.head);
+
     Ok(Some(Exclusion {
         record,
         directive,
@@ -194,6 +196,7 @@ impl Watcher<'_> {
         let signed = concerned::directive(state, &Said::of(record))?;
         let directive = Directive::from_payload(&signed.payload.0).ok()?;
         let hash = Directive::hash_of(&signed);
+
         // The directive may still need signatures, or a coordinator may have signed it twice.
         let is_in_force =
             matches!(record.outcome, Some(Outcome::Accepted(Accepted::Changed { .. })));
@@ -201,11 +204,13 @@ impl Watcher<'_> {
         if !counts || directive.order.recovery().is_some() || !(self.wanted)(&directive, &hash) {
             return None;
         }
+
         let impact = state.impact(&directive.order, record.time);
         let (nodes, sites) =
             (state.nodes().map(|node| &node.value), state.sites().map(|site| &site.value));
         let unchanged = Unchanged::of(&impact, nodes, sites, state.keys().map(|key| &key.value));
         let coordinators = &state.federation().value.coordinators;
+
         Some(ReplayedExclusion {
             signers: signed.signatures.iter().map(|one| Author::of(state, one.key)).collect(),
             needed: (coordinators.threshold, coordinators.keys.len()),
@@ -225,12 +230,14 @@ impl Watcher<'_> {
     fn look(&mut self, state: &State) {
         let (Some(found), Some(last)) = (&mut self.found, &self.last) else { return };
         found.head.get_or_insert_with(|| state.head());
+
         for moved in &found.impact.workloads {
             let Some(change) = What::change_of(state, &moved.workload) else { continue };
             if found.matters.iter().all(|matter| matter.what != change) {
                 found.matters.push(Matter { what: change, done: None });
             }
         }
+
         for task in state.tasks().map(|task| &task.value) {
             let what = What::Task(task.name.clone(), task.summary.clone());
             if task.directive == Some(found.directive.number)
@@ -239,6 +246,7 @@ impl Watcher<'_> {
                 found.matters.push(Matter { what, done: None });
             }
         }
+
         for matter in found.matters.iter_mut().filter(|matter| matter.done.is_none()) {
             if !matter.what.is_open(state, &found.impact) {
                 matter.done = Some(last.clone());

@@ -219,6 +219,7 @@ impl RecordFilter {
             let part = part.to_lowercase();
             [&entry.act, &entry.kind].iter().any(|act| act.to_lowercase().contains(&part))
         };
+
         self.from.is_none_or(from)
             && self.to.is_none_or(to)
             && self.author.as_ref().is_none_or(by)
@@ -243,6 +244,7 @@ impl Recorded {
         let Summary { kind, subject, key, refused } = Summary::new(&said, record);
         let signatures =
             concerned::directive(state, &said).map(|signed| signed.signatures).unwrap_or_default();
+
         let entry = Self {
             index: record.at.index,
             time: utc(record.time),

@@ -78,6 +78,7 @@ pub async fn verified(
             ))
         })?;
     download(client, to, manifest, &mut file).await?;
+
     let options = Options { federation: Some(client.context().federation), at_least: None };
     let report = verify(BufReader::new(file.reopen()?), &options, &AwsVerifier)
         .map_err(|bad| failure(&bad))?;
@@ -132,9 +133,11 @@ impl RecordCache {
         if let Some(listed) = continued(client, &mut cache).await {
             return Ok(listed);
         }
+
         let mut file = tempfile::tempfile()?;
         download(client, None, false, &mut file).await?;
         file.rewind()?;
+
         let options = Options { federation: Some(client.context().federation), at_least: None };
         // Verifying a long log takes a while, and the page must keep answering.
         let read = tokio::task::spawn_blocking(move || listed(file, &options)).await?;

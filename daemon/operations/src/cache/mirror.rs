@@ -162,6 +162,7 @@ impl Mirror {
                 name.into_iter().for_each(&changed);
                 Ok(true)
             };
+
             // A watch at a site that is cut off shows no error.
             let other_site_answers = async {
                 let mut first = None;
@@ -174,6 +175,7 @@ impl Mirror {
                     tokio::time::sleep(CHECK_INTERVAL).await;
                 }
             };
+
             tokio::select! {
                 Err(failure) = client.watch_at(Consistency::Linearizable, kinds, None, each) => return failure,
                 () = other_site_answers => {}

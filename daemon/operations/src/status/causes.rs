@@ -55,11 +55,13 @@ mod tests {
             };
             (0..count).map(move |n| (cause, issue(n)))
         };
+
         let found = merged(
             some("waits", Severity::Warning, 90)
                 .chain(some("alone", Severity::Error, 1))
                 .chain(some("no room", Severity::Error, 52)),
         );
+
         let texts: Vec<&str> = found.iter().map(|issue| issue.text.as_str()).collect();
         assert_eq!(texts.len(), 3, "{texts:?}");
         assert!(

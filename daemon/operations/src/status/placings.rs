@@ -44,6 +44,7 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
         changes: lists.all(Kind::Change).await?,
         clusters: lists.all_typed(Kind::Cluster).await?,
     };
+
     // Only a workload names its organisation, and workloads are large. They are read only if one
     // may have lost its owner.
     let workloads = if former.organisations.is_empty() {
@@ -52,12 +53,14 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
         lists.all(Kind::Workload).await?
     };
     let orphans = open.leave_out(&former, &workloads);
+
     let mut all = awaited(&open.incidents);
     open.placements.retain(|placement| !is_told(placement, &open.incidents));
     let silences = Silences::of(status, &open.clusters, &lists.all(Kind::Lease).await?);
     all.extend(of(&open.placements, &open.clusters, &silences));
     all.extend(standbys::issues(lists, &open.placements, open.clusters, silences).await?);
     all.extend(unreviewed(&open.changes, lists.own_organisation().await.as_ref()));
+
     // An older daemon does not know this kind.
     let reviews = lists.all(Kind::EvidenceReview).await.unwrap_or_default();
     all.extend(ending(
@@ -66,6 +69,7 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
         &former,
         verbund_client::now(),
     )?);
+
     if !orphans.is_empty() {
         all.push(StatusIssue::warning(t!("status-placing-orphaned", workloads = listed(orphans))));
     }
@@ -88,6 +92,7 @@ fn ending(
             EvidenceSubject::Site(site) => site.to_string(),
             EvidenceSubject::Cluster(cluster) => cluster.to_string(),
         };
+
         let (name, until) = (name.to_string(), local(valid_until));
         let review = find(reviews, &name)?;
         if let Some(EvidenceReview { reason, .. }) = &review
@@ -144,6 +149,7 @@ fn of(
         .iter()
         .map(|placement| (only_silent(placement, silences), placement))
         .partition(|(at, _)| at.is_some());
+
     let (mut all, mut lost) = (Vec::new(), BTreeMap::<(&SiteName, Millis), Vec<&Placement>>::new());
     for cluster in clusters {
         let there = unknown
@@ -161,6 +167,7 @@ fn of(
         0..0,
         lost.into_iter().filter_map(|((site, since), down)| of_lost_site(site, since, &down)),
     );
+
     let members: BTreeSet<&ClusterName> = clusters.iter().map(|cluster| &cluster.name).collect();
     let cause = |placement: &Placement| {
         let waiting = placement.waiting.as_ref()?;
@@ -268,6 +275,7 @@ fn waits(
     // confirm.
     let is_lost =
         |cluster: &ClusterName| matches!(silences.of_cluster(cluster), Some(Silence::Lost { .. }));
+
     let issue = if let Waiting::Fence { cluster } = waits
         && (!members.contains(cluster) || is_lost(cluster))
         && let Some(copy) = placement.copies.iter().find(|copy| copy.cluster == *cluster)
@@ -297,6 +305,7 @@ fn of_cluster(cluster: &Cluster, silence: Option<&Silence>, count: usize) -> Opt
         .as_ref()
         .filter(|seen| !seen.ready)
         .map(|seen| seen.impairment.as_str());
+
     let issue = match (silence, impairment) {
         (Some(silence), _) if count > 0 => {
             let text = t!(
@@ -412,6 +421,7 @@ mod tests {
             change("c", "emergency", false),
             change("d", "emergency", false),
         ];
+
         let (own, other) = ("dataport".parse().unwrap(), "lgln".parse().unwrap());
         let found = unreviewed(&all, Some(&own)).unwrap();
         assert!(
@@ -419,6 +429,7 @@ mod tests {
             "{}",
             found.text
         );
+
         // Only readers who may close the change see the command for it.
         for reader in [None, Some(&other)] {
             let text = unreviewed(&all, reader).unwrap().text;
@@ -447,15 +458,18 @@ mod tests {
         let of = |organisation: &str| json!({ "workload": "kfz", "organisation": organisation, "reason": "x" });
         let owned =
             |kind, organisation: &str| resource(kind, organisation, of(organisation), Value::Null);
+
         let mut open = PlacementLists {
             placements: vec![placement(json!("notPlaceable"), json!([]))],
             incidents: vec![owned(Kind::Incident, "lgln"), owned(Kind::Incident, "dataport")],
             changes: vec![owned(Kind::Change, "lgln"), owned(Kind::Change, "dataport")],
             clusters: vec![cluster(0, false)],
         };
+
         let workloads = [resource(Kind::Workload, "kfz", of("lgln"), Value::Null)];
         assert!(open.leave_out(&Former::default(), &workloads).is_empty());
         assert_eq!((open.placements.len(), open.incidents.len(), open.clusters.len()), (1, 2, 1));
+
         let former = Former {
             sites: ["nord".parse().unwrap()].into(),
             organisations: ["lgln".parse().unwrap()].into(),
@@ -480,12 +494,14 @@ mod tests {
             let spec = json!({ "workload": "kfz", "organisation": "dataport", "cluster": "nord-a", "reason": "site nord was found lost" });
             resource(Kind::Incident, name, spec, json!({ "awaits": awaits, "resolved": resolved }))
         };
+
         let decision = json!({ "since": 1, "rpo": 30 });
         let all = [
             incident("inc-1", Value::Null, false),
             incident("inc-2", decision.clone(), true),
             incident("inc-3", decision.clone(), false),
         ];
+
         let found = awaited(&all);
         assert_eq!(found.len(), 1);
         let text = &found[0].text;
@@ -493,10 +509,12 @@ mod tests {
             assert!(found[0].is_error() && text.contains(part), "{text}");
         }
         assert!(awaited(&all[..2]).is_empty());
+
         // Its placement is not reported again.
         let waits = placement(json!("person"), json!([]));
         assert!(is_told(&waits, &all) && !is_told(&waits, &all[..2]));
         assert!(!is_told(&placement(json!("notPlaceable"), json!([])), &all));
+
         let many: Vec<Arc<Resource>> =
             (0..14).map(|n| incident(&format!("inc-{n}"), decision.clone(), false)).collect();
         let found = awaited(&many);
@@ -536,6 +554,7 @@ mod tests {
         status.sites[0].nodes[0].connected = false;
         let clusters = [cluster(1_000, true)];
         let silences = Silences::of(&status, &clusters, &[]);
+
         let stuck = placement(json!("notPlaceable"), copy("active"));
         let found = of(&[stuck.clone(), stuck], &clusters, &silences);
         assert!(found.len() == 1 && found[0].is_error(), "{found:?}");
@@ -546,7 +565,9 @@ mod tests {
         ] {
             assert!(found[0].text.contains(part), "{found:?}");
         }
+
         assert!(of(&[], &clusters, &silences).is_empty(), "the loss of the site is reported once");
+
         let fenced = placement(json!({ "fence": { "cluster": "nord-a" } }), copy("stopping"));
         let found = of(&[fenced], &clusters, &silences);
         let command = "verbund cluster confirm-stopped kfz --cluster nord-a --epoch 7";

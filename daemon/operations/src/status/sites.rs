@@ -24,6 +24,7 @@ fn of_site(status: &Status, site: &SiteStatus, no_quorum: bool, all: &mut Vec<St
     let name = site.site.to_string();
     let mut add =
         |severity, text| all.push(StatusIssue::new(severity, text).about(Kind::Site, &site.site));
+
     if site.standing == Standing::Suspended {
         add(Severity::Warning, t!("status-suspended", site = name.as_str()));
     }
@@ -35,6 +36,7 @@ fn of_site(status: &Status, site: &SiteStatus, no_quorum: bool, all: &mut Vec<St
         add(Severity::Warning, t!("status-no-node", site = name));
         return;
     }
+
     match &site.lost {
         // The site has never run, so nothing was lost. Each of its nodes is reported with the way
         // to start it.
@@ -45,6 +47,7 @@ fn of_site(status: &Status, site: &SiteStatus, no_quorum: bool, all: &mut Vec<St
         }
         None => {}
     }
+
     let subject = format!("site {name}");
     let warned = |of: &str| {
         status
@@ -53,6 +56,7 @@ fn of_site(status: &Status, site: &SiteStatus, no_quorum: bool, all: &mut Vec<St
             .any(|one| one.name == of && one.subject.as_deref() == Some(&*subject))
     };
     let (clock, ca) = (warned(CLOCKS_DIFFER), warned(CA_ENDED));
+
     for node in site.nodes.iter().filter(|node| !status.answers(node)) {
         let subject = Some(format!("node {}", node.node));
         let is_away =
@@ -124,6 +128,7 @@ mod tests {
     #[test]
     fn returning_site_is_not_reported_as_lost() {
         let lost = |left: Option<u64>| json!({ "since": 1_000, "returnsInMs": left, "beforeStart": false });
+
         // It answers, and the remaining time is shown.
         let found = issues(&status(Some(119), lost(Some(7_400)), true), false);
         assert!(
@@ -137,6 +142,7 @@ mod tests {
                 && found[0].text.contains("verbund describe timings"),
             "{found:?}"
         );
+
         // It does not answer, so it is lost.
         let found = issues(&status(Some(60_000), lost(None), true), false);
         assert_eq!(
@@ -151,6 +157,7 @@ mod tests {
             [true],
             "the node stopped answering a moment ago: {found:?}"
         );
+
         // The site that answers has no connection to itself.
         let mut own = status(None, lost(None), true);
         own.node = Some(own.sites[1].nodes[0].node);
@@ -188,6 +195,7 @@ mod tests {
         );
         let found = issues(&new, false);
         assert!(found.len() == 1 && !found[0].is_error(), "{found:?}");
+
         // Seconds after its first start, it is not reported as lost.
         let mut starting = status(
             Some(119),
@@ -202,6 +210,7 @@ mod tests {
                 "{found:?}"
             );
         }
+
         // A node that ran before, but has not answered since this node started, may have to be
         // started or replaced.
         let found = issues(&status(None, json!(null), true), false);
@@ -211,6 +220,7 @@ mod tests {
         );
         let found = issues(&status(None, json!(null), true), true);
         assert!(!found[0].text.contains("node replace"), "{found:?}");
+
         for lang in [Lang::En, Lang::De] {
             let text = verbund_texts::text_in(
                 lang,

@@ -36,6 +36,7 @@ pub(super) async fn issues(
             StatusIssue::warning(text).about(Kind::Workload, &workload),
         )
     };
+
     Ok(merged(gaps(lists, placements, clusters, silences).await?.into_iter().map(issue)))
 }
 
@@ -56,8 +57,10 @@ pub async fn gaps(
     if running.is_empty() {
         return Ok(BTreeMap::new());
     }
+
     let workloads = Outline::with_standby(lists).await?;
     let facts = Facts::read(lists, &workloads, running, clusters, silences).await?;
+
     let worst = |workload: &Outline| {
         let Readiness { workload, checks, .. } = assess(&facts, workload, None);
         Some((

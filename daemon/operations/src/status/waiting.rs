@@ -106,6 +106,7 @@ async fn sites(lists: &impl Lists, federation: &Federation) -> Result<Vec<Waits>
         let found = admissions.iter().find(|resource| resource.metadata.name == name);
         (found.map(|resource| resource.metadata.created.clone()).unwrap_or_default(), name)
     };
+
     let asks = |admission: &Admission| {
         let (site, organisation) =
             (admission.request.site.to_string(), admission.request.organisation.to_string());
@@ -123,6 +124,7 @@ async fn sites(lists: &impl Lists, federation: &Federation) -> Result<Vec<Waits>
         let mine = decides(federation, lists.own_key(), &admission.approvals);
         Waits { name, since, text, command, mine, urgent: false }
     };
+
     Ok(open_requests(&admissions, &sites)?.iter().map(asks).collect())
 }
 
@@ -190,15 +192,18 @@ async fn sealed(lists: &impl Lists, federation: &Federation) -> Result<Vec<Waits
     if me.is_some() && !decides(federation, me, &BTreeSet::new()) {
         return Ok(Vec::new());
     }
+
     let drafts = Draft::read(lists).await?;
     let recorded: Vec<Arc<RecordedDirective>> =
         if drafts.is_empty() { Vec::new() } else { lists.all_typed(Kind::Directive).await? };
+
     let waits = |draft: &Draft| {
         let (signers, hash) = (draft.signers(), draft.name.short());
         let (have, need) = (counted(federation, &signers).len(), federation.coordinators.threshold);
         let (name, since) = (draft.name.to_string(), draft.metadata.created.clone());
         let has_signed = me.is_some_and(|me| signers.contains(&me));
         let command = format!("verbund approve {hash}");
+
         if !draft.waits(federation, &recorded) {
             return has_signed.then(|| Waits {
                 name,
@@ -217,6 +222,7 @@ async fn sealed(lists: &impl Lists, federation: &Federation) -> Result<Vec<Waits
         };
         Some(Waits { name, since, text, command, mine: me.is_some() && !has_signed, urgent: true })
     };
+
     Ok(drafts
         .iter()
         .filter(|draft| draft.recorded(&recorded).is_none())
@@ -247,6 +253,7 @@ fn open(
         proposals.iter().map(|one| from_resource(one)).collect::<Result<_, _>>()?;
     // A format is switched on only once, even if several people have proposed it.
     let in_force = read.iter().filter(|proposal| proposal.done).filter_map(format_of).max();
+
     for (resource, proposal) in proposals.iter().zip(read) {
         if proposal.done || proposal.coordinator_set_version != version {
             continue;
@@ -268,6 +275,7 @@ fn open(
             });
             continue;
         }
+
         let approved = counted(federation, &proposal.approvals);
         let keys = (1..).zip(federation.coordinators.keys.iter().map(key_id));
         let missing = keys.filter(|(number, _)| approved.iter().all(|(there, _)| there != number));
@@ -275,6 +283,7 @@ fn open(
             Some(named) => named.display_name.clone(),
             None => number.to_string(),
         }));
+
         let command = format!("verbund approve {}", proposal.hash.short());
         let (what, (have, need)) = (act(&proposal.action)?, tally(federation, &proposal));
         // The organisation that takes over a workload has to agree, too.
@@ -282,6 +291,7 @@ fn open(
         let has_agreed = me.is_some_and(|me| proposal.approvals.contains(&me));
         let mine = decides(federation, *me, &proposal.approvals) || takes && !has_agreed;
         let is_directive = drafted(&proposal).is_some();
+
         let text = if is_directive && mine {
             t!("status-signature-yours", what = what, have = have, need = need)
         } else if is_directive {
@@ -303,6 +313,7 @@ fn open(
         };
         all.push(Waits { name, since, text, command, mine, urgent: is_directive });
     }
+
     all.sort_by_key(|one| !one.urgent);
     Ok(all)
 }
@@ -320,12 +331,14 @@ mod tests {
             let key = verbund_keys::SoftwareKey::generate(verbund_model::Algorithm::P384).unwrap();
             verbund_keys::Signer::public_key(&key).clone()
         };
+
         let keys = [key(), key(), key()];
         let federation: Federation = serde_json::from_value(json!({
             "id": "ab".repeat(32), "name": "dvc", "generation": 0,
             "coordinators": { "version": 2, "keys": keys, "threshold": 2 },
         }))
         .unwrap();
+
         let proposal = |version: u64, done: bool| -> Resource {
             serde_json::from_value(json!({
                 "apiVersion": "verbund.de/v1", "kind": "Proposal",
@@ -336,16 +349,19 @@ mod tests {
             }))
             .unwrap()
         };
+
         let all = [proposal(2, false), proposal(2, true), proposal(1, false)].map(Arc::new);
         let names = CoordinatorNames::default();
         let open = |me: Option<&PublicKey>| {
             open(&all, &[], &federation, &names, &(me.map(key_id), None)).unwrap()
         };
+
         let all = open(None);
         assert_eq!(all.len(), 1, "{all:?}");
         let line = all[0].line();
         assert!(line.contains("0.3") && line.contains("1, 3"), "{all:?}");
         assert!(line.ends_with("verbund approve cdcdcdcdcdcd"), "{all:?}");
+
         // A coordinator whose approval is missing is addressed as "you". All others see the numbers
         // of the missing coordinators.
         assert!(

@@ -29,6 +29,7 @@ const KEYS_SLOW: Duration = Duration::from_secs(5);
 pub fn check(config: &Config, service: bool) -> Vec<Finding> {
     let there = nearest(&config.data_dir);
     let mut all = vec![space(&there, config.low_disk_bytes), kind(&there)];
+
     all.push(match fsync(&there) {
         Ok((median, worst)) => {
             durable(median, worst, Duration::from_millis(config.raft.heartbeat_ms))
@@ -42,6 +43,7 @@ pub fn check(config: &Config, service: bool) -> Vec<Finding> {
             Finding::failed(104, failure.remedy(remedy))
         }
     });
+
     all.push(permissions(&config.data_dir));
     all.push(files(config, service));
     all
@@ -252,13 +254,16 @@ mod tests {
         };
         let keys = directory.path().join(verbund_join::KEYS);
         std::fs::create_dir(&keys).unwrap();
+
         set(directory.path(), 0o755);
         set(&keys, 0o700);
         assert_eq!(permissions(directory.path()).verdict, Verdict::Ok);
+
         set(&keys, 0o750);
         let found = permissions(directory.path());
         assert!(found.verdict == Verdict::Failed, "{found:?}");
         assert!(matches!(&found.what, What::Permissions(_, open) if *open == [keys]), "{found:?}");
+
         assert_eq!(
             permissions(Path::new("/nonexistent")).verdict,
             Verdict::Ok,

@@ -31,6 +31,7 @@ pub fn ports(listen: &Listen) -> Vec<Finding> {
         ("listen.bundle", &listen.bundle),
         ("listen.names", &listen.names),
     ];
+
     let (mut bound, mut all) = (Vec::new(), Vec::new());
     for (setting, address) in
         settings.into_iter().flat_map(|(name, all)| all.iter().map(move |one| (name, *one)))
@@ -49,6 +50,7 @@ pub fn ports(listen: &Listen) -> Vec<Finding> {
             }
         }
     }
+
     if all.is_empty() {
         let ports = bound.iter().map(|(_, address): &(_, SocketAddr)| address.port()).collect();
         all.push(Finding::new(201, Verdict::Ok, What::Ports(ports)));
@@ -67,6 +69,7 @@ pub async fn names(config: &Config, peers: &[Address]) -> Vec<Finding> {
         Some(proxy) => drop(hosts.insert(authority(&proxy.address))),
         None => hosts.extend(peers.iter().map(of)),
     }
+
     let mut all = Vec::new();
     let mut known = BTreeSet::new();
     for (host, port) in hosts {
@@ -79,6 +82,7 @@ pub async fn names(config: &Config, peers: &[Address]) -> Vec<Finding> {
             Ok(Err(_)) | Err(_) => all.push(Finding::new(202, Verdict::Failed, What::Name(name))),
         }
     }
+
     if all.is_empty() && !known.is_empty() {
         all.push(Finding::new(202, Verdict::Ok, What::Names(known)));
     }
@@ -188,15 +192,18 @@ mod tests {
             bundle: none(),
             names: none(),
         };
+
         let found = ports(&listen);
         assert_eq!(found.len(), 1, "{found:?}");
         assert!(
             matches!(found[0].what, What::Port(port, _) if port == address.port()),
             "{found:?}"
         );
+
         let connect =
             || async move { tokio::time::timeout(PATIENCE, connect(&address.to_string())).await };
         assert_eq!(reached("x", connect().await).verdict, Verdict::Ok);
+
         drop(taken);
         assert_eq!(ports(&listen)[0].verdict, Verdict::Ok);
         assert_eq!(

@@ -15,13 +15,16 @@ pub async fn check(client: &Client) -> Vec<Finding> {
         Err(failure) => return vec![Finding::failed(401, failure)],
     };
     let others = client.other_statuses(&status.site).await;
+
     let mut all =
         vec![Finding::new(401, Verdict::Ok, What::Node(status.site.clone(), status.node))];
     all.extend(assess(client, &status, &others).await.into_iter().map(finding));
+
     // An excluded site has no connection to the others, so it cannot confirm that all is well.
     if status.alarms.iter().any(|alarm| alarm.name == EXCLUDED) {
         return all;
     }
+
     let drills = order::waiting(client)
         .await
         .unwrap_or_default()
@@ -30,6 +33,7 @@ pub async fn check(client: &Client) -> Vec<Finding> {
     all.extend(
         drills.map(|(_, waits)| Finding::new(405, Verdict::Warning, What::Issue(waits.line()))),
     );
+
     for (number, good) in [(402, What::Quorum), (403, What::Sites), (404, What::Work)] {
         if all.iter().all(|one| one.number != number) {
             all.push(Finding::new(number, Verdict::Ok, good));

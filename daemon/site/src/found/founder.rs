@@ -53,6 +53,7 @@ impl Founder {
             let path = directory.join(format!("{context}.key"));
             Ok::<_, Failure>(Own { context, path, label })
         };
+
         let coordinator = if has_key {
             None
         } else {
@@ -79,6 +80,7 @@ impl Founder {
         } else {
             Some(source.obtain(&t!("founder-keys", paths = paths), Asking::New)?)
         };
+
         let made = |own: Own| {
             let file = match &passphrase {
                 Some(passphrase) if !own.path.exists() => {
@@ -90,6 +92,7 @@ impl Founder {
             let key = file.public_key().clone();
             Ok::<_, Failure>((key.clone(), FirstContext::of_file(own.context, own.path, key)?))
         };
+
         let coordinator = self.coordinator.map(made).transpose()?;
         let (administrator, context) = made(self.administrator)?;
         let (coordinator, first) = coordinator.unzip();

@@ -24,6 +24,7 @@ pub fn read_token(
     let unreadable = |error: std::io::Error| {
         Failure::new(t!("file-unreadable", path = argument, reason = verbund_errors::chain(&error)))
     };
+
     let text = if argument == "-" {
         let mut text = String::new();
         stdin.take(MAX_TOKEN).read_to_string(&mut text).map_err(unreadable)?;

@@ -42,6 +42,7 @@ pub fn check(
             Failure::new(t!("keys-backup-nothing")).remedy(t!("keys-backup-nothing-remedy"))
         );
     }
+
     let token = Token::open(backup, pin)?;
     let checked =
         |key: &Expected| (key.uri.object.clone().unwrap_or_default(), prove(&token, key, backup));

@@ -65,9 +65,11 @@ pub fn sign(
     let request = read(request)?;
     let unlocking =
         Unlocking::of_root(passphrases.of_site(local.config.as_ref(), tell), &keys, None)?;
+
     let now = OffsetDateTime::now_utc();
     let certificate =
         SiteKeys::sign_authority(&keys, &request, &unlocking.as_stored(), valid, now)?;
+
     files::create(out, certificate.pem().as_bytes()).map_err(|error| {
         Failure::new(t!(
             "file-unwritable",
@@ -130,10 +132,12 @@ pub fn renew(
     if SiteKeys::anchor_in(&directory)? == Anchor::AuthorityPki {
         return Err(Failure::new(t!("keys-renew-anchor")).remedy(t!("keys-renew-anchor-remedy")));
     }
+
     if let Some(answer) = &options.certificate {
         warn(&accept(&directory, answer)?, tell);
         return Ok(None);
     }
+
     let unlocking =
         Unlocking::to_open(passphrases.of_site(local.config.as_ref(), tell), &directory)?;
     let mut keys = SiteKeys::open(&directory, unlocking.access())?;
@@ -142,6 +146,7 @@ pub fn renew(
         service::hand_over(&local.data_dir)?;
         return Ok(None);
     }
+
     let file = options.request.clone().unwrap_or_else(|| directory.join("ca-renewal.csr"));
     files::replace(&file, keys.ca_request()?.as_bytes())?;
     Ok(Some(CaRequest { file, key: keys.ca().id() }))
@@ -224,6 +229,7 @@ impl Rotation {
                 .filter(|one| !self.knows(&one.id))
                 .map(|one| (one.id, Phase::Unannounced)),
         );
+
         let ca = |(key, phase)| {
             let key_is_here = stored.iter().any(|one| one.id == key);
             Ok(Ca { key, key_is_here, phase, valid_certificates: self.issued_by(&key)? })
@@ -253,6 +259,7 @@ impl Rotation {
                     .remedy(t!("keys-rotate-remedy"))),
             };
         }
+
         let mut fitting = self.site.authorities.iter().filter(|other| other.phase == phase);
         match (fitting.next(), fitting.next()) {
             (Some(only), None) => Ok(key_id(&only.key)),
@@ -283,6 +290,7 @@ impl Rotation {
         if let Some(answer) = &options.certificate {
             warn(&accept(&directory, answer)?, tell);
         }
+
         // The caller's own key has another passphrase than the site's.
         let source = passphrases.of_site_beside_own(self.local.config.as_ref(), tell);
         let unlocking = Unlocking::to_add(source, &directory, options.custody.clone())?;
@@ -296,18 +304,21 @@ impl Rotation {
                 SiteKeys::new_authority(&directory, &access, passphrase_cost(), VALIDITY, now)?
             }
         };
+
         let Some(certificate) = &new.certificate else {
             return Ok(NextCa::Request(request(&new, options.request.as_deref())?));
         };
         let certificate = Der(certificate.der().to_vec());
         let binding = authority_binding(federation, &self.site.name, &certificate);
         let proof = Der(new.key.unlock(&access)?.sign(&binding)?);
+
         let keys = SiteKeys::open(&directory, unlocking.access())?;
         if keys.anchor() != Anchor::AuthorityPki {
             // The daemon opens it as soon as the log names it.
             service::hand_over(&self.local.data_dir)?;
             return Ok(NextCa::Announcement(new.id, AuthorityStep::Prepare { certificate, proof }));
         }
+
         let voucher =
             Voucher::Authority { endorsement: Der(keys.ca().signer().sign(&binding)?), proof };
         let out = new.request.with_extension("json");

@@ -53,6 +53,7 @@ pub async fn run(app: &App, args: &AuditList) -> Result<Exit, Failure> {
     };
     let sheet = args.csv.as_deref().filter(|out| *out != Path::new("-"));
     sheet.map_or(Ok(()), super::not_there)?;
+
     let listing = match &args.file {
         Some(path) => listing::read_export(open(path)?, &filter, verbund_texts::lang())?,
         None => {
@@ -60,10 +61,12 @@ pub async fn run(app: &App, args: &AuditList) -> Result<Exit, Failure> {
                 .await?
         }
     };
+
     if let Some(out) = &args.csv {
         write_sheet(out, &listing)?;
         return Ok(about(&listing));
     }
+
     let value =
         json!({ "federation": listing.federation, "head": listing.head, "items": listing.items });
     app.output.value(&value, || table(&listing.items).painted(app.output.paint()))?;
@@ -89,6 +92,7 @@ fn about(listing: &Listing) -> Exit {
     if listing.machines_left_out > 0 {
         say(&t!("audit-machines-left-out", count = listing.machines_left_out));
     }
+
     let sites = listing.signed_by.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
     let (name, federation) = (listing.name.to_string(), listing.federation.to_string());
     say(&t!(
@@ -98,6 +102,7 @@ fn about(listing: &Listing) -> Exit {
         name = name,
         federation = federation
     ));
+
     if let Anchored::Head(head) = listing.anchored {
         say(&format!("{}: {}", t!("warning-prefix"), t!("audit-anchor-head", index = head.index)));
         return Exit::Warnings;
@@ -113,6 +118,7 @@ fn table(entries: &[Recorded]) -> Table {
         t!("column-what"),
         t!("column-outcome"),
     ]);
+
     for entry in entries {
         let outcome = entry.came_of_it().unwrap_or_else(|| "-".to_owned());
         let outcome = if entry.refused().is_some() {

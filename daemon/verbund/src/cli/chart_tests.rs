@@ -78,11 +78,13 @@ fn chart_values_become_valid_agent_options() {
     )
     .unwrap();
     let (first, second) = (pod(&objects, "verbund-agent"), pod(&objects, "verbund-agent-2"));
+
     assert_eq!(first["containers"][0]["image"], "r.example/verbund:2");
     assert_eq!(
         second["containers"][0]["image"], "r.example/verbund:1",
         "the agents are updated one after the other"
     );
+
     let [one, other] = [&first, &second].map(|pod| options(pod, ["fd00::1", "fd00::2"]));
     assert_eq!(one.guard_desk, other.guard_desk);
     assert_eq!(one.guard_desk, ["[fd00::1]:7440", "[fd00::2]:7440"].map(|at| at.parse().unwrap()));
@@ -93,11 +95,13 @@ fn chart_values_become_valid_agent_options() {
             && one.guard_user.0.is_none()
             && first["securityContext"]["runAsUser"].is_null()
     );
+
     let mounts = first["containers"][0]["volumeMounts"].as_array().unwrap();
     assert_eq!(one.images_to.as_deref(), Some("r.example/verbund"));
     assert_eq!(one.proxy_address.as_deref(), Some("proxy.example:3128"));
     assert_eq!(one.database_sources.len(), 2);
     assert_eq!(one.proxy_except, ["a.example", ".b.example"]);
+
     for file in
         [one.registry_ca.unwrap(), one.images_login.unwrap(), one.proxy_credentials_file.unwrap()]
     {

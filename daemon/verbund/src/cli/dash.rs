@@ -50,6 +50,7 @@ fn within(command: &Command, matches: &ArgMatches, id: &str) -> Option<String> {
             .flatten()
             .is_some_and(|mut values| values.any(|value| value == "-"))
     };
+
     let files = command
         .get_arguments()
         .filter(|arg| arg.get_value_parser().type_id() == TypeId::of::<PathBuf>());
@@ -59,6 +60,7 @@ fn within(command: &Command, matches: &ArgMatches, id: &str) -> Option<String> {
     if let Some(arg) = wrong.next() {
         return Some(arg.to_string());
     }
+
     let (name, matches) = matches.subcommand()?;
     within(command.find_subcommand(name)?, matches, &format!("{id}-{name}"))
 }

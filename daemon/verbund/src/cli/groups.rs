@@ -42,9 +42,11 @@ pub fn grouped(root: Command) -> Command {
         let is_hidden = !is_shown(command.get_name());
         command.hide(is_hidden)
     });
+
     let find = |name: &str| root.get_subcommands().find(|command| command.get_name() == name);
     let width =
         GROUPS.iter().flat_map(|(_, names)| *names).map(|name| name.len()).max().unwrap_or(0);
+
     let mut text = String::new();
     for (heading, names) in GROUPS {
         text += &format!("{header}{}:{header:#}\n", verbund_texts::text(heading, &[]));
@@ -53,6 +55,7 @@ pub fn grouped(root: Command) -> Command {
             text += &format!("  {:width$}  {about}\n", command.get_name());
         }
     }
+
     text += &format!("{header}{}:{header:#}\n{{options}}", t!("help-options"));
     root.help_template(t!("help-template").replace("{all-args}", &text))
 }

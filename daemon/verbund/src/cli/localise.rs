@@ -66,6 +66,7 @@ fn with_settings(mut root: Command) -> Command {
         })
     };
     let flags = || flags().filter(|flag| flag.get_long() != Some("passphrase-source"));
+
     root = root.mut_subcommand("serve", |serve| serve.args(flags()));
     for (parent, child) in
         [("check", "config"), ("check", "network"), ("node", "config"), ("node", "firewall-rules")]
@@ -133,6 +134,7 @@ fn localise_argument(arg: Arg, id: &str) -> Arg {
     let names = arg
         .get_value_names()
         .map(|names| names.iter().map(|name| value_name(name)).collect::<Vec<_>>());
+
     let arg = arg.help(text);
     let arg = match names {
         Some(names) => arg.value_names(names),
@@ -141,6 +143,7 @@ fn localise_argument(arg: Arg, id: &str) -> Arg {
     // The texts name values and defaults themselves; clap would do it in English.
     let arg =
         if takes_value { arg.hide_possible_values(true).hide_default_value(true) } else { arg };
+
     if arg.get_help_heading().is_some() {
         return arg;
     }

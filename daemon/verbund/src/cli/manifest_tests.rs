@@ -78,17 +78,20 @@ fn aggregated_roles_leave_their_rules_to_kubernetes() {
 fn agent_options_are_valid() {
     let (pod, run) = (pod(), parsed(&arguments()));
     let container = &pod["containers"][0];
+
     assert!(
         !run.simulated && run.kubeconfig.is_none() && run.kube_context.is_none(),
         "the agent must use the pod's own cluster"
     );
     assert_eq!(run.guard_image.as_deref(), container["image"].as_str());
+
     let listen = run.guard_listen.expect("the agent must listen for guards");
     let desk = named(&container["ports"], "name", "guard-desk");
     assert_eq!(
         (desk["containerPort"].as_u64(), desk["protocol"].as_str()),
         (Some(listen.port().into()), Some("UDP"))
     );
+
     let mut desks = Vec::new();
     for (number, (service, agent)) in all("Service").iter().zip(all("Deployment")).enumerate() {
         assert_eq!(
@@ -107,6 +110,7 @@ fn agent_options_are_valid() {
         desks,
         "guards must know the addresses of both agents"
     );
+
     assert!(run.leader_elect);
     let metrics = named(&container["ports"], "name", "metrics");
     assert_eq!(
@@ -120,6 +124,7 @@ fn agent_options_are_valid() {
         pod["enableServiceLinks"], true,
         "otherwise, Kubernetes does not set the Service's variable"
     );
+
     // The parser does reject unknown options.
     let mut wrong = arguments();
     wrong.push("--config=/etc/verbund/agent.toml".to_owned());
@@ -184,8 +189,10 @@ fn manual_names_the_files_of_the_agent() {
     let passphrase = Passphrase::new("a passphrase of some length").unwrap();
     let cheap = KdfParameters { memory_kib: 8 * 1024, passes: 1, lanes: 1 };
     Enrolment::make_key(folder.path(), &passphrase, cheap).unwrap();
+
     let files = ["agent.json", "keys/agent.key"];
     assert!(folder.path().join(files[1]).is_file());
+
     for handbook in [
         include_str!("../../../../deploy/docs/de/cluster.md"),
         include_str!("../../../../deploy/docs/en/clusters.md"),

@@ -101,6 +101,7 @@ fn named(rest: &str) -> Vec<&str> {
             all.next();
             continue;
         }
+
         let bare = word.trim_end_matches(|c: char| !c.is_alphanumeric());
         if bare.starts_with('-') || !is_word(bare) {
             break;
@@ -123,6 +124,7 @@ fn commands_in_texts_exist() {
         "README.md".to_owned(),
         std::fs::read_to_string(here.join("../../README.md")).unwrap(),
     ));
+
     let mut sources = Vec::new();
     ["daemon", "agents", "pki", "raft", "ui"]
         .iter()
@@ -142,10 +144,12 @@ fn commands_in_texts_exist() {
                 .join("\n"),
         )
     }));
+
     let root = command();
     // The main help does not list these, but texts may mention them.
     let unlisted = ["guard", "man", "retry", "version"];
     let (mut found, mut wrong) = (0, Vec::new());
+
     for (path, text) in &all {
         let is_code = path.ends_with(".rs");
         for line in text.lines() {
@@ -157,6 +161,7 @@ fn commands_in_texts_exist() {
                 let begins =
                     !prose && before.chars().next_back().is_none_or(|c| " `\"„(»".contains(c));
                 let words = if begins { named(&line[at + "verbund ".len()..]) } else { Vec::new() };
+
                 let mut command = &root;
                 for word in words {
                     if command.get_subcommands().next().is_none() {
@@ -177,6 +182,7 @@ fn commands_in_texts_exist() {
             }
         }
     }
+
     assert!(found > 200, "the search finds too few commands: {found}");
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }

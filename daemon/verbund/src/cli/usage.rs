@@ -20,6 +20,7 @@ pub fn explain(error: &clap::Error, arguments: &[OsString]) -> Option<String> {
     if let Some((problem, remedy)) = typed.explain(error.kind(), &part) {
         return Some(format!("{}: {problem}\n  {remedy}", t!("error-prefix")));
     }
+
     let problem = match error.kind() {
         ErrorKind::InvalidSubcommand => {
             t!("usage-command", got = part(ContextKind::InvalidSubcommand))
@@ -83,6 +84,7 @@ pub fn explain(error: &clap::Error, arguments: &[OsString]) -> Option<String> {
         ErrorKind::InvalidUtf8 => t!("usage-encoding"),
         _ => return None,
     };
+
     let near =
         [ContextKind::SuggestedSubcommand, ContextKind::SuggestedArg, ContextKind::SuggestedValue];
     // The last suggestion is the most similar one.
@@ -95,6 +97,7 @@ pub fn explain(error: &clap::Error, arguments: &[OsString]) -> Option<String> {
         ContextValue::Strings(all) => all.iter().rfind(is_shown).cloned(),
         one => Some(one.to_string()),
     };
+
     let got = [ContextKind::InvalidSubcommand, ContextKind::InvalidArg, ContextKind::InvalidValue]
         .map(part);
     // clap also suggests options that are hardly similar, such as --plain-secrets for --namespace.
@@ -103,6 +106,7 @@ pub fn explain(error: &clap::Error, arguments: &[OsString]) -> Option<String> {
         !near.is_empty() && got.iter().any(|got| values::is_similar(&bare(got), &bare(near)))
     };
     let near = near.into_iter().filter_map(nearest).find(is_similar);
+
     let remedy = match near {
         Some(near) => match got.iter().find_map(|got| typed.with(got, &[&near])) {
             Some(command) => t!("usage-near-command", command = command),
@@ -168,6 +172,7 @@ impl Typed {
         part: &dyn Fn(ContextKind) -> String,
     ) -> Option<(String, String)> {
         let (argument, got) = (part(ContextKind::InvalidArg), part(ContextKind::InvalidValue));
+
         match kind {
             ErrorKind::InvalidSubcommand => {
                 let command = self.instead_of_habit()?;
@@ -225,6 +230,7 @@ impl Typed {
             "--namespace" => return Some(t!("usage-namespace")),
             _ => {}
         }
+
         let at = self.0.iter().position(|typed| typed == argument)?;
         let before = at.checked_sub(1).map_or("", |before| self.0[before].as_str());
         let command = if let Some(command) = self.instead_of_habit() {
@@ -276,6 +282,7 @@ impl Typed {
         if word.starts_with('-') || !(word.contains(['.', '/']) || Path::new(word).exists()) {
             return None;
         }
+
         let root = super::command();
         let command = self.command(&root);
         let file = value_name("FILE");
@@ -285,6 +292,7 @@ impl Typed {
                 && arg.get_id() != "config"
                 && names.iter().any(|name| *name == file.as_str())
         };
+
         let mut options = command.get_arguments().filter(takes_file);
         let (option, None) = (options.next()?, options.next()) else { return None };
         option
@@ -306,6 +314,7 @@ impl Typed {
         if IN_CLUSTERS.contains(&singular) || IN_CLUSTERS.contains(&got) {
             return Some(t!("usage-in-clusters"));
         }
+
         let root = super::command();
         let plural = format!("{singular}s");
         let below = |words: &str, parent: &clap::Command| {
@@ -319,6 +328,7 @@ impl Typed {
         if let Some(near) = get.or_else(|| below("verbund", &root)) {
             return Some(near);
         }
+
         let next = self.0.iter().skip_while(|typed| *typed != got).nth(1);
         let command = self
             .with(got, &["workload", got])

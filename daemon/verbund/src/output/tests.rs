@@ -22,6 +22,7 @@ fn entry(name: &str) -> Resource {
 fn json_and_yaml_contain_the_whole_resource() {
     let json = structured(Format::Json, &entry("geodaten")).unwrap();
     assert_eq!(serde_json::from_str::<Resource>(&json).unwrap(), entry("geodaten"));
+
     let golden = "apiVersion: verbund.de/v1
 kind: CatalogueEntry
 metadata:

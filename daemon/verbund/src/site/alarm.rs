@@ -38,15 +38,18 @@ pub async fn clear(
         Failure::new(t!("alarms-failed", directory = directory, reason = error.to_string()))
             .remedy(t!("alarms-failed-remedy"))
     };
+
     let raised = alarms.all().map_err(failed)?;
     if raised.is_empty() {
         app.output
             .value(&json!({ "cleared": raised, "done": true }), || t!("alarms-none") + "\n")?;
         return Ok(Exit::Ok);
     }
+
     raised.iter().for_each(|alarm| say(&status::notice(&verbund_serve::alarm_notice(alarm))));
     say(&t!("alarms-before"));
     app.confirm(&t!("confirm-clear-alarms"), confirm.yes)?;
+
     alarms.ask_to_clear().map_err(failed)?;
     let cleared = async {
         while !alarms.is_done() {
@@ -54,6 +57,7 @@ pub async fn clear(
         }
     };
     let done = tokio::time::timeout(CLEAR_TIMEOUT, cleared).await.is_ok();
+
     let text = || if done { t!("alarms-cleared") } else { t!("alarms-cleared-later") } + "\n";
     app.output.value(&json!({ "cleared": raised, "done": done }), text)?;
     Ok(Exit::Ok)

@@ -78,6 +78,7 @@ fn script(ceremony: &KeysCeremony, language: Lang) -> Result<String, Failure> {
         (CeremonyKind::NextRoot, Lang::De) => include_str!("../../ceremony/next-root.de.md"),
         (CeremonyKind::NextRoot, Lang::En) => include_str!("../../ceremony/next-root.en.md"),
     };
+
     // The pin of an existing root is printed, for comparison. That of a new root is filled in by
     // hand.
     let known = match ceremony.kind {
@@ -91,6 +92,7 @@ fn script(ceremony: &KeysCeremony, language: Lang) -> Result<String, Failure> {
         ceremony.pki_url.as_ref().map(|url| format!(" --pki-url {url}")).unwrap_or_default();
     let directory = ceremony.data_dir.display().to_string();
     let names = witnesses(ceremony);
+
     let values = [
         ("domain", format!("{}.{}", ceremony.site, ceremony.federation)),
         ("site", ceremony.site.to_string()),
@@ -105,6 +107,7 @@ fn script(ceremony: &KeysCeremony, language: Lang) -> Result<String, Failure> {
         ),
         ("signatures", rows(&names, |name| format!("| {name} | {} | | |", t!("ceremony-witness")))),
     ];
+
     let filled = values.iter().fold(template.to_owned(), |text, (name, value)| {
         text.replace(&format!("{{{{{name}}}}}"), value)
     });

@@ -73,6 +73,7 @@ pub async fn run(app: &App, check: Check, matches: &ArgMatches) -> Result<Exit, 
 async fn all(app: &App, check: &Check, matches: &ArgMatches) -> Result<Vec<Checked>, Failure> {
     let is_service = is_service(&check.config);
     let mut all = vec![clock()];
+
     if check.pre {
         if let Some(new) = NewSite::wanted(check.config.file.as_deref(), None)? {
             // Check the configuration that founding or joining would write.
@@ -104,6 +105,7 @@ async fn all(app: &App, check: &Check, matches: &ArgMatches) -> Result<Vec<Check
             }
         }
     }
+
     all.sort_by_key(|one| one.number);
     Ok(all.into_iter().map(words::of).collect())
 }
@@ -120,6 +122,7 @@ fn screen(all: &[Checked], worst: Verdict, paint: Paint) -> String {
         Verdict::Failed => (Tone::Bad, t!("check-bad")),
     };
     let mut text = paint.paint(tone, &word) + "\n";
+
     for one in all {
         let mark = match one.verdict {
             Verdict::Ok => paint.paint(Tone::Good, "✓"),
@@ -133,6 +136,7 @@ fn screen(all: &[Checked], worst: Verdict, paint: Paint) -> String {
             text += &format!("        {}\n", indented(remedy));
         }
     }
+
     if let Some(first) = all.iter().find(|one| one.verdict == worst && worst != Verdict::Ok) {
         text +=
             &format!("{}\n", paint.paint(Tone::Faint, &t!("check-explain", number = first.number)));

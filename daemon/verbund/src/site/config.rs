@@ -59,9 +59,11 @@ pub fn gather(app: &App, file: &ConfigFile, matches: &ArgMatches) -> Result<Load
     {
         flags.push(("passphraseSource", vec![source.to_string()]));
     }
+
     let environment = |name: &str| std::env::var(name).ok();
     let sources = Sources { file: file.file.clone(), environment: &environment, flags };
     let loaded = load(&sources).map_err(|errors| Failure::new(errors.to_string()))?;
+
     for hidden in &loaded.hidden {
         let (name, place) = (hidden.by.to_string(), hidden.source.to_string());
         let text = t!(
@@ -128,12 +130,14 @@ fn show(app: &App, settings: &Settings) -> Result<Exit, Failure> {
             (field.path.to_owned(), json!({ "value": value, "source": source }))
         })
         .collect();
+
     app.output.value(&values, || {
         let mut table = Table::new(vec![
             t!("config-column-setting"),
             t!("config-column-value"),
             t!("config-column-source"),
         ]);
+
         for (field, values) in settings.iter() {
             let source = values
                 .first()

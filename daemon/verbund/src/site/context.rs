@@ -71,6 +71,7 @@ pub struct ContextAdd {
 
 pub async fn run(app: &App, command: ContextCommand) -> Result<Exit, Failure> {
     let path = app.paths()?.contexts();
+
     match command {
         ContextCommand::List => list(app, &Contexts::read(&path)?),
         ContextCommand::Show { name } => {
@@ -90,6 +91,7 @@ pub async fn run(app: &App, command: ContextCommand) -> Result<Exit, Failure> {
             let context = build(add, old)?;
             let replaced = is_there(&path, &name)?;
             Contexts::change(&path, |contexts| contexts.add(&name, context.clone(), replace))?;
+
             let name = name.as_str();
             say(&if replaced {
                 t!("context-replaced", name = name)
@@ -142,6 +144,7 @@ fn build(add: ContextAdd, old: Option<Context>) -> Result<Context, Failure> {
         None => old.as_ref().and_then(|old| old.key.clone()),
     };
     let (mut federation, mut pin) = (add.federation, add.pin);
+
     if let Some(data_dir) = &add.data_dir {
         let genesis = std::fs::read(data_dir.join("genesis.json")).map_err(|error| {
             let path = data_dir.join("genesis.json").display().to_string();
@@ -150,11 +153,13 @@ fn build(add: ContextAdd, old: Option<Context>) -> Result<Context, Failure> {
         federation = Some(FederationId(sha256(&genesis)));
         pin = anchor_pin(&keys_directory(data_dir))?;
     }
+
     let federation = federation.or(old.as_ref().map(|old| old.federation));
     let pin = pin.or(old.as_ref().map(|old| old.pin));
     if let Some(nameless) = add.others.iter().find(|address| address.network == "default") {
         return Err(Failure::usage(t!("context-other-form", got = nameless.to_string())));
     }
+
     let others = match &old {
         Some(old) if add.others.is_empty() => old.others.clone(),
         _ => add.others,
@@ -169,11 +174,13 @@ fn build(add: ContextAdd, old: Option<Context>) -> Result<Context, Failure> {
         Some(old) if add.addresses.is_empty() => old.addresses,
         _ => add.addresses,
     };
+
     let (Some(federation), Some(pin), false) = (federation, pin, addresses.is_empty()) else {
         return Err(
             Failure::usage(t!("context-incomplete")).remedy(t!("context-incomplete-remedy"))
         );
     };
+
     // What the context has learned about other sites is valid only for the same federation and pin.
     let learned = learned.filter(|_| known == Some((federation, pin)));
     Ok(Context { addresses, federation, pin, key, others, other_pins, learned })
@@ -209,6 +216,7 @@ fn show(app: &App, name: &str, context: &Context) -> Result<Exit, Failure> {
         }
         let key = context.key.as_ref().map_or_else(|| "-".to_owned(), ToString::to_string);
         table.fact(t!("column-key"), key);
+
         for site in context.other_sites(verbund_client::now()) {
             let addresses =
                 site.addresses.iter().map(|a| a.authority()).collect::<Vec<_>>().join(", ");
@@ -223,5 +231,6 @@ fn show(app: &App, name: &str, context: &Context) -> Result<Exit, Failure> {
         }
         table.render()
     })?;
+
     Ok(Exit::Ok)
 }

@@ -87,6 +87,7 @@ pub fn run(app: &App, found: FoundFederation) -> Result<Exit, Failure> {
         policy: None,
         timings: found.timings,
     };
+
     let options = Options {
         description: found.file,
         config: found.config.file,
@@ -95,6 +96,7 @@ pub fn run(app: &App, found: FoundFederation) -> Result<Exit, Failure> {
         key: found.key,
         context: app.global.context.clone(),
     };
+
     let passphrases = app.passphrases();
     tell(app, Founding::prepare(said, options, &passphrases)?.make(&passphrases, &mut say)?)
 }
@@ -104,6 +106,7 @@ fn tell(app: &App, founded: NewFederation) -> Result<Exit, Failure> {
     let NewFederation { federation, genesis, pin, data_dir, config, api, contexts } = founded;
     let (name, site, directory) =
         (genesis.name.to_string(), genesis.site.name.to_string(), data_dir.display().to_string());
+
     let value = json!({
         "federation": federation.to_string(),
         "name": name,
@@ -119,6 +122,7 @@ fn tell(app: &App, founded: NewFederation) -> Result<Exit, Failure> {
         t!("found-done", name = name.as_str(), site = site.as_str(), m = m, n = n)
             + &format!("\n\n    {id}\n    {federation}\n\n")
     })?;
+
     let is_coordinator = |first: &FirstContext| coordinators.keys.contains(&first.public_key);
     for first in &contexts {
         let (name, key, organisation) =
@@ -129,6 +133,7 @@ fn tell(app: &App, founded: NewFederation) -> Result<Exit, Failure> {
             t!("found-context-administrator", name = name, key = key, organisation = organisation)
         });
     }
+
     if let Some(only) = contexts.iter().find(|first| n == 1 && is_coordinator(first)) {
         // Commands also read the public key from the key file.
         let key = match &only.key {
@@ -141,11 +146,13 @@ fn tell(app: &App, founded: NewFederation) -> Result<Exit, Failure> {
             t!("found-alone", context = only.name.as_str(), key = key)
         ));
     }
+
     say(&t!("found-next-serve", command = next_step::serve(config.as_deref(), &data_dir)));
     let others = n > contexts.iter().filter(|first| is_coordinator(first)).count();
     let shown = next_step::shown(api.as_ref());
     let administrator =
         contexts.iter().find(|first| !is_coordinator(first)).map(|first| first.name.clone());
+
     match (contexts.first().map(|first| first.name.clone()), pin) {
         (Some(name), Some(pin)) => {
             for first in contexts {
@@ -164,6 +171,7 @@ fn tell(app: &App, founded: NewFederation) -> Result<Exit, Failure> {
             api = shown.as_str()
         )),
     }
+
     if others {
         let pin = pin.map(|pin| pin.to_string()).unwrap_or_default();
         say(&t!("found-next-others", federation = federation.to_string(), pin = pin, api = shown));

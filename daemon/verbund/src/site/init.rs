@@ -44,6 +44,7 @@ pub fn run(app: &App, init: KeysInit) -> Result<Exit, Failure> {
         let (pin, issues) = accept(init.data_dir, init.config.file.as_deref(), answer)?;
         return tell_accepted(app, pin, &issues);
     }
+
     let (file, request) = (init.config.file.clone(), init.csr.clone());
     let options = Options {
         data_dir: init.data_dir,
@@ -54,8 +55,10 @@ pub fn run(app: &App, init: KeysInit) -> Result<Exit, Failure> {
         custody: init.custody,
         pki_url: init.pki_url,
     };
+
     let SiteKeysReport { keys, report, pin } = make(options, &app.passphrases(), &mut say)?;
     app.output.value(&describe(&report, &keys, pin), || report_text(&report, pin))?;
+
     match request {
         Some(path) => say(&t!("init-request", path = path.display().to_string())),
         None => say(&t!("init-next", command = join_command(file.as_deref(), &keys))),

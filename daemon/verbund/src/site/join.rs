@@ -63,6 +63,7 @@ pub async fn run(app: &App, mut args: Join) -> Result<Exit, Failure> {
     let organisation = token.organisation.to_string();
     let timeout =
         if args.no_wait { Duration::ZERO } else { args.wait.map_or(DEFAULT_WAIT, |wait| wait.0) };
+
     let options = Options {
         token,
         data_dir: args.data_dir,
@@ -75,6 +76,7 @@ pub async fn run(app: &App, mut args: Join) -> Result<Exit, Failure> {
         key: args.key,
         context: app.global.context.clone(),
     };
+
     let request = match prepare(options, &app.passphrases(), &mut say)? {
         Admission::Member(joined) => return tell(app, *joined, &organisation),
         Admission::Request(request) => request,
@@ -86,6 +88,7 @@ pub async fn run(app: &App, mut args: Join) -> Result<Exit, Failure> {
             Err(Failure::new(t!("join-detached")).remedy(t!("join-detached-remedy")).exit_with(Exit::Waiting))
         }
     };
+
     match joined {
         Err(failure) if args.no_wait && failure.exit() == Exit::Waiting => {
             say(&t!("join-not-waited"));
@@ -124,6 +127,7 @@ fn tell(app: &App, joined: AdmittedSite, organisation: &str) -> Result<Exit, Fai
     let value = json!({ "federation": enrolment.federation.to_string(), "site": site, "node": node, "dataDir": directory });
     app.output
         .value(&value, || t!("join-done", site = site.as_str(), node = node.as_str()) + "\n")?;
+
     say(&t!("join-next-serve", command = next_step::serve(config.as_deref(), &data_dir)));
     match (first, pin) {
         (Some(first), Some(pin)) => {

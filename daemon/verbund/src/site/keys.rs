@@ -217,10 +217,12 @@ fn list_token(app: &App, uri: &TokenUri) -> Result<Exit, Failure> {
         })
     };
     let descriptions: Vec<_> = keys.iter().map(describe).collect();
+
     app.output.value(&descriptions, || {
         if keys.is_empty() {
             return t!("keys-token-empty", token = uri.token.as_str()) + "\n";
         }
+
         let heads = [
             t!("keys-column-object"),
             t!("column-kind"),
@@ -228,6 +230,7 @@ fn list_token(app: &App, uri: &TokenUri) -> Result<Exit, Failure> {
             t!("keys-column-protection"),
         ];
         let mut table = Table::new(heads.to_vec());
+
         for key in &keys {
             let id =
                 key.public.as_ref().map(|public| key_id(public).to_string()).unwrap_or_default();

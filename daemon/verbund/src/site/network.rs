@@ -62,6 +62,7 @@ fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
         .or(config.site.as_ref())
         .map_or_else(|| word("network-here"), ToString::to_string);
     let any = word("network-any");
+
     let mut all = Vec::new();
     let inbound = |from: &str, to: &std::net::SocketAddr, protocol, purpose| Connection {
         direction: "in",
@@ -71,6 +72,7 @@ fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
         protocol,
         purpose,
     };
+
     for listener in &config.listen.peers {
         for peer in &peers.all {
             let from = format!("{} ({})", peer.site, peer.node);
@@ -88,6 +90,7 @@ fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
             word("network-join"),
         ));
     }
+
     let admin = word("network-admin-from");
     all.extend(
         config
@@ -96,11 +99,13 @@ fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
             .iter()
             .map(|l| inbound(&admin, l, "TCP, TLS 1.3 (HTTP/2, HTTP/1.1)", word("network-admin"))),
     );
+
     let agents = word("network-agents-from");
     let agent = |l: &std::net::SocketAddr| {
         inbound(&agents, l, "TCP, TLS 1.3 (HTTP/2)", word("network-agents"))
     };
     all.extend(config.listen.agents.iter().map(agent));
+
     let monitor = word("network-metrics-from");
     all.extend(
         config
@@ -109,6 +114,7 @@ fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
             .iter()
             .map(|l| inbound(&monitor, l, "TCP, HTTP/1.1", word("network-metrics"))),
     );
+
     all.extend(
         config.listen.pki.iter().map(|l| inbound(&any, l, "TCP, HTTP/1.1", word("network-pki"))),
     );
@@ -116,6 +122,7 @@ fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
         inbound(&any, l, "TCP, TLS 1.3 (HTTP/2, HTTP/1.1)", word("network-bundle"))
     };
     all.extend(config.listen.bundle.iter().map(bundle));
+
     for protocol in ["UDP, DNS", "TCP, DNS"] {
         let resolvers = word("network-names-from");
         all.extend(
@@ -126,6 +133,7 @@ fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
                 .map(|l| inbound(&resolvers, l, protocol, word("network-names"))),
         );
     }
+
     let outbound = |to: String, port, protocol, purpose| Connection {
         direction: "out",
         from: own.clone(),
@@ -138,6 +146,7 @@ fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
         let to = proxy.address.host.clone();
         all.push(outbound(to, proxy.address.port, "TCP, HTTP/1.1 CONNECT", word("network-proxy")));
     }
+
     let through = config.proxy.is_some();
     for peer in &peers.all {
         for address in &peer.addresses {
@@ -146,10 +155,12 @@ fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
             all.push(outbound(to, address.port, "TCP, TLS 1.3 (HTTP/2, mutual)", purpose));
         }
     }
+
     if let Some(syslog) = &config.syslog {
         let to = syslog.address.host.clone();
         all.push(outbound(to, syslog.address.port, "TCP, TLS (RFC 5425)", word("network-syslog")));
     }
+
     for zone in peers.zones.iter().filter(|_| !config.update_key_files.is_empty()) {
         let Some(server) =
             zone.updates.as_ref().and_then(|updates| updates.server.parse::<Address>().ok())
@@ -160,6 +171,7 @@ fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
             verbund_texts::within(lang, || t!("network-updates", zone = zone.name.to_string()));
         all.push(outbound(server.host, server.port, "TCP, DNS (RFC 2136, TSIG)", purpose));
     }
+
     let site = peers.own_site.as_ref().or(config.site.as_ref());
     all.extend(peers.databases.iter().filter_map(|database| replication(database, site?, lang)));
     all
@@ -202,6 +214,7 @@ fn table(connections: &[Connection]) -> Table {
 
 async fn check(app: &App, config: &Config, peers: &Peers) -> Result<Exit, Failure> {
     let all = peers.call(config).await?;
+
     app.output.value(&all, || {
         let mut table = Table::new(vec![
             t!("column-site"),
@@ -209,6 +222,7 @@ async fn check(app: &App, config: &Config, peers: &Peers) -> Result<Exit, Failur
             t!("column-addresses"),
             t!("column-result"),
         ]);
+
         for tried in &all {
             let result = match (&tried.problem, tried.clock_ahead) {
                 (None, None) => {
@@ -228,9 +242,11 @@ async fn check(app: &App, config: &Config, peers: &Peers) -> Result<Exit, Failur
         }
         table.painted(app.output.paint())
     })?;
+
     for peer in peers.all.iter().filter(|peer| peer.addresses.is_empty()) {
         say(&t!("network-closed", site = peer.site.to_string(), node = peer.node.to_string()));
     }
+
     let reached = |peer: &PeerNode| {
         peer.addresses.is_empty() || all.iter().any(|t| t.node == peer.node && t.works)
     };

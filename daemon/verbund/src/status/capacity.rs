@@ -19,11 +19,13 @@ pub async fn run(app: &App) -> Result<Exit, Failure> {
     let client = app.client()?;
     let losses = client.capacity().await?.value;
     let status = client.status().await?;
+
     let those = |which: &dyn Fn(&SiteStatus) -> bool| -> BTreeSet<&SiteName> {
         status.sites.iter().filter(|site| which(site)).map(|site| &site.site).collect()
     };
     let lost = those(&|site| site.lost.is_some());
     let needed = those(&|site| site.lost.is_none() && stops_writes(&status, site));
+
     app.output.value(&losses, || {
         let mut table = Table::new(vec![
             t!("column-site"),
@@ -33,6 +35,7 @@ pub async fn run(app: &App) -> Result<Exit, Failure> {
             t!("column-would-not-fit"),
             t!("column-without-standby"),
         ]);
+
         for loss in &losses {
             let word = if lost.contains(&loss.site) {
                 // The site is lost already, so the forecast does not matter.
@@ -55,6 +58,7 @@ pub async fn run(app: &App) -> Result<Exit, Failure> {
         }
         table.painted(app.output.paint())
     })?;
+
     let fine = needed.is_empty()
         && losses.iter().all(|loss| loss.can_be_lost && loss.without_standby.is_empty());
     Ok(if fine { Exit::Ok } else { Exit::Warnings })

@@ -28,11 +28,13 @@ fn view(exclusion: &Exclusion) -> DirectiveView {
         done: exclusion.at + 125,
         lines: 3,
     };
+
     let signature = key.sign(&receipt.message()).unwrap();
     let made_up = SignedReceipt {
         receipt: Receipt { lines: 4, ..receipt.clone() },
         signature: signature.clone(),
     };
+
     let directive = &exclusion.directive;
     DirectiveView {
         hash: exclusion.hash,

@@ -68,6 +68,7 @@ fn rows(state: &str, write: &str, measured: &Measured) -> Vec<Row> {
     let millis =
         |share| bench::percentile(measured.writes.clone(), share).map(|seconds| 1000.0 * seconds);
     let row = |name: &str, unit: &str, ours, goal| Row::new(name, state, unit, (ours, None), goal);
+
     vec![
         row("resident memory", "MiB", Some(measured.full as f64 / MIB), None),
         row(&format!("{write}: p50"), "ms", millis(0.5), None),

@@ -172,6 +172,7 @@ impl Scene {
             &organisation,
         ];
         self.kit.cli.run(&bind)?;
+
         let (name, sink) = (WORKLOAD.to_owned(), self.sink.address());
         let sample = Sample { name, organisation, mode: Mode::Parallel, stop_budget: 1_000, sink };
         let mut document = sample.document();

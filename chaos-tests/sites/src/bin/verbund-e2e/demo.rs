@@ -91,6 +91,7 @@ fn next(federation: &Federation) -> Result<()> {
     println!(
         "  verbund --context kiel describe order melde-db         # access data, costs and availability"
     );
+
     for site in federation.kit.sites.iter().filter(|site| !site.clusters.is_empty()) {
         let name = &site.name;
         println!(
@@ -100,6 +101,7 @@ fn next(federation: &Federation) -> Result<()> {
     println!("  testbed heal              # mend it");
     println!("  kubectl-mitte get pods -A");
     println!("Ctrl-C stops everything.\n");
+
     println!(
         "{NAME} writes to a sink that accepts everybody. A client sends {} ten rows a second.",
         data::NAME
@@ -113,6 +115,7 @@ async fn follow(trial: &Trial) -> Result<()> {
     let (mut told, mut last) = (BTreeSet::new(), trial.client.rows().len().saturating_sub(1));
     loop {
         tell(&trial.federation.sink.writings(), &mut told);
+
         let rows = trial.client.rows();
         for pair in rows[last..].windows(2) {
             let gap = pair[1].answered - pair[0].answered;
@@ -133,6 +136,7 @@ async fn follow(trial: &Trial) -> Result<()> {
                 );
             }
         }
+
         last = rows.len().saturating_sub(1);
         tokio::time::sleep(LOOK).await;
     }

@@ -81,6 +81,7 @@ pub async fn run(options: &Options) -> Result<()> {
 async fn postgres(directory: &Path, plan: &Plan, runs: u16) -> Result<Results> {
     println!("starting two clusters with CloudNativePG, and three daemons ...");
     let mut trial = Trial::prepare(Federation::up(directory, plan).await?).await?;
+
     let mut results = Results::new();
     for case in data::Case::LOSSES {
         for number in 1..=runs {
@@ -95,6 +96,7 @@ async fn postgres(directory: &Path, plan: &Plan, runs: u16) -> Result<Results> {
             results.entry(case).or_default().push(outcome);
         }
     }
+
     trial.federation.testbed.stop().await?;
     Ok(results)
 }

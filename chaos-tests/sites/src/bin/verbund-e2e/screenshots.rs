@@ -95,10 +95,12 @@ impl Camera {
         if pages.is_empty() {
             return Ok(());
         }
+
         self.browser.visit(ui).await?;
         for language in ["de", "en"] {
             self.browser.go("/").await?;
             self.browser.click(&format!("[name=language][value={language}]")).await?;
+
             for (width, dark) in
                 WIDTHS.into_iter().flat_map(|width| [(width, false), (width, true)])
             {
@@ -115,6 +117,7 @@ impl Camera {
                 }
             }
         }
+
         self.pages += pages.len();
         Ok(())
     }
@@ -248,14 +251,17 @@ async fn exclusion(federation: &Federation, camera: &mut Camera) -> Result<()> {
     let first = Ui::start(&federation.cli, "coordinator-1").await?;
     let second = Ui::start(&federation.cli, "coordinator-2").await?;
     federation.register_sealing_keys()?;
+
     let proposed = || {
         let (said, _) = federation.draw_up(2, &[])?;
         let proposal = serde_json::from_str::<Value>(&said.out)?["proposal"].clone();
         Ok::<_, anyhow::Error>(proposal.as_str().with_context(|| format!("{said:?}"))?.to_owned())
     };
+
     let (signed, other) = (proposed()?, proposed()?);
     let (page, void) = (format!("/proposals/{signed}"), format!("/proposals/{other}"));
     camera.take(&first, "signed-", &[&page]).await?;
+
     // Some actions are only on the pages of coordinators.
     let theirs = [
         "/",
@@ -268,6 +274,7 @@ async fn exclusion(federation: &Federation, camera: &mut Camera) -> Result<()> {
         "/exceptions/nah",
     ];
     camera.take(&second, "waiting-", &theirs).await?;
+
     federation.cli.run_to(
         &["--context", "coordinator-2", "proposal", "approve", &signed, "--yes"],
         &[0, 4],
@@ -284,6 +291,7 @@ async fn exclusion(federation: &Federation, camera: &mut Camera) -> Result<()> {
         "1",
     ];
     federation.cli.run(&[&["--context", "coordinator-1"][..], &task].concat())?;
+
     camera.take(&second, "in-force-", &[&page, "/directives/1", "/tasks/bsi"]).await?;
     camera.take(&second, "void-", &[&void]).await
 }

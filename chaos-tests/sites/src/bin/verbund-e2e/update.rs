@@ -367,6 +367,7 @@ async fn stay_away(
 ) -> Result<()> {
     let before = placements(federation, operator).await?;
     federation.sites[LAST].terminate()?;
+
     let moved = || async {
         let now = placements(federation, operator).await?;
         expect_untouched(federation, &before, &now, workloads)
@@ -377,6 +378,7 @@ async fn stay_away(
     println!(
         "control: a site that stays away loses its workloads, seen after {took:.1?}: {noticed:#}"
     );
+
     federation.start(LAST).await?;
     federation.returned(LAST).await.map(drop)
 }

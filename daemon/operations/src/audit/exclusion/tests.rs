@@ -11,6 +11,7 @@ fn read_one(export: &[u8], number: u64) -> Option<Exclusion> {
 fn export_shows_impact_and_who_completed_each_matter() {
     let world = World::shared();
     let found = read_one(&world.export_with_exclusion("Schlüssel kopiert", true), 1).unwrap();
+
     assert_eq!(found.directive.order.reason(), "Schlüssel kopiert");
     assert_eq!((found.signers.len(), found.signers[0].number, found.needed), (1, Some(1), (1, 1)));
     assert!(
@@ -19,6 +20,7 @@ fn export_shows_impact_and_who_completed_each_matter() {
     );
     // Two sessions, a role and a finding come before it.
     assert_eq!(found.head.index, world.last() + 5);
+
     let matter = &found.matters[0];
     assert_eq!((found.matters.len(), &matter.what), (1, &What::Finding("offen".parse().unwrap())));
     let done = matter.done.as_ref().unwrap();

@@ -89,6 +89,7 @@ fn old_commands_without_an_equivalent_are_defined() {
 #[test]
 fn options_and_values_survive_rewriting() {
     let root = command();
+
     for (old, new) in [
         ("--context site site approve site", "--context site approve site site"),
         ("site --lang=de -ojson --stale update nord", "update site --lang=de -ojson --stale nord"),

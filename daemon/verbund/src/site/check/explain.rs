@@ -52,6 +52,7 @@ fn find(number: u16, lang: Lang) -> Option<Explained> {
         Lang::De => GERMAN,
         Lang::En => ENGLISH,
     };
+
     let rows = pages
         .iter()
         .flat_map(|page| page.lines())
@@ -60,6 +61,7 @@ fn find(number: u16, lang: Lang) -> Option<Explained> {
         .map(|row| row.split(" | ").collect::<Vec<_>>())
         .find(|cells| cells[0] == key)?
         .into_iter();
+
     // Rows that begin with a number have the name in the next cell.
     let first = cells.next()?;
     let name = if first.starts_with('`') { first } else { cells.next()? };

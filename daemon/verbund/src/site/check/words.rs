@@ -122,6 +122,7 @@ pub fn of(Finding { number, verdict, what }: Finding) -> Checked {
             )
         }
     };
+
     Checked { number, verdict, found, remedy }
 }
 

@@ -40,6 +40,7 @@ pub fn run(app: &App, check: BackupCheck) -> Result<Exit, Failure> {
             json!({ "object": object, "usable": result.is_ok(), "reason": result.as_ref().err().map(ToString::to_string) })
         })
         .collect();
+
     app.output.value(&value, || {
         let mut table = Table::plain();
         for (object, result) in &results {
@@ -49,5 +50,6 @@ pub fn run(app: &App, check: BackupCheck) -> Result<Exit, Failure> {
         }
         table.render()
     })?;
+
     Ok(if results.iter().all(|(_, result)| result.is_ok()) { Exit::Ok } else { Exit::CheckFailed })
 }

@@ -58,10 +58,12 @@ pub fn issued(app: &App, site: &SiteDirectory) -> Result<Exit, Failure> {
             })
         })
         .collect();
+
     app.output.value(&value, || {
         if issued.is_empty() {
             return t!("keys-issued-none") + "\n";
         }
+
         let heads = [
             t!("keys-column-serial"),
             t!("column-name"),
@@ -69,6 +71,7 @@ pub fn issued(app: &App, site: &SiteDirectory) -> Result<Exit, Failure> {
             t!("keys-column-state"),
         ];
         let mut table = Table::new(heads.to_vec());
+
         for (issued, is_revoked) in &issued {
             let state = if *is_revoked { t!("keys-revoked") } else { t!("keys-valid") };
             table.row(vec![
@@ -91,6 +94,7 @@ fn millis(seconds: i64) -> u64 {
 pub fn revoke(app: &App, revoke: &KeysRevoke) -> Result<Exit, Failure> {
     let keys = revoke.site.local()?.keys();
     let chosen = chosen(&keys, &revoke.serials, revoke.key.as_ref())?;
+
     let names: BTreeSet<&str> = chosen.iter().map(|issued| issued.name.as_str()).collect();
     let agents =
         names.iter().filter_map(|name| name.split_once("/agent/")).map(|(_, cluster)| cluster);
@@ -100,12 +104,14 @@ pub fn revoke(app: &App, revoke: &KeysRevoke) -> Result<Exit, Failure> {
         say(&t!("keys-revoke-agent", clusters = listed(agents)));
     }
     app.confirm(&t!("confirm-revoke", count = chosen.len(), names = names), revoke.confirm.yes)?;
+
     let new = take_back(&keys, &chosen, reason(revoke.reason))?;
     let value: Vec<_> = chosen
         .iter()
         .map(|issued| json!({ "serial": issued.serial, "name": issued.name }))
         .collect();
     let unchanged = chosen.len() - new;
+
     app.output.value(&value, || t!("keys-revoke-done", new = new, unchanged = unchanged) + "\n")?;
     say(&t!("keys-revoke-next"));
     Ok(Exit::Ok)

@@ -57,9 +57,11 @@ pub async fn run(app: &App, rotate: RotateRoot) -> Result<Exit, Failure> {
             prepare(&local, rotate.custody, rotate.valid.0, out, &app.passphrases(), &mut say)?;
         return tell_prepared(app, &next);
     }
+
     let client = app.client()?;
     let local = rotate.site.local()?;
     let site = own_site(&client, &local.data_dir).await?;
+
     match rotate.step {
         // clap requires `--out` for this step.
         RootStep::Prepare => Err(Failure::internal("keys rotate root prepare")),
@@ -110,10 +112,12 @@ fn status(app: &App, site: &Site) -> Result<Exit, Failure> {
     };
     let awaited: Vec<NodeId> =
         succession.iter().flat_map(|next| next.awaited.iter().copied()).collect();
+
     let shown: Vec<_> = anchors
         .iter()
         .map(|one| json!({ "key": one.id, "pin": one.pin, "phase": phase(one).0 }))
         .collect();
+
     app.output.value(&json!({ "roots": shown, "awaitedNodes": awaited }), || {
         let mut table = Table::new(vec![t!("column-pin"), t!("keys-column-state")]);
         anchors.iter().for_each(|one| table.row(vec![groups(&one.pin), phase(one).1]));

@@ -114,6 +114,7 @@ pub fn sign(app: &App, sign: &SignCa) -> Result<Exit, Failure> {
 async fn ca(app: &App, rotate: RotateCa) -> Result<Exit, Failure> {
     let RotateCa { step, key, request, certificate, custody, site, confirm } = rotate;
     let (named, options) = (key.as_ref(), CaOptions { certificate, request, custody });
+
     if step == CaStep::Renew {
         let local = site.local()?;
         return match renew(&local, &options, &app.passphrases(), &mut say)? {
@@ -123,9 +124,11 @@ async fn ca(app: &App, rotate: RotateCa) -> Result<Exit, Failure> {
             None => node(&local.keys()),
         };
     }
+
     let client = app.client()?;
     let local = site.local()?;
     let rotation = Rotation { site: own_site(&client, &local.data_dir).await?, local };
+
     let (step, next) = match step {
         // `Renew` needs no federation, and was handled above.
         CaStep::Status | CaStep::Renew => return status(app, &rotation),
@@ -166,6 +169,7 @@ async fn ca(app: &App, rotate: RotateCa) -> Result<Exit, Failure> {
             (AuthorityStep::Revoke { key }, t!("keys-rotate-revoked"))
         }
     };
+
     let exit = app.change(&client, rotation.change(step)).await?;
     say(&next);
     Ok(exit)
@@ -191,6 +195,7 @@ fn status(app: &App, rotation: &Rotation) -> Result<Exit, Failure> {
             t!("keys-column-here"),
             t!("keys-column-valid"),
         ]);
+
         for ca in &all {
             let phase = match ca.phase {
                 Phase::Issuing => t!("keys-ca-issuing"),

@@ -30,6 +30,7 @@ pub async fn run(app: &App, rotate: RotateSealing) -> Result<Exit, Failure> {
     let client = app.client()?;
     let local = rotate.site.local()?;
     let (site, keys) = (own_site(&client, &local.data_dir).await?, local.keys());
+
     if rotate.forget {
         check_needless(&client, &site).await?;
         app.confirm(
@@ -45,14 +46,17 @@ pub async fn run(app: &App, rotate: RotateSealing) -> Result<Exit, Failure> {
         }
         return Ok(Exit::Ok);
     }
+
     app.confirm(&t!("confirm-rotate-sealing", site = site.name.to_string()), rotate.confirm.yes)?;
     let (key, change) = prepare(&site, &local, rotate.custody, &app.passphrases(), &mut say)?;
     let exit = app.change(&client, change).await?;
+
     let left = settle(&client, site, &keys, key).await?;
     if left.is_empty() {
         say(&t!("keys-sealing-done"));
         return Ok(exit);
     }
+
     if !left.secrets.is_empty() {
         say(&t!("keys-sealing-old", secrets = left.secret_names()));
     }
@@ -68,6 +72,7 @@ pub async fn run(app: &App, rotate: RotateSealing) -> Result<Exit, Failure> {
             "  verbund secret reseal {name} --workload {workload} --data-dir {directory}"
         ));
     }
+
     if !left.findings.is_empty() {
         say(&t!("keys-sealing-findings", findings = left.finding_names()));
     }

@@ -27,6 +27,7 @@ pub fn per_second() -> Result<f64> {
         }
         f64::from(good) / start.elapsed().as_secs_f64()
     };
+
     let cores = available_parallelism()?.get();
     let rate: f64 = scope(|scope| -> Result<f64> {
         let threads: Vec<_> = (0..cores).map(|_| scope.spawn(check)).collect();
@@ -35,6 +36,7 @@ pub fn per_second() -> Result<f64> {
             .map(|thread| thread.join().map_err(|_| anyhow!("a thread that checks has panicked")))
             .sum()
     })?;
+
     ensure!(rate > 0.0, "a signature that was just made does not verify");
     Ok(rate)
 }

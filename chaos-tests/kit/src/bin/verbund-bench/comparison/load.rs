@@ -57,10 +57,12 @@ pub async fn drive<O: Operation>(clients: Vec<O>, span: Span, servers: &[u32]) -
     let count = clients.len();
     let tasks: Vec<_> =
         clients.into_iter().map(|client| tokio::spawn(work(client, from, until))).collect();
+
     tokio::time::sleep_until(from).await;
     let before = cpu(servers)?;
     tokio::time::sleep_until(until).await;
     let after = cpu(servers)?;
+
     let mut all = Tally::default();
     let mut idle = 0;
     for task in tasks {
@@ -70,6 +72,7 @@ pub async fn drive<O: Operation>(clients: Vec<O>, span: Span, servers: &[u32]) -
         all.errors += tally.errors;
         all.first_error = all.first_error.or(tally.first_error);
     }
+
     all.latencies.sort_unstable();
     let seconds = span.measured.as_secs_f64();
     let rate = all.latencies.len() as f64 / seconds;
@@ -91,6 +94,7 @@ async fn work<O: Operation>(mut client: O, from: Instant, until: Instant) -> Tal
         if start >= until {
             break;
         }
+
         let result = client.run(number).await;
         let end = Instant::now();
         match result {

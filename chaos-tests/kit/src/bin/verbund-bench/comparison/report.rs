@@ -38,12 +38,14 @@ pub fn print(results: &Results) -> Vec<Row> {
         ),
         (Part::Read, "linearizable read at a follower", "Linearizable reads at a follower"),
     ];
+
     for (part, name, title) in parts {
         rows.extend(load_table(results, part, name, title));
         if part == Part::Single {
             rows.extend(ceiling(results));
         }
     }
+
     rows.extend(machine_table(results));
     print_void(results);
     rows
@@ -69,6 +71,7 @@ fn load_table(results: &Results, part: Part, name: &str, title: &str) -> Vec<Row
         .keys()
         .filter(|(p, _, side)| *p == part && *side == Side::Ours)
         .map(|(_, clients, _)| *clients);
+
     for clients in all {
         let peer_part = if part == Part::Batched { Part::Single } else { part };
         let cell =
@@ -77,6 +80,7 @@ fn load_table(results: &Results, part: Part, name: &str, title: &str) -> Vec<Row
         let (ours, peer) = (ours.as_ref(), peer.as_ref());
         let case = format!("{clients} clients");
         let pair = |value: fn(&Cell) -> f64| (ours.map(value), peer.map(value));
+
         let rate = Row::new(name, &case, "operations/s", pair(|c| c.rate), goal(part, clients));
         lines.push(load_line(clients, ours, peer, &rate));
         rows.push(rate);
@@ -107,6 +111,7 @@ fn load_table(results: &Results, part: Part, name: &str, title: &str) -> Vec<Row
             ));
         }
     }
+
     if !lines.is_empty() {
         let head = [
             "clients",
@@ -151,6 +156,7 @@ fn load_line(clients: usize, ours: Option<&Cell>, peer: Option<&Cell>, row: &Row
     let of = |cell: Option<&Cell>, value: fn(&Cell) -> f64| number(cell.map(value));
     let both = |value: fn(&Cell) -> f64| format!("{} / {}", of(ours, value), of(peer, value));
     let (goal, met) = row.verdict();
+
     vec![
         clients.to_string(),
         of(ours, |c| c.rate),
@@ -174,6 +180,7 @@ fn machine_table(results: &Results) -> Vec<Row> {
         usage.get(&side)?.iter().map(|u| u.resident as f64 / MIB).reduce(f64::max)
     };
     let memory = |usage: &_| (most(usage, Side::Ours), most(usage, Side::Peer));
+
     if !results.idle.is_empty() {
         let goal = Some(Goal::Below(40.0));
         rows.push(Row::new(
@@ -204,6 +211,7 @@ fn machine_table(results: &Results) -> Vec<Row> {
             ));
         }
     }
+
     let line = |row: &Row| {
         let (goal, met) = row.verdict();
         let name = format!("{}, {}", row.name, row.case);
@@ -216,6 +224,7 @@ fn machine_table(results: &Results) -> Vec<Row> {
             render("One daemon", &["", "unit", "verbund", "etcd", "goal", ""], &lines).trim_end()
         );
     }
+
     for (side, usage) in &results.loaded {
         let text = |u: &verbund_kit::Usage| {
             format!(

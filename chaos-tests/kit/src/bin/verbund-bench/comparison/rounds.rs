@@ -63,6 +63,7 @@ impl Rounds {
             self.results.idle = self.usage()?;
             self.starts(0).await?;
         }
+
         self.seed().await.context("writing the keys that are read")?;
         for round in 0..self.options.rounds() {
             if self.options.wants(Part::Single) {
@@ -72,6 +73,7 @@ impl Rounds {
                 self.round(round, clients).await?;
             }
         }
+
         self.results.loaded = self.usage()?;
         if idle {
             self.starts(1).await?;
@@ -93,6 +95,7 @@ impl Rounds {
                     }
                     Side::Peer => part == Part::Read && self.options.wants(part),
                 };
+
                 if wanted {
                     let run = self.one(part, side, clients).await?;
                     eprintln!("round {} {side:?} {part:?} {clients}: {}", round + 1, summary(&run));
@@ -106,6 +109,7 @@ impl Rounds {
     async fn one(&mut self, part: Part, side: Side, clients: usize) -> Result<Run> {
         let (span, connections) = (self.options.span(), workload::connections(clients));
         let servers = self.pids(side)?;
+
         match (side, part) {
             (Side::Peer, Part::Read) => {
                 drive(self.peer.at_follower(connections).await?.gets(clients), span, &servers).await

@@ -44,6 +44,7 @@ impl Streams {
                     watch.next().await?;
                     anyhow::Ok(watch)
                 };
+
                 let mut watch = tokio::time::timeout(BEGIN, begin)
                     .await
                     .context("a watch did not start in time")??;
@@ -124,6 +125,7 @@ impl Dialling {
         let clients: [_; FORMS] =
             [client(&identity, alpn)?, client_as(&identity, under_the_other_signature, alpn)?];
         let address: SocketAddr = federation.sites[site].peer_address().parse()?;
+
         let (stop, mut stopped) = watch::channel(false);
         let (all, mut began) = watch::channel(false);
         let task = tokio::spawn(async move {
@@ -139,6 +141,7 @@ impl Dialling {
             }
             dialled
         });
+
         let began = tokio::time::timeout(BEGIN, began.wait_for(|began| *began)).await;
         began.context("no handshake of the site succeeded before its exclusion")??;
         Ok(Self { task, stop })

@@ -16,6 +16,7 @@ pub fn print(options: &Options, runs: &[Result<Cut, String>]) -> Vec<Row> {
     let Options { sites, streams, delayed, delay, .. } = options;
     let case =
         format!("{sites} sites, {streams} streams at each, {delayed} links later by {delay} ms");
+
     let good: Option<Vec<&Cut>> = runs.iter().map(|run| run.as_ref().ok()).collect();
     let of = |value: &dyn Fn(&Cut) -> Vec<Duration>| -> Option<Vec<f64>> {
         let all = good
@@ -26,12 +27,14 @@ pub fn print(options: &Options, runs: &[Result<Cut, String>]) -> Vec<Row> {
             .collect::<Vec<_>>();
         (!all.is_empty()).then_some(all)
     };
+
     let connected = of(&|cut| cut.connected.clone());
     let whole = of(&|cut| cut.connected.iter().max().copied().into_iter().collect());
     let heard = of(&|cut| cut.heard.clone());
     let closed = of(&|cut| cut.closed.clone());
     let late = of(&|cut| vec![cut.late]);
     let recorded = of(&|cut| vec![cut.recorded]);
+
     let measured = [
         ("from the last signature to the cut at one connected site", connected, true),
         ("from the last signature to the cut at every connected site", whole, true),
@@ -40,6 +43,7 @@ pub fn print(options: &Options, runs: &[Result<Cut, String>]) -> Vec<Row> {
         ("of the first line, until that site had heard of it", heard, false),
         ("of the first line, until that site had closed everything", closed, false),
     ];
+
     let mut rows = Vec::new();
     let mut lines = Vec::new();
     for (what, values, has_goal) in measured {
@@ -52,6 +56,7 @@ pub fn print(options: &Options, runs: &[Result<Cut, String>]) -> Vec<Row> {
         lines.push(vec![what.to_owned(), number(p50), number(p99), wanted, met.to_owned()]);
         rows.push(worst);
     }
+
     let title = format!("Exclusion: {case}; {} runs, seconds", runs.len());
     println!("{}", render(&title, &["", "p50", "p99", "goal", ""], &lines).trim_end());
     for (number, why) in

@@ -53,8 +53,10 @@ pub async fn all(options: &Options, directory: &Path) -> Result<Vec<Result<Cut, 
     let mut federation = Federation::found(settings, Some(directory)).await?;
     eprintln!("growing to {sites} sites ...");
     federation.grow(sites).await?;
+
     let key = KeyFile::read(&federation.cli.path("coordinator-2"))?;
     let key = key.unlock(&Passphrase::new(PASSPHRASE.as_bytes().to_vec())?)?;
+
     let mut runs = Vec::new();
     for number in 1..=options.runs {
         let run =

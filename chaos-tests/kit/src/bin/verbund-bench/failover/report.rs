@@ -10,6 +10,7 @@ use crate::failover::case::{Case, Took};
 pub fn print(cases: &[Case]) -> Vec<Row> {
     let mut rows = Vec::new();
     let mut lines = Vec::new();
+
     for case in cases {
         let name = format!("{}, {}", case.what, case.on);
         let numbers = Numbers::of(case);
@@ -19,6 +20,7 @@ pub fn print(cases: &[Case]) -> Vec<Row> {
         };
         let worst = row("all its workloads ready elsewhere: max", numbers.max, goal);
         let (wanted, met) = worst.verdict();
+
         lines.push(vec![
             name.clone(),
             number(numbers.verdict),
@@ -28,14 +30,17 @@ pub fn print(cases: &[Case]) -> Vec<Row> {
             wanted,
             met.to_owned(),
         ]);
+
         rows.push(row("all its workloads ready elsewhere: p50", numbers.p50, goal));
         rows.push(worst);
         rows.push(row("the verdict: p50", numbers.verdict, None));
         rows.push(row("the last activation in the log: p50", numbers.planned, None));
     }
+
     let head = ["", "verdict p50", "planned p50", "ready p50", "ready max", "goal", ""];
     let title = "From the loss of a site to all its workloads ready elsewhere, seconds";
     println!("{}", render(title, &head, &lines).trim_end());
+
     for case in cases {
         for (number, why) in
             case.runs.iter().enumerate().filter_map(|(at, run)| Some((at + 1, run.as_ref().err()?)))

@@ -31,9 +31,11 @@ async fn run_under(condition: Condition, options: &Options, directory: &Path) ->
     let what = |workloads, leads| format!("{}, {condition}", what(workloads, leads));
     let goals = if condition.is_quick() { QUICK_GOALS } else { STANDARD_GOALS };
     let mut cluster = Cluster::start(directory, condition).await?;
+
     let mut numbers = options.workloads.clone();
     numbers.sort_unstable();
     numbers.dedup();
+
     let mut all = Vec::new();
     for workloads in numbers.into_iter().filter(|number| *number > 0) {
         for leads in [false, true] {
@@ -53,6 +55,7 @@ async fn run_under(condition: Condition, options: &Options, directory: &Path) ->
             all.push((workloads, leads, runs));
         }
     }
+
     let records = cluster.records().await?;
     let case = |(workloads, leads, runs): (usize, bool, Vec<Result<Lost, String>>)| Case {
         on: "simulated clusters",

@@ -60,8 +60,10 @@ pub async fn orders(
     let (federation, idle) = found(directory).await?;
     eprintln!("writing {entries} entries and {orders} orders ...");
     Market(&federation).crowd(entries, orders).await?;
+
     let author = federation.new_provider("bench")?;
     let mut writer = Writer::open_all(&federation, &author).await?.remove(0);
+
     let (start, mut writes) = (Instant::now(), Vec::new());
     for number in (1..).take_while(|_| start.elapsed().as_secs() < seconds) {
         let step = OrderStep::Usage {
@@ -73,6 +75,7 @@ pub async fn orders(
         writer.submit(Command::Order { name: order_name(number % orders)?, step }).await?;
         writes.push(began.elapsed().as_secs_f64());
     }
+
     let began = Instant::now();
     Market(&federation).run(CUSTOMER, "get orders")?;
     let listed = began.elapsed().as_secs_f64();
@@ -173,6 +176,7 @@ async fn start_to_serving(federation: &mut Federation, author: &Author) -> Resul
     let (cli, endpoint) = (federation.cli.clone(), federation.sites[0].endpoint()?.clone());
     let start = Instant::now();
     federation.sites[0].launch(&cli)?;
+
     loop {
         let read = async {
             let identity = log_in(&endpoint, author).await?;

@@ -43,11 +43,13 @@ impl Cluster {
         fs::create_dir_all(directory)?;
         let authority = Authority::new()?;
         fs::write(directory.join("ca.pem"), authority.certificate.pem())?;
+
         let ports = (0..2 * MEMBERS).map(|_| Ports::free()).collect::<Result<Vec<_>>>()?;
         let (client_ports, peer_ports) = ports.split_at(MEMBERS);
         let members =
             peer_ports.iter().enumerate().map(|(i, port)| format!("m{i}=https://127.0.0.1:{port}"));
         let members = members.collect::<Vec<_>>().join(",");
+
         let mut processes = Vec::new();
         for member in 0..MEMBERS {
             authority.write_leaf(directory, member)?;
@@ -57,6 +59,7 @@ impl Cluster {
             let process = Process::spawn(&format!("etcd {member}"), &mut command, &log);
             processes.push(process.context("`make bench` builds etcd and names it in PATH")?);
         }
+
         let tls = Arc::new(authority.client()?);
         let mut cluster =
             Self { processes, client_ports: client_ports.to_vec(), tls, version: String::new() };
@@ -111,6 +114,7 @@ fn command(directory: &Path, member: usize, client: u16, peer: u16, members: &st
     let path = |name: String| directory.join(name).display().to_string();
     let (certificate, key, ca) =
         (path(format!("m{member}.pem")), path(format!("m{member}.key")), path("ca.pem".into()));
+
     let mut command = Command::new("etcd");
     command.args(["--name", &format!("m{member}"), "--data-dir", &path(format!("m{member}"))]);
     command.args(["--listen-client-urls", &format!("https://127.0.0.1:{client}")]);
@@ -118,6 +122,7 @@ fn command(directory: &Path, member: usize, client: u16, peer: u16, members: &st
     command.args(["--listen-peer-urls", &format!("https://127.0.0.1:{peer}")]);
     command.args(["--initial-advertise-peer-urls", &format!("https://127.0.0.1:{peer}")]);
     command.args(["--initial-cluster", members, "--initial-cluster-token", "verbund-bench"]);
+
     for prefix in ["--", "--peer-"] {
         command.args([
             format!("{prefix}cert-file"),
@@ -131,6 +136,7 @@ fn command(directory: &Path, member: usize, client: u16, peer: u16, members: &st
             format!("{prefix}client-cert-auth"),
         ]);
     }
+
     command.args(["--logger", "zap", "--log-level", "warn"]);
     command
 }

@@ -107,9 +107,11 @@ impl Cluster {
         let endpoint = self.federation.sites[site].endpoint()?.clone();
         let identity = log_in(&endpoint, &self.author).await?;
         self.federation.sites[site].terminate()?;
+
         let cli = self.federation.cli.clone();
         let start = Instant::now();
         self.federation.sites[site].launch(&cli)?;
+
         loop {
             let read = async {
                 let mut connection: Connection = endpoint.connect(Some(&identity)).await?;
@@ -129,6 +131,7 @@ impl Cluster {
                 }
             }
         }
+
         let took = start.elapsed();
         self.federation.settle().await?;
         Ok(took)

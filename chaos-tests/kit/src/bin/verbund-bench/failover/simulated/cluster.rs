@@ -126,8 +126,10 @@ impl Cluster {
         let all = (1..=workloads).map(workload).collect::<Result<Vec<_>>>()?;
         let only_there = all.iter().map(|workload| workload.clone().only_at(&[&site.name]));
         let only_there = only_there.collect::<Result<Vec<_>>>()?;
+
         self.operator.apply(&self.federation, watcher, &only_there).await?;
         self.operator.apply(&self.federation, watcher, &all).await?;
+
         let cluster = &site.clusters[0].name;
         let settled = |all: &All| {
             let rests = |placed: &&verbund_kit::placements::Placed| {
@@ -142,6 +144,7 @@ impl Cluster {
             );
             Ok(())
         };
+
         let bound = BOUND + BOUND_PER_WORKLOAD * u32::try_from(workloads)?;
         let settled = placements
             .until("workloads running at the site that is to be lost", bound, settled)
