@@ -58,7 +58,7 @@ fn variables(body: &str) -> BTreeSet<String> {
 }
 
 /// Sources of the crates that use `t!`.
-const SOURCES: [&str; 13] = [
+const SOURCES: [&str; 14] = [
     "daemon/api/src",
     "daemon/audit/src",
     "daemon/client/src",
@@ -68,6 +68,7 @@ const SOURCES: [&str; 13] = [
     "daemon/operations/src",
     "daemon/portal/src",
     "daemon/serve/src",
+    "daemon/site/src",
     "daemon/texts/src",
     "daemon/verbund/src",
     "daemon/view/src",

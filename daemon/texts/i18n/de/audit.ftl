@@ -71,3 +71,12 @@ why-no-key = der Knoten hat keinen Schlüssel
 why-signature = die Signatur ist ungültig
 why-other-state = der Zustand gehört zu einem anderen Verbund
 why-head-state = der Zustand passt nicht zum signierten Kopf
+
+page-from = Von
+page-until = Bis
+page-member = Organisation oder Standort
+page-machines = Auch Einträge von Daemons und Agenten
+page-period-hint = Geben Sie Zeiten an wie 2026-12-15 oder 2026-12-15 14:30. Ein leeres Feld schränkt die Suche nicht ein.
+page-vouched = Geprüft bis Index { $ends }, signiert von { $sites }
+page-save-sheet = Als Tabelle speichern
+page-act = Art der Handlung, etwa exclude

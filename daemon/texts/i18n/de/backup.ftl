@@ -29,3 +29,8 @@ help-backup-restore_found = Verwenden, wenn nur noch Sicherungen da sind. Stellt
 help-backup-restore_federation = Mit --found: Kennung, die der Verbund in der Sicherung haben muss.
 help-backup-restore_address = Adresse, unter der andere Knoten diesen erreichen (Vorgabe: aus der Konfiguration); mehrfach möglich.
 help-backup-restore_config = Konfiguration des Daemons. Sie enthält die Adressen und die Quelle der Passphrase für die Schlüssel des Standorts.
+
+keys-backup-good = gut: derselbe Schlüssel, und er funktioniert
+keys-backup-useless = diese Sicherung ist unbrauchbar: der private Schlüssel passt nicht zu seinem öffentlichen Schlüssel. Das Token neu sichern
+keys-backup-nothing = nichts zu prüfen: weder die Wurzel noch der Versiegelungsschlüssel dieses Standorts liegt in einem Token
+keys-backup-nothing-remedy = Wird die Datei root.key anderswo aufbewahrt, sie für diese Prüfung zurückkopieren. Schlüssel in versiegelten Dateien sichert man, indem man die Dateien kopiert.

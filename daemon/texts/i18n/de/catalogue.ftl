@@ -147,3 +147,10 @@ page-sum-provider = Erlöse netto als Anbieter
 page-statements-csv = Als CSV herunterladen (FOCUS 1.2)
 page-statement-title = Abrechnung von { $order } für { $month }
 page-statement-text = Dies ist keine Rechnung. Die stellt der Anbieter, mit Umsatzsteuer. CPU, Arbeitsspeicher und Speicher zählen wie reserviert, nicht wie verbraucht.
+
+page-offer = Angebot
+page-description = Beschreibung
+page-category = Kategorie
+page-words = Suchtext
+page-no-offers = Der Katalog ist leer.
+page-new-offer = Angebot anlegen

@@ -131,3 +131,107 @@ directive-ask-target = { $site } trotzdem fragen?
 page-ask-target = { $site } trotzdem fragen
 directive-own-site = Ihr Kontext { $context } verwendet den ausgeschlossenen Standort { $site }. Geben Sie ihm Adresse und Pin eines anderen Standorts: verbund context add { $context } --replace --address HOST:PORT --pin PIN
 sealed-only-target = Ihre Unterschrift lässt sich nicht versiegeln: Nur { $site } antwortet, der auszuschließende Standort, und er könnte falsche Versiegelungsschlüssel nennen
+
+directive-next-withdraw = Ihre Unterschrift zurückziehen: { $command }
+directive-enough = { $have } von { $need } Unterschriften: genug. Die Anordnung an jedem Standort einreichen mit: { $command }
+
+page-gone-remedy = Gehen Sie zurück und laden Sie die Seite neu.
+page-exclusion = Ausschluss
+page-exclusion-text = Ein Ausschluss wirkt sofort an jedem Standort, auch ohne Quorum. Mehrere Koordinatoren müssen ihn unterschreiben. Er ist endgültig: Um zurückzukehren, muss ein Mitglied neu aufgenommen werden.
+page-exclude-begin = Neuer Ausschluss
+page-exclude-whom = Mitglied, das ausgeschlossen wird
+page-exclude-reason-hint = Jeder Standort und das Prüfprotokoll zeigen diesen Grund.
+page-the-site = Nur den Standort { $site }; seine Organisation bleibt Mitglied
+page-the-organisation = Die Organisation { $organisation }, mit ihren Benutzern und allen Standorten
+page-show-impact = Folgen zeigen
+page-whom-missing = Wählen Sie das Mitglied, das ausgeschlossen wird.
+page-reason-missing = Geben Sie einen Grund für den Ausschluss an.
+page-exclude-second = Ausschluss aus einer Datei
+page-exclude-second-text = Ausschlüsse, die auf Ihre Unterschrift warten, stehen in der Übersicht. Als Datei bekommen Sie einen nur, wenn es kein Quorum gibt oder wenn er nicht ins Log sollte. Öffnen Sie die Datei hier, um die Folgen zu sehen, bevor Sie unterschreiben.
+page-directive-file = Datei mit der Anordnung
+page-directives = Bisherige Anordnungen
+page-what-is-signed = Inhalt der Anordnung
+page-impact = Folgen
+page-no-workload-there = Es sind keine Fachverfahren betroffen.
+page-accept-quorum-loss = Das Mitglied ausschließen, obwohl damit das Quorum verloren geht und nichts geändert werden kann, bis es zurück ist.
+page-go-on = Fortfahren
+page-signatures = { $have } von { $need } Unterschriften
+page-sign = Unterschreiben
+page-save-file = Datei speichern
+page-report = Bericht speichern
+page-report-text = Eine Seite zum Drucken für die Akten: Grund, Unterschriften, Folgen, Quittungen, was seither getan wurde und was offen ist.
+page-save-file-text = Die Datei ist nicht geheim. Ohne genügend Unterschriften bewirkt sie nichts.
+page-exclude-now = Jetzt ausschließen
+page-exclude-now-text = Genügend Koordinatoren haben unterschrieben. Damit reichen Sie die Anordnung bei allen Standorten ein.
+page-in-force-since = In Kraft seit { $at }
+page-receipts = Quittungen
+page-to-do = Noch zu tun
+page-signed-what = Inhalt der Anordnung
+page-impact-stopping = { $count ->
+    [one] Ein Fachverfahren stünde still, oder ihm fehlte eine Kopie.
+   *[other] { $count } Fachverfahren stünden still, oder ihnen fehlte eine Kopie.
+}
+page-impact-stop = Fachverfahren, die warten oder keinen Platz finden: { $count }
+page-impact-move = Fachverfahren, die umziehen: { $count }
+page-impact-standby = Fachverfahren, die nur ihren Standby verlieren: { $count }
+page-impact-orphaned = Fachverfahren, die ihren Eigentümer verlieren: { $count }
+page-impact-confirm = { $count ->
+    [one] Eines davon startet erst wieder, wenn ein Koordinator bestätigt hat, dass seine alte Kopie gestoppt ist.
+   *[other] { $count } davon starten erst wieder, wenn ein Koordinator bestätigt hat, dass ihre alten Kopien gestoppt sind.
+}
+page-waits-for-you = Das wartet auf Ihre Unterschrift
+page-yours-is-last = Ihre Unterschrift ist die letzte, die fehlt. Mit ihr wirkt der Ausschluss sofort an jedem Standort, und er ist endgültig.
+page-yours-is-not-last = { $missing ->
+    [one] Mit Ihrer Unterschrift ist der Ausschluss noch nicht in Kraft: Danach fehlt noch eine.
+   *[other] Mit Ihrer Unterschrift ist der Ausschluss noch nicht in Kraft: Danach fehlen noch { $missing }.
+}
+page-you-signed = Sie haben unterschrieben. Der Ausschluss ist noch nicht in Kraft
+page-still-missing = { $missing ->
+    [one] Es fehlt noch eine Unterschrift. Rufen Sie jetzt einen anderen Koordinator an. Er findet den Ausschluss in der Übersicht unter „Wartet auf Sie“.
+   *[other] Es fehlen noch { $missing } Unterschriften. Rufen Sie jetzt die anderen Koordinatoren an. Sie finden den Ausschluss in der Übersicht unter „Wartet auf Sie“.
+}
+page-waits-for-coordinators = { $missing ->
+    [one] Noch nicht in Kraft: Es fehlt die Unterschrift eines Koordinators
+   *[other] Noch nicht in Kraft: Es fehlen die Unterschriften von { $missing } Koordinatoren
+}
+page-exclusion-holds = Der Ausschluss ist in Kraft
+page-who-enforced = Quittungen zeigen, und was noch zu tun ist
+page-overtaken = Das kann niemand mehr unterschreiben, weil eine andere Anordnung in Kraft ist
+page-other-coordinators = Das kann niemand mehr unterschreiben, weil die Koordinatoren gewechselt haben
+page-void = Dieser Ausschluss bewirkt nichts. Ist er noch nötig, bereiten Sie einen neuen vor.
+page-prepare-again = Neuen Ausschluss vorbereiten
+page-prepare-again-text = Ein neuer Ausschluss zeigt die aktuellen Folgen. Die Koordinatoren müssen ihn noch einmal unterschreiben.
+page-why-excluded = Grund
+page-who-signed = Unterschriften
+page-that-is-you = Sie: { $who }
+page-has-signed = unterschrieben
+page-has-not-signed = noch nicht
+page-not-needed = nicht nötig
+page-exact = Wortlaut, mit Knoten und Schlüsseln
+page-nothing-to-sign = Hier ist nichts mehr zu unterschreiben.
+page-sure-to-exclude = Ja: { $what }. Grund und Folgen habe ich gelesen.
+page-sure-though-unknown = Ja: { $what }, obwohl diese Seite die Folgen nicht zeigen kann.
+page-sign-and-exclude = Unterschreiben und jetzt ausschließen
+page-in-doubt = Unterschreiben Sie im Zweifel nicht. Rufen Sie zuerst den Koordinator an, der den Ausschluss vorbereitet hat. Solange eine Unterschrift fehlt, geschieht nichts.
+page-last-by-now = Inzwischen haben andere Koordinatoren unterschrieben. Ihre Unterschrift wäre jetzt die letzte, und der Ausschluss würde sofort wirken. Sie haben noch nicht unterschrieben.
+page-withdraw-signature = Meine Unterschrift zurückziehen
+page-withdraw-signature-text = Sie können Ihre Unterschrift zurückziehen, bis der Ausschluss in Kraft ist. Ein Mitglied, das sie schon kopiert hat, kann die Kopie noch verwenden, bis die Koordinatoren wechseln.
+page-quorum-means = Wenn Sie fortfahren, ist das Mitglied sofort ausgeschlossen. Im Log steht der Ausschluss erst, wenn das Quorum zurück ist.
+page-still-down = Diese Fachverfahren laufen noch nirgends:
+page-file-only = Keine Spur im Log hinterlassen. Ich sende die Datei selbst an die anderen Koordinatoren.
+page-exclude-other = Mitglied oder Grund ändern
+page-owner-stays = Die Organisation { $organisation } bleibt Mitglied, und ihre Benutzer behalten Schlüssel und Rollen
+page-left-to-do = Noch nicht erledigt:
+page-report-file = Ausschluss-{ $who }
+page-prepared-by = Vorbereitet von
+page-reached-at = Kontakt
+page-reached-nowhere = nicht eingetragen. Koordinatoren tragen ihren unter „Koordinatoren“, „Mein Name als Koordinator“ ein.
+page-exclude-owner = Die ganze Organisation ausschließen, wenn auch ihr nicht zu trauen ist
+page-excluded-why = Grund: { $reason }. Anordnung { $number } vom { $at } zeigen
+page-has-signed-now = Sie haben unterschrieben. Der Ausschluss ist noch nicht in Kraft
+page-signed-file = { $missing ->
+    [one] Es fehlt noch eine Unterschrift. Speichern Sie die Datei und senden Sie sie an den nächsten Koordinator.
+   *[other] Es fehlen noch { $missing } Unterschriften. Speichern Sie die Datei und senden Sie sie an den nächsten Koordinator.
+}
+page-is-excluded = { $who } ist ausgeschlossen
+page-withdrawn = Ihre Unterschrift ist zurückgezogen. Niemand ist ausgeschlossen

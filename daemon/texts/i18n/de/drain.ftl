@@ -49,3 +49,24 @@ help-cluster-drain_reason = Warum es nicht warten kann.
 help-cluster-uncordon_bring-back = Auch die Fachverfahren zurückbringen, die dort liefen, bevor sie verlegt wurden.
 help-cluster-uncordon_emergency = Nicht auf Wartungsfenster warten: Umzüge werden Notfall-Changes, die danach jemand prüft.
 help-cluster-uncordon_reason = Warum es nicht warten kann.
+
+page-maintenance-text = Während der Wartung bekommt dieser Cluster keine neuen Fachverfahren. Was dort läuft, läuft weiter, solange Sie ihn nicht leeren.
+page-maintenance-is-on = Dieser Cluster ist in Wartung und bekommt keine neuen Fachverfahren. Was dort läuft, läuft weiter.
+page-only-operator = Nur ein Plattformbetreiber von { $site } kann die Wartung beginnen oder beenden.
+page-drain = Für die Wartung leeren
+page-drain-title = { $cluster } leeren
+page-drain-sum = Kopien, die umziehen: { $moving }. Davon mit Unterbrechung: { $stops }. Kopien, die bleiben: { $staying }.
+page-drain-moving = Kopien, die umziehen
+page-drain-staying = Kopien, die bleiben
+page-drain-volumes = Volumes ziehen nicht mit um
+page-drain-start-empty = Auch diese Fachverfahren verlegen und mit leeren Volumes starten. Sonst bleiben sie.
+page-drain-emergency-hint = Mit einem Grund ziehen Fachverfahren auch außerhalb ihrer Wartungsfenster um. Das prüft hinterher jemand.
+page-drain-runs = Kopien von { $cluster } werden verlegt. Lassen Sie „verbund ui“ bis zum Ende laufen.
+page-drain-progress = Verlegt: { $done } von { $all }
+page-drain-stop = Keine weiteren Umzüge beginnen
+page-drained = { $cluster } wurde geleert.
+page-drain-left = { $count ->
+    [one] Eine Kopie ist nicht umgezogen.
+   *[other] { $count } Kopien sind nicht umgezogen.
+}
+page-bring-back = Ihre Fachverfahren, die hier liefen, zurückverlegen.

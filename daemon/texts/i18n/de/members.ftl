@@ -1,5 +1,52 @@
-### Mitglieder: wie ein Standort beitritt, zurückkehrt und ersetzt wird.
+### Standorte und ihre Knoten: wie sie zurückkehren, austreten und ersetzt werden.
 
+confirm-remove-node = Den Knoten { $node } endgültig entfernen? Er kann nie unter dieser Kennung zurückkehren.
+confirm-replace-voter = Den Knoten { $node } endgültig entfernen, damit ein anderer an seiner Stelle stimmt?
+about-update-site = den Standort { $site } ändern
+about-add-node = dem Standort { $site } einen Knoten hinzufügen
+about-update-node = den Knoten { $node } ändern
+about-remove-node = den Knoten { $node } entfernen
+about-replace-voter = den Knoten { $node } ersetzen
+approve-blind = --yes ohne --code oder --hash würde jeder beliebigen Anfrage zustimmen
+approve-blind-remedy = --code mit den Ziffern angeben, die der Betreiber des Standorts vorliest, oder --hash.
+refuse-question = Die Anfrage des Standorts { $site } ablehnen? Das ist endgültig.
+refuse-next = „verbund join“ zeigt die Ablehnung am Standort an. Damit er erneut anfragen kann: verbund invite { $site } --org { $organisation }
+approve-several = mehrere Anfragen des Standorts { $site } warten auf Zustimmung
+approve-several-remedy =
+    Mit --hash eine auswählen:
+    { "  " }{ $requests }
+approve-short = ein Fingerabdruck braucht mindestens { $least } Ziffern
+approve-mismatch = kein Schlüssel der Anfrage hat den Fingerabdruck { $fingerprint }
+approve-mismatch-remedy = Nicht zustimmen. Den Betreiber des Standorts am Telefon fragen, was „verbund join“ angezeigt hat.
+approve-no-address = keine (nimmt keine Verbindungen an)
+approve-hash =
+    Hash der Anfrage: { $hash }
+    Alle diese Werte am Telefon mit denen vergleichen, die der Betreiber des Standorts sieht.
+approve-question = Den Standort { $site } aufnehmen?
+fingerprint-anchor = Vertrauensanker (Pin)
+fingerprint-issuing = ausstellende CA
+fingerprint-node = Knotenschlüssel
+fingerprint-sealing = Versiegelungsschlüssel
+node-other-federation = { $path } gehört zu einem anderen Verbund als der Kontext. Mit --context den richtigen Kontext wählen
+node-other-keys = { $path } gibt es schon mit anderem Inhalt. Ein leeres Verzeichnis wählen
+node-next = Weiter: „dataDir: { $directory }“ in die Konfiguration des Daemons schreiben und den Daemon starten: verbund serve --config { $file }
+node-next-file = DATEI
+status-leaving = der Standort { $site } verlässt den Verbund; seine Fachverfahren ziehen um
+status-suspended = der Standort { $site } ist ausgesetzt. Grund und Ende zeigt: verbund get suspensions
+status-silent = Knoten { $node } von { $site } antwortet nicht (zuletzt gesehen vor { $since }). Er holt von selbst auf, wenn er wieder läuft. Ist er endgültig verloren: verbund node replace { $node }
+status-silent-away = Knoten { $node } von { $site } antwortet nicht (zuletzt gesehen vor { $since }). Er holt von selbst auf, wenn er wieder läuft
+status-lost = der Standort { $site } ist ausgefallen (seit { $since }). Seinen Daemon starten, oder Strom und Netz dort wiederherstellen
+status-returning-in = der Standort { $site } antwortet wieder. Er war seit { $since } ausgefallen und gilt in etwa { $seconds } s als zurückgekehrt
+status-returning = der Standort { $site } antwortet wieder. Er war seit { $since } ausgefallen und gilt als zurückgekehrt, sobald seine Heartbeats lange genug lückenlos ankommen (verbund describe timings). Wiederholte Ausfälle verlängern diese Zeit
+status-not-started = Knoten { $node } von { $site } ist aufgenommen, lief aber noch nie. Auf seiner Maschine starten: verbund serve
+status-unheard = Knoten { $node } von { $site } hat nicht geantwortet, seit der Knoten läuft, der dies meldet. Ist er gestoppt, ihn auf seiner Maschine starten (verbund serve). Ist er endgültig verloren: verbund node replace { $node }
+status-unheard-away = Knoten { $node } von { $site } hat nicht geantwortet, seit der Knoten läuft, der dies meldet. Ist er gestoppt, ihn auf seiner Maschine starten (verbund serve)
+site-waiting = Warten auf Aufnahme:
+site-waiting-next = „verbund describe site STANDORT“ zeigt die Fingerabdrücke einer Anfrage. „verbund approve site STANDORT“ stimmt ihr zu.
+site-not-yet = Der Standort { $site } ist noch kein Mitglied. Er wartet auf seine Aufnahme:
+approvals-value = { $have } von { $need }
+status-no-node = der Standort { $site } hat keinen Knoten. Auf seiner Maschine einen neuen hinzufügen: verbund node add { $site } --data-dir NEUES-VERZEICHNIS --ca-dir SCHLÜSSELKOPIE --config DATEI. Kehrt der Standort nicht zurück, oder ist er unter anderem Namen zurück: verbund exclude site { $site } --reason TEXT
+about-hand-over = { $workload } an { $organisation } übergeben
 node-origin-lacks = { $directory } enthält nicht, was ein früherer Knoten des Standorts hinterlässt: { $missing }
 node-origin-remedy = Mit --ca-dir das alte Datenverzeichnis angeben, oder ein Verzeichnis mit einer Sicherung von dessen keys/. Sind die Schlüssel verloren, tritt der Standort unter neuem Namen mit einer neuen Einladung bei (verbund invite NEUER-NAME --org ORGANISATION), und der alte Standort tritt aus (verbund leave site { $site }).
 node-directory-taken = { $directory } gehört schon einem Knoten
@@ -15,48 +62,12 @@ node-answers-remedy = Um ihn trotzdem zu entfernen, --accept running-node angebe
 node-silent-briefly = Knoten { $node } des Standorts { $site } antwortet erst seit Kurzem nicht mehr (zuletzt gesehen: { $heard })
 node-silent-briefly-remedy = Denselben Befehl in { $seconds } s wiederholen, falls der Knoten bis dahin nicht zurück ist.
 confirm-replace-voter-of = Den Knoten { $node } des Standorts { $site } (zuletzt gesehen: { $heard }) endgültig entfernen, damit ein anderer an seiner Stelle stimmt?
-site-passphrase-shared = keine Konfiguration setzt passphraseSource, darum verwenden die Schlüssel des Standorts die Passphrase aus { $source } (VERBUND_PASSPHRASE_SOURCE). Diese Passphrase öffnet auch die Schlüssel von Benutzern. Soll der Standort eine eigene haben, passphraseSource in der Konfiguration setzen und seine Schlüssel neu erzeugen, bevor sie zu einem Verbund gehören.
-words-enrolment-waits = { $dir } enthält eine Aufnahmeanfrage, die auf Zustimmung wartet. Denselben Befehl „verbund join …“ noch einmal ausführen, um die Antwort abzuholen
-words-store-lost = in { $dir } fehlt das Log des Knotens { $node }. Ohne sein Log weiß der Knoten nicht, was er bestätigt hat, und darf nicht abstimmen. Ihn entfernen (verbund delete node { $node }) und einen neuen hinzufügen (verbund node add { $site } --data-dir NEUES-VERZEICHNIS --ca-dir { $dir } --config DATEI)
-words-passphrase-short = die Passphrase eines neuen Schlüssels braucht mindestens { $least } Zeichen. Eine kürzere könnte jeder, der die Datei kopiert, durch Probieren finden
-join-invited-other = die Einladung gilt für { $invited }, aber in der Konfiguration steht { $configured }
-join-invited-other-remedy = Es wurde nichts gesendet. Um eine neue Einladung bitten: verbund invite { $configured } --org { $organisation }
-join-other-keys = die Einladung gilt für { $wanted }, aber das Verzeichnis enthält die Schlüssel von { $found }
-join-stays = die Anfrage wurde schon mit { $sent } gesendet, nicht mit { $wanted }. Nach der Aufnahme lassen sich Land und Adressen ändern (verbund update site, verbund update node). Oder die Anfrage ablehnen lassen (verbund reject site { $site } --reason TEXT) und mit einer neuen Einladung erneut anfragen.
-join-used-remedy = Wurde diese Anfrage von hier gesendet, „verbund join“ mit demselben Datenverzeichnis wie damals ausführen. Wenn nicht, hat jemand anderes die Einladung verwendet. Die Anfrage ablehnen lassen (verbund reject site) und um eine neue Einladung bitten.
-first-context-exists = den Kontext { $name } gibt es schon
-client-stranger-remedy = Den Pin mit dem vergleichen, den „verbund describe site STANDORT“ in einem funktionierenden Kontext zeigt, oder mit der Ausgabe von „verbund found“ oder „verbund keys init“. Entweder der Pin oder die Adresse ist falsch, darum hilft Warten nicht. Den Pin berichtigen: verbund context add NAME --replace --pin PIN
-client-site-exists-remedy = Hat der Standort nur seinen Knoten verloren, ohne Einladung einen neuen Knoten hinzufügen: verbund node add. Sind auch die Schlüssel des Standorts verloren, braucht er einen neuen Namen.
-client-no-organisation-remedy = Die Organisationen auflisten: verbund get organisations
-words-other-anchor = der Server hat nicht den Vertrauensanker mit dem Pin { $pin }; es wurde nichts gesendet
-standing-active = aktiv
-standing-suspended = ausgesetzt
-standing-leaving = verlässt den Verbund
-standing-left = ausgetreten
-standing-excluded = ausgeschlossen
-standing-removed = ausgeschieden
-standing-cordoned = gesperrt
 column-node-key = Knotenschlüssel
 site-admitted-next = Weiter: Der Betreiber startet dort den Daemon mit dem Befehl, den „verbund join“ anzeigt. „verbund status“ zeigt, wann { $site } teilnimmt.
-directive-enough = { $have } von { $need } Unterschriften: genug. Die Anordnung an jedem Standort einreichen mit: { $command }
-status-proposal = Vorschlag
-status-proposal-value = { $what }; { $have } von { $need } Zustimmungen, wartet auf einen der Koordinatoren { $missing }
-status-proposal-yours = { $what }; { $have } von { $need } Zustimmungen, wartet auf Sie
-status-proposal-taker = { $what }; { $have } von { $need } Zustimmungen, auch die Organisation { $organisation } muss zustimmen
-status-proposals-more = { $count } weitere: verbund get proposals
-status-exception = Ausnahme
-status-exception-value = { $rule } für { $workload }; { $have } von 2 Zustimmungen
-status-exceptions-more = { $count } weitere: verbund get exceptions
 status-starting-in = der Standort { $site } wurde gerade zum ersten Mal gestartet. Er nimmt in etwa { $seconds } s voll teil
 status-starting = der Standort { $site } wurde gerade zum ersten Mal gestartet. Er nimmt voll teil, sobald seine Heartbeats lange genug lückenlos ankommen (verbund describe timings)
-clocks-ahead = Die Uhr dieses Standorts geht gegenüber der Uhr von { $site } um { $difference } vor. Welche der beiden falsch geht, ist unbekannt. Standorte, deren Uhren um Minuten voneinander abweichen, können keine neuen Verbindungen aufbauen. Auf beiden Maschinen „verbund check“ ausführen und die falsche Uhr von einem Zeitdienst (NTP) stellen lassen. Dann kommen die Verbindungen von selbst zurück; es muss kein Knoten entfernt werden.
-clocks-behind = Die Uhr dieses Standorts geht gegenüber der Uhr von { $site } um { $difference } nach. Welche der beiden falsch geht, ist unbekannt. Standorte, deren Uhren um Minuten voneinander abweichen, können keine neuen Verbindungen aufbauen. Auf beiden Maschinen „verbund check“ ausführen und die falsche Uhr von einem Zeitdienst (NTP) stellen lassen. Dann kommen die Verbindungen von selbst zurück; es muss kein Knoten entfernt werden.
 status-silent-clock = Knoten { $node } von { $site } antwortet nicht, weil seine Uhr von der des Knotens abweicht, der dies meldet. Was zu tun ist, zeigt die Warnung clocks-differ
 status-silent-ca = Knoten { $node } von { $site } antwortet nicht, weil eine CA von { $site } abgelaufen ist. Was zu tun ist, zeigt die Warnung site-ca-ended
-usage-empty = { $argument } hat keinen Wert
-usage-no-command = { $got } braucht einen Unterbefehl
-usage-many = { $argument } nimmt keinen weiteren Wert an: { $got }
-usage-encoding = ein Argument ist kein Text in UTF-8
 leave-site = der Standort { $site }
 leave-org = die Organisation { $organisation }
 about-leave = der Austritt ({ $who })
@@ -72,15 +83,52 @@ leave-later = Neue Fachverfahren kommen nicht mehr dorthin, und die übrigen zie
 leave-exported = { $file } enthält, was der Verbund darüber gespeichert hatte ({ $count } Ressourcen). Das signierte Prüfprotokoll exportiert: verbund audit export
 leave-next = Die Schlüssel gelten nicht mehr. Die Daemons anhalten, und die Schlüssel vernichten, sobald kein Eintrag des Prüfprotokolls sie mehr braucht. Geheimnisse, die dort zu öffnen waren, müssen ihre Eigentümer erneuern (verbund get secrets --to-rotate).
 leave-silent = Der letzte Schritt ist gesendet, aber der Verbund antwortet seither nicht. Höchstwahrscheinlich ist dieser Standort schon ausgetreten. Zum Prüfen an einem anderen Standort „{ $command }“ ausführen.
-status-exclusion-waits = ein Ausschluss wartet auf Ihre Unterschrift: { $what }
-status-signature-value = { $what }; { $have } von { $need } Unterschriften, wartet auf einen der Koordinatoren { $missing }
-status-signature-yours = { $what }; { $have } von { $need } Unterschriften, wartet auf Sie
-clocks-theirs-ahead = Die Uhr von { $site } geht { $difference } vor; die Uhren der übrigen Standorte stimmen überein. Bis ein Zeitdienst (NTP) diese Uhr stellt, lässt sich keine neue Verbindung zu { $site } aufbauen. Dann kommen die Verbindungen von selbst zurück; es muss kein Knoten entfernt werden.
-clocks-theirs-behind = Die Uhr von { $site } geht { $difference } nach; die Uhren der übrigen Standorte stimmen überein. Bis ein Zeitdienst (NTP) diese Uhr stellt, lässt sich keine neue Verbindung zu { $site } aufbauen. Dann kommen die Verbindungen von selbst zurück; es muss kein Knoten entfernt werden.
-clocks-own-ahead = Die Uhr dieses Standorts geht gegenüber den Uhren von { $site } und den meisten anderen Standorten { $difference } vor. Bis ein Zeitdienst (NTP) diese Uhr stellt, lassen sich keine neuen Verbindungen aufbauen. Dann kommen die Verbindungen von selbst zurück; es muss kein Knoten entfernt werden.
-clocks-own-behind = Die Uhr dieses Standorts geht gegenüber den Uhren von { $site } und den meisten anderen Standorten { $difference } nach. Bis ein Zeitdienst (NTP) diese Uhr stellt, lassen sich keine neuen Verbindungen aufbauen. Dann kommen die Verbindungen von selbst zurück; es muss kein Knoten entfernt werden.
+approve-ask = Die sechzehn Ziffern eingeben, die der Betreiber von { $site } am Telefon vorliest:
+approve-ask-remedy = Die Ziffern mit --code "1234 5678 9012 3456" angeben.
 
-action-appoint-administrator = ernennt { $user } zum Administrator von { $organisation }, mit dem Schlüssel { $key }
-about-appoint-administrator = { $user } zum Administrator von { $organisation } ernennen
-appoint-administrator-means = { $user } entscheidet danach über Benutzer, Rollen und Schlüssel von { $organisation }. Das ist für eine Organisation, deren Administratoren alle ihren Schlüssel verloren haben. Niemand dort verliert einen Schlüssel oder eine Rolle. { $need } Koordinatoren müssen zustimmen, und der Status jedes Standorts zeigt die Ernennung sieben Tage lang. Den Schlüssel am Telefon mit der Person vergleichen, der er gehört: { $key }
-confirm-appoint-administrator = Das vorschlagen?
+page-sites = Standorte
+page-where = Standorte
+page-site = Standort { $site }
+page-site-answers = antwortet
+page-site-silent = ein Knoten antwortet nicht
+page-site-lost = ausgefallen seit { $since }
+page-site-no-node = kein Knoten
+page-site-not-started = noch nie gestartet
+page-site-says = Probleme, die der Standort meldet
+page-site-says-nothing = Diese Seite hat keinen Status vom Standort selbst. Sie zeigt, was andere Standorte über ihn wissen.
+page-clock = Uhr
+page-clock-good = stimmt mit diesem Rechner überein
+page-nodes = Knoten
+page-exclude-this = Diesen Standort ausschließen
+page-findings = Befunde
+page-site-former = Dieser Standort ist kein Mitglied mehr ({ $standing }). Diese Seite zeigt den letzten bekannten Stand
+page-says-itself = Gemeldet von { $site } selbst, vor { $age }.
+page-ago = vor { $age }
+page-lines = Verbindungen zu anderen Knoten
+page-no-lines = Es gibt keine anderen Knoten.
+page-delay = Verzögerung
+page-no-findings = Es gibt keine Befunde über diesen Standort.
+page-windows = Wartungsfenster
+page-site-clusters-down = { $count ->
+    [one] antwortet, aber ein Cluster ist nicht bereit
+   *[other] antwortet, aber { $count } Cluster sind nicht bereit
+}
+page-site-maintenance = { $count ->
+    [one] ein Cluster ist in Wartung
+   *[other] { $count } Cluster sind in Wartung
+}
+page-hand-over = Übergabe
+page-hand-over-count = { $count ->
+    [one] Ein Fachverfahren geht an { $organisation }.
+   *[other] { $count } Fachverfahren gehen an { $organisation }.
+}
+page-orphans-title = Fachverfahren ohne Eigentümer
+page-orphans = Fachverfahren früherer Mitglieder: { $count }. Niemand kann sie ändern oder verlegen. Schon zur Übergabe vorgeschlagen: { $proposed }.
+page-new-owner = Neuer Eigentümer
+page-hand-over-means = Der neue Eigentümer betreibt diese Fachverfahren danach und entscheidet, welche Programme ihre Daten und Geheimnisse bekommen.
+page-propose-hand-over = Übergabe vorschlagen
+page-hand-over-proposed = Vorgeschlagene Übergaben: { $count }. Genügend Koordinatoren und ein Softwarebetreiber von { $organisation } müssen unter „Zu erledigen“ zustimmen.
+page-hand-over-approved = { $count ->
+    [one] Sie haben einer Übergabe zugestimmt.
+   *[other] Sie haben { $count } Übergaben zugestimmt.
+}

@@ -120,3 +120,13 @@ among-large = { $workload }: die Secrets in seinen Manifesten haben { $found } K
 among-nowhere = { $workload } passt noch an keinen Standort, darum sind seine Secrets für keinen Standort versiegelt. Noch einmal anwenden, sobald es an einen passt.
 among-generated = { $workload }: Nur bei { $sites } lassen sich die Werte öffnen, die sein Chart erzeugt hat. Für einen weiteren Standort versiegelt sie dort: verbund secret reseal { $secret } --workload { $workload } --data-dir VERZEICHNIS --to STANDORT. Neue Werte erzeugt --renew-secrets.
 secret-typed = die eingegebenen Werte
+
+done-changed = { $about }: erledigt (Version { $version }).
+
+page-secrets = Geheimnisse
+page-secrets-of = Geheimnisse von { $workload }
+page-set-secret = Neues Geheimnis oder neue Werte
+page-secret-name-hint = Ein neuer Name legt ein Geheimnis an. Ein vorhandenes bekommt die neuen Werte.
+page-secret-values = Werte
+page-secret-values-hint = Eine Zeile je Wert: SCHLÜSSEL=WERT. Die Werte werden auf diesem Rechner versiegelt und nie wieder gezeigt.
+page-seal = Versiegeln

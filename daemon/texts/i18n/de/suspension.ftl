@@ -54,3 +54,5 @@ page-suspend-until-hint = Etwa 3d oder 2027-03-31. Bleibt das Feld leer, muss ei
 page-suspend-sure = Dieses Mitglied jetzt aussetzen.
 page-suspended-open = bis ein Koordinator sie beendet
 page-resume = Aussetzung beenden
+
+about-resume-org = die Aussetzung der Organisation { $name } beenden

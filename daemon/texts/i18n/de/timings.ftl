@@ -47,3 +47,20 @@ refusal-away-while-lost = Der Standort { $site } ist bereits ausgefallen. Eine A
 refusal-away-too-long = Die Abwesenheit muss bis { $latest } enden, denn der Standort { $site } darf höchstens 30 Minuten am Stück abwesend sein
 refusal-away-too-soon = Der Standort { $site } war eben erst abwesend. Seine nächste Abwesenheit können Sie ab { $next } ankündigen
 refusal-away-ends-quorum = Ohne Knoten { $node } bleiben zu wenige stimmberechtigte Knoten für ein Quorum. Warten Sie, bis die anderen zurück sind, oder ergänzen Sie --accept quorum-loss
+
+about-timings = neue Zeiten vorschlagen
+confirm-timings = Diese Zeiten vorschlagen?
+timings-before = längste frühere Lease
+timings-drift = mit Uhren, deren Gang um { $drift } Millionstel abweicht, ist keine Lease möglich. Ein kleineres --drift wählen
+timings-drift-row = Gangabweichung jeder Uhr
+timings-drift-value = { $drift } Millionstel
+timings-lease = Lease
+timings-liar = toleriert einen lügenden stimmberechtigten Knoten
+timings-long = die Dauer ist zu lang; erlaubt sind 49 Tage
+timings-margin = ein Zuschlag von { $margin } ms ist zu klein für eine Lease von { $lease } ms und { $drift } Millionstel Gangabweichung; nötig sind mindestens { $least } ms: --margin { $least }ms
+timings-margin-row = Zuschlag
+timings-margin-value = { $margin } ms (mindestens { $least } ms)
+timings-restart = Frist für einen Neustart
+timings-returned = zurückgekehrt nach
+timings-sum = Nach einem Ausfall starten exklusive Fachverfahren anderswo innerhalb von Lease + Zuschlag + 2 s = { $lease } + { $margin } + 2 = { $sum } s.
+timings-unreachable = unerreichbar nach

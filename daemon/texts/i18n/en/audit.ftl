@@ -71,3 +71,12 @@ why-no-key = the node has no key
 why-signature = the signature is invalid
 why-other-state = the state belongs to another federation
 why-head-state = the state does not match the signed head
+
+page-from = From
+page-until = Until
+page-member = Organisation or site
+page-machines = Include entries of daemons and agents
+page-period-hint = Enter times such as 2026-12-15 or 2026-12-15 14:30. An empty field does not limit the search.
+page-vouched = Verified up to index { $ends }, as signed by { $sites }
+page-save-sheet = Save as a spreadsheet
+page-act = Kind of action, such as exclude

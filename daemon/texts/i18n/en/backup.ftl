@@ -29,3 +29,8 @@ help-backup-restore_found = Use this if only backups are left. Restores the site
 help-backup-restore_federation = With --found: id that the federation in the backup must have.
 help-backup-restore_address = Address at which other nodes reach this node (default: from the configuration); can be repeated.
 help-backup-restore_config = The daemon's configuration. It contains the addresses, and the source of the passphrase for the site's keys.
+
+keys-backup-good = good: the same key, and it works
+keys-backup-useless = this backup is useless: the private key does not match its public key. Back up the token again
+keys-backup-nothing = nothing to check: neither the root nor the sealing key of this site is in a token
+keys-backup-nothing-remedy = If the file root.key is kept elsewhere, copy it back for this check. Keys in sealed files are backed up by copying the files.

@@ -147,3 +147,10 @@ page-sum-provider = Net revenue as a provider
 page-statements-csv = Download as CSV (FOCUS 1.2)
 page-statement-title = Statement of { $order } for { $month }
 page-statement-text = This is not an invoice. The provider writes that, with VAT. CPU, memory and storage count as reserved, not as used.
+
+page-offer = Offer
+page-description = Description
+page-category = Category
+page-words = Search text
+page-no-offers = The catalogue is empty.
+page-new-offer = Create an offer

@@ -131,3 +131,107 @@ directive-ask-target = Ask { $site } all the same?
 page-ask-target = Ask { $site } all the same
 directive-own-site = Your context { $context } uses the excluded site { $site }. Give it the address and pin of another site: verbund context add { $context } --replace --address HOST:PORT --pin PIN
 sealed-only-target = cannot seal your signature: only { $site } answers, the site to be excluded, and it could name false sealing keys
+
+directive-next-withdraw = To withdraw your signature: { $command }
+directive-enough = { $have } of { $need } signatures: enough. Submit the directive at every site with: { $command }
+
+page-gone-remedy = Go back, and reload the page.
+page-exclusion = Exclusion
+page-exclusion-text = An exclusion takes effect at every site at once, even without a quorum. Several coordinators must sign it. It is permanent: to return, a member must be admitted again.
+page-exclude-begin = New exclusion
+page-exclude-whom = Member to exclude
+page-exclude-reason-hint = Every site and the audit log show this reason.
+page-the-site = Only the site { $site }; its organisation stays a member
+page-the-organisation = The organisation { $organisation }, with its users and all its sites
+page-show-impact = Show the consequences
+page-whom-missing = Choose the member to exclude.
+page-reason-missing = Enter a reason for the exclusion.
+page-exclude-second = Exclusion from a file
+page-exclude-second-text = Exclusions that wait for your signature are in the overview. You get one as a file only if there is no quorum, or if it was kept out of the log. Open the file here to see its consequences before you sign.
+page-directive-file = File with the directive
+page-directives = Past directives
+page-what-is-signed = Content of the directive
+page-impact = Consequences
+page-no-workload-there = No workloads are affected.
+page-accept-quorum-loss = Exclude the member although the quorum is lost with it, and nothing can be changed until the quorum is back.
+page-go-on = Continue
+page-signatures = { $have } of { $need } signatures
+page-sign = Sign
+page-save-file = Save the file
+page-report = Save the report
+page-report-text = One page to print for your files: reason, signatures, consequences, receipts, what was done since, and what is open.
+page-save-file-text = The file is not secret. Without enough signatures, it has no effect.
+page-exclude-now = Exclude now
+page-exclude-now-text = Enough coordinators have signed. This submits the directive to all sites.
+page-in-force-since = In force since { $at }
+page-receipts = Receipts
+page-to-do = Still to do
+page-signed-what = Content of the directive
+page-impact-stopping = { $count ->
+    [one] One workload would stand still or lack a copy.
+   *[other] { $count } workloads would stand still or lack a copy.
+}
+page-impact-stop = Workloads that wait or find no place: { $count }
+page-impact-move = Workloads that move: { $count }
+page-impact-standby = Workloads that lose only their standby: { $count }
+page-impact-orphaned = Workloads that lose their owner: { $count }
+page-impact-confirm = { $count ->
+    [one] One of them starts again only after a coordinator has confirmed that its old copy has stopped.
+   *[other] { $count } of them start again only after a coordinator has confirmed that their old copies have stopped.
+}
+page-waits-for-you = This waits for your signature
+page-yours-is-last = Yours is the last signature that is missing. With it, the exclusion takes effect at every site at once, and is permanent.
+page-yours-is-not-last = { $missing ->
+    [one] With your signature, the exclusion is not in force yet: one more is missing after it.
+   *[other] With your signature, the exclusion is not in force yet: { $missing } more are missing after it.
+}
+page-you-signed = You have signed. The exclusion is not in force yet
+page-still-missing = { $missing ->
+    [one] One signature is missing. Call another coordinator now, who finds the exclusion in the overview under "Waits for you".
+   *[other] { $missing } signatures are missing. Call the other coordinators now, who find the exclusion in the overview under "Waits for you".
+}
+page-waits-for-coordinators = { $missing ->
+    [one] Not in force yet: the signature of one coordinator is missing
+   *[other] Not in force yet: the signatures of { $missing } coordinators are missing
+}
+page-exclusion-holds = The exclusion is in force
+page-who-enforced = Show the receipts, and what is still to do
+page-overtaken = Nobody can sign this any longer, because another directive is in force
+page-other-coordinators = Nobody can sign this any longer, because the coordinators have changed
+page-void = This exclusion has no effect. If it is still needed, prepare a new one.
+page-prepare-again = Prepare a new exclusion
+page-prepare-again-text = A new exclusion shows the current consequences. The coordinators must sign it again.
+page-why-excluded = Reason
+page-who-signed = Signatures
+page-that-is-you = You: { $who }
+page-has-signed = signed
+page-has-not-signed = not yet
+page-not-needed = not needed
+page-exact = Full text, with nodes and keys
+page-nothing-to-sign = Nothing is left to sign here.
+page-sure-to-exclude = Yes: { $what }. I have read the reason and the consequences.
+page-sure-though-unknown = Yes: { $what }, although this page cannot show the consequences.
+page-sign-and-exclude = Sign and exclude now
+page-in-doubt = If you are in doubt, do not sign. First call the coordinator who prepared the exclusion. Nothing happens as long as a signature is missing.
+page-last-by-now = Other coordinators have signed meanwhile. Your signature would now be the last one, and the exclusion would take effect at once. You have not signed yet.
+page-withdraw-signature = Withdraw my signature
+page-withdraw-signature-text = You can withdraw your signature until the exclusion is in force. A member that has already copied it can still use the copy until the coordinators change.
+page-quorum-means = If you continue, the member is excluded at once. The log records the exclusion when the quorum is back.
+page-still-down = These workloads do not run anywhere yet:
+page-file-only = Leave no trace in the log. I will send the file to the other coordinators myself.
+page-exclude-other = Change the member or the reason
+page-owner-stays = The organisation { $organisation } stays a member, and its users keep their keys and roles
+page-left-to-do = Not done yet:
+page-report-file = exclusion-{ $who }
+page-prepared-by = Prepared by
+page-reached-at = Contact
+page-reached-nowhere = not entered. Coordinators enter theirs under "Coordinators", "My name as a coordinator".
+page-exclude-owner = Exclude the whole organisation, if you do not trust it either
+page-excluded-why = Reason: { $reason }. Show directive { $number } of { $at }
+page-has-signed-now = You have signed. The exclusion is not in force yet
+page-signed-file = { $missing ->
+    [one] One signature is missing. Save the file, and send it to the next coordinator.
+   *[other] { $missing } signatures are missing. Save the file, and send it to the next coordinator.
+}
+page-is-excluded = { $who } is excluded
+page-withdrawn = Your signature was withdrawn. Nobody is excluded

@@ -49,3 +49,24 @@ help-cluster-drain_reason = Why it cannot wait.
 help-cluster-uncordon_bring-back = Also move back the workloads that ran there before they were moved.
 help-cluster-uncordon_emergency = Do not wait for maintenance windows: moves become emergency changes, which somebody reviews afterwards.
 help-cluster-uncordon_reason = Why it cannot wait.
+
+page-maintenance-text = During maintenance, this cluster gets no new workloads. Those that run there continue, unless you drain it.
+page-maintenance-is-on = This cluster is in maintenance and gets no new workloads. Those that run there continue.
+page-only-operator = Only a Plattformbetreiber of { $site } can start or end maintenance.
+page-drain = Drain for maintenance
+page-drain-title = Drain { $cluster }
+page-drain-sum = Copies that move: { $moving }. Of these, with an interruption: { $stops }. Copies that stay: { $staying }.
+page-drain-moving = Copies that move
+page-drain-staying = Copies that stay
+page-drain-volumes = Volumes do not move
+page-drain-start-empty = Move these workloads, too, and start them with empty volumes. Otherwise they stay.
+page-drain-emergency-hint = With a reason, workloads also move outside their maintenance windows. Somebody reviews that afterwards.
+page-drain-runs = Copies of { $cluster } are being moved. Keep "verbund ui" running until that ends.
+page-drain-progress = Moved: { $done } of { $all }
+page-drain-stop = Start no further moves
+page-drained = The drain of { $cluster } is complete.
+page-drain-left = { $count ->
+    [one] One copy did not move.
+   *[other] { $count } copies did not move.
+}
+page-bring-back = Move your workloads that ran here back.

@@ -1,5 +1,52 @@
-### Members: how a site joins, returns and is replaced.
+### Sites and their nodes: how they return, leave and are replaced.
 
+confirm-remove-node = Remove node { $node } permanently? It can never return under this id.
+confirm-replace-voter = Remove node { $node } permanently, so that another node votes in its place?
+about-update-site = changing the site { $site }
+about-add-node = adding a node to the site { $site }
+about-update-node = changing the node { $node }
+about-remove-node = removing the node { $node }
+about-replace-voter = replacing the node { $node }
+approve-blind = --yes without --code or --hash would approve any request
+approve-blind-remedy = Add --code with the digits that the site's operator reads out to you, or --hash.
+refuse-question = Reject the request of the site { $site }? This is final.
+refuse-next = "verbund join" shows the rejection at the site. To let it ask again: verbund invite { $site } --org { $organisation }
+approve-several = several requests of the site { $site } wait for approval
+approve-several-remedy =
+    Choose one with --hash:
+    { "  " }{ $requests }
+approve-short = a fingerprint needs at least { $least } digits
+approve-mismatch = no key of the request has the fingerprint { $fingerprint }
+approve-mismatch-remedy = Do not approve. Ask the site's operator by telephone what "verbund join" showed.
+approve-no-address = none (accepts no connections)
+approve-hash =
+    Hash of the request: { $hash }
+    By telephone, compare all of these values with those that the site's operator sees.
+approve-question = Admit the site { $site }?
+fingerprint-anchor = trust anchor (pin)
+fingerprint-issuing = issuing CA
+fingerprint-node = node key
+fingerprint-sealing = sealing key
+node-other-federation = { $path } belongs to another federation than the context. Choose the right context with --context
+node-other-keys = { $path } already exists with other content. Choose an empty directory
+node-next = Next, write "dataDir: { $directory }" into the daemon's configuration and start the daemon: verbund serve --config { $file }
+node-next-file = FILE
+status-leaving = the site { $site } is leaving the federation; its workloads move away
+status-suspended = the site { $site } is suspended. For the reason and the end: verbund get suspensions
+status-silent = node { $node } of { $site } does not answer (last seen { $since } ago). It catches up by itself when it runs again. If it is lost permanently: verbund node replace { $node }
+status-silent-away = node { $node } of { $site } does not answer (last seen { $since } ago). It catches up by itself when it runs again
+status-lost = the site { $site } is lost (since { $since }). Start its daemon, or restore its power and network
+status-returning-in = the site { $site } answers again. It has been lost since { $since }, and counts as returned in about { $seconds } s
+status-returning = the site { $site } answers again. It has been lost since { $since }, and counts as returned once its heartbeats have arrived without a gap for long enough (verbund describe timings). Repeated losses lengthen that time
+status-not-started = node { $node } of { $site } was admitted, but has not run yet. Start it on its machine: verbund serve
+status-unheard = node { $node } of { $site } has not answered since the start of the node that reports this. If it is stopped, start it on its machine (verbund serve). If it is lost permanently: verbund node replace { $node }
+status-unheard-away = node { $node } of { $site } has not answered since the start of the node that reports this. If it is stopped, start it on its machine (verbund serve)
+site-waiting = Waiting for admission:
+site-waiting-next = "verbund describe site SITE" shows the fingerprints of a request. "verbund approve site SITE" approves it.
+site-not-yet = The site { $site } is not a member yet. It waits for admission:
+approvals-value = { $have } of { $need }
+status-no-node = the site { $site } has no node. Add a new one on its machine: verbund node add { $site } --data-dir NEW-DIR --ca-dir KEYS-COPY --config FILE. If the site does not return, or has returned under another name: verbund exclude site { $site } --reason TEXT
+about-hand-over = handing { $workload } over to { $organisation }
 node-origin-lacks = { $directory } does not contain what an earlier node of the site leaves behind: { $missing }
 node-origin-remedy = Name the old data directory with --ca-dir, or a directory with a backup of its keys/. If the keys are lost, the site joins under a new name with a new invitation (verbund invite NEW-NAME --org ORGANISATION), and the old site leaves (verbund leave site { $site }).
 node-directory-taken = { $directory } already belongs to a node
@@ -15,48 +62,12 @@ node-answers-remedy = To remove it anyway, add --accept running-node. It can nev
 node-silent-briefly = node { $node } of the site { $site } stopped answering only a moment ago (last seen: { $heard })
 node-silent-briefly-remedy = Run the same command again in { $seconds } s, unless the node has returned by then.
 confirm-replace-voter-of = Remove node { $node } of the site { $site } (last seen: { $heard }) permanently, so that another node votes in its place?
-site-passphrase-shared = no configuration sets passphraseSource, so the site's keys use the passphrase from { $source } (VERBUND_PASSPHRASE_SOURCE). This passphrase also opens users' keys. To give the site its own passphrase, set passphraseSource in the configuration and create the site's keys again, before they belong to a federation.
-words-enrolment-waits = { $dir } contains a request for admission that waits for approval. Run the same "verbund join …" again to fetch the answer
-words-store-lost = the log of node { $node } is missing in { $dir }. Without it, the node does not know what it has confirmed, and must not vote. Remove the node (verbund delete node { $node }), and add a new one (verbund node add { $site } --data-dir NEW-DIR --ca-dir { $dir } --config FILE)
-words-passphrase-short = the passphrase of a new key needs at least { $least } characters. Anybody with a copy of the file could find a shorter one by trying
-join-invited-other = the invitation is for { $invited }, but your configuration says { $configured }
-join-invited-other-remedy = Nothing was sent. Ask for a new invitation: verbund invite { $configured } --org { $organisation }
-join-other-keys = the invitation is for { $wanted }, but the directory contains the keys of { $found }
-join-stays = the request was already sent with { $sent }, not with { $wanted }. After the admission, you can change the Land and the addresses (verbund update site, verbund update node). Or have the request rejected (verbund reject site { $site } --reason TEXT), and ask again with a new invitation.
-join-used-remedy = If that request was sent from here, run "verbund join" with the same data directory as then. If not, somebody else has used the invitation. Have the request rejected (verbund reject site), and ask for a new invitation.
-first-context-exists = the context { $name } already exists
-client-stranger-remedy = Compare the pin with what "verbund describe site SITE" shows in a context that works, or with the output of "verbund found" or "verbund keys init". Either the pin or the address is wrong, so waiting does not help. To correct the pin: verbund context add NAME --replace --pin PIN
-client-site-exists-remedy = If the site has only lost its node, add a new node without an invitation: verbund node add. If the site's keys are lost, too, it needs a new name.
-client-no-organisation-remedy = List the organisations: verbund get organisations
-words-other-anchor = the server does not have the trust anchor with the pin { $pin }; nothing was sent
-standing-active = active
-standing-suspended = suspended
-standing-leaving = leaving
-standing-left = left
-standing-excluded = excluded
-standing-removed = removed
-standing-cordoned = cordoned
 column-node-key = Node key
 site-admitted-next = Next, its operator starts the daemon with the command that "verbund join" shows there. "verbund status" shows when { $site } takes part.
-directive-enough = { $have } of { $need } signatures: enough. Submit the directive at every site with: { $command }
-status-proposal = Proposal
-status-proposal-value = { $what }; { $have } of { $need } approvals, waiting for one of the coordinators { $missing }
-status-proposal-yours = { $what }; { $have } of { $need } approvals, waits for you
-status-proposal-taker = { $what }; { $have } of { $need } approvals, the organisation { $organisation } must approve, too
-status-proposals-more = { $count } more: verbund get proposals
-status-exception = Exception
-status-exception-value = { $rule } for { $workload }; { $have } of 2 approvals
-status-exceptions-more = { $count } more: verbund get exceptions
 status-starting-in = the site { $site } was just started for the first time. It takes part fully in about { $seconds } s
 status-starting = the site { $site } was just started for the first time. It takes part fully once its heartbeats have arrived without a gap for long enough (verbund describe timings)
-clocks-ahead = The clock of this site is { $difference } ahead of the clock of { $site }. It is unknown which of the two is wrong. Sites whose clocks differ by minutes cannot open new connections. Run "verbund check" on both machines, and have a time service (NTP) set the wrong clock. Then the connections return by themselves; no node has to be removed.
-clocks-behind = The clock of this site is { $difference } behind the clock of { $site }. It is unknown which of the two is wrong. Sites whose clocks differ by minutes cannot open new connections. Run "verbund check" on both machines, and have a time service (NTP) set the wrong clock. Then the connections return by themselves; no node has to be removed.
 status-silent-clock = node { $node } of { $site } does not answer, because its clock differs from that of the node that reports this. The warning clocks-differ shows what to do
 status-silent-ca = node { $node } of { $site } does not answer, because a CA of { $site } has expired. The warning site-ca-ended shows what to do
-usage-empty = { $argument } has no value
-usage-no-command = { $got } needs a subcommand
-usage-many = { $argument } does not take another value: { $got }
-usage-encoding = an argument is not UTF-8 text
 leave-site = the site { $site }
 leave-org = the organisation { $organisation }
 about-leave = { $who } leaving the federation
@@ -72,15 +83,52 @@ leave-later = No new workloads come there, and the remaining ones continue to mo
 leave-exported = { $file } contains what the federation had stored about it ({ $count } resources). To export the signed audit log: verbund audit export
 leave-next = Its keys are no longer valid. Stop its daemons, and destroy the keys once no audit record needs them any more. The owners of secrets that its sites could open must rotate them (verbund get secrets --to-rotate).
 leave-silent = The last step was sent, but the federation has not answered since. Most likely this site has already left. To check, run "{ $command }" at another site.
-status-exclusion-waits = an exclusion waits for your signature: { $what }
-status-signature-value = { $what }; { $have } of { $need } signatures, waiting for one of the coordinators { $missing }
-status-signature-yours = { $what }; { $have } of { $need } signatures, waits for you
-clocks-theirs-ahead = The clock of { $site } is { $difference } ahead; the clocks of the other sites agree. Until a time service (NTP) sets that clock, no new connection to { $site } can be opened. Then the connections return by themselves; no node has to be removed.
-clocks-theirs-behind = The clock of { $site } is { $difference } behind; the clocks of the other sites agree. Until a time service (NTP) sets that clock, no new connection to { $site } can be opened. Then the connections return by themselves; no node has to be removed.
-clocks-own-ahead = This site's clock is { $difference } ahead of the clocks of { $site } and most other sites. Until a time service (NTP) sets this clock, no new connections can be opened. Then the connections return by themselves; no node has to be removed.
-clocks-own-behind = This site's clock is { $difference } behind the clocks of { $site } and most other sites. Until a time service (NTP) sets this clock, no new connections can be opened. Then the connections return by themselves; no node has to be removed.
+approve-ask = Type the sixteen digits that the operator of { $site } reads out to you by telephone:
+approve-ask-remedy = Add the digits with --code "1234 5678 9012 3456".
 
-action-appoint-administrator = appoints { $user } as an administrator of { $organisation }, with the key { $key }
-about-appoint-administrator = appointing { $user } as an administrator of { $organisation }
-appoint-administrator-means = { $user } can then decide about the users, roles and keys of { $organisation }. This is for an organisation whose administrators have all lost their keys. Nobody there loses a key or a role. { $need } coordinators must agree, and the status of every site shows the appointment for seven days. Compare the key with its owner by telephone: { $key }
-confirm-appoint-administrator = Propose this?
+page-sites = Sites
+page-where = Sites
+page-site = Site { $site }
+page-site-answers = answers
+page-site-silent = a node does not answer
+page-site-lost = lost since { $since }
+page-site-no-node = no node
+page-site-not-started = never started
+page-site-says = Problems that the site reports
+page-site-says-nothing = This page has no status from the site itself. It shows what other sites know about it.
+page-clock = Clock
+page-clock-good = matches this machine
+page-nodes = Nodes
+page-exclude-this = Exclude this site
+page-findings = Findings
+page-site-former = This site is no longer a member ({ $standing }). This page shows the last known state
+page-says-itself = Reported by { $site } itself, { $age } ago.
+page-ago = { $age } ago
+page-lines = Connections to other nodes
+page-no-lines = There are no other nodes.
+page-delay = Delay
+page-no-findings = There are no findings about this site.
+page-windows = Maintenance windows
+page-site-clusters-down = { $count ->
+    [one] answers, but a cluster is not ready
+   *[other] answers, but { $count } clusters are not ready
+}
+page-site-maintenance = { $count ->
+    [one] a cluster is in maintenance
+   *[other] { $count } clusters are in maintenance
+}
+page-hand-over = Hand-over
+page-hand-over-count = { $count ->
+    [one] One workload goes to { $organisation }.
+   *[other] { $count } workloads go to { $organisation }.
+}
+page-orphans-title = Workloads without an owner
+page-orphans = Workloads of former members: { $count }. Nobody can change or move them. Already proposed for a hand-over: { $proposed }.
+page-new-owner = New owner
+page-hand-over-means = The new owner then runs these workloads, and decides which programs get their data and secrets.
+page-propose-hand-over = Propose the hand-over
+page-hand-over-proposed = Hand-overs proposed: { $count }. Enough coordinators, and a Softwarebetreiber of { $organisation }, must approve them under "To do".
+page-hand-over-approved = { $count ->
+    [one] You have approved one hand-over.
+   *[other] You have approved { $count } hand-overs.
+}

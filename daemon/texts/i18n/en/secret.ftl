@@ -120,3 +120,13 @@ among-large = { $workload }: the Secrets in its manifests have { $found } KiB; t
 among-nowhere = { $workload } fits no site yet, so its Secrets are not sealed for any site. Apply it again once it fits one.
 among-generated = { $workload }: only { $sites } can open the values that its chart generated. To seal them for another site, run this at one of them: verbund secret reseal { $secret } --workload { $workload } --data-dir DIR --to SITE. To generate new values, use --renew-secrets.
 secret-typed = the values that you entered
+
+done-changed = { $about }: done (version { $version }).
+
+page-secrets = Secrets
+page-secrets-of = Secrets of { $workload }
+page-set-secret = New secret or new values
+page-secret-name-hint = A new name creates a secret. An existing secret gets the new values.
+page-secret-values = Values
+page-secret-values-hint = One line for each value: KEY=VALUE. The values are sealed on this machine, and are never shown again.
+page-seal = Seal

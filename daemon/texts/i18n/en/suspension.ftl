@@ -54,3 +54,5 @@ page-suspend-until-hint = Such as 3d or 2027-03-31. If empty, a coordinator must
 page-suspend-sure = Suspend this member now.
 page-suspended-open = until a coordinator ends it
 page-resume = End the suspension
+
+about-resume-org = resuming the organisation { $name }

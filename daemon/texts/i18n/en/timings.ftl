@@ -47,3 +47,20 @@ refusal-away-while-lost = site { $site } is lost already. You can announce an ab
 refusal-away-too-long = the absence must end by { $latest }, because site { $site } may be away for 30 minutes in a row at most
 refusal-away-too-soon = site { $site } was away a moment ago. You can announce its next absence from { $next } on
 refusal-away-ends-quorum = without node { $node }, too few voters are left for a quorum. Wait until the others are back, or add --accept quorum-loss
+
+about-timings = proposing new timings
+confirm-timings = Propose these timings?
+timings-before = longest earlier lease
+timings-drift = no lease is possible if clocks drift by { $drift } millionths. Choose a smaller --drift
+timings-drift-row = drift of each clock
+timings-drift-value = { $drift } millionths
+timings-lease = lease
+timings-liar = tolerates one lying voter
+timings-long = the duration is too long; the limit is 49 days
+timings-margin = a margin of { $margin } ms is too small for a lease of { $lease } ms and a drift of { $drift } millionths; it must be at least { $least } ms: --margin { $least }ms
+timings-margin-row = margin
+timings-margin-value = { $margin } ms (at least { $least } ms)
+timings-restart = time allowed for a restart
+timings-returned = returned after
+timings-sum = After a loss, exclusive workloads start elsewhere within lease + margin + 2 s = { $lease } + { $margin } + 2 = { $sum } s.
+timings-unreachable = unreachable after

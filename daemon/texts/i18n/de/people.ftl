@@ -1,0 +1,59 @@
+### Organisationen, Benutzer und Rollen.
+
+confirm-revoke-key = Den Schlüssel { $id } sperren? Das lässt sich nicht rückgängig machen.
+user-key = Kennung des Schlüssels: { $id }
+about-create-org = die Organisation { $name } anlegen
+about-create-user = den Benutzer { $name } anlegen
+about-delete-user = den Benutzer { $name } löschen
+about-add-key = einen Schlüssel von { $name } registrieren
+about-revoke-key = den Schlüssel { $id } sperren
+about-bind-role = { $name } eine Rolle geben
+about-unbind-role = { $name } eine Rolle entziehen
+org-next = Weiter: ihren Standort einladen mit „verbund invite STANDORT --org { $name } --out STANDORT.invitation“. Hat sie keinen Standort, ihre Benutzer anlegen: verbund create user --help
+org-update-nothing = nichts zu ändern: es wurde keine Option angegeben
+org-update-both = ein Befehl kann nicht beides ändern. Name und Kontakt ändert der Administrator der Organisation, die Rollen ein Koordinator
+org-update-remedy =
+    Als Administrator: verbund update org { $name } --display-name TEXT --contact TEXT
+    { "  " }Als Koordinator: verbund update org { $name } --add-role ROLLE --remove-role ROLLE
+about-update-org = die Organisation { $name } ändern
+about-appoint-administrator = { $user } zum Administrator von { $organisation } ernennen
+appoint-administrator-means = { $user } entscheidet danach über Benutzer, Rollen und Schlüssel von { $organisation }. Das ist für eine Organisation, deren Administratoren alle ihren Schlüssel verloren haben. Niemand dort verliert einen Schlüssel oder eine Rolle. { $need } Koordinatoren müssen zustimmen, und der Status jedes Standorts zeigt die Ernennung sieben Tage lang. Den Schlüssel am Telefon mit der Person vergleichen, der er gehört: { $key }
+confirm-appoint-administrator = Das vorschlagen?
+invite-no-org = die Organisation { $organisation } gibt es noch nicht
+invite-no-org-remedy = Mit --administrator-key DATEI wird sie angelegt. Der Administrator der Organisation erzeugt den Schlüssel mit „verbund keys new --out NAME.key“ und schickt NAME.key.pub.
+invite-other-key = die Organisation { $organisation } gibt es schon, und der Schlüssel gehört keinem ihrer Benutzer
+invite-other-key-remedy = --administrator-key weglassen. Weitere Schlüssel fügt der Administrator der Organisation hinzu: verbund create key BENUTZER --org { $organisation } --key DATEI
+
+page-people = Organisationen
+page-own-organisation = Meine Organisation
+page-persons = Benutzer
+page-no-persons = Es gibt noch keine Benutzer.
+page-person-title = Benutzer { $user }
+page-valid-keys = Gültige Schlüssel
+page-no-key = keiner
+page-no-roles = Keine Rolle: Dieser Benutzer kann nichts ändern.
+page-rights = Rollen und Rechte
+page-may = Rechte
+page-who-may = Benutzer
+page-nobody = niemand
+page-only-administrators = Ändern können das nur Benutzer mit der Rolle administrator in { $organisation }.
+page-invite = Benutzer anlegen
+page-invite-text = Die Person erzeugt ihren Schlüssel selbst („verbund keys new --out NAME.key“) und sendet Ihnen nur die öffentliche Zeile. Vergleichen Sie den Fingerabdruck am Telefon.
+page-user-hint = Ein Pseudonym, an dem niemand außerhalb die Person erkennt. Der richtige Name bleibt in der Organisation.
+page-public-key = Öffentlicher Schlüssel
+page-public-key-hint = Die Zeile aus NAME.key.pub; sie beginnt mit p256:
+page-invited = Der Benutzer { $user } ist angelegt
+page-invited-next = Senden Sie der Person diesen Befehl. Damit erreicht { $user } den Verbund vom eigenen Rechner aus:
+page-bind = Rolle geben
+page-unbind = Rolle { $role } entziehen
+page-only-at = Nur an diesen Standorten
+page-add-key = Weiteren Schlüssel eintragen
+page-key-valid = gültig
+page-key-here = gültig, unterschreibt hier
+page-key-revoked = gesperrt
+page-revoke-key = Schlüssel { $id } sperren
+page-revoke-means = Den Schlüssel { $id } endgültig sperren. Was vorher mit ihm unterschrieben wurde, bleibt gültig.
+page-delete-user = Benutzer löschen
+page-delete-user-means = Alle Schlüssel von { $user } sperren und alle Rollen entziehen.
+page-exclude-organisation = Diese Organisation ausschließen
+page-organisation-former = Diese Organisation ist kein Mitglied mehr ({ $standing }). Ihre Benutzer haben keinen Zugang mehr

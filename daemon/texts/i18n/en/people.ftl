@@ -1,0 +1,59 @@
+### Organisations, users and roles.
+
+confirm-revoke-key = Revoke the key { $id }? This cannot be undone.
+user-key = Id of the key: { $id }
+about-create-org = creating the organisation { $name }
+about-create-user = creating the user { $name }
+about-delete-user = deleting the user { $name }
+about-add-key = registering a key of { $name }
+about-revoke-key = revoking the key { $id }
+about-bind-role = giving a role to { $name }
+about-unbind-role = taking a role away from { $name }
+org-next = Next, invite its site: "verbund invite SITE --org { $name } --out SITE.invitation". If it has no site, create its users: verbund create user --help
+org-update-nothing = nothing to change: no option was given
+org-update-both = one command cannot change both. The organisation's administrator changes its name and contact; a coordinator changes its roles
+org-update-remedy =
+    As administrator: verbund update org { $name } --display-name TEXT --contact TEXT
+    { "  " }As coordinator: verbund update org { $name } --add-role ROLE --remove-role ROLE
+about-update-org = changing the organisation { $name }
+about-appoint-administrator = appointing { $user } as an administrator of { $organisation }
+appoint-administrator-means = { $user } can then decide about the users, roles and keys of { $organisation }. This is for an organisation whose administrators have all lost their keys. Nobody there loses a key or a role. { $need } coordinators must agree, and the status of every site shows the appointment for seven days. Compare the key with its owner by telephone: { $key }
+confirm-appoint-administrator = Propose this?
+invite-no-org = there is no organisation { $organisation } yet
+invite-no-org-remedy = Add --administrator-key FILE to create it. The organisation's administrator creates the key with "verbund keys new --out NAME.key" and sends you NAME.key.pub.
+invite-other-key = the organisation { $organisation } already exists, and the key does not belong to one of its users
+invite-other-key-remedy = Leave out --administrator-key. The organisation's administrator adds more keys: verbund create key USER --org { $organisation } --key FILE
+
+page-people = Organisations
+page-own-organisation = My organisation
+page-persons = Users
+page-no-persons = There are no users yet.
+page-person-title = User { $user }
+page-valid-keys = Valid keys
+page-no-key = none
+page-no-roles = No roles: this user cannot change anything.
+page-rights = Roles and rights
+page-may = Rights
+page-who-may = Users
+page-nobody = nobody
+page-only-administrators = Only users with the role administrator in { $organisation } can change this.
+page-invite = Create a user
+page-invite-text = The person creates a key with "verbund keys new --out NAME.key", and sends you only the public line. Compare the fingerprint by telephone.
+page-user-hint = A pseudonym by which nobody outside recognises the person. The real name stays in the organisation.
+page-public-key = Public key
+page-public-key-hint = The line in NAME.key.pub; it begins with p256:
+page-invited = The user { $user } was created
+page-invited-next = Send this command to the person. With it, { $user } reaches the federation from another machine:
+page-bind = Give a role
+page-unbind = Remove the role { $role }
+page-only-at = Only at these sites
+page-add-key = Register another key
+page-key-valid = valid
+page-key-here = valid, signs here
+page-key-revoked = revoked
+page-revoke-key = Revoke the key { $id }
+page-revoke-means = Revoke the key { $id } permanently. What was signed with it before stays valid.
+page-delete-user = Delete the user
+page-delete-user-means = Revoke all keys of { $user }, and remove all roles.
+page-exclude-organisation = Exclude this organisation
+page-organisation-former = This organisation is no longer a member ({ $standing }). Its users have no access any more
