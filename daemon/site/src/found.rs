@@ -28,8 +28,6 @@ use crate::new_site::{NewSite, SiteSettings};
 use crate::passphrases::Passphrases;
 use crate::unlocking::Unlocking;
 
-/// Default pseudonym of an organisation's first administrator.
-pub const ADMINISTRATOR: &str = "admin";
 /// Default roles of the first organisation. They stay after the founding, and each lets the
 /// organisation's users do something.
 const FIRST_ROLES: [OrgRole; 4] = [

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use verbund_client::failure::Failure;
 use verbund_client::from_resource;
-use verbund_model::Accepted;
 use verbund_model::resource::{Federation, Proposal};
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::members::directive::sealed::Draft;
@@ -108,11 +107,6 @@ pub async fn approve(ui: &WebUi, hash: &str, form: &Input) -> Result<String, Fai
     }
 
     let Approved { about, accepted, .. } = proposal::approve(&ui.client, &proposal).await?;
-    match accepted {
-        Accepted::Waiting { have, need, .. } => ui
-            .results
-            .tell(Tone::Info, t!("page-done-waits", about = about, have = have, need = need)),
-        _ => ui.results.tell(Tone::Good, t!("page-done", about = about)),
-    }
+    ui.results.tell_outcome(&about, &accepted);
     Ok(format!("/proposals/{hash}"))
 }
