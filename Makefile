@@ -247,8 +247,13 @@ bench-failover: prerequisites kubernetes postgres
 	$(CARGO_TARGET_DIR)/debug/verbund-bench failover --runs $(or $(RUNS),5)
 	$(e2e) failover --runs $(or $(RUNS),10) --with $(CARGO_TARGET_DIR)/bench/verbund-bench-failover.json
 
+# Also with the build of the tests.
+bench-exclusion: prerequisites
+	$(together) --bin verbund --bin verbund-bench
+	@VERBUND_BIN=$(CARGO_TARGET_DIR)/debug/verbund $(CARGO_TARGET_DIR)/debug/verbund-bench exclusion
+
 bench-state: options = --mib $(or $(MIB),1024)
-bench-exclusion bench-page bench-state: bench-%: release
+bench-page bench-state: bench-%: release
 	cargo build --locked --release --workspace --bin verbund-bench
 	@VERBUND_BIN=$(CARGO_TARGET_DIR)/release/verbund $(CARGO_TARGET_DIR)/release/verbund-bench $* $(options)
 

@@ -2,8 +2,8 @@
 //!
 //! Such an action has two functions. `preview` reads the state, and returns the effects and the
 //! [`Risk`]s. `submit` takes that preview and the [`Loss`]es that the user has accepted, calls
-//! [`check`], and only then builds the command. So command line, web interface and portal cannot
-//! differ in what they refuse. [`crate::workloads::moves`] is the example.
+//! [`check`], and only then builds the command. Command line, web interface and portal differ
+//! only in how they ask for that consent. [`crate::workloads::moves`] is the example.
 //!
 //! An action without risks is one function that returns a [`verbund_client::Change`].
 

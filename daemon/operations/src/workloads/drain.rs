@@ -355,7 +355,7 @@ struct Planned {
 
 /// How a copy is moved.
 enum Step {
-    /// The same as `verbund move`.
+    /// The command that `verbund move` sends. A drain has its own checks: see [`Obstacle`].
     Move(Box<Command>),
     /// The workload leaves the site for a moment, so that the planner moves the copy.
     Leave(Box<Departure>),

@@ -1,6 +1,8 @@
 //! Moves of a workload: `move`, `failover` and `drill`. [`preview`] says what a move does and
 //! risks, and [`submit`] starts it. `Preview::of` decides the effects and risks; `facts` reads the
-//! state for it.
+//! state for it. What every replica checks is in `raft/machine/src/command/moves.rs`.
+//!
+//! In the API and the log, `move --to` is called `Relocate`, and `move --back` is `Failback`.
 
 mod facts;
 #[cfg(test)]
