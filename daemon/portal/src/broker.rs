@@ -184,12 +184,14 @@ impl<'a> Instance<'a> {
         };
 
         let keys = OrderKeys::open(client).await?;
-        let order = match spec.place(client, &keys, &self.name, IfAbandoned::PlaceAgain).await? {
-            Placing::New(step) => {
-                return client.write_if(*step).await.map(|_| accepted("provision"));
-            }
-            Placing::Exists(order) => order,
-        };
+        let (name, seen) = (&self.name, self.found.as_ref());
+        let order =
+            match spec.place_over(client, &keys, name, seen, IfAbandoned::PlaceAgain).await? {
+                Placing::New(step) => {
+                    return client.write_if(*step).await.map(|_| accepted("provision"));
+                }
+                Placing::Exists(order) => order,
+            };
 
         let is_same = order.customer == keys.organisation
             && keys.request(&order, &order.request).is_some_and(|request| request.broker == hash);

@@ -91,6 +91,8 @@ pub struct Described {
     pub workload: Workload,
     /// For each manifest, the places whose values its chart generates at each rendering.
     pub volatile: Vec<Volatile>,
+    /// Whether the amounts come from the manifests.
+    pub computes_amounts: bool,
 }
 
 /// Fields of a workload's document besides those of [`WorkloadSpec`].
@@ -177,7 +179,7 @@ pub fn workload(name: &str, mut spec: Value, origin: Origin<'_>) -> Result<Descr
 
     let workload = Workload { name, organisation, customer, spec, deleting: false };
     manifests::judge(&workload)?;
-    Ok(Described { workload, volatile })
+    Ok(Described { workload, volatile, computes_amounts })
 }
 
 /// Reads one field of a spec.

@@ -19,6 +19,7 @@ use verbund_model::view::Kind;
 use verbund_model::{Hash, SecretName, WorkloadName};
 use verbund_texts::{listed, t};
 
+use crate::documents::document::amounts::keep_stored;
 use crate::documents::document::{Described, volatile};
 use crate::workloads::apply::SecretsAmong;
 use crate::workloads::database::authority;
@@ -95,6 +96,9 @@ pub async fn ready(
             .await?;
     }
 
+    if let Some(now) = now.as_ref().filter(|_| described.computes_amounts) {
+        keep_stored(&mut workload.spec.requirements.amounts, &now.spec.requirements.amounts);
+    }
     database::require_operator(&mut workload, now.as_ref());
     let bound =
         json!([&workload.organisation, &workload.customer, without_manifests(&workload), bound]);

@@ -21,18 +21,29 @@ pub fn close_change(name: TicketName, review: String) -> Change {
     change(t!("about-close-change", name = name.as_str()), Command::CloseChange { name, review })
 }
 
-/// Reports an incident of a workload or an order. Without `customer`, the author reports as the
-/// customer if their organisation placed the order, and otherwise as the operator.
+/// Who reports an incident.
+pub enum Reporter {
+    /// This organisation, as the workload's customer.
+    Customer(OrgName),
+    /// A user of this organisation.
+    Of(OrgName),
+    /// The user who signs, whose organisation is looked up.
+    Author,
+}
+
+/// Reports an incident. Unless a customer is named, the author reports it as the customer if their
+/// organisation placed the order, and otherwise as the operator.
 pub async fn open_incident(
     client: &Client,
     name: TicketName,
     workload: WorkloadName,
     reason: String,
-    customer: Option<OrgName>,
+    reporter: Reporter,
 ) -> Result<Change, Failure> {
-    let customer = match customer {
-        Some(named) => Some(named),
-        None => ordered_by_author(client, &workload).await?,
+    let customer = match reporter {
+        Reporter::Customer(named) => Some(named),
+        Reporter::Of(own) => ordered_by_author(client, &workload, Some(&own)).await?,
+        Reporter::Author => ordered_by_author(client, &workload, None).await?,
     };
 
     let about = t!("about-open-incident", name = name.as_str());
@@ -43,9 +54,16 @@ pub async fn open_incident(
 async fn ordered_by_author(
     client: &Client,
     name: &WorkloadName,
+    author: Option<&OrgName>,
 ) -> Result<Option<OrgName>, Failure> {
     match client.named::<Order>(Kind::Order, name.as_str()).await {
-        Ok(Some(order)) => Ok(client.own_organisation().await.filter(|own| *own == order.customer)),
+        Ok(Some(order)) => {
+            let own = match author {
+                Some(known) => Some(known.clone()),
+                None => client.own_organisation().await,
+            };
+            Ok(own.filter(|own| *own == order.customer))
+        }
         Err(failure) if failure.kind().is_some_and(|kind| kind.status().is_server_error()) => {
             Err(failure)
         }

@@ -79,7 +79,10 @@ pub async fn open(call: Arc<Call>, kind: Kind) -> Result<Reply, Failure> {
     }
 
     let opening = match kind {
-        Kind::Incident => ticket::open_incident(client, name.clone(), workload, text, None).await?,
+        Kind::Incident => {
+            let reporter = ticket::Reporter::Of(call.caller.organisation.clone());
+            ticket::open_incident(client, name.clone(), workload, text, reporter).await?
+        }
         _ => ticket::open_change(name.clone(), workload, text),
     };
     client.write_if(opening).await?;

@@ -124,7 +124,8 @@ pub async fn create_incident(app: &App, args: CreateIncident) -> Result<Exit, Fa
     let CreateIncident { name, workload, reason, customer } = args;
     let client = app.client()?;
 
-    let report = ticket::open_incident(&client, name, workload, reason, customer).await?;
+    let reporter = customer.map_or(ticket::Reporter::Author, ticket::Reporter::Customer);
+    let report = ticket::open_incident(&client, name, workload, reason, reporter).await?;
     app.change(&client, report).await
 }
 

@@ -42,6 +42,18 @@ fn documents_are_stored_as_numbers_and_apply_explains_them() {
     assert_eq!(stored["spec"]["requirements"]["amounts"]["cpuMillis"], 3_000);
     assert_eq!(result(&computed)[0]["result"], "unchanged");
 
+    // The quota must still hold the old pods, so only written amounts can be lower.
+    let cores = || {
+        let stored = json(&scene.run("anna", "get workloads fach -o json").expect(0));
+        stored["spec"]["requirements"]["amounts"]["cpuMillis"].clone()
+    };
+    computed["manifests"][0]["spec"]["replicas"] = 1.into();
+    assert_ne!(result(&computed)[0]["result"], "unchanged");
+    assert_eq!(cores(), 3_000);
+    assert_eq!(result(&computed)[0]["result"], "unchanged");
+    result(&numbers);
+    assert_eq!(cores(), 500);
+
     scene.run("anna", "create role anna cloud-service-anbieter --org dataport").expect(0);
     let entry = "apiVersion: verbund.de/v1\nkind: CatalogueEntry\nmetadata: {name: ablage}\n\
                  spec: {organisation: dataport, schemaVersion: 1, document: {version: 1.10, land: 'NO'}}\n";

@@ -363,8 +363,8 @@ pub async fn act(ui: &WebUi, name: &str, step: &str, form: &Input) -> Result<Str
         "refuse" => form.sure().map(|()| found.decline(reason))?,
         "incident" => {
             let report = format!("report-{:.31}-{:08x}", name.as_str(), rand::random::<u32>());
-            let customer = Some(found.order.customer);
-            ticket::open_incident(&ui.client, report.parse()?, name, reason, customer).await?
+            let reporter = ticket::Reporter::Customer(found.order.customer);
+            ticket::open_incident(&ui.client, report.parse()?, name, reason, reporter).await?
         }
         "resolved" => ticket::close_incident(form.get("incident").parse()?),
         "fulfil" => return record_work(ui, &mut found, form).await.map(|()| back),

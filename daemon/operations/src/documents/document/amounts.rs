@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use verbund_agent_core::quantity::Quantity;
 use verbund_agent_core::{ObjectKey, pods};
 use verbund_model::Document;
-use verbund_model::resource::{Amounts, Data, WorkloadSpec};
+use verbund_model::resource::{Amounts, Data, FenceLevel, Mode, WorkloadSpec};
 use verbund_texts::{listed, t};
 
 use super::units::Unit;
@@ -15,6 +15,10 @@ use super::units::Unit;
 /// The requests that the agent's LimitRange gives to a container without its own.
 const DEFAULT_CPU_MILLIS: u64 = 10;
 const DEFAULT_MEMORY_BYTES: u64 = 16 << 20;
+
+/// The most that the agent adds to a pod, for the container that brings the guard.
+const GUARD_CPU_MILLIS: u64 = 10;
+const GUARD_MEMORY_BYTES: u64 = 16 << 20;
 
 /// Returns true if the `spec` of a workload's document has no `amounts`.
 pub fn are_left_out(spec: &Value) -> bool {
@@ -32,7 +36,12 @@ pub struct Requests {
 impl Requests {
     pub fn of(spec: &WorkloadSpec) -> Self {
         let objects: Vec<Value> = spec.manifests.iter().map(Document::to_value).collect();
-        Self { has_sealed: !spec.sealed_manifests.is_empty(), ..Self::of_objects(&objects) }
+        let mut requests = Self::of_objects(&objects);
+
+        if spec.mode == (Mode::Exclusive { fence: FenceLevel::Guard }) {
+            requests.amounts = with_guards(&requests.amounts);
+        }
+        Self { has_sealed: !spec.sealed_manifests.is_empty(), ..requests }
     }
 
     fn of_objects(objects: &[Value]) -> Self {
@@ -93,6 +102,22 @@ impl Requests {
         ];
         all.into_iter().flatten().collect()
     }
+}
+
+/// Adds the guard of each pod. An amount of zero stays zero, because it sets no quota.
+fn with_guards(amounts: &Amounts) -> Amounts {
+    let guard = Amounts {
+        cpu_millis: if amounts.cpu_millis > 0 { GUARD_CPU_MILLIS } else { 0 },
+        memory_bytes: if amounts.memory_bytes > 0 { GUARD_MEMORY_BYTES } else { 0 },
+        ..Amounts::default()
+    };
+    amounts.plus(&times(&guard, amounts.pods))
+}
+
+/// Raises computed amounts to those of the stored workload. A lower quota would take effect while
+/// the old pods still count, and block the new ones.
+pub fn keep_stored(computed: &mut Amounts, stored: &Amounts) {
+    *computed = larger(computed, stored);
 }
 
 /// Returns the requests of one of `all` objects, or `None` if they depend on the cluster or on an

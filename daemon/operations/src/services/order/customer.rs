@@ -135,19 +135,30 @@ impl OrderSpec {
         name: &OrderName,
         abandoned: IfAbandoned,
     ) -> Result<Placing, Failure> {
+        let now = Found::find(client, name).await?;
+        self.place_over(client, keys, name, now.as_ref(), abandoned).await
+    }
+
+    /// Like [`Self::place`], for a caller that may see only some orders. `now` is the one that it
+    /// sees under this name. If it does not see an existing one, the log refuses the step.
+    pub async fn place_over(
+        &self,
+        client: &Client,
+        keys: &OrderKeys,
+        name: &OrderName,
+        now: Option<&Found>,
+        abandoned: IfAbandoned,
+    ) -> Result<Placing, Failure> {
         let is_free = |order: &Order| {
             abandoned == IfAbandoned::PlaceAgain
                 && order.state.is_abandoned()
                 && order.customer == keys.organisation
         };
-        let now = match Found::find(client, name).await? {
-            Some(Found { order, .. }) if !is_free(&order) => {
-                return Ok(Placing::Exists(Box::new(order)));
-            }
-            now => now,
-        };
+        if let Some(found) = now.filter(|found| !is_free(&found.order)) {
+            return Ok(Placing::Exists(Box::new(found.order.clone())));
+        }
 
-        let step = self.step(client, keys, name, now.as_ref()).await?;
+        let step = self.step(client, keys, name, now).await?;
         let step = step.ok_or_else(|| Failure::internal("a new order has no step"))?;
         Ok(Placing::New(Box::new(step)))
     }

@@ -100,3 +100,20 @@ fn texts_name_what_is_missing() {
     assert!(texts.iter().zip(parts).all(|(text, part)| text.contains(part)), "{texts:?}");
     assert!(texts[2].contains("DaemonSet x") && !texts[2].contains("Ingress"), "{texts:?}");
 }
+
+/// The quota is twice the amounts, and must hold the old and the new pod of an update.
+#[test]
+fn guarded_pods_count_with_their_guard() {
+    let amounts = |fence: &str, pod: Value| {
+        let spec = json!({ "requirements": { "zone": "internal", "schutzbedarf": "normal",
+            "confidentiality": "internal", "stage": "production", "amounts": {} },
+            "mode": { "exclusive": { "fence": fence } }, "stopBudget": 2000, "failover": "ask",
+            "manifests": [deployment(2, json!({ "containers": [pod] }))] });
+        let amounts = Requests::of(&serde_json::from_value(spec).unwrap()).amounts;
+        (amounts.cpu_millis, amounts.memory_bytes >> 20)
+    };
+
+    assert_eq!(amounts("agent", container("100m", "128Mi")), (200, 256));
+    assert_eq!(amounts("guard", container("100m", "128Mi")), (220, 288));
+    assert_eq!(amounts("guard", json!({})), (0, 0));
+}
