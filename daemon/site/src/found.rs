@@ -17,6 +17,7 @@ use verbund_join::protocol::Member;
 use verbund_keys::{Anchor, Publication, SiteKeys, TokenUri};
 use verbund_model::resource::{Address, CoordinatorSet, Der, Land, OrgRole, TimingsProfile};
 use verbund_model::{Document, FederationId, Hash, NodeId, PublicKey, SiteName};
+use verbund_operations::members::organisation::ADMINISTRATOR;
 use verbund_texts::t;
 
 pub use self::description::{Coordinators, Description, Organisation, Site};
