@@ -79,11 +79,11 @@ const SOURCES: [&str; 14] = [
 fn used() -> BTreeMap<String, BTreeSet<String>> {
     let mut found = BTreeMap::new();
     let mut look = |source: &str| {
-        for (at, _) in source.match_indices("t!(\"") {
+        for (at, _) in source.match_indices("t!(") {
             if source[..at].ends_with(|c: char| c.is_alphanumeric() || c == '_') {
                 continue;
             }
-            let rest = &source[at + 4..];
+            let Some(rest) = source[at + 3..].trim_start().strip_prefix('"') else { continue };
             let (id, rest) = rest.split_once('"').unwrap();
             if id == "id" || id.is_empty() {
                 continue;

@@ -362,6 +362,10 @@ fn notices() -> BTreeSet<String> {
         if !code.contains("Notice") {
             continue;
         }
+
+        // A long call has its id on the next line.
+        let calls: Vec<&str> = code.split(concat!("t!", "(")).map(str::trim_start).collect();
+        let code = calls.join(concat!("t!", "("));
         let parts = code
             .lines()
             .filter(|line| !line.trim_start().starts_with("//"))

@@ -576,6 +576,7 @@ help-federation-recover_data-dir = Mit --report: Datenverzeichnis eines gestoppt
 help-reject-appointment_site = Stattdessen die Unterschrift dieses Standorts zurückziehen, als sein Betreiber.
 help-example =
     Beispiel für ein Fachverfahren; die Manifeste liegen neben dieser Datei:
+
       apiVersion: verbund.de/v1
       kind: Workload
       metadata:

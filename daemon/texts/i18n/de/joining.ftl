@@ -55,7 +55,9 @@ join-argument = andere Benutzer dieser Maschine sehen die Einladung in der Proze
 join-contact = Die Gegenstelle hat den richtigen Pin und gehört zum Verbund { $federation }.
 join-requested =
     Die Anfrage ist angekommen. Diese Ziffern den Koordinatoren am Telefon vorlesen. Sie geben sie bei „verbund approve site“ ein:
+
     { "    " }{ $code }
+
     Skripte stimmen der Anfrage mit ihrem Hash zu (--hash HASH --yes):
     { "  " }{ $hash }
 join-waiting = Warten auf Zustimmungen: { $have } von { $need }. Strg-C beendet das Warten; die Anfrage bleibt bestehen.

@@ -576,6 +576,7 @@ help-federation-recover_data-dir = With --report: data directory of a stopped no
 help-reject-appointment_site = Withdraw the signature of this site instead, as its operator.
 help-example =
     Example of a workload; its manifests are beside this file:
+
       apiVersion: verbund.de/v1
       kind: Workload
       metadata:

@@ -55,7 +55,9 @@ join-argument = other users of this machine can see the invitation in the proces
 join-contact = The contact has the right pin and belongs to the federation { $federation }.
 join-requested =
     The request has arrived. Read these digits out to the coordinators by telephone. They type them at "verbund approve site":
+
     { "    " }{ $code }
+
     Scripts approve the request by its hash (--hash HASH --yes):
     { "  " }{ $hash }
 join-waiting = Waiting for approvals: { $have } of { $need }. Ctrl-C stops waiting; the request stays.
