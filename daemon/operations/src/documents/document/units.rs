@@ -130,6 +130,11 @@ impl Field {
             return Err(Mistake::Comma.text(path, &format!("…,{rest}"), unit));
         }
 
+        // The model knows whether a field may be empty, and lists the missing ones together.
+        if parent.get(stored).is_some_and(Value::is_null) {
+            return Ok(());
+        }
+
         let Some((name, value)) =
             [written, stored].into_iter().find_map(|name| Some((name, parent.remove(name)?)))
         else {

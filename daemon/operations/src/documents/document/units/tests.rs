@@ -36,6 +36,13 @@ fn amounts_become_stored_numbers() {
 }
 
 #[test]
+fn empty_field_is_left_to_the_model() {
+    let spec = json!({ "rto": null, "data": { "wait": null } });
+
+    assert_eq!(converted(Kind::Workload, &spec.to_string()).unwrap(), spec);
+}
+
+#[test]
 fn durations_become_stored_numbers() {
     let written =
         "{stopBudget: 1.5s, rto: 1h 5m, rpo: 0s, data: {wait: 2m}, names: [{}, {ttl: 5s}]}";
