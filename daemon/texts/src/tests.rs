@@ -79,7 +79,7 @@ const SOURCES: [&str; 14] = [
 fn used() -> BTreeMap<String, BTreeSet<String>> {
     let mut found = BTreeMap::new();
     let mut look = |source: &str| {
-        for (at, _) in source.match_indices("t!(") {
+        for (at, _) in source.match_indices(concat!("t!", "(")) {
             if source[..at].ends_with(|c: char| c.is_alphanumeric() || c == '_') {
                 continue;
             }
