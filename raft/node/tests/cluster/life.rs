@@ -412,6 +412,33 @@ async fn joiner_gets_the_log_after_a_voter_was_replaced() {
     .await;
 }
 
+/// A restarted leader announces no commit until a majority has its own first entry. That entry
+/// follows a change of members, which the follower can only check after it has applied the basis.
+#[tokio::test(flavor = "multi_thread")]
+async fn restarted_leader_gets_a_change_of_members_past_a_follower() {
+    let mut cluster = Cluster::of(3).await;
+    let behind = cluster.follower().await;
+    let returns = cluster.kill(behind).await;
+    let (leader, other) = (cluster.leader().await, cluster.follower().await);
+
+    cluster.must(leader, cluster.entry("basis")).await;
+    let status = cluster.node(leader).status();
+    let voters = status.voters[0].iter().copied().collect();
+    let limit = std::time::Duration::from_secs(20);
+    assert!(cluster.node(leader).force_members(voters, status.head.index, limit).await);
+
+    let _lost = cluster.kill(other).await;
+    let restarts = cluster.kill(leader).await;
+    cluster.revive(leader, restarts).await;
+    cluster.revive(behind, returns).await;
+
+    until("the follower has the entry", || {
+        entry_exists(&cluster.node(behind).read_stale().0, "basis")
+    })
+    .await;
+    cluster.must(behind, cluster.entry("after")).await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn removed_node_cannot_return() {
     let mut cluster = Cluster::of(3).await;

@@ -29,6 +29,10 @@ fn stamp(command: &[u8]) -> Option<u64> {
     verbund_machine::Entry::from_bytes(command).ok().map(|entry| entry.stamp)
 }
 
+fn stopped(error: impl std::fmt::Display) -> PeerRefusal {
+    PeerRefusal::NotAllowed(format!("this node has stopped: {error}"))
+}
+
 /// This node's log at an index: the entry there, and the members before it.
 struct LogPosition {
     known: Option<LogId>,
@@ -172,6 +176,7 @@ impl Intake {
             return Ok(Verdict::Append); // It was checked when it arrived first.
         }
 
+        self.commit_basis(part, basis).await?;
         if !self.local.published.wait_for(basis, HOLD).await {
             return Err(PeerRefusal::BasisNotApplied {
                 basis,
@@ -209,6 +214,23 @@ impl Intake {
         }
     }
 
+    /// Tells Raft that the log is committed up to the basis of the membership that begins this
+    /// part. A basis is an index that its leader had applied, and this log matches that leader's.
+    ///
+    /// The sender may not say so itself: a new leader announces no commit until a majority has its
+    /// first entry, which follows the membership. A false basis gains a leader nothing, because it
+    /// can announce any commit.
+    async fn commit_basis(&self, part: &AppendEntries, basis: u64) -> Result<(), PeerRefusal> {
+        let is_in_log = part.prev_log_id.is_some_and(|previous| basis <= previous.index);
+        if !is_in_log || basis <= self.local.published.index() {
+            return Ok(());
+        }
+
+        let leader_commit = self.at(basis).await?.known;
+        let heartbeat = AppendEntries { entries: Vec::new(), leader_commit, ..*part };
+        self.raft.append_entries(heartbeat).await.map(drop).map_err(stopped)
+    }
+
     /// Returns true if this node's log lacks the entry before this part. A leader finds the end of
     /// a follower's log by probing from the middle.
     async fn lacks_previous(&self, part: &AppendEntries) -> Result<bool, PeerRefusal> {
@@ -230,7 +252,7 @@ impl Intake {
                 members: before(index, members.effective(), members.committed()).clone(),
             }
         });
-        position.await.map_err(|e| PeerRefusal::NotAllowed(format!("this node has stopped: {e}")))
+        position.await.map_err(stopped)
     }
 
     /// Fails if the part would overwrite an applied entry. openraft does not check that.
