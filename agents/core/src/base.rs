@@ -8,6 +8,7 @@ use verbund_model::resource::{Amounts, FenceLevel};
 use crate::desired::DesiredCopy;
 use crate::facts::Facts;
 use crate::object::{Object, ObjectKey, Origin, owner};
+use crate::requests::AgentRequest;
 use crate::settings::Settings;
 use crate::{manifest, names};
 
@@ -122,7 +123,7 @@ pub fn quota(workload: &str, amounts: Option<&Amounts>) -> Object {
 pub fn rest(copy: &DesiredCopy, settings: &Settings) -> Vec<Object> {
     let workload = copy.workload.as_str();
     let limits = json!({ "spec": { "limits": [
-        { "type": "Container", "defaultRequest": { "cpu": "10m", "memory": "16Mi" } }
+        { "type": "Container", "defaultRequest": AgentRequest::DEFAULT.to_value() }
     ] } });
     let deny = json!({ "spec": { "podSelector": {}, "policyTypes": ["Ingress", "Egress"] } });
     let binding = json!({

@@ -4,6 +4,7 @@ use serde_json::{Map, Value, json};
 
 use crate::desired::DesiredCopy;
 use crate::names;
+use crate::requests::AgentRequest;
 use crate::settings::Settings;
 
 /// The annotation that names the container whose log `kubectl logs` shows by default. That must be
@@ -70,7 +71,7 @@ fn copier(settings: &Settings) -> Value {
         "imagePullPolicy": settings.guard_pull.as_str(),
         "command": [settings.guard_binary, "copy", names::GUARD_PATH],
         "volumeMounts": [{ "name": names::GUARD, "mountPath": names::GUARD_FOLDER }],
-        "resources": { "requests": { "cpu": "10m", "memory": "16Mi" }, "limits": { "memory": "64Mi" } },
+        "resources": { "requests": AgentRequest::GUARD.to_value(), "limits": { "memory": "64Mi" } },
         "securityContext": {
             "allowPrivilegeEscalation": false,
             "capabilities": { "drop": ["ALL"] },

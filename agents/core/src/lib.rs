@@ -25,6 +25,8 @@ pub mod quantity;
 pub mod registry;
 pub mod settings;
 
+pub mod requests;
+
 pub mod facts;
 pub mod guard;
 pub mod object;

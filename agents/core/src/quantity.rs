@@ -5,6 +5,12 @@
 pub struct Quantity(u128);
 
 impl Quantity {
+    /// Parses a quantity in an object, which may also write it as a number.
+    #[must_use]
+    pub fn of(value: &serde_json::Value) -> Option<Self> {
+        value.as_str().map_or_else(|| Self::parse(&value.to_string()), Self::parse)
+    }
+
     /// Parses a quantity. Returns `None` if the text is not a quantity, is negative, or has more
     /// than 30 digits.
     #[must_use]

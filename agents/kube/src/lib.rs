@@ -44,7 +44,6 @@ mod objects;
 mod operator;
 mod pods;
 mod registry;
-mod requests;
 mod stop;
 mod unread;
 mod watches;

@@ -5,7 +5,8 @@ use std::time::Duration;
 
 use http::Request;
 use serde_json::Value;
-use verbund_agent_core::Measured;
+use verbund_agent_core::quantity::Quantity;
+use verbund_agent_core::{Measured, requests};
 use verbund_model::resource::{Amounts, ApiKind, Data, KubernetesVersion, Observation};
 
 use crate::api::{As, built};
@@ -13,9 +14,7 @@ use crate::error::KubeError;
 use crate::kinds;
 use crate::nodes;
 use crate::objects::Objects;
-use crate::requests;
 use crate::watches::Watched;
-use verbund_agent_core::quantity::Quantity;
 
 /// Maximum age of the known kinds.
 const KINDS: Duration = Duration::from_secs(30);
@@ -122,7 +121,8 @@ async fn foreign_pods(
             && pod["status"]["phase"] != "Succeeded"
             && pod["status"]["phase"] != "Failed"
     });
-    Ok(live.fold(Amounts::default(), |sum, pod| sum.plus(&requests::of_pod(&pod["spec"]))))
+    let none = Amounts::default();
+    Ok(live.fold(Amounts::default(), |sum, pod| sum.plus(&requests::of_pod(&pod["spec"], &none))))
 }
 
 struct Storage {
@@ -137,8 +137,7 @@ async fn storage(
     classes: &[Value],
     ours: &BTreeSet<String>,
 ) -> Result<Storage, KubeError> {
-    let bytes =
-        |quantity: &Value| quantity.as_str().and_then(Quantity::parse).map_or(0, Quantity::whole);
+    let bytes = |quantity: &Value| Quantity::of(quantity).map_or(0, Quantity::whole);
     let left =
         objects.server.list(As::Agent, &format!("{STORAGE}/csistoragecapacities"), None).await?;
     let published: BTreeSet<&str> =

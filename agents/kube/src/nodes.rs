@@ -1,9 +1,8 @@
 //! Reads the capacity and the problems of a cluster's nodes.
 
 use serde_json::Value;
+use verbund_agent_core::requests;
 use verbund_model::resource::Amounts;
-
-use crate::requests;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Node {

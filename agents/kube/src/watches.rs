@@ -13,7 +13,7 @@ use kube::runtime::utils::Backoff;
 use kube::runtime::watcher::{self, Event, watcher};
 use kube::{Api, Client};
 use serde_json::Value;
-use verbund_agent_core::{ObservedPod, names};
+use verbund_agent_core::{ObservedPod, names, requests};
 use verbund_model::WorkloadName;
 use verbund_model::resource::Amounts;
 
@@ -21,7 +21,6 @@ use crate::changes::Changes;
 use crate::ghosts::Ghosts;
 use crate::nodes::Node;
 use crate::pods;
-use crate::requests;
 
 /// The state that the watches have reported.
 #[derive(Default)]
@@ -180,7 +179,8 @@ impl Table {
             (metadata["namespace"].as_str()?.to_owned(), metadata["name"].as_str()?.to_owned());
         let live = pod["status"]["phase"] != "Succeeded" && pod["status"]["phase"] != "Failed";
         let node = pod["spec"]["nodeName"].as_str().unwrap_or_default().to_owned();
-        Some((key, WatchedPod { asks: requests::of_pod(&pod["spec"]), live, node, last: None }))
+        let asks = requests::of_pod(&pod["spec"], &Amounts::default());
+        Some((key, WatchedPod { asks, live, node, last: None }))
     }
 
     /// Adds the pod's last status if the agent must know how the pod ends.

@@ -3,22 +3,15 @@
 #[cfg(test)]
 mod tests;
 
-use serde_json::{Value, json};
+use serde_json::Value;
 use verbund_agent_core::quantity::Quantity;
+use verbund_agent_core::requests::{AgentRequest, larger, of_pod, of_resources};
 use verbund_agent_core::{ObjectKey, pods};
 use verbund_model::Document;
 use verbund_model::resource::{Amounts, Data, FenceLevel, Mode, WorkloadSpec};
 use verbund_texts::{listed, t};
 
 use super::units::Unit;
-
-/// The requests that the agent's LimitRange gives to a container without its own.
-const DEFAULT_CPU_MILLIS: u64 = 10;
-const DEFAULT_MEMORY_BYTES: u64 = 16 << 20;
-
-/// The most that the agent adds to a pod, for the container that brings the guard.
-const GUARD_CPU_MILLIS: u64 = 10;
-const GUARD_MEMORY_BYTES: u64 = 16 << 20;
 
 /// Returns true if the `spec` of a workload's document has no `amounts`.
 pub fn are_left_out(spec: &Value) -> bool {
@@ -39,7 +32,8 @@ impl Requests {
         let mut requests = Self::of_objects(&objects);
 
         if spec.mode == (Mode::Exclusive { fence: FenceLevel::Guard }) {
-            requests.amounts = with_guards(&requests.amounts);
+            let guard = AgentRequest::GUARD.against(&requests.amounts);
+            requests.amounts = requests.amounts.plus(&times(&guard, requests.amounts.pods));
         }
         Self { has_sealed: !spec.sealed_manifests.is_empty(), ..requests }
     }
@@ -49,13 +43,8 @@ impl Requests {
             total(objects.iter().filter_map(|object| of_object(object, objects, defaults)))
         };
 
-        // An amount above zero sets a quota, which also counts the defaults. Zero sets none.
-        let stated = sum(&Amounts::default());
-        let defaults = Amounts {
-            cpu_millis: if stated.cpu_millis > 0 { DEFAULT_CPU_MILLIS } else { 0 },
-            memory_bytes: if stated.memory_bytes > 0 { DEFAULT_MEMORY_BYTES } else { 0 },
-            ..Amounts::default()
-        };
+        // The quota also counts what the agent gives to containers without a request.
+        let defaults = AgentRequest::DEFAULT.against(&sum(&Amounts::default()));
 
         let uncounted =
             objects.iter().filter(|object| of_object(object, objects, &defaults).is_none());
@@ -104,16 +93,6 @@ impl Requests {
     }
 }
 
-/// Adds the guard of each pod. An amount of zero stays zero, because it sets no quota.
-fn with_guards(amounts: &Amounts) -> Amounts {
-    let guard = Amounts {
-        cpu_millis: if amounts.cpu_millis > 0 { GUARD_CPU_MILLIS } else { 0 },
-        memory_bytes: if amounts.memory_bytes > 0 { GUARD_MEMORY_BYTES } else { 0 },
-        ..Amounts::default()
-    };
-    amounts.plus(&times(&guard, amounts.pods))
-}
-
 /// Raises computed amounts to those of the stored workload. A lower quota would take effect while
 /// the old pods still count, and block the new ones.
 pub fn keep_stored(computed: &mut Amounts, stored: &Amounts) {
@@ -136,7 +115,8 @@ fn of_object(object: &Value, all: &[Value], defaults: &Amounts) -> Option<Amount
             (_, _, Some(template)) => {
                 let claims =
                     list(&spec["volumeClaimTemplates"]).map(|claim| of_claim(&claim["spec"]));
-                (of_pod(&template["spec"], defaults).plus(&total(claims)), replicas(object, all))
+                let each = with_volumes(&template["spec"], defaults).plus(&total(claims));
+                (each, replicas(object, all))
             }
             (group, ..) => {
                 let is_custom = group.contains('.') && !group.ends_with(".k8s.io");
@@ -161,34 +141,16 @@ fn replicas(object: &Value, all: &[Value]) -> Option<u64> {
     scaled.chain(own).filter_map(Value::as_u64).max()
 }
 
-/// Returns the requests of a pod as the scheduler counts them: the sum of its containers and
-/// sidecars, or an init container with the sidecars before it, whichever is greater. CPU and memory
-/// of the whole pod replace that.
-fn of_pod(spec: &Value, defaults: &Amounts) -> Amounts {
-    let (mut sidecars, mut starting) = (Amounts::default(), Amounts::default());
-    for container in list(&spec["initContainers"]) {
-        let running = sidecars.plus(&of_resources(&container["resources"], defaults));
-        starting = larger(&starting, &running);
-        if container["restartPolicy"] == "Always" {
-            sidecars = running;
-        }
-    }
-
-    let running = total(
-        list(&spec["containers"]).map(|container| of_resources(&container["resources"], defaults)),
-    );
-    let containers = larger(&running.plus(&sidecars), &starting);
-    let of_whole_pod = json!({ "requests": spec["resources"]["requests"] });
-    let Amounts { cpu_millis, memory_bytes, .. } = of_resources(&of_whole_pod, &containers);
-
+/// Returns the requests of a pod, with the volumes that it claims for itself.
+fn with_volumes(spec: &Value, defaults: &Amounts) -> Amounts {
     let claims = list(&spec["volumes"])
         .map(|volume| of_claim(&volume["ephemeral"]["volumeClaimTemplate"]["spec"]));
-    Amounts { cpu_millis, memory_bytes, pods: 1, ..containers }.plus(&total(claims))
+    of_pod(spec, defaults).plus(&total(claims))
 }
 
 /// Returns the requests of one instance of a CloudNativePG `Cluster`.
 fn of_instance(spec: &Value, defaults: &Amounts) -> Amounts {
-    let of_volume = |storage: &Value| match quantity(&storage["size"]) {
+    let of_volume = |storage: &Value| match Quantity::of(&storage["size"]) {
         Some(size) => Amounts { storage_bytes: size.whole(), ..Amounts::default() },
         None => of_claim(&storage["pvcTemplate"]),
     };
@@ -198,43 +160,14 @@ fn of_instance(spec: &Value, defaults: &Amounts) -> Amounts {
     Amounts { pods: 1, ..of_resources(&spec["resources"], defaults) }.plus(&volumes)
 }
 
-/// Returns the requests in a field `resources`. As in Kubernetes, a limit stands in for a missing
-/// request.
-fn of_resources(resources: &Value, defaults: &Amounts) -> Amounts {
-    let mut amounts = defaults.clone();
-    let stated =
-        ["limits", "requests"].into_iter().filter_map(|part| resources[part].as_object()).flatten();
-
-    for (name, amount) in stated.filter_map(|(name, amount)| Some((name, quantity(amount)?))) {
-        match name.as_str() {
-            "cpu" => amounts.cpu_millis = amount.millis(),
-            "memory" => amounts.memory_bytes = amount.whole(),
-            extended if extended.contains('/') => {
-                amounts.extended.insert(name.clone(), amount.whole());
-            }
-            _ => {}
-        }
-    }
-    amounts
-}
-
 fn of_claim(spec: &Value) -> Amounts {
     let storage_bytes =
-        quantity(&spec["resources"]["requests"]["storage"]).map_or(0, Quantity::whole);
+        Quantity::of(&spec["resources"]["requests"]["storage"]).map_or(0, Quantity::whole);
     Amounts { storage_bytes, ..Amounts::default() }
-}
-
-/// Parses a quantity, which a manifest may also write as a number.
-fn quantity(value: &Value) -> Option<Quantity> {
-    value.as_str().map_or_else(|| Quantity::parse(&value.to_string()), Quantity::parse)
 }
 
 fn total(all: impl Iterator<Item = Amounts>) -> Amounts {
     all.fold(Amounts::default(), |sum, one| sum.plus(&one))
-}
-
-fn larger(one: &Amounts, other: &Amounts) -> Amounts {
-    one.plus(&other.minus(one))
 }
 
 fn times(each: &Amounts, count: u64) -> Amounts {

@@ -1,3 +1,4 @@
+use serde_json::json;
 use verbund_texts::Lang;
 
 use super::*;
