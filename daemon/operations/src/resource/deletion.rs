@@ -5,7 +5,6 @@ use verbund_client::failure::Failure;
 use verbund_client::{Change, Client};
 use verbund_identity::Precondition;
 use verbund_model::catalogue::{Order, OrderStep};
-use verbund_model::resource::Action;
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, CatalogueName, Command, WorkloadName};
 use verbund_texts::{listed, t};
@@ -13,6 +12,7 @@ use verbund_texts::{listed, t};
 use crate::action::{self, Loss, SubmitError};
 use crate::cache::lists::Lists as _;
 use crate::documents::values::{deletable, user_role};
+use crate::members::{evidence, finding, invitation, node, policy, user};
 use crate::workloads::silence::Silences;
 use crate::workloads::{cluster, consent, placing, secret, ticket};
 
@@ -103,27 +103,27 @@ fn command(kind: Kind, name: &str) -> Result<Command, Failure> {
 
     Ok(match kind {
         Kind::CatalogueEntry => Command::DeleteCatalogueEntry { name: name.parse()? },
-        Kind::Policy => Command::Propose { action: Action::DeletePolicy { name: name.parse()? } },
-        Kind::Invitation => Command::RevokeInvitation { invitation: name.parse()? },
-        Kind::Node => Command::RemoveNode { node: name.parse()? },
+        Kind::Policy => policy::delete(name.parse()?).command,
+        Kind::Invitation => invitation::revoke(name.parse()?).command,
+        Kind::Node => node::remove(name.parse()?).command,
         Kind::Workload => Command::DeleteWorkload { name: name.parse()? },
         Kind::Order => Command::Order { name: name.parse()?, step: OrderStep::End {} },
-        Kind::Evidence => Command::DeleteEvidence { name: name.parse()? },
-        Kind::Finding => Command::DeleteFinding { name: name.parse()? },
+        Kind::Evidence => evidence::delete(name.parse()?).command,
+        Kind::Finding => finding::delete(name.parse()?).command,
         Kind::Cluster => cluster::remove(name.parse()?).command,
         Kind::Consent => consent::withdraw(name.parse()?).command,
         Kind::Change => ticket::close_change(name.parse()?, String::new()).command,
         Kind::Incident => ticket::close_incident(name.parse()?).command,
         Kind::User => {
-            let (organisation, user) = parts(t!("delete-user-name", name = name))?;
-            Command::DeleteUser { organisation: organisation.parse()?, user: user.parse()? }
+            let (organisation, id) = parts(t!("delete-user-name", name = name))?;
+            user::delete(organisation.parse()?, id.parse()?).command
         }
         Kind::RoleBinding => {
             let malformed = || Failure::usage(t!("delete-user-name", name = name));
             let (whole, role) = name.rsplit_once('.').ok_or_else(malformed)?;
-            let (organisation, user) = whole.split_once('.').ok_or_else(malformed)?;
+            let (organisation, id) = whole.split_once('.').ok_or_else(malformed)?;
             let role = user_role(role).map_err(Failure::usage)?;
-            Command::UnbindRole { organisation: organisation.parse()?, user: user.parse()?, role }
+            user::unbind_role(organisation.parse()?, id.parse()?, role).command
         }
         Kind::LicenceVeto => {
             let (site, workload) = parts(t!("delete-veto-name", name = name))?;

@@ -318,11 +318,7 @@ async fn ordering(client: &Client, one: &Prepared, name: &OrderName, spec: &Orde
     let done = |result| Sequence { result: Some(result), ..Sequence::of(one, Vec::new()) };
     let sequence = async {
         let keys = OrderKeys::open(client).await?;
-        let now = client
-            .get(Kind::Order, name.as_str())
-            .await?
-            .map(|read| Found::of(&read.value))
-            .transpose()?;
+        let now = Found::find(client, name).await?;
         Ok(match spec.step(client, &keys, name, now.as_ref()).await? {
             Some(step) => Sequence {
                 precondition: step.precondition,
