@@ -2,14 +2,15 @@
 //! values in tables, and exit codes. Sentences and headings may change, and JSON may get further
 //! fields.
 //!
-//! The recordings in `old_commands/` come from the last binary that had only the old commands. To
-//! add a command, write it into a test here and record again with that binary:
+//! Each folder in `old_commands/` was recorded with the real binary of that release. To add a
+//! command, write it into a test here, and record again with each release:
 //!
 //! ```sh
-//! VERBUND_RECORD=/path/to/verbund cargo test -p verbund --test command old_commands
+//! VERBUND_RECORD=0.2 VERBUND_PROGRAM=$(.ci/old-release 0.2) \
+//!   cargo test --workspace --test command old_commands
 //! ```
 //!
-//! `VERBUND_PROGRAM=/path/to/verbund` compares another binary than the one just built.
+//! `VERBUND_PROGRAM` alone compares another binary than the one just built.
 
 mod recording;
 mod transcript;
@@ -94,7 +95,6 @@ fn member_commands_keep_their_output() {
         "alice",
         "org resume akdb
          org resume lgln
-         org appoint-administrator akdb --user emil --key emil.pub --yes
          task set bsi --summary Notify --due 3d --organisation dataport
          task set tls-alt --summary Mend --due 2099-03-31 --organisation dataport",
     );
@@ -188,6 +188,11 @@ fn member_commands_keep_their_output() {
              delete findings tls-alt --yes"
         ),
     );
+
+    // It comes last, because it changes lists that older recordings contain.
+    if old.has_commands_of("0.3") {
+        old.tell("alice", "org appoint-administrator dataport --user emil --key emil.pub --yes");
+    }
     old.end();
 }
 
@@ -271,7 +276,10 @@ fn part(old: &Transcript) {
     old.tell("alice", "org exclude akdb --reason keys --out akdb.json --yes");
     old.tell("bob", "directive sign akdb.json --yes");
     old.read("bob", "directive show akdb.json");
-    old.tell("bob", "directive submit akdb.json --site nord --wait 1s");
+    old.tell("bob", "directive submit akdb.json --wait 1s");
+    if old.has_commands_of("0.3") {
+        old.exits("bob", "directive submit akdb.json --site nord --wait 1s");
+    }
     old.read("anna", "directive list\ndirective show 1");
     old.list("anna", "directives");
 
@@ -685,7 +693,9 @@ fn shift(old: &Transcript) {
          secret delete old --workload kfz --yes",
     );
 
-    old.exits("anna", "cluster enrol nord-1 --agent-dir other");
+    if old.has_commands_of("0.3") {
+        old.exits("anna", "cluster enrol nord-1 --agent-dir other");
+    }
     old.tell("alice", "exception end near --reason over --yes");
     old.tell("bert", "consent withdraw amt --yes");
 }

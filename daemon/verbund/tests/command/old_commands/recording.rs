@@ -10,10 +10,26 @@ const LONG: usize = 160;
 /// Characters in a line.
 const WIDTH: usize = 120;
 
-/// Fails if something of the recording is missing in `new`.
-pub fn compare(path: &Path, new: &Value) {
+/// Output that differs since the next release: the recording, and the place in it.
+const CHANGED: [(&str, &str); 2] = [
+    // The table has a further column, as the release notes say.
+    ("0.2/workloads.json", "/anna: list workloads/table/"),
+    // This context has not learned of other sites yet. `context list` checks the field.
+    ("0.2/keys.json", "/context show/data/context/learned"),
+];
+
+/// Fails if something of the recording is missing in `new`. Only the newest recording must contain
+/// every command.
+pub fn compare(path: &Path, new: &Value, is_newest: bool) {
     let recorded: Value = serde_json::from_str(&std::fs::read_to_string(path).unwrap()).unwrap();
-    let lost = differences(&whole(&recorded, &recorded), new);
+    let mut new = new.as_object().unwrap().clone();
+    new.retain(|command, _| is_newest || recorded.get(command).is_some());
+
+    let mut lost = differences(&whole(&recorded, &recorded), &new.into());
+    for (_, place) in CHANGED.iter().filter(|(file, _)| path.ends_with(file)) {
+        lost.retain(|difference| !difference.starts_with(place));
+    }
+
     assert!(
         lost.is_empty(),
         "{} differences from {}:\n{}",
@@ -84,6 +100,8 @@ pub fn write(path: &Path, mut all: Value) {
     shorten(&mut all, "", &mut HashMap::new());
     let mut text = String::new();
     lay_out(&all, 0, &mut text);
+
+    std::fs::create_dir_all(path.parent().unwrap()).unwrap();
     std::fs::write(path, text + "\n").unwrap();
 }
 

@@ -2,7 +2,7 @@
 //! differs from run to run.
 
 use std::io::{BufRead as _, BufReader};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::Mutex;
 
@@ -13,6 +13,9 @@ use verbund_keys::{InitOptions, KdfParameters, KeyFile, KeyLabel, Passphrase, Si
 
 use super::recording;
 use crate::cli::{Said, UserCli, json, port, until};
+
+/// The releases that have recordings, oldest first.
+const RELEASES: [&str; 2] = ["0.2", "0.3"];
 
 /// Fields whose values depend on the clock, the machine, the program's version, or the number of
 /// entries in the log.
@@ -53,23 +56,26 @@ const QUICK: KdfParameters = KdfParameters { memory_kib: 8, passes: 1, lanes: 1 
 /// Commands with their output.
 pub struct Transcript {
     pub cli: UserCli,
-    recording: PathBuf,
+    name: String,
     entries: Mutex<Map<String, Value>>,
     ports: Mutex<Vec<String>>,
 }
 
 impl Transcript {
-    /// Begins a transcript that is compared with the recording of this name.
+    /// Begins a transcript that is compared with the recordings of this name.
     pub fn new(name: &str) -> Self {
-        let program = ["VERBUND_RECORD", "VERBUND_PROGRAM"].iter().find_map(std::env::var_os);
+        let program = std::env::var_os("VERBUND_PROGRAM");
+        assert!(program.is_some() || recorded().is_none(), "VERBUND_RECORD needs VERBUND_PROGRAM");
+
         let cli = program.map_or_else(UserCli::new, |program| UserCli::of(program.into()));
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/command/old_commands");
-        Self {
-            cli,
-            recording: folder.join(name).with_extension("json"),
-            entries: Mutex::default(),
-            ports: Mutex::default(),
-        }
+        Self { cli, name: name.to_owned(), entries: Mutex::default(), ports: Mutex::default() }
+    }
+
+    /// Returns false while a release before this one is recorded.
+    pub fn has_commands_of(&self, release: &str) -> bool {
+        recorded().is_none_or(|recorded| {
+            RELEASES.iter().skip_while(|one| **one != release).any(|one| *one == recorded)
+        })
     }
 
     /// Returns a free port, which gets a placeholder.
@@ -409,15 +415,24 @@ impl Transcript {
         is_base64.then(|| "DATA".to_owned())
     }
 
-    /// Compares the transcript with the recording, or writes the recording.
+    /// Compares the transcript with every recording, or writes one.
     pub fn end(self) {
         let entries = Value::Object(self.entries.into_inner().unwrap());
-        if std::env::var_os("VERBUND_RECORD").is_some() {
-            recording::write(&self.recording, entries);
-        } else {
-            recording::compare(&self.recording, &entries);
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/command/old_commands");
+        let file = |release: &str| folder.join(release).join(&self.name).with_extension("json");
+
+        if let Some(release) = recorded() {
+            return recording::write(&file(&release), entries);
+        }
+        for release in RELEASES {
+            recording::compare(&file(release), &entries, RELEASES.last() == Some(&release));
         }
     }
+}
+
+/// Returns the release that is being recorded.
+fn recorded() -> Option<String> {
+    std::env::var("VERBUND_RECORD").ok()
 }
 
 /// Splits a text into commands, one for each line.
