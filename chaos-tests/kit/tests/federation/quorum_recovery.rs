@@ -307,6 +307,47 @@ async fn one_of_two_sites_recovers_alone() {
     write(&federation, left, "auditor");
 }
 
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
+async fn voter_that_missed_a_departure_returns_after_a_recovery() {
+    let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
+    let mut federation = Federation::of(4, settings).await.unwrap();
+    federation.note_every_site().unwrap();
+    let cli = federation.cli.clone();
+    let voters = federation.status(0).unwrap()["voters"].as_array().unwrap().clone();
+    let (voting, others): (Vec<usize>, Vec<usize>) =
+        (1..4).partition(|site| voters.contains(&json!(federation.node_of(*site, 0).unwrap())));
+    let (&[behind, lost], &[leaves]) = (&voting[..], &others[..]) else {
+        panic!("VOID: the first site does not vote: {voters:?}");
+    };
+
+    federation.sites[behind].kill().unwrap();
+    let (site, export) = (federation.sites[leaves].name.clone(), cli.path("export.json"));
+    let export = export.display().to_string();
+    cli.say(&["--context", &site, "site", "leave", &site, "--out", &export, "--yes"]).unwrap();
+    let left = || async { expect_members(&federation, 0, 3) };
+    until_async("three members", TIMEOUT, left).await.unwrap();
+    for site in [leaves, lost] {
+        federation.sites[site].kill().unwrap();
+    }
+
+    // Two of three voters answer. But the one that returns waits for three of four sites, because
+    // it cannot trust a single site's word that another has left.
+    federation.sites[behind].launch(&cli).unwrap();
+    let waits = || async {
+        let status = federation.status(behind)?;
+        ensure!(status.to_string().contains("directives-not-heard"), "{status}");
+        Ok(())
+    };
+    until_async("a voter that waits for a site that has left", TIMEOUT, waits).await.unwrap();
+    assert_eq!(federation.recover_plan(2).unwrap()["quorumStands"], true);
+
+    federation.sites[behind].terminate().unwrap();
+    found_alone(&federation, 0).await;
+    federation.return_as_new(behind, 0).await.unwrap();
+    write(&federation, behind, "auditor");
+}
+
 /// Fails unless the agent of a site has acquired the lease after it has registered in this
 /// federation generation.
 fn expect_lease(federation: &Federation, site: usize, generation: u32) -> Result<()> {

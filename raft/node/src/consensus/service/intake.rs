@@ -218,8 +218,8 @@ impl Intake {
     /// part. A basis is an index that its leader had applied, and this log matches that leader's.
     ///
     /// The sender may not say so itself: a new leader announces no commit until a majority has its
-    /// first entry, which follows the membership. A false basis gains a leader nothing, because it
-    /// can announce any commit.
+    /// first entry, which follows the membership. A false basis is the same lie as a false commit,
+    /// which followers cannot check either.
     async fn commit_basis(&self, part: &AppendEntries, basis: u64) -> Result<(), PeerRefusal> {
         let is_in_log = part.prev_log_id.is_some_and(|previous| basis <= previous.index);
         if !is_in_log || basis <= self.local.published.index() {
