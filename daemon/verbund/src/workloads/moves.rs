@@ -44,7 +44,7 @@ impl Urgency {
     }
 }
 
-/// Consent before a workload moves. Has no argument group, like [`Confirm`].
+/// Consent before a workload moves. Has no argument group, like `Confirm`.
 #[derive(Args, Clone, Default)]
 #[group(skip)]
 pub struct Agreed {
