@@ -61,7 +61,7 @@ define bench_choices
 Choose one with make bench WHAT=...
   etcd       the planner, and a comparison with etcd (default)
   failover   the time from the loss of a site until its workloads run and answer elsewhere (root); RUNS=1 is shortest
-  exclusion  how fast all sites close their connections to an excluded member
+  exclusion  how fast all sites close their connections to an excluded member; SITES=20 RUNS=10 take long, SITES=5 some minutes
   page       each page of verbund ui with 1,000 workloads on 100 clusters, and 20,000 orders
   state      a daemon with a state of MIB=1024, and with 20,000 orders: memory, write latency, restarts
 endef
@@ -247,10 +247,12 @@ bench-failover: prerequisites kubernetes postgres
 	$(CARGO_TARGET_DIR)/debug/verbund-bench failover --runs $(or $(RUNS),5)
 	$(e2e) failover --runs $(or $(RUNS),10) --with $(CARGO_TARGET_DIR)/bench/verbund-bench-failover.json
 
-# Also with the build of the tests.
+# Also with the build of the tests. A quarter of the sites have slow links.
+bench-exclusion: SITES ?= 20
 bench-exclusion: prerequisites
 	$(together) --bin verbund --bin verbund-bench
-	@VERBUND_BIN=$(CARGO_TARGET_DIR)/debug/verbund $(CARGO_TARGET_DIR)/debug/verbund-bench exclusion
+	@VERBUND_BIN=$(CARGO_TARGET_DIR)/debug/verbund $(CARGO_TARGET_DIR)/debug/verbund-bench exclusion \
+	  --sites $(SITES) --delayed $$(($(SITES) / 4)) --runs $(or $(RUNS),10)
 
 bench-state: options = --mib $(or $(MIB),1024)
 bench-page bench-state: bench-%: release
