@@ -61,7 +61,7 @@ define bench_choices
 Choose one with make bench WHAT=...
   etcd       the planner, and a comparison with etcd (default)
   failover   the time from the loss of a site until its workloads run and answer elsewhere (root); RUNS=1 is shortest
-  exclusion  how fast all sites close their connections to an excluded member; SITES=20 RUNS=10 take long, SITES=5 some minutes
+  exclusion  how fast all sites close their connections to an excluded member; SITES=20 RUNS=10; SITES=5 takes 4 minutes
   page       each page of verbund ui with 1,000 workloads on 100 clusters, and 20,000 orders
   state      a daemon with a state of MIB=1024, and with 20,000 orders: memory, write latency, restarts
 endef

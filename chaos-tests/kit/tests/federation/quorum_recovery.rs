@@ -34,6 +34,14 @@ fn end_of<'a>(plan: &'a Value, site: &str) -> &'a Value {
     &answered.iter().find(|view| view["signed"]["end"]["site"] == site).unwrap()["signed"]["end"]
 }
 
+/// Returns the sites whose node votes.
+fn voting_sites(federation: &Federation) -> Vec<usize> {
+    let status = federation.status(0).unwrap();
+    let voters = status["voters"].as_array().unwrap();
+    let votes = |site: &usize| voters.contains(&json!(federation.node_of(*site, 0).unwrap()));
+    (0..federation.sites.len()).filter(votes).collect()
+}
+
 fn log_of(federation: &Federation, site: usize) -> String {
     std::fs::read_to_string(federation.sites[site].log()).unwrap_or_default()
 }
@@ -44,12 +52,9 @@ async fn longest_log_founds_the_next_generation() {
     let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
     let mut federation = Federation::of(8, settings).await.unwrap();
     federation.note_every_site().unwrap();
-    let voters = federation.status(0).unwrap()["voters"].as_array().unwrap().clone();
-    let votes = |federation: &Federation, site: usize| {
-        voters.contains(&json!(federation.node_of(site, 0).unwrap()))
-    };
     // The coordinators' context uses s1.
-    let voting: Vec<usize> = (1..8).filter(|site| votes(&federation, *site)).collect();
+    let voting: Vec<usize> =
+        voting_sites(&federation).into_iter().filter(|site| *site > 0).collect();
     let (lost, shorter) = (voting[..3].to_vec(), voting[3]);
     let out = lost[2];
     let stay: Vec<usize> = (0..8).filter(|site| !lost.contains(site)).collect();
@@ -282,9 +287,7 @@ async fn one_of_two_sites_recovers_alone() {
     let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
     let mut federation = Federation::of(2, settings).await.unwrap();
     let cli = federation.cli.clone();
-    let voters = federation.status(0).unwrap()["voters"].as_array().unwrap().clone();
-    let left = usize::from(!voters.contains(&json!(federation.node_of(0, 0).unwrap())));
-    assert_eq!(voters, [json!(federation.node_of(left, 0).unwrap())], "VOID: both sites vote");
+    let [left] = voting_sites(&federation)[..] else { panic!("VOID: both sites vote") };
 
     for site in 0..2 {
         federation.sites[site].kill().unwrap();
@@ -314,12 +317,9 @@ async fn voter_that_missed_a_departure_returns_after_a_recovery() {
     let mut federation = Federation::of(4, settings).await.unwrap();
     federation.note_every_site().unwrap();
     let cli = federation.cli.clone();
-    let voters = federation.status(0).unwrap()["voters"].as_array().unwrap().clone();
-    let (voting, others): (Vec<usize>, Vec<usize>) =
-        (1..4).partition(|site| voters.contains(&json!(federation.node_of(*site, 0).unwrap())));
-    let (&[behind, lost], &[leaves]) = (&voting[..], &others[..]) else {
-        panic!("VOID: the first site does not vote: {voters:?}");
-    };
+    let voting = voting_sites(&federation);
+    let [0, behind, lost] = voting[..] else { panic!("VOID: the voters are {voting:?}") };
+    let leaves = (1..4).find(|site| !voting.contains(site)).unwrap();
 
     federation.sites[behind].kill().unwrap();
     let (site, export) = (federation.sites[leaves].name.clone(), cli.path("export.json"));
