@@ -39,6 +39,11 @@ spec:
     expression: >-
       namespaceObject.metadata.labels[?'verbund.de/standby'].orValue('false') == 'true' &&
       variables.role in ['both', 'standby']
+  # Such a pod only copies a volume between the sites, so it needs no guard.
+  - name: copiesFiles
+    expression: >-
+      variables.role in ['both', 'standby'] && object.metadata.labels[?'verbund.de/files'].hasValue() &&
+      variables.containers.all(c, c.?command.orValue([]) == ['/usr/bin/verbund-files'])
   validations:
   - expression: namespaceObject.metadata.labels[?'verbund.de/fenced'].orValue('false') != 'true' || variables.isReplicaAtStandby
     message: "Verbund has fenced this namespace: no pod starts until the federation activates the workload on this cluster. At a standby, only pods with the label verbund.de/role: both or standby start"
@@ -46,7 +51,7 @@ spec:
     message: "Verbund: pods with the label verbund.de/role: standby start only at a standby"
   - expression: >-
       variables.fence == 'parallel' || variables.podEpoch >= variables.epoch ||
-      (variables.podEpoch == -1 && variables.fence != 'guard')
+      (variables.podEpoch == -1 && (variables.fence != 'guard' || variables.copiesFiles))
     messageExpression: >-
       'Verbund: the pod has epoch ' + string(variables.podEpoch) + ', but ' + string(variables.epoch) +
       ' is active in this namespace (annotation verbund.de/epoch)'
@@ -60,7 +65,7 @@ spec:
       (!object.spec.?hostPID.orValue(false) && !object.spec.?shareProcessNamespace.orValue(false))
     message: "Verbund: at fence level guard, the guard must be process 1 of its container; remove hostPID and shareProcessNamespace"
   - expression: >-
-      variables.fence != 'guard' || (
+      variables.fence != 'guard' || variables.copiesFiles || (
       variables.containers.all(c, c.?command.orValue([]).size() > 0 && c.command[0] == '/verbund-guard/guard' &&
       c.?volumeMounts.orValue([]).exists(m, m.name == 'verbund-guard' && m.mountPath == '/verbund-guard' &&
       m.?readOnly.orValue(false))) &&

@@ -5,8 +5,9 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use verbund_model::WorkloadName;
-use verbund_model::resource::{CopyPhase, DatabaseReport};
+use verbund_model::resource::{CopyPhase, DataReport, DatabaseReport};
 
+use crate::copied::Content;
 use crate::object::{Object, ObjectKey};
 
 /// The reason for an action.
@@ -90,6 +91,16 @@ pub enum Act {
     Report { epoch: u64, phase: CopyPhase },
     /// Reports on the copy's database to the federation.
     ReportDatabase { report: DatabaseReport },
+    /// Reports on the copy's files to the federation.
+    ReportData { report: DataReport },
+    /// Seals a Secret for the standby, and sends it to the federation.
+    SealSecret {
+        name: String,
+        /// `None` for the key for files, which is generated.
+        content: Option<Content>,
+        /// True if the log's last revision has the same values.
+        same_values: bool,
+    },
 }
 
 impl Act {
@@ -97,6 +108,19 @@ impl Act {
     #[must_use]
     pub const fn is_fencing(&self) -> bool {
         matches!(self, Self::ForbidPods { .. } | Self::CutTraffic { .. }) || self.stops_pods()
+    }
+
+    /// Returns true if it only tells the federation something.
+    #[must_use]
+    pub const fn is_report(&self) -> bool {
+        matches!(
+            self,
+            Self::SignReceipt { .. }
+                | Self::Report { .. }
+                | Self::ReportDatabase { .. }
+                | Self::ReportData { .. }
+                | Self::SealSecret { .. }
+        )
     }
 
     /// Returns true for the step of fencing that ends pods.

@@ -1,14 +1,15 @@
 //! Finds the objects of a workload that claim volumes, and how their owner wants the data handled
 //! when the workload moves.
 //!
-//! Volumes never move. A copy in another cluster starts with empty ones, or with those that an
-//! earlier copy left there. Verbund does not replicate data, so only the owner knows whether that
-//! is enough.
+//! Only the volumes in `data` follow a workload. For all others, a copy in another cluster starts
+//! with empty ones, or with those that an earlier copy left there. Only the owner knows whether
+//! that is enough.
 
 use serde_json::Value;
 use verbund_model::Document;
 use verbund_model::resource::{ApiKind, Data, WorkloadSpec};
 
+use crate::files::volumes::of_stateful_set;
 use crate::names;
 use crate::object::{ObjectKey, declared};
 
@@ -44,7 +45,7 @@ pub struct Claim {
 }
 
 /// Returns the objects of a workload that claim volumes, in the order of the manifests. The
-/// database in `data` is left out, because it follows the workload.
+/// database and the volumes in `data` are left out, because they follow the workload.
 #[must_use]
 pub fn of(spec: &WorkloadSpec) -> Vec<Claim> {
     claims(&spec.manifests, spec.data.as_ref())
@@ -63,20 +64,29 @@ fn claims(manifests: &[Document], data: Option<&Data>) -> Vec<Claim> {
     };
     let bodies = manifests.iter().filter(may).map(Document::to_value);
     let mut found = Vec::new();
-    bodies
-        .filter(|body| data.is_none_or(|data| !data.is_cluster(body)))
-        .for_each(|body| find(&body, &mut found));
+    bodies.for_each(|body| find(&body, data, &mut found));
     found
 }
 
-fn find(body: &Value, found: &mut Vec<Claim>) {
+/// Returns true if all volumes of an object follow the workload.
+fn follows(body: &Value, data: &Data) -> bool {
+    match body["kind"].as_str() {
+        Some("PersistentVolumeClaim") => {
+            body["metadata"]["name"].as_str().is_some_and(|name| data.volumes.contains(name))
+        }
+        Some("StatefulSet") => of_stateful_set(body).all(|(name, _)| data.volumes.contains(&name)),
+        _ => data.database().is_some_and(|database| database.is_cluster(body)),
+    }
+}
+
+fn find(body: &Value, data: Option<&Data>, found: &mut Vec<Claim>) {
     let kind = body["kind"].as_str().unwrap_or_default();
     if let Some(items) = body["items"].as_array().filter(|_| kind.ends_with("List")) {
-        return items.iter().for_each(|item| find(item, found));
+        return items.iter().for_each(|item| find(item, data, found));
     }
     let name = body["metadata"]["name"].as_str().unwrap_or_default();
     let key = ObjectKey::new(body["apiVersion"].as_str().unwrap_or_default(), kind, None, name);
-    if does_claim(&key.kind, &body["spec"]) {
+    if does_claim(&key.kind, &body["spec"]) && !data.is_some_and(|data| follows(body, data)) {
         found.push(Claim { object: format!("{kind} {name}"), way: Way::of(body) });
     }
 }
@@ -212,6 +222,10 @@ mod tests {
         let all = [cluster("postgresql.cnpg.io/v1"), cluster("other.example/v1")];
         let documents = all.map(|body| Document::from_value(&body).unwrap());
         assert_eq!(claims(&documents, None).len(), 2);
-        assert_eq!(claims(&documents, Some(&Data { postgres: "x".to_owned(), wait: 0 })).len(), 1);
+        assert_eq!(
+            claims(&documents, Some(&Data { postgres: Some("x".to_owned()), ..Data::default() }))
+                .len(),
+            1
+        );
     }
 }

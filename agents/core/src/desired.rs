@@ -5,10 +5,12 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use verbund_model::resource::{
-    Amounts, ApiKind, Data, DatabaseCheck, FenceLevel, Lag, Mode, Replication, Stuck, WalEnd,
-    WorkloadSpec,
+    Amounts, ApiKind, Data, DataCopy, DatabaseCheck, FenceLevel, Lag, Mode, Postgres, Replication,
+    Stuck, WalEnd, WorkloadSpec,
 };
-use verbund_model::{ClusterName, Document, OrgName, SecretName, WorkloadName};
+use verbund_model::{
+    ClusterName, Document, FederationId, OrgName, PublicKey, SecretName, SiteName, WorkloadName,
+};
 
 /// The task of the agent for a copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -53,16 +55,48 @@ pub struct DesiredCopy {
     pub sealed_manifests: Arc<[DesiredSecret]>,
     /// The resources that it may use.
     pub amounts: Amounts,
-    /// Its database, if the workload has `data`.
+    /// Its database, if the workload has `data.postgres`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub database: Option<DesiredDatabase>,
+    /// Its files and Secrets, if the workload has `data.volumes` or `data.secrets`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub data: Option<DesiredData>,
+}
+
+/// The files and Secrets that follow a workload.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct DesiredData {
+    pub data: Data,
+    /// In seconds.
+    pub rpo: u32,
+    /// `None` until the workload is active with manifests.
+    pub log: Option<DataCopy>,
+    /// The Secrets that are in the log, by name.
+    pub sealed: BTreeMap<String, SealedCopy>,
+    /// Those of them that are sealed for this site, unencrypted.
+    pub opened: Arc<[DesiredSecret]>,
+    pub federation: FederationId,
+    /// The sealing keys of the sites of the source and of the standby.
+    pub recipients: BTreeMap<SiteName, PublicKey>,
+}
+
+/// What an agent must know about a copied Secret to seal its next revision.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct SealedCopy {
+    pub revision: u64,
+    /// The organisation that chose its values.
+    pub organisation: OrgName,
+    /// True if it is sealed for exactly [`DesiredData::recipients`].
+    pub has_recipients: bool,
 }
 
 /// A database that follows its workload.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct DesiredDatabase {
-    pub data: Data,
+    pub data: Postgres,
     /// True if commits should wait for the standby (`rpo: 0`).
     pub synchronous: bool,
     /// `None` until the database has accepted writes.
@@ -97,12 +131,12 @@ impl Measuring {
 }
 
 impl DesiredDatabase {
-    /// Returns `None` for a workload without `data`.
+    /// Returns `None` for a workload without a database.
     #[must_use]
     pub fn of(spec: &WorkloadSpec, replication: Option<&Replication>) -> Option<Self> {
         Some(Self {
-            data: spec.data.clone()?,
-            synchronous: spec.rpo == 0,
+            data: spec.database()?,
+            synchronous: spec.database_rpo() == 0,
             replication: replication.cloned(),
             measuring: None,
         })
@@ -116,28 +150,37 @@ impl DesiredCopy {
         matches!(self.mode, Mode::Exclusive { .. })
     }
 
-    /// Returns the copy for an agent of a release without databases. Such an agent would reject the
-    /// whole desired state. With manifests that it cannot open, it changes no object of this
-    /// workload, and reports the reason.
+    /// Returns the copy for an agent of a release without databases, if it needs another one.
     #[must_use]
     pub fn without_database(&self) -> Option<Self> {
-        let name = self.database.as_ref()?.data.authority()?;
+        let authority = self.database.as_ref().and_then(|database| database.data.authority());
+        let Some(name) = authority else { return self.without_measuring() };
+        Some(Self { database: None, ..self.too_new(name) })
+    }
+
+    /// An older agent would reject the whole desired state. With manifests that it cannot open, it
+    /// changes no object of this workload, and reports the reason.
+    fn too_new(&self, name: SecretName) -> Self {
         let content = SecretContent::Closed {
             reason: "this agent is too old for spec.data; update it".to_owned(),
         };
         let sealed_manifests = Arc::new([DesiredSecret { name, stamp: String::new(), content }]);
-        Some(Self { database: None, sealed_manifests, ..self.clone() })
+        Self { data: None, sealed_manifests, ..self.clone() }
     }
 
-    /// Returns the copy for an agent of a release that does not measure databases, if it needs
-    /// another one.
+    /// Returns the copy for an agent of a release that neither measures databases nor copies files,
+    /// if it needs another one.
     #[must_use]
     pub fn without_measuring(&self) -> Option<Self> {
-        let database = self.database.as_ref().filter(|database| database.measuring.is_some())?;
-        Some(Self {
-            database: Some(DesiredDatabase { measuring: None, ..database.clone() }),
-            ..self.clone()
-        })
+        let measures = self.database.as_ref().is_some_and(|database| database.measuring.is_some());
+        let copy = match &self.data {
+            Some(_) => self.too_new(Data::sealed_name(Data::FILES_KEY)?),
+            None => measures.then(|| self.clone())?,
+        };
+
+        let database =
+            copy.database.map(|database| DesiredDatabase { measuring: None, ..database });
+        Some(Self { database, ..copy })
     }
 
     /// Returns the fence level of an exclusive copy.

@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use verbund_model::WorkloadName;
-use verbund_model::resource::{Data, Observation};
+use verbund_model::resource::{Observation, Postgres};
 
 use crate::answers::ImageQuestion;
 use crate::dry_run::TryOutcome;
@@ -194,7 +194,7 @@ pub trait Driver: Send + Sync + 'static {
     fn database(
         &self,
         workload: &WorkloadName,
-        data: &Data,
+        data: &Postgres,
         timeout: std::time::Duration,
     ) -> impl Future<Output = Result<DatabaseReading, Self::Error>> + Send {
         let _ = (workload, data, timeout);
@@ -207,7 +207,7 @@ pub trait Driver: Send + Sync + 'static {
     fn nudge(
         &self,
         workload: &WorkloadName,
-        data: &Data,
+        data: &Postgres,
         mark: u64,
     ) -> impl Future<Output = Result<(), Self::Error>> + Send {
         let _ = (workload, data, mark);

@@ -74,6 +74,7 @@ impl ServerDryRun {
         let replication = there.and_then(|copy| copy.database.as_ref()?.replication.as_ref());
         DesiredCopy {
             database: DesiredDatabase::of(spec, replication),
+            data: there.and_then(|copy| copy.data.clone()),
             workload: name.clone(),
             organisation: organisation.clone(),
             epoch: there.map_or(0, |copy| copy.epoch),

@@ -19,6 +19,7 @@
 //! The trait [`Driver`] only declares what a driver can do.
 
 // A module imports only from the groups above its own.
+mod address;
 pub mod desired;
 pub mod names;
 pub mod quantity;
@@ -31,8 +32,9 @@ pub mod facts;
 pub mod guard;
 pub mod object;
 
+pub mod copied;
+
 pub mod action;
-pub mod claims;
 pub mod observed;
 pub mod pods;
 pub mod role;
@@ -43,6 +45,9 @@ pub mod readiness;
 
 pub mod answers;
 pub mod base;
+pub mod files;
+
+pub mod claims;
 
 pub mod images;
 
@@ -67,8 +72,8 @@ pub use action::{Act, Action, Why};
 pub use answers::{Answers, ImageQuestion};
 pub use data::{DataObject, WorkloadData};
 pub use desired::{
-    Desired, DesiredCopy, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret, Measuring,
-    SecretContent, SecretText,
+    Desired, DesiredCopy, DesiredData, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret,
+    Measuring, SealedCopy, SecretContent, SecretText,
 };
 pub use driver::{ClusterEvent, Driver, LogLine, LogQuery, Measured};
 pub use dry_run::{ServerDryRun, TriedObject, TryOutcome};

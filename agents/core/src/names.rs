@@ -80,6 +80,11 @@ pub const ACTIVATION: &str = "verbund.de/activation";
 /// Annotation of a database's Service while its role changes. Each new value makes the operator
 /// check the `Cluster`.
 pub const NUDGE: &str = "verbund.de/nudge";
+/// Label of the objects and pods that copy a volume: their name. An admission policy admits these
+/// pods without a guard.
+pub const FILES: &str = "verbund.de/files";
+/// The key in the Secret that protects files on their way between sites.
+pub const FILES_KEY: &str = "key";
 /// The annotations with [`PREFIX`] that a manifest may have.
 pub const IN_MANIFESTS: [&str; 8] =
     [TAKE_OVER, SIMULATE, PRUNE, REPLACE, IGNORE, CLUSTERS, DATA, ROLE];
@@ -112,6 +117,9 @@ pub const ENV_WORKLOAD: &str = "VERBUND_WORKLOAD";
 pub const ENV_EPOCH: &str = "VERBUND_EPOCH";
 /// Environment of each container: the cluster.
 pub const ENV_CLUSTER: &str = "VERBUND_CLUSTER";
+/// Environment of each container after a failover that left files behind: the time until which no
+/// file is missing (RFC 3339).
+pub const ENV_FILES_UNTIL: &str = "VERBUND_FILES_UNTIL";
 /// Environment of each guarded container: addresses of the agent's guard desk.
 pub const ENV_GUARD_DESK: &str = "VERBUND_GUARD_DESK";
 /// Environment of each guarded container: the agent's public key, with which the guard verifies its

@@ -56,7 +56,7 @@ pub struct ObservedObject {
 /// A pod in a workload's namespace, including pods that the agent did not create. It counts until
 /// the API server removes it. If it was removed without confirmation by the kubelet (by force, or
 /// with its node), the driver keeps it with `confirmed` false.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ObservedPod {
     pub name: String,
     /// Its annotation [`crate::names::EPOCH`], or 0 if it has none.
@@ -78,6 +78,12 @@ pub struct ObservedPod {
     pub confirmed: bool,
     /// Its problem, such as `container web: CrashLoopBackOff: …`. Empty if it has none.
     pub trouble: String,
+    /// The name of its node, once it has one.
+    pub node: Option<String>,
+    /// The IP address of that node.
+    pub node_address: Option<String>,
+    /// The names of the volume claims that it uses.
+    pub claims: Vec<String>,
 }
 
 /// Everything in the cluster that belongs to one workload.
@@ -101,6 +107,13 @@ impl ObservedCopy {
         let same =
             |(other, _): &(&ApiKind, &String)| other.group == kind.group && other.kind == kind.kind;
         self.unread.iter().find(same).map(|(_, why)| why.as_str())
+    }
+
+    /// Returns the body of an object, with or without the owner's label.
+    pub(crate) fn live(&self, key: &ObjectKey) -> Option<&Value> {
+        let own = self.objects.iter().map(|(key, object)| (key, &object.live));
+        let mut all = own.chain(&self.foreign);
+        all.find(|(other, _)| other.identity() == key.identity()).map(|(_, live)| &**live)
     }
 
     /// Leaves out vanished pods of epochs before `floor`, because they have stopped by now.

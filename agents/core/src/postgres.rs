@@ -20,7 +20,7 @@ use std::sync::Arc;
 
 use serde_json::Value;
 use verbund_model::ClusterName;
-use verbund_model::resource::{Data, DatabaseReport, ReplicaState, Replication, Stuck};
+use verbund_model::resource::{DatabaseReport, Postgres, ReplicaState, Replication, Stuck};
 
 pub use self::backups::has_archive;
 pub use self::commits::is_replicated;
@@ -32,8 +32,8 @@ pub use self::sample::{
 };
 use self::tracker::Tracker;
 use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole, Measuring};
-use crate::names;
 use crate::observed::{ObservedCopy, ObservedPod};
+use crate::{files, names};
 
 /// The relation of the database in this cluster to the primary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -111,7 +111,7 @@ impl<'a> Database<'a> {
         self.live.is_none()
     }
 
-    pub(crate) const fn data(&self) -> &Data {
+    pub(crate) const fn data(&self) -> &Postgres {
         &self.wanted.data
     }
 
@@ -344,7 +344,7 @@ impl<'a> Database<'a> {
 /// Returns true if a database in a workload's namespace could acknowledge rows after another one
 /// was promoted (data.md 1).
 pub(crate) fn needs_lease(observed: &ObservedCopy, database: Option<&Database<'_>>) -> bool {
-    let mut clusters = observed.objects.iter().filter(|(key, _)| key.kind.group == Data::GROUP);
+    let mut clusters = observed.objects.iter().filter(|(key, _)| key.kind.group == Postgres::GROUP);
     // A person could fail over to a third database, while the primary and its standby are cut off
     // together.
     let has_third = |log: &Replication| {
@@ -387,6 +387,7 @@ pub fn waits_for_operator(copy: &DesiredCopy) -> bool {
     let log = copy.database.as_ref().and_then(|wanted| wanted.replication.as_ref());
     log.is_some_and(|log| match copy.role {
         DesiredRole::Active => !log.serving,
+        DesiredRole::Stopping if files::await_final_pass(copy) => false,
         DesiredRole::Stopping => log.serving && log.follower().is_some() && log.heir().is_none(),
         DesiredRole::Standby | DesiredRole::Gone { .. } => false,
     })

@@ -1,7 +1,7 @@
 //! Determines whether objects are ready, and if not, what they wait for.
 
 use serde_json::Value;
-use verbund_model::resource::{ApiKind, Data};
+use verbund_model::resource::{ApiKind, Postgres};
 
 use crate::observed::ObservedPod;
 
@@ -37,7 +37,7 @@ pub fn of(kind: &ApiKind, live: &Value) -> Readiness {
         }
         ("apiextensions.k8s.io", "CustomResourceDefinition") => conditions(live, &["Established"])
             .unwrap_or_else(|| Readiness::Waiting("not established yet".to_owned())),
-        (Data::GROUP, "Cluster") => conditions(live, &["Ready"])
+        (Postgres::GROUP, "Cluster") => conditions(live, &["Ready"])
             .unwrap_or_else(|| Readiness::Waiting("waiting for CloudNativePG".to_owned())),
         // Many kinds never get a condition.
         _ => conditions(live, &["Ready", "Available", "Established", "Healthy"])

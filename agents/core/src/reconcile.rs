@@ -2,6 +2,7 @@
 //! lease.
 
 mod activate;
+mod data;
 mod database;
 mod fence;
 mod own_objects;
@@ -18,7 +19,7 @@ use crate::object::ObjectKey;
 use crate::observed::{NamespaceState, ObservedCopy, ObservedPod};
 use crate::readiness::with_trouble;
 use crate::render::{Context, render};
-use crate::{base, pods, postgres, secret};
+use crate::{base, files, pods, postgres, secret};
 
 pub(crate) use activate::conflict;
 pub use fence::{SETTLE, has_stopped, is_quiet};
@@ -96,7 +97,7 @@ pub fn reconcile(
 #[must_use]
 pub fn keys(copy: &DesiredCopy, context: &Context<'_>) -> BTreeSet<ObjectKey> {
     let desired = render(copy, context).unwrap_or_default();
-    desired.into_iter().map(|desired| desired.object.key.clone()).collect()
+    desired.into_iter().map(|desired| desired.object.key.clone()).chain(data::keys(copy)).collect()
 }
 
 /// Collects the actions for one workload.
@@ -291,12 +292,18 @@ impl Work<'_> {
             return self.fence_without_lease(facts, Some((copy, context)), observed);
         }
         self.fence(facts, Some((copy, context)), observed, &Why::Stopping);
-        if !has_stopped(observed, context.database) {
+        if !has_stopped(observed, Some(copy), context.database) {
             return;
         }
 
-        // The database stops last, so that the other pods can finish their writes.
-        let running = fence::spared(facts, context.database);
+        self.copy_secrets(copy, facts, observed, context);
+        let has_replicas = fence::spares_replicas(facts, copy, context.database);
+        if has_replicas && files::await_final_pass(copy) {
+            return self.hand_over_files(copy, facts, observed, given.quiet, context);
+        }
+
+        // The database stops last, so that the move can still end without it.
+        let running = context.database.filter(|_| has_replicas);
         if running.is_some_and(|database| !self.hand_over(copy, database, observed, context)) {
             return;
         }
@@ -305,12 +312,8 @@ impl Work<'_> {
         }
 
         if facts.stopped < copy.epoch {
-            let facts = Facts {
-                stopped: copy.epoch,
-                fenced: true,
-                standby: running.is_some(),
-                ..facts.clone()
-            };
+            let facts =
+                Facts { stopped: copy.epoch, fenced: true, standby: has_replicas, ..facts.clone() };
             let object = std::sync::Arc::new(base::namespace(&facts));
             self.push(Act::MarkStopped { object }, Why::Stopping);
         } else {

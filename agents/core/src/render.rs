@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use serde_json::Value;
+use verbund_model::instant::rfc3339;
 use verbund_model::resource::FenceLevel;
 
 use crate::desired::{DesiredCopy, DesiredRole};
@@ -14,7 +15,7 @@ use crate::object::{Object, ObjectKey, Origin, owner};
 use crate::postgres::{self, Database};
 use crate::role::{self, Role};
 use crate::settings::Settings;
-use crate::{base, guard, names, pods, secret};
+use crate::{base, files, guard, names, pods, secret};
 
 /// Inputs of rendering besides the copy.
 #[derive(Clone, Copy, Debug)]
@@ -233,8 +234,13 @@ fn activate(
     if copy.fence() == Some(FenceLevel::Guard) {
         guard::inject(template, copy, context.settings);
     }
+
+    let gap = files::log(copy).and_then(|log| log.gap.as_ref()).filter(|_| replica_label.is_none());
     for list in ["initContainers", "containers"] {
         for container in template["spec"][list].as_array_mut().into_iter().flatten() {
+            if let Some(gap) = gap {
+                guard::set_env(container, names::ENV_FILES_UNTIL, &rfc3339(gap.since.unwrap_or(0)));
+            }
             guard::set_env(container, names::ENV_CLUSTER, context.cluster.name.as_str());
             if replica_label.is_none() {
                 guard::set_env(container, names::ENV_EPOCH, &copy.epoch.to_string());

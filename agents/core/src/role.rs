@@ -14,7 +14,7 @@ use crate::{names, pods};
 /// The value of [`Role::Both`]. Pods with this label may run at a standby.
 pub(crate) const BOTH: &str = "both";
 /// The value of [`Role::Standby`]. Pods with this label may run only at a standby.
-const STANDBY: &str = "standby";
+pub(crate) const STANDBY: &str = "standby";
 
 /// The copies at which an object exists. The annotation [`names::ROLE`] declares it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use verbund_agent_core::names;
 use verbund_agent_core::postgres::{DatabaseReading, service_name};
 use verbund_model::WorkloadName;
-use verbund_model::resource::Data;
+use verbund_model::resource::Postgres;
 
 use crate::api::{As, Server, built};
 use crate::error::KubeError;
@@ -22,7 +22,7 @@ const MAX_BYTES: usize = 4 << 20;
 pub async fn read(
     server: &Server,
     workload: &WorkloadName,
-    data: &Data,
+    data: &Postgres,
     timeout: Duration,
 ) -> Result<DatabaseReading, KubeError> {
     let namespace = format!("/api/v1/namespaces/{workload}");
@@ -54,7 +54,7 @@ pub async fn read(
 pub async fn nudge(
     server: &Server,
     workload: &WorkloadName,
-    data: &Data,
+    data: &Postgres,
     mark: u64,
 ) -> Result<(), KubeError> {
     let (path, name) =

@@ -16,7 +16,7 @@ use verbund_agent_core::{
     TryOutcome, base, names,
 };
 use verbund_model::WorkloadName;
-use verbund_model::resource::Data;
+use verbund_model::resource::Postgres;
 
 use crate::api::{As, Server};
 use crate::connect::with_warnings;
@@ -282,7 +282,7 @@ impl Driver for KubeDriver {
     async fn database(
         &self,
         workload: &WorkloadName,
-        data: &Data,
+        data: &Postgres,
         timeout: std::time::Duration,
     ) -> Result<DatabaseReading, KubeError> {
         database::read(&self.objects.server, workload, data, timeout).await
@@ -291,7 +291,7 @@ impl Driver for KubeDriver {
     async fn nudge(
         &self,
         workload: &WorkloadName,
-        data: &Data,
+        data: &Postgres,
         mark: u64,
     ) -> Result<(), KubeError> {
         database::nudge(&self.objects.server, workload, data, mark).await

@@ -7,7 +7,7 @@ use http::Request;
 use serde_json::Value;
 use verbund_agent_core::quantity::Quantity;
 use verbund_agent_core::{Measured, requests};
-use verbund_model::resource::{Amounts, ApiKind, Data, KubernetesVersion, Observation};
+use verbund_model::resource::{Amounts, ApiKind, KubernetesVersion, Observation, Postgres};
 
 use crate::api::{As, built};
 use crate::error::KubeError;
@@ -72,7 +72,7 @@ async fn usable_kinds(objects: &Objects, known: &kinds::KindTable) -> BTreeSet<A
     let mut usable: BTreeSet<ApiKind> = known.keys().cloned().collect();
 
     // CloudNativePG 1.27 has this kind, but not the field that turns it on.
-    let required = Data::required_kind();
+    let required = Postgres::required_kind();
     if usable.contains(&required) && objects.operator.is_outdated(&objects.server).await {
         usable.remove(&required);
     }

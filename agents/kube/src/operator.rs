@@ -4,7 +4,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use http::Request;
-use verbund_model::resource::Data;
+use verbund_model::resource::Postgres;
 
 use crate::api::{As, Server, built};
 
@@ -25,7 +25,8 @@ impl Operator {
         }
 
         let what = "reading the schemas of CloudNativePG";
-        let request = Request::get(format!("/openapi/v3/apis/{}/v1", Data::GROUP)).body(Vec::new());
+        let request =
+            Request::get(format!("/openapi/v3/apis/{}/v1", Postgres::GROUP)).body(Vec::new());
         let Ok(request) = built(what, request.map_err(kube::core::request::Error::BuildRequest))
         else {
             return false;

@@ -11,6 +11,9 @@ pub fn observed(pod: &Value) -> ObservedPod {
         .as_str()
         .and_then(|epoch| epoch.parse().ok())
         .unwrap_or(0);
+    let text = |value: &Value| value.as_str().filter(|text| !text.is_empty()).map(str::to_owned);
+    let volumes = pod["spec"]["volumes"].as_array().into_iter().flatten();
+
     ObservedPod {
         name: metadata["name"].as_str().unwrap_or_default().to_owned(),
         epoch,
@@ -22,6 +25,11 @@ pub fn observed(pod: &Value) -> ObservedPod {
         had_no_lease: had_no_lease(pod),
         confirmed: true,
         trouble: trouble(pod),
+        node: text(&pod["spec"]["nodeName"]),
+        node_address: text(&pod["status"]["hostIP"]),
+        claims: volumes
+            .filter_map(|one| text(&one["persistentVolumeClaim"]["claimName"]))
+            .collect(),
     }
 }
 

@@ -105,6 +105,7 @@ fn copy(name: &str, epoch: u64) -> Arc<DesiredCopy> {
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
         database: None,
+        data: None,
         amounts: Amounts::default(),
     })
 }

@@ -16,7 +16,7 @@ use crate::reporting::{self, Outbox};
 use crate::state::Shared;
 use crate::uplink::Uplink;
 use crate::watching::{self, AgentError, Recovered};
-use crate::{databases, leasing, starting};
+use crate::{databases, files, leasing, starting};
 
 /// The dependencies of an agent.
 pub struct Parts<D, U> {
@@ -106,6 +106,7 @@ impl<D: Driver, U: Uplink> Agent<D, U> {
             let working = async {
                 tokio::join!(
                     databases::sample(shared.clone(), driver.clone(), outbox.clone()),
+                    files::watch(shared.clone(), driver.clone(), outbox.clone()),
                     leasing::renew(shared.clone(), uplink.clone()),
                     reporting::report(shared.clone(), outbox.clone(), author),
                 )

@@ -13,16 +13,17 @@ use verbund_agent_core::postgres::{self, Database};
 use verbund_agent_core::reconcile::has_stopped;
 use verbund_agent_core::{
     Act, Action, Cluster, Context, DesiredCopy, DesiredRole, Driver, Given, ImageNeeds, Images,
-    Mirror, MirrorNeeds, NamespaceState, Object, ObjectKey, ObservedCopy, Right, Why, keys, names,
-    pods, reconcile,
+    Mirror, MirrorNeeds, NamespaceState, Object, ObjectKey, ObservedCopy, Right, Why, files, keys,
+    names, pods, reconcile,
 };
 use verbund_lease::{Gone, Tick};
 use verbund_model::WorkloadName;
-use verbund_model::resource::FenceLevel;
+use verbund_model::resource::{DataReport, FenceLevel};
 use verbund_tls::Repeats;
 
 use crate::pauses::{MayWrite, Pauses};
 use crate::reporting::Outbox;
+use crate::sealing::seal;
 use crate::state::{ReconcileTarget, Shared};
 
 const MAX_OBSERVATIONS: usize = 4;
@@ -265,7 +266,8 @@ impl<D: Driver> Reconciler<D> {
             .copy
             .as_deref()
             .and_then(|copy| Database::of(copy, observed, here, self.shared.seen_database(copy)));
-        let quiet = self.quiet_for(name, has_stopped(observed, database.as_ref()));
+        let quiet =
+            self.quiet_for(name, has_stopped(observed, target.copy.as_deref(), database.as_ref()));
         let given = Given { right, quiet, floor: target.floor };
 
         let nothing = verbund_agent_core::Desired::nothing(self.shared.config.cluster.clone());
@@ -388,8 +390,7 @@ impl<D: Driver> Reconciler<D> {
 
     async fn carry_out(&self, action: &Action, target: &ReconcileTarget) -> Result<Done, String> {
         let Action { workload, act, why } = action;
-        if !matches!(act, Act::Report { .. } | Act::ReportDatabase { .. } | Act::SignReceipt { .. })
-        {
+        if !act.is_report() {
             tracing::debug!(%workload, act = act_name(act), ?why, "acting in the cluster");
         }
         let failed = |error: D::Error| error.to_string();
@@ -433,6 +434,16 @@ impl<D: Driver> Reconciler<D> {
             }
             Act::ReportDatabase { report } => {
                 self.outbox.database(workload, report.clone());
+                return Ok(Done::Unchanged);
+            }
+            Act::ReportData { report } => {
+                self.outbox.data(workload, report.clone());
+                return Ok(Done::Unchanged);
+            }
+            Act::SealSecret { name, content, same_values } => {
+                if let Some(copy) = &target.copy {
+                    self.outbox.data(workload, seal(copy, name, content.as_ref(), *same_values)?);
+                }
                 return Ok(Done::Unchanged);
             }
         }
@@ -535,6 +546,10 @@ impl<D: Driver> Reconciler<D> {
             if !self.outbox.has_receipt(&copy.workload, copy.epoch)
                 && self.shared.may_sign(&copy.workload, copy.epoch, Gone::Expired).is_ok()
             {
+                if files::await_final_pass(copy) {
+                    self.outbox.data(&copy.workload, DataReport::Stopped { epoch: copy.epoch });
+                    continue;
+                }
                 self.shared.raise_floor(&copy.workload, copy.epoch + 1);
                 self.outbox.receipt(&copy.workload, copy.epoch);
             }
@@ -566,6 +581,7 @@ const fn act_name(act: &Act) -> &'static str {
         Act::RestartPods { .. } => "restart pods",
         Act::MarkStopped { .. } => "mark stopped",
         Act::SignReceipt { .. } => "sign receipt",
-        Act::Report { .. } | Act::ReportDatabase { .. } => "report",
+        Act::Report { .. } | Act::ReportDatabase { .. } | Act::ReportData { .. } => "report",
+        Act::SealSecret { .. } => "seal secret",
     }
 }

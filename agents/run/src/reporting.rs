@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 use verbund_agent_core::{DesiredCopy, DesiredRole, Driver};
-use verbund_model::resource::{CopyPhase, CopyReport, DatabaseReport, Observation};
+use verbund_model::resource::{CopyPhase, CopyReport, DataReport, DatabaseReport, Observation};
 use verbund_model::{Command, Outcome, WorkloadName};
 use verbund_tls::Repeats;
 
@@ -20,7 +20,7 @@ use crate::uplink::Uplink;
 const MAX_COPIES: usize = 64;
 /// Delay before a report, so that changes that happen together are reported together.
 const BATCH_DELAY: Duration = Duration::from_millis(50);
-/// Time after which an equal report about a database is submitted again, if the state still lacks
+/// Time after which an equal report about data is submitted again, if the state still lacks
 /// it.
 const REPEAT_DELAY: Duration = Duration::from_secs(5);
 const RETRY_DELAY: Duration = Duration::from_millis(500);
@@ -39,8 +39,51 @@ struct Inner {
     receipts: BTreeMap<WorkloadName, u64>,
     signed: BTreeMap<WorkloadName, u64>,
     observation: Option<Observation>,
-    /// The last report of each variant about each database, and when it was submitted.
-    databases: Vec<(WorkloadName, DatabaseReport, Option<Instant>)>,
+    /// The last report of each variant about each workload's data, and when it was submitted.
+    data: Vec<(WorkloadName, AboutData, Option<Instant>)>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+enum AboutData {
+    Database(DatabaseReport),
+    Copy(DataReport),
+}
+
+impl AboutData {
+    /// Returns true if a later report replaces the earlier one.
+    fn is_same_variant(&self, other: &Self) -> bool {
+        use {DataReport as C, DatabaseReport as D};
+        match (self, other) {
+            (Self::Database(D::Measured(one)), Self::Database(D::Measured(other))) => {
+                discriminant(one) == discriminant(other)
+            }
+            (Self::Database(one), Self::Database(other)) => {
+                discriminant(one) == discriminant(other)
+            }
+            (
+                Self::Copy(C::Reachable { claim: one, .. }),
+                Self::Copy(C::Reachable { claim: other, .. }),
+            )
+            | (
+                Self::Copy(C::Secret { name: one, .. }),
+                Self::Copy(C::Secret { name: other, .. }),
+            ) => one == other,
+            (Self::Copy(one), Self::Copy(other)) => discriminant(one) == discriminant(other),
+            _ => false,
+        }
+    }
+
+    /// Returns true if both have the same effect. Each sealing of a Secret has other bytes.
+    fn repeats(&self, other: &Self) -> bool {
+        let sealing = |report: &Self| match report {
+            Self::Copy(DataReport::Secret { epoch, name, sealed, .. }) => {
+                let sites: Vec<_> = sealed.recipients.keys().cloned().collect();
+                Some((*epoch, name.clone(), sealed.revision, sites))
+            }
+            _ => None,
+        };
+        self == other || sealing(self).is_some_and(|one| Some(one) == sealing(other))
+    }
 }
 
 impl Outbox {
@@ -96,17 +139,26 @@ impl Outbox {
         }
     }
 
-    /// Queues a report about a database, unless it was just submitted. It replaces an earlier
-    /// report of the same variant.
     pub(crate) fn database(&self, workload: &WorkloadName, report: DatabaseReport) {
+        self.queue(workload, AboutData::Database(report));
+    }
+
+    pub(crate) fn data(&self, workload: &WorkloadName, report: DataReport) {
+        self.queue(workload, AboutData::Copy(report));
+    }
+
+    /// Queues a report, unless it was just submitted. It replaces an earlier report of the same
+    /// variant.
+    fn queue(&self, workload: &WorkloadName, report: AboutData) {
         let mut inner = self.inner();
-        inner.databases.retain(|(name, other, submitted)| {
+        inner.data.retain(|(name, other, submitted)| {
             let is_replaced =
-                name == workload && is_same_variant(other, &report) && *other != report;
+                name == workload && other.is_same_variant(&report) && !other.repeats(&report);
             !is_replaced && submitted.is_none_or(|submitted| submitted.elapsed() < REPEAT_DELAY)
         });
-        if !inner.databases.iter().any(|(name, other, _)| name == workload && *other == report) {
-            inner.databases.push((workload.clone(), report, None));
+
+        if !inner.data.iter().any(|(name, other, _)| name == workload && other.repeats(&report)) {
+            inner.data.push((workload.clone(), report, None));
             self.shared.news.notify_one();
         }
     }
@@ -134,16 +186,16 @@ impl Outbox {
         self.shared.news.notify_one();
     }
 
-    /// Returns the next report. Receipts and databases come first, because others wait for them.
+    /// Returns the next report. Receipts and data come first, because others wait for them.
     fn next(&self) -> Option<Report> {
         let inner = self.inner();
         if let Some((workload, epoch)) = inner.receipts.iter().next() {
             return Some(Report::Receipt(workload.clone(), *epoch));
         }
         if let Some((workload, report, _)) =
-            inner.databases.iter().find(|(_, _, submitted)| submitted.is_none())
+            inner.data.iter().find(|(_, _, submitted)| submitted.is_none())
         {
-            return Some(Report::Database(workload.clone(), report.clone()));
+            return Some(Report::Data(workload.clone(), report.clone()));
         }
         if !inner.phases.is_empty() {
             let phases = inner.phases.iter().take(MAX_COPIES);
@@ -172,9 +224,9 @@ impl Outbox {
                     inner.reported.insert(workload, phase);
                 }
             }
-            Report::Database(workload, report) => {
+            Report::Data(workload, report) => {
                 let same = inner
-                    .databases
+                    .data
                     .iter_mut()
                     .filter(|(name, other, _)| *name == workload && *other == report);
                 same.for_each(|(_, _, submitted)| *submitted = Some(Instant::now()));
@@ -191,7 +243,7 @@ impl Outbox {
     fn refused(&self, report: Report) {
         let names: Vec<WorkloadName> = match &report {
             Report::Phases(phases) => phases.iter().map(|(name, _)| name.clone()).collect(),
-            Report::Receipt(..) | Report::Database(..) | Report::Observation(_) => Vec::new(),
+            Report::Receipt(..) | Report::Data(..) | Report::Observation(_) => Vec::new(),
         };
         let receipt = match &report {
             Report::Receipt(workload, _) => Some(workload.clone()),
@@ -213,7 +265,7 @@ impl Outbox {
 enum Report {
     Receipt(WorkloadName, u64),
     Phases(Vec<(WorkloadName, (u64, CopyPhase))>),
-    Database(WorkloadName, DatabaseReport),
+    Data(WorkloadName, AboutData),
     Observation(Observation),
 }
 
@@ -226,8 +278,11 @@ impl Report {
                 let report = |(workload, (epoch, phase))| CopyReport { workload, epoch, phase };
                 Command::ReportCopies { cluster, copies: phases.into_iter().map(report).collect() }
             }
-            Self::Database(workload, report) => {
+            Self::Data(workload, AboutData::Database(report)) => {
                 Command::ReportDatabase { cluster, workload, report }
+            }
+            Self::Data(workload, AboutData::Copy(report)) => {
+                Command::ReportData { cluster, workload, report }
             }
             Self::Observation(observation) => Command::Observe { cluster, observation },
         }
@@ -314,13 +369,4 @@ fn impaired(reported: Option<&(Observation, Instant)>, reason: &str) -> Option<O
     );
     let impairment = reason.chars().take(500).collect();
     reported.map(|(last, _)| Observation { ready: false, impairment, ..last.clone() })
-}
-
-fn is_same_variant(one: &DatabaseReport, other: &DatabaseReport) -> bool {
-    match (one, other) {
-        (DatabaseReport::Measured(one), DatabaseReport::Measured(other)) => {
-            discriminant(one) == discriminant(other)
-        }
-        _ => discriminant(one) == discriminant(other),
-    }
 }

@@ -58,6 +58,7 @@ impl Pod {
             had_no_lease: false,
             confirmed: true,
             trouble: trouble.to_owned(),
+            ..ObservedPod::default()
         }
     }
 

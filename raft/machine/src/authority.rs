@@ -203,6 +203,9 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         | C::Failover { workload, .. }
         | C::Relocate { workload, .. }
         | C::Failback { workload, .. }
+        | C::ChooseStandby { workload, .. }
+        | C::RelocateWithKeptFiles { workload, .. }
+        | C::DiscardFiles { workload, .. }
         | C::StartDrill { workload, .. }
         | C::RequestException { workload, .. }
         | C::OpenChange { workload, .. } => {
@@ -264,6 +267,7 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         | C::Observe { cluster, .. }
         | C::ReportCopies { cluster, .. }
         | C::ReportDatabase { cluster, .. }
+        | C::ReportData { cluster, .. }
         | C::Receipt { cluster, .. } => Needed::Agent(cluster),
     }
 }

@@ -11,6 +11,7 @@ mod coordinator_name;
 mod coordinators;
 mod copies;
 mod crypto;
+mod data_copy;
 mod data_form;
 mod database_check;
 mod directive;

@@ -72,6 +72,7 @@ impl CommandContext<'_> {
         precondition::check(self.state, statement.precondition, &statement.command)?;
         let accepted = self.run(&statement.command)?;
         self.note_life();
+        self.settle_data_copies();
         self.settle_replications();
         self.settle_incidents();
         self.settle_meters();
@@ -234,6 +235,16 @@ impl CommandContext<'_> {
             C::ReportCopies { cluster, copies } => self.report_copies(cluster, copies),
             C::ReportDatabase { cluster, workload, report } => {
                 self.report_database(cluster, workload, report)
+            }
+            C::ReportData { cluster, workload, report } => {
+                self.report_data(cluster, workload, report)
+            }
+            C::ChooseStandby { workload, cluster } => self.choose_standby(workload, cluster),
+            C::RelocateWithKeptFiles { workload, to, emergency } => {
+                self.relocate_with_kept_files(workload, to, emergency.as_deref())
+            }
+            C::DiscardFiles { workload, cluster, what } => {
+                self.discard_files(workload, cluster, *what)
             }
             C::ProveCoordinator {} => Ok(self.prove_coordinator()),
             C::RetireCoordinator { key } => self.retire_coordinator(key),

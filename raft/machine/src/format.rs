@@ -24,10 +24,12 @@ use crate::state::State;
 /// | 4 | coordinators accept and reject evidence, and end exceptions; exceptions exist only for rules that allow them; there are tasks |
 /// | 5 | the reasons for changes and incidents that the federation opens are stored as values; several members are suspended at once, with a reason and an end, and lose their votes to others; coordinators have names; people report incidents; coordinators delete catalogue entries; a change that only adds a standby needs no emergency change |
 /// | 6 | coordinators appoint another administrator for an organisation; one approval switches on any later format; workloads have `data` and `names`; there are zones and addresses of clusters; coordinators have sealing keys, and seal exclusions for each other; there are offers, orders and statements, and keys of organisations; the name of a deleted workload stays with its owner |
-/// | 7 | operators announce absences of nodes; statements list time that was not measured; a recovery raises all epochs; zones have ACME aliases, and underscores in the names of keys; agents measure databases, and a database can fail over within its `rpo` |
+/// | 7 | operators announce absences of nodes; statements list time that was not measured; a recovery raises all epochs; zones have ACME aliases, and underscores in the names of keys; agents measure databases, and a database can fail over within its `rpo`; files and Secrets are copied to the standby |
 pub const FORMAT: u32 = 7;
 /// From this format on, agents report measurements of databases.
 pub const DATABASE_CHECKS: u32 = 7;
+/// From this format on, workloads have `data.volumes` and `data.secrets`.
+pub const DATA_COPIES: u32 = 7;
 /// From this format on, statements do not count time without a quorum as available.
 pub(crate) const GAPS_ARE_UNMEASURED: u32 = 7;
 /// From this format on, catalogue entries can be offers that customers order.
@@ -88,6 +90,15 @@ pub fn format_of(command: &Command) -> u32 {
         {
             DATABASE_CHECKS
         }
+        Command::ApplyWorkload { spec, .. }
+            if spec.data.as_ref().is_some_and(|data| !data.is_only_database()) =>
+        {
+            DATA_COPIES
+        }
+        Command::ReportData { .. }
+        | Command::ChooseStandby { .. }
+        | Command::RelocateWithKeptFiles { .. }
+        | Command::DiscardFiles { .. } => DATA_COPIES,
         Command::ApplyWorkload { spec, .. } if spec.has_data_or_names() => 6,
         _ => 1,
     }
@@ -107,6 +118,7 @@ const fn written_from(kind: Kind) -> u32 {
             6
         }
         None if matches!(kind, Kind::DatabaseCheck) => DATABASE_CHECKS,
+        None if matches!(kind, Kind::DataCopy) => DATA_COPIES,
         None => 4,
     }
 }

@@ -278,6 +278,7 @@ fn add_to_inventory(inventory: &mut Inventory, object: &Object) {
         Object::Placement(held) => inventory.put_placement(&held.value),
         Object::Replication(held) => inventory.put_replication(&held.value),
         Object::DatabaseCheck(held) => inventory.put_lag(&held.value.workload, held.value.lag),
+        Object::DataCopy(held) => inventory.put_data_copy(&held.value),
         Object::Evidence(held) => inventory.put_evidence(&held.value),
         Object::EvidenceReview(held) if held.value.accepted => {
             inventory.remove_rejection(&held.value.evidence)
@@ -305,6 +306,7 @@ fn remove_from_inventory(inventory: &mut Inventory, object: &Object) {
         Object::Placement(held) => inventory.remove_placement(&held.value.workload),
         Object::Replication(held) => inventory.remove_replication(&held.value.workload),
         Object::DatabaseCheck(held) => inventory.put_lag(&held.value.workload, None),
+        Object::DataCopy(held) => inventory.remove_data_copy(&held.value.workload),
         Object::Evidence(held) => inventory.remove_evidence(&held.value.name),
         Object::EvidenceReview(held) => inventory.remove_rejection(&held.value.evidence),
         Object::Exception(held) => inventory.remove_exception(&held.value.name),

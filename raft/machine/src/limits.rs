@@ -108,6 +108,10 @@ pub const MAX_SECRETS: u64 = 32;
 pub const MAX_SECRET_BYTES: u64 = 128 * 1024;
 /// Keys of a secret.
 pub const MAX_SECRET_KEYS: u64 = 64;
+/// Entries of `data.volumes`, and of `data.secrets`.
+pub const MAX_COPIED: u64 = 8;
+/// The least `rpo` of a workload with `data.volumes`, in seconds.
+pub const MIN_FILES_RPO: u32 = 30;
 /// Sites to which a secret is sealed.
 pub const MAX_RECIPIENTS: u64 = 64;
 /// Characters of a reason, a description or an issuer.

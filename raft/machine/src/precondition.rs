@@ -56,6 +56,7 @@ fn primary(state: &State, command: &Command) -> Option<Primary> {
         | C::SubmitVerdict { .. }
         | C::ReportCopies { .. }
         | C::ReportDatabase { .. }
+        | C::ReportData { .. }
         | C::ReportCrypto { .. }
         | C::CloseMonth {}
         | C::ProveCoordinator {}
@@ -154,6 +155,9 @@ fn primary(state: &State, command: &Command) -> Option<Primary> {
         | C::Failover { workload, .. }
         | C::Relocate { workload, .. }
         | C::Failback { workload, .. }
+        | C::ChooseStandby { workload, .. }
+        | C::RelocateWithKeptFiles { workload, .. }
+        | C::DiscardFiles { workload, .. }
         | C::StartDrill { workload, .. }
         | C::Replan { workload }
         | C::Receipt { workload, .. } => about::<Placement>(state, workload),

@@ -9,7 +9,9 @@ use std::fmt;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use verbund_model::instant::rfc3339;
-use verbund_model::resource::{ChangeKind, ChangeTicket, Incident, MaintenanceOf, Millis, Rows};
+use verbund_model::resource::{
+    ChangeKind, ChangeTicket, FileGap, Incident, MaintenanceOf, Millis, Rows,
+};
 use verbund_model::{ClusterName, SiteName};
 
 use crate::format::REASONS_ARE_VALUES;
@@ -98,6 +100,17 @@ pub(crate) enum IncidentReason {
         since: Millis,
         until: Millis,
     },
+    /// The copy cannot continue, and its standby may lack more files than `rpo` allows, or Secrets.
+    FilesMissing {
+        cluster: ClusterName,
+        since: Option<Millis>,
+    },
+    /// The workload has failed over without the files of this time.
+    FilesLeftBehind(FileGap),
+    /// A planned move has ended, because the last files did not reach the standby in time.
+    MoveEnded {
+        cluster: ClusterName,
+    },
     /// A person reported it.
     Reported {
         /// In that person's words.
@@ -168,6 +181,29 @@ impl fmt::Display for IncidentReason {
                     "rows written from {since} to {until} may be missing; cluster {cluster} keeps them"
                 )
             }
+            Self::FilesMissing { cluster, since } => {
+                write!(
+                    f,
+                    "the copy at cluster {cluster} is down, and there is no automatic failover: the standby may lack "
+                )?;
+                match since {
+                    Some(time) => write!(f, "the files written since {}", rfc3339(*time)),
+                    None => f.write_str("any file or Secret"),
+                }
+            }
+            Self::FilesLeftBehind(FileGap { cluster, since, until }) => {
+                let from = since.map(|since| format!("from {} to", rfc3339(since)));
+                write!(
+                    f,
+                    "files written {} {} may be missing; cluster {cluster} keeps them",
+                    from.as_deref().unwrap_or("before"),
+                    rfc3339(*until)
+                )
+            }
+            Self::MoveEnded { cluster } => write!(
+                f,
+                "the move has ended, because the standby did not get the last files; the workload runs at cluster {cluster} again"
+            ),
             Self::NoCopy { cluster } => write!(f, "no copy may go on at cluster {cluster}"),
         }
     }

@@ -19,8 +19,9 @@ use verbund_identity::{
     Directive, Head, SignatureVerifier, Statement, is_fixed_form, log_end_message,
 };
 use verbund_model::resource::{
-    Address, CryptoAbility, DirectiveAction, Federation, KeyOwner, Node, NodeStanding, Placement,
-    RecordedDirective, Recovery, RegisteredKey, Replication, SignedDirective, SignedLogEnd,
+    Address, CryptoAbility, DataCopy, DirectiveAction, Federation, Handover, KeyOwner, Node,
+    NodeStanding, Placement, RecordedDirective, Recovery, RegisteredKey, Replication,
+    SignedDirective, SignedLogEnd,
 };
 use verbund_model::{
     Accepted, Command, Hash, KeyId, NodeId, Outcome, Phrase, Refusal, SiteName, WorkloadName,
@@ -375,6 +376,14 @@ impl CommandContext<'_> {
             self.state.replications().map(|held| held.value.clone()).collect();
         for replication in replications {
             self.put(Replication { epoch: raised(replication.epoch), ..replication });
+        }
+
+        // The dropped entries may have ended a handover.
+        let copies: Vec<DataCopy> =
+            self.state.data_copies().map(|held| held.value.clone()).collect();
+        for copy in copies {
+            let handover = copy.handover.map(|handover| Handover { is_done: None, ..handover });
+            self.put(DataCopy { epoch: raised(copy.epoch), round: self.index, handover, ..copy });
         }
     }
 

@@ -15,9 +15,10 @@ use crate::id::{
 use crate::key::PublicKey;
 use crate::resource::{
     Action, Address, AdmissionRequest, AuthorityStep, ClusterSpec, Consent, CoordinatorSet,
-    CopyReport, DatabaseReport, Der, Evidence, Group, Land, LeaveStep, LicenceVeto, Maintenance,
-    Millis, Observation, OrgRole, Proofs, Recipient, ReportedFinding, Sealed, SignedDirective,
-    SignedFinding, SiteFacts, SiteSignature, Suite, UserRole, VoterFinding, WorkloadSpec,
+    CopyReport, DataReport, DatabaseReport, Der, Discarded, Evidence, Group, Land, LeaveStep,
+    LicenceVeto, Maintenance, Millis, Observation, OrgRole, Proofs, Recipient, ReportedFinding,
+    Sealed, SignedDirective, SignedFinding, SiteFacts, SiteSignature, Suite, UserRole,
+    VoterFinding, WorkloadSpec,
 };
 use crate::view::Kind;
 use crate::written::WrittenResource;
@@ -748,4 +749,40 @@ pub enum Command {
     /// A node closes statements whose month is over, and deletes statements and orders that ended
     /// 13 months ago.
     CloseMonth {},
+    /// An agent reports on the files or Secrets of a workload in its cluster.
+    ReportData {
+        /// Name of the cluster.
+        cluster: ClusterName,
+        /// Name of the workload.
+        workload: WorkloadName,
+        /// The report.
+        report: DataReport,
+    },
+    /// A Softwarebetreiber moves the standby of a running workload to another cluster.
+    ChooseStandby {
+        /// Name of the workload.
+        workload: WorkloadName,
+        /// Name of the cluster.
+        cluster: ClusterName,
+    },
+    /// Like `relocate`. The target also puts its kept files back before the workload starts there.
+    RelocateWithKeptFiles {
+        /// Name of the workload.
+        workload: WorkloadName,
+        /// Name of the target cluster.
+        to: ClusterName,
+        /// Reason for an emergency change. With it, the workload moves without waiting for a
+        /// maintenance window.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        emergency: Option<String>,
+    },
+    /// A Softwarebetreiber gives up files that only one cluster has.
+    DiscardFiles {
+        /// Name of the workload.
+        workload: WorkloadName,
+        /// Name of the cluster.
+        cluster: ClusterName,
+        /// The files.
+        what: Discarded,
+    },
 }

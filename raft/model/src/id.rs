@@ -12,6 +12,7 @@ pub use hash::{FederationId, Hash, HashError, KeyId};
 pub use host::{HostError, HostName};
 pub use key::ResourceKey;
 pub(crate) use key::key_by_text;
+pub(crate) use name::is_label;
 pub use name::{
     CatalogueName, ClusterName, EvidenceName, ExceptionName, FindingName, NameError, OrgName,
     PlanName, PolicyName, SecretName, SiteName, SuspensionName, TaskName, TicketName, UnitName,

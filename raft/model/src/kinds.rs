@@ -328,6 +328,15 @@ macro_rules! kinds {
                 database_checks, database_check: $crate::WorkloadName = |check| check.workload.clone();
                 status ["lineage", "standby", "lag", "stuck", "upgrading", "skipsStandby", "hasOwnWalSize"] times []
             }
+            /// The copying of a workload's files and Secrets, named like the workload.
+            DataCopy: $crate::resource::DataCopy {
+                "data-copies", "the copy of the data of workload", 73;
+                data_copies, data_copy: $crate::WorkloadName = |copy| copy.workload.clone();
+                status [
+                    "source", "epoch", "standby", "round", "handover", "volumes", "clusters", "secrets", "lossAccepted",
+                    "returnsKeptFiles", "gap"
+                ] times []
+            }
         }
     };
 }

@@ -12,6 +12,8 @@ mod catalogue;
 mod cluster;
 mod coordinator;
 mod crypto;
+mod data;
+mod data_copy;
 mod database_check;
 mod directive;
 mod federation;
@@ -51,6 +53,11 @@ pub use coordinator::{Appointment, CoordinatorLife, CoordinatorName, SiteSignatu
 pub use crypto::{
     AlgorithmError, CryptoAbility, CryptoProfile, Group, NotUpwards, ProfileField, Suite,
 };
+pub use data::Data;
+pub use data_copy::{
+    CopiedSecret, DataCopy, DataReport, Discard, Discarded, FileGap, FileTrouble, Files,
+    FilesReport, Handover, HandoverKind,
+};
 pub use database_check::{DatabaseCheck, Lag, Measurement, Stuck, WalEnd};
 pub use directive::{
     DirectiveSignature, ExcludedSite, Order as DirectiveAction, RecordedDirective, SignedDirective,
@@ -72,7 +79,7 @@ pub use placement::{
     MembershipId, PlacedCopy, Placement, SignedFinding, Verdict, VoterFinding, Waiting,
 };
 pub use recovery::{Absence, AbsentNode, LogEnd, Recovery, SignedLogEnd};
-pub use replication::{Data, DatabaseCopy, DatabaseReport, ReplicaState, Replication, Rows};
+pub use replication::{DatabaseCopy, DatabaseReport, Postgres, ReplicaState, Replication, Rows};
 pub use review::EvidenceReview;
 pub use sealing::{OrganisationKey, PublicSealingKey, SealedSignature};
 pub use secret::{Recipient, Sealed, SealedSecret};

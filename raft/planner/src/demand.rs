@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use verbund_model::resource::{
-    Amounts, ApiKind, ClusterSpec, Confidentiality, EvidenceKind, FailoverAuthority,
+    Amounts, ApiKind, ClusterSpec, Confidentiality, Data, EvidenceKind, FailoverAuthority,
     KubernetesVersion, Mode, Network, Requirements, Schutzbedarf, Stage, Standby, Workload, Zone,
 };
 use verbund_model::{Document, OrgName, SecretName, SiteName, WorkloadName};
@@ -76,6 +76,8 @@ pub(crate) struct Demand {
     pub(crate) allowed_loss: Option<u64>,
     /// `data.wait` in seconds, or `None` for a workload without `data`.
     pub(crate) data_wait: Option<u32>,
+    /// The sealed secrets that carry `data.secrets` to the standby.
+    pub(crate) copied_secrets: Vec<SecretName>,
 }
 
 impl Demand {
@@ -99,9 +101,13 @@ impl Demand {
             } else {
                 spec.failover
             },
-            allowed_loss: (spec.failover == FailoverAuthority::WithinRpo)
+            allowed_loss: (spec.failover == FailoverAuthority::WithinRpo && !spec.copies_files())
                 .then(|| u64::from(spec.rpo) * 1_000),
             data_wait: spec.data.as_ref().map(|data| data.wait),
+            copied_secrets: (spec.data.iter())
+                .flat_map(|data| &data.secrets)
+                .filter_map(|secret| Data::sealed_name(secret))
+                .collect(),
         }
     }
 

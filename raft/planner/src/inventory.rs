@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use imbl::{OrdMap, OrdSet};
 use verbund_model::resource::{
-    Cluster, Consent, CopyRole, Evidence, EvidenceKind, EvidenceSubject, Exception, Lag, Lease,
-    LicenceVeto, Millis, Organisation, PlacedCopy, Placement, Presence, Replication, SealedSecret,
-    Site, SiteFacts, Standing, Workload,
+    Cluster, Consent, CopyRole, DataCopy, Evidence, EvidenceKind, EvidenceSubject, Exception, Lag,
+    Lease, LicenceVeto, Millis, Organisation, PlacedCopy, Placement, Presence, Replication,
+    SealedSecret, Site, SiteFacts, Standing, Workload,
 };
 use verbund_model::{
     ClusterName, EvidenceName, ExceptionName, OrgName, PublicKey, SecretName, SiteName,
@@ -52,6 +52,7 @@ pub struct Inventory {
     pub(crate) placements: OrdMap<WorkloadName, Arc<Placement>>,
     replications: OrdMap<WorkloadName, Arc<Replication>>,
     lags: OrdMap<WorkloadName, Lag>,
+    data_copies: OrdMap<WorkloadName, Arc<DataCopy>>,
     pub(crate) reserved: OrdMap<ClusterName, Sum>,
     pub(crate) residents: OrdMap<ClusterName, OrdSet<WorkloadName>>,
     unsettled: OrdSet<WorkloadName>,
@@ -317,6 +318,30 @@ impl Inventory {
             Some(lag) => self.lags.insert(workload.clone(), lag),
             None => self.lags.remove(workload),
         };
+    }
+
+    pub fn put_data_copy(&mut self, copy: &DataCopy) {
+        self.data_copies.insert(copy.workload.clone(), Arc::new(copy.clone()));
+    }
+
+    pub fn remove_data_copy(&mut self, workload: &WorkloadName) {
+        self.data_copies.remove(workload);
+    }
+
+    pub(crate) fn data_copy(&self, workload: &WorkloadName) -> Option<&DataCopy> {
+        self.data_copies.get(workload).map(Arc::as_ref)
+    }
+
+    /// Returns true if the site of a cluster can open every Secret in a workload's `data.secrets`.
+    #[must_use]
+    pub fn has_copied_secrets(&self, workload: &WorkloadName, cluster: &ClusterName) -> bool {
+        let opens = |secret: &SecretName| {
+            let site = &self.clusters.get(cluster)?.site;
+            let key = self.secrets.get(workload)?.get(secret)?.get(site)?;
+            Some(*key == self.sites.get(site)?.sealing_key)
+        };
+        let mut needed = self.demands.get(workload).into_iter().flat_map(|one| &one.copied_secrets);
+        needed.all(|secret| opens(secret) == Some(true))
     }
 
     pub(crate) fn lag(&self, workload: &WorkloadName) -> Option<Lag> {

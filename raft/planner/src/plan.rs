@@ -3,6 +3,7 @@
 mod data;
 mod draft;
 mod exclusive;
+mod files;
 mod parallel;
 mod standby;
 
@@ -116,11 +117,8 @@ pub(crate) fn plan_one<'a>(
         Mode::Parallel { copies } => parallel::place(&mut draft, usize::from(copies)),
     };
 
-    match done {
-        Ok(()) => {
-            standby::place(&mut draft);
-            draft.finish()
-        }
+    match done.and_then(|()| standby::place(&mut draft)) {
+        Ok(()) => draft.finish(),
         Err(refused) => draft.refuse(refused),
     }
 }

@@ -94,6 +94,11 @@ pub enum Refused {
         /// Name of the cluster.
         cluster: ClusterName,
     },
+    /// The cluster does not have a current copy of the workload's files and Secrets.
+    LacksFiles {
+        /// Name of the cluster.
+        cluster: ClusterName,
+    },
 }
 
 /// A copy that a workload lacks after planning.

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 use verbund_model::ClusterName;
-use verbund_model::resource::Data;
+use verbund_model::resource::Postgres;
 
 use super::Database;
 use super::fields::{field, push, set};
@@ -26,9 +26,9 @@ const API_PORTS: [u16; 3] = [443, 6443, 8443];
 pub(super) const SITE_PREFIX: &str = "verbund-site-";
 
 /// Returns the key of a database's `Cluster`.
-pub(crate) fn key(copy: &DesiredCopy, data: &Data) -> ObjectKey {
+pub(crate) fn key(copy: &DesiredCopy, data: &Postgres) -> ObjectKey {
     ObjectKey::new(
-        &format!("{}/v1", Data::GROUP),
+        &format!("{}/v1", Postgres::GROUP),
         "Cluster",
         Some(copy.workload.as_str()),
         &data.postgres,

@@ -3,7 +3,7 @@
 
 use data_encoding::BASE64;
 use serde_json::Value;
-use verbund_model::resource::{Address, Data, Millis, WalEnd};
+use verbund_model::resource::{Address, Millis, Postgres, WalEnd};
 
 /// The port of PostgreSQL.
 pub(super) const PORT: u16 = 5432;
@@ -65,7 +65,7 @@ const HOPELESS: [&str; 2] =
 
 /// Returns the name of the Service through which other sites reach a database.
 #[must_use]
-pub fn service_name(data: &Data) -> String {
+pub fn service_name(data: &Postgres) -> String {
     format!("{}-sites", data.postgres)
 }
 
@@ -216,17 +216,8 @@ impl DatabaseReading {
     /// the node port.
     #[must_use]
     pub fn address(&self) -> Option<Address> {
-        let service = self.service.as_ref()?;
-        let (ingress, port) =
-            (&service["status"]["loadBalancer"]["ingress"][0], &service["spec"]["ports"][0]);
-        let (host, port) = match ingress["ip"].as_str().or(ingress["hostname"].as_str()) {
-            Some(host) => (host, &port["port"]),
-            None => (self.pod.as_ref()?["status"]["hostIP"].as_str()?, &port["nodePort"]),
-        };
-        let port = port.as_u64()?;
-        if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
-            .parse()
-            .ok()
+        let node = self.pod.as_ref().and_then(|pod| pod["status"]["hostIP"].as_str());
+        crate::address::of_service(self.service.as_ref()?, node)
     }
 }
 

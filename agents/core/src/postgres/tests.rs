@@ -115,7 +115,7 @@ fn observed(
     let role = if here == "a" { DesiredRole::Active } else { DesiredRole::Standby };
     let mut copy =
         crate::samples::copy(verbund_model::resource::Mode::Parallel { copies: 1 }, role, 1, &[]);
-    let data = Data { postgres: "db".into(), wait: 0 };
+    let data = Postgres { postgres: "db".into(), wait: 0 };
     copy.database =
         Some(DesiredDatabase { data, synchronous: true, replication: Some(log(state)), measuring });
 

@@ -20,7 +20,7 @@ use crate::postgres::{self, Database, Verdict};
 use crate::readiness::{self, Readiness};
 use crate::render::{Context, DesiredObject, render};
 use crate::role::Role;
-use crate::{base, pods};
+use crate::{base, files, pods};
 
 const COMPARING: &str = "the database here cannot catch up; waiting until the primary's agent confirms that it has every row";
 
@@ -117,9 +117,14 @@ impl Work<'_> {
                         .wait(format!("waiting until the namespace of an earlier copy is removed{colon}{waits_for}"));
                     return self.report(copy.epoch, progress.phase(observed));
                 }
+                if let Some(facts) = facts {
+                    self.copy_secrets(copy, facts, observed, context);
+                }
                 if copy.role == DesiredRole::Active
                     && let Some(left) = self.remove_standby(copy, observed)
                 {
+                    // The promotion of the database does not need to wait for that.
+                    self.keep_replicating(copy, observed, context);
                     progress.wait(format!("waiting until the standby's {left} is removed"));
                     return self.report(copy.epoch, progress.phase(observed));
                 }
@@ -139,7 +144,7 @@ impl Work<'_> {
                 }
 
                 let admitted = if copy.role == DesiredRole::Standby {
-                    self.admitted_at_standby(&desired, observed, &mut progress)
+                    self.admitted_at_standby(copy, &desired, observed, &mut progress)
                 } else if awaited.is_some() && is_closed {
                     Admitted::Replicas
                 } else if !copy.is_exclusive()
@@ -167,6 +172,13 @@ impl Work<'_> {
                     }
                     self.add_fallback(copy, observed, context);
                     self.make_way_for_primary(copy, observed, context);
+                }
+                if let Some(facts) = facts {
+                    // The application is ready without its senders.
+                    let state = self.copy_files(copy, facts, observed, context);
+                    if copy.role == DesiredRole::Standby {
+                        progress.note("copying files", state);
+                    }
                 }
 
                 if copy.role == DesiredRole::Active {
@@ -249,6 +261,7 @@ impl Work<'_> {
     /// data, is not deleted. It could start pods as long as replicas are admitted.
     fn admitted_at_standby(
         &self,
+        copy: &DesiredCopy,
         desired: &[DesiredObject],
         observed: &ObservedCopy,
         progress: &mut Progress,
@@ -260,7 +273,9 @@ impl Work<'_> {
                 && own.get(key).is_some_and(|there| Role::of(&there.live) == Some(Role::Both))
         });
 
-        if !desired.iter().any(|one| !pods::is_inert(&one.object.key.kind)) {
+        if files::log(copy).is_none()
+            && desired.iter().all(|one| pods::is_inert(&one.object.key.kind))
+        {
             Admitted::None
         } else if let Some(key) = left.first() {
             progress.fail(format!(
@@ -284,6 +299,7 @@ impl Work<'_> {
         let stale = own.in_order_of_removal(|key| {
             pods::template_path(&key.kind).is_some()
                 && !own.get(key).is_some_and(is_protected)
+                && !own.is_copier(key)
                 && wants(key)
                     .is_none_or(|one| differs(&one.object, own.get(key)) == Some(Why::Changed))
         });
@@ -337,7 +353,10 @@ impl Work<'_> {
 
         check(base::namespace_of(&wanted, copy), live);
         check(
-            base::quota(self.workload.as_str(), (opens || standby).then_some(&copy.amounts)),
+            base::quota(
+                self.workload.as_str(),
+                (opens || standby).then_some(&files::amounts(copy)),
+            ),
             quota,
         );
         for object in base::rest(copy, context.settings) {
@@ -423,7 +442,9 @@ impl Work<'_> {
                 .any(|secret| secret.key(workload.as_str()).identity() == key.identity())
         };
         let keeps = |key: &ObjectKey| {
-            sealed(key) || desired.iter().any(|one| one.object.key.identity() == key.identity())
+            sealed(key)
+                || own.is_copier(key)
+                || desired.iter().any(|one| one.object.key.identity() == key.identity())
         };
         // A standby must not lose data that an earlier copy left.
         let runs = copy.role == DesiredRole::Active;

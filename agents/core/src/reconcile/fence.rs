@@ -12,7 +12,7 @@ use crate::facts::Facts;
 use crate::observed::{NamespaceState, ObservedCopy};
 use crate::postgres::{self, Database};
 use crate::render::{Context, cut, render};
-use crate::{base, names};
+use crate::{base, files, names};
 
 /// How long a namespace must be quiet before a receipt is signed, in milliseconds. A pod that was
 /// admitted just before the quota took effect may be stored shortly after.
@@ -32,26 +32,31 @@ pub fn is_quiet(observed: &ObservedCopy) -> bool {
     }
 }
 
-/// Returns true if nothing runs or can start in a workload's namespace, except a database that
-/// outlasts the fence.
+/// Returns true if nothing runs or can start in a workload's namespace, except the replicas
+/// that outlast the fence.
 #[must_use]
-pub fn has_stopped(observed: &ObservedCopy, database: Option<&Database<'_>>) -> bool {
+pub fn has_stopped(
+    observed: &ObservedCopy,
+    copy: Option<&DesiredCopy>,
+    database: Option<&Database<'_>>,
+) -> bool {
     let NamespaceState::Ours(namespace) = &observed.namespace else { return is_quiet(observed) };
     let facts = Facts::read(&namespace.live);
-    if spared(&facts, database).is_some() {
+    if copy.is_some_and(|copy| spares_replicas(&facts, copy, database)) {
         stands_by(&facts, observed)
     } else {
         is_quiet(observed)
     }
 }
 
-/// Returns the database if a fence lets it run. A fence never opens a namespace that is closed for
-/// replicas, too.
-pub(super) fn spared<'a>(
+/// Returns true if a fence lets the database and the senders of files run. A database that must
+/// stop takes the senders with it. A fence never opens a namespace that is closed for replicas, too.
+pub(super) fn spares_replicas(
     facts: &Facts,
-    database: Option<&'a Database<'a>>,
-) -> Option<&'a Database<'a>> {
-    database.filter(|database| database.outlasts_fence() && facts.admits(true))
+    copy: &DesiredCopy,
+    database: Option<&Database<'_>>,
+) -> bool {
+    facts.admits(true) && database.map_or(files::outlast_fence(copy), Database::outlasts_fence)
 }
 
 /// Returns true if every pod has ended, as confirmed by the kubelet.
@@ -93,7 +98,7 @@ impl Work<'_> {
         why: &Why,
     ) {
         if let Some((copy, context)) =
-            copy.filter(|(_, context)| spared(facts, context.database).is_some())
+            copy.filter(|(copy, context)| spares_replicas(facts, copy, context.database))
         {
             return self.fence_all_but_replicas(facts, copy, observed, context, why);
         }

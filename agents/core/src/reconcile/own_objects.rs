@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use serde_json::Value;
-use verbund_model::resource::Data;
+use verbund_model::resource::Postgres;
 
 use crate::names;
 use crate::object::ObjectKey;
 use crate::observed::{ObservedCopy, ObservedObject};
 use crate::render::DesiredObject;
-use crate::{base, pods};
+use crate::{base, files, pods};
 
 /// Group, kind, namespace and name.
 type Identity<'a> = (&'a str, &'a str, Option<&'a str>, &'a str);
@@ -35,7 +35,12 @@ impl<'a> OwnObjects<'a> {
     /// Returns true if deleting an object may delete data.
     pub(super) fn may_hold_data(&self, key: &ObjectKey) -> bool {
         pods::may_hold_data(&key.kind)
-            && !self.get(key).is_some_and(|there| Data::is_schedule(&there.live))
+            && !self.get(key).is_some_and(|there| Postgres::is_schedule(&there.live))
+    }
+
+    /// Returns true for an object that copies files. It is not in the manifests.
+    pub(super) fn is_copier(&self, key: &ObjectKey) -> bool {
+        self.get(key).is_some_and(|there| files::is_copier(&there.live))
     }
 
     /// Returns the object without references to copied images if exactly that exists, because the

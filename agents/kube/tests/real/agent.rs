@@ -240,6 +240,7 @@ pub fn copy(workload: &str, mode: Mode, manifest: &str) -> Result<DesiredCopy> {
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
         database: None,
+        data: None,
         amounts: Amounts {
             cpu_millis: 2_000,
             memory_bytes: 1 << 30,

@@ -37,6 +37,7 @@ fn copy(workload: &WorkloadName) -> DesiredCopy {
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
         database: None,
+        data: None,
         amounts: Amounts::default(),
     }
 }

@@ -80,6 +80,7 @@ fn judged(manifests: &[Value]) -> Result<usize, Unfit> {
         secrets: Default::default(),
         sealed_manifests: Default::default(),
         database: None,
+        data: None,
         amounts: Amounts::default(),
     };
 

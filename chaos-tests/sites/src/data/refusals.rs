@@ -3,7 +3,7 @@
 use anyhow::{Result, ensure};
 use futures::future::try_join_all;
 use serde_json::{Value, json};
-use verbund_model::resource::{Data, ReplicaState};
+use verbund_model::resource::{Postgres, ReplicaState};
 
 use super::case::Outcome;
 use super::faults::continues_alone;
@@ -23,7 +23,7 @@ pub(super) async fn no_operator(trial: &Trial) -> Result<Outcome> {
         trial.federation.testbed.started().iter().map(|site| site.define_outdated_kinds(&programs)),
     )
     .await?;
-    trial.measured(Data::GROUP).await?;
+    trial.measured(Postgres::GROUP).await?;
 
     let said = trial.try_apply(&trial.document(1))?;
     let reported = format!("$ verbund apply\n{}{}", said.out, said.err);

@@ -10,7 +10,7 @@ use serde::Deserialize;
 use serde_json::Value;
 use verbund_kit::Said;
 use verbund_kit::placements::Placed;
-use verbund_model::resource::{Data, ReplicaState};
+use verbund_model::resource::{Postgres, ReplicaState};
 use verbund_testbed::{Component, DatabasePrograms, postgres_image};
 
 use super::client::Client;
@@ -141,7 +141,7 @@ impl Trial {
             }
         }))
         .await?;
-        self.measured(Data::GROUP).await?;
+        self.measured(Postgres::GROUP).await?;
         self.change(self.document(1)).await.map(drop)
     }
 

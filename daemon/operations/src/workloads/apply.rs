@@ -187,7 +187,8 @@ impl RequestedChanges {
             ready(client, described, &as_it_is).await?.seal_further(client, tell).await?;
         }
 
-        for described in self.workloads().filter(|described| described.workload.spec.data.is_some())
+        for described in
+            self.workloads().filter(|described| described.workload.spec.database().is_some())
         {
             database::lacks_operator(client, &described.workload.name)
                 .await

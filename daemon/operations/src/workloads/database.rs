@@ -12,7 +12,9 @@ use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
 use verbund_machine::planner::{ClusterReport, Reason, Report};
 use verbund_model::WorkloadName;
-use verbund_model::resource::{ApiKind, Data, Lag, Millis, ReplicaState, Replication, Workload};
+use verbund_model::resource::{
+    ApiKind, Lag, Millis, Postgres, ReplicaState, Replication, Workload,
+};
 use verbund_model::view::Kind;
 use verbund_texts::{age, listed, local, t};
 
@@ -28,7 +30,7 @@ pub async fn replication(
     workload: &Workload,
 ) -> Result<Option<Replication>, Failure> {
     // Daemons of earlier releases do not know the kind, so it is read only if it can exist.
-    if workload.spec.data.is_none() {
+    if workload.spec.database().is_none() {
         return Ok(None);
     }
     client
@@ -85,10 +87,11 @@ pub(crate) fn kinds_of_operators(workload: &Workload) -> Vec<ApiKind> {
 /// Makes the planner check the version of CloudNativePG. A database that an earlier release applied
 /// stays as it is, so that the same document changes nothing.
 pub(crate) fn require_operator(workload: &mut Workload, now: Option<&Workload>) {
-    let kind = Data::required_kind();
-    let is_earlier = now
-        .is_some_and(|now| now.spec.data.is_some() && !now.spec.requirements.kinds.contains(&kind));
-    if workload.spec.data.is_some() && !is_earlier {
+    let kind = Postgres::required_kind();
+    let is_earlier = now.is_some_and(|now| {
+        now.spec.database().is_some() && !now.spec.requirements.kinds.contains(&kind)
+    });
+    if workload.spec.database().is_some() && !is_earlier {
         workload.spec.requirements.kinds.insert(kind);
     }
 }
@@ -98,7 +101,7 @@ pub(crate) fn require_operator(workload: &mut Workload, now: Option<&Workload>) 
 #[must_use]
 pub fn missing_operator(report: &Report) -> Option<String> {
     let is_operator = |reason: &Reason| match reason {
-        Reason::ApiKinds { missing } => missing.iter().any(|kind| kind.group == Data::GROUP),
+        Reason::ApiKinds { missing } => missing.iter().any(|kind| kind.group == Postgres::GROUP),
         _ => false,
     };
     let is_curable = |reason: &Reason| {

@@ -14,7 +14,7 @@ use verbund_keys::SecretValues;
 use verbund_machine::DryRun;
 use verbund_machine::limits::MAX_SECRET_BYTES;
 use verbund_machine::planner::Rule;
-use verbund_model::resource::{Data, SealedSecret, Workload};
+use verbund_model::resource::{Postgres, SealedSecret, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{Hash, SecretName, WorkloadName};
 use verbund_texts::{listed, t};
@@ -88,7 +88,7 @@ pub async fn ready(
     if workload.spec.has_data_or_names()
         && !now.as_ref().is_some_and(|now: &Workload| now.spec.has_data_or_names())
     {
-        let field = if workload.spec.data.is_some() { "spec.data" } else { "spec.names" };
+        let field = if workload.spec.database().is_some() { "spec.data" } else { "spec.names" };
         check_format(client, &workload, field, DATA_AND_NAMES).await?;
     }
     if workload.spec.failover == verbund_model::resource::FailoverAuthority::WithinRpo {
@@ -140,7 +140,7 @@ pub async fn ready(
         parts.push(Part { name, values, old, same: false, delegated: true });
     }
 
-    if let Some(secret) = workload.spec.data.as_ref().and_then(Data::authority) {
+    if let Some(secret) = workload.spec.database().and_then(|database| database.authority()) {
         workload.spec.secrets.insert(secret.clone());
         match prepare_authority(client, &workload, secret, authority).await? {
             Authority::Kept(old) => kept.push(old),
@@ -317,13 +317,14 @@ impl Ready {
     }
 
     fn is_authority(&self, name: &SecretName) -> bool {
-        self.workload.spec.data.as_ref().and_then(Data::authority).as_ref() == Some(name)
+        self.workload.spec.database().and_then(|database| database.authority()).as_ref()
+            == Some(name)
     }
 
     /// Returns the workload as it is created before its secrets are sealed.
     fn bare(&self) -> Workload {
         let mut bare = self.planned();
-        if self.workload.spec.data.is_some() {
+        if self.workload.spec.database().is_some() {
             // A database must begin in a cluster that can run it, because it moves only by
             // replication.
             bare.spec.requirements.kinds.extend(database::kinds_of_operators(&self.workload));
@@ -338,7 +339,7 @@ impl Ready {
         // The CA cannot be sealed here again, so it is also sealed for sites that install the
         // operator later.
         let ignored: &[Rule] =
-            if self.workload.spec.data.is_some() { &[Rule::ApiKinds] } else { &[] };
+            if self.workload.spec.database().is_some() { &[Rule::ApiKinds] } else { &[] };
         match recipients::fitting(client, &self.workload.name, ignored).await {
             Err(nowhere) if nowhere.exit() == Exit::NotPlaceable => Ok(None),
             to => to.map(Some),
@@ -407,7 +408,7 @@ impl Ready {
         first: impl FnOnce(Workload) -> Change,
         tell: &mut (dyn FnMut(&str) + Send),
     ) -> Result<bool, Failure> {
-        if self.parts.is_empty() && self.workload.spec.data.is_none() {
+        if self.parts.is_empty() && self.workload.spec.database().is_none() {
             return Ok(false);
         }
 

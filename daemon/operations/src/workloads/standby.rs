@@ -310,7 +310,7 @@ impl Assessment<'_> {
                 t!("standby-volumes-sealed", secrets = secrets.as_str())
             });
         }
-        if self.checks.len() == before && workload.spec.data.is_none() {
+        if self.checks.len() == before && workload.spec.database().is_none() {
             self.add(Subject::Data, State::Ready, || t!("standby-volumes-none"));
         }
     }

@@ -4,12 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use verbund_agent_core::{
-    Desired, DesiredCopy, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret, Measuring,
+    Desired, DesiredCopy, DesiredData, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret,
+    Measuring, SealedCopy,
 };
 use verbund_lease::Terms;
 use verbund_machine::{DATABASE_CHECKS, Held, State};
 use verbund_model::resource::{
-    Amounts, Cluster, CopyRole, Mode, PlacedCopy, Workload, WorkloadSpec,
+    Amounts, Cluster, CopyRole, Data, Mode, PlacedCopy, Workload, WorkloadSpec,
 };
 use verbund_model::{Document, WorkloadName};
 
@@ -22,6 +23,7 @@ pub struct Copies {
     copies: BTreeMap<WorkloadName, (u64, Arc<DesiredCopy>)>,
     secrets: Opened,
     sealed_manifests: Opened,
+    copied: Opened,
 }
 
 impl Copies {
@@ -40,6 +42,7 @@ impl Copies {
             let WorkloadSpec { manifests, secrets, sealed_manifests, .. } = &workload.value.spec;
             let copy = DesiredCopy {
                 database: database(state, &workload.value),
+                data: self.data(state, cluster, &workload.value, opening),
                 secrets: self.secrets.open(state, &name, secrets, opening),
                 sealed_manifests: self.sealed_manifests.open(
                     state,
@@ -63,6 +66,7 @@ impl Copies {
         self.copies.retain(|name, _| workloads.contains_key(name));
         self.secrets.keep(&workloads);
         self.sealed_manifests.keep(&workloads);
+        self.copied.keep(&workloads);
 
         Desired {
             index: state.applied().index,
@@ -71,6 +75,48 @@ impl Copies {
             cluster_kinds: cluster.spec.cluster_kinds.clone(),
             workloads,
         }
+    }
+
+    /// Returns what the agent needs to copy a workload's files and Secrets.
+    fn data(
+        &mut self,
+        state: &State,
+        cluster: &Cluster,
+        workload: &Workload,
+        opening: &SecretOpener,
+    ) -> Option<DesiredData> {
+        let (data, name) = (workload.spec.copied()?, &workload.name);
+        let log = state.data_copy(name).map(|held| held.value.clone());
+        let sites = log.iter().flat_map(|log| state.sites_of_copy(log));
+        let recipients: BTreeMap<_, _> = sites
+            .filter_map(|site| Some((site.clone(), state.site(&site)?.value.sealing_key.clone())))
+            .collect();
+
+        let (mut sealed, mut readable) = (BTreeMap::new(), BTreeSet::new());
+        for secret in data.copied_secrets() {
+            let held = Data::sealed_name(secret).and_then(|key| state.secret(&(name.clone(), key)));
+            let Some(found) = held.map(|held| &held.value) else { continue };
+            let keys = found.sealed.recipients.iter().map(|(site, to)| (site, &to.key));
+            let copy = SealedCopy {
+                revision: found.sealed.revision,
+                organisation: found.organisation.clone(),
+                has_recipients: keys.eq(&recipients),
+            };
+            sealed.insert(secret.to_owned(), copy);
+            if found.sealed.recipients.contains_key(&cluster.site) {
+                readable.insert(found.name.clone());
+            }
+        }
+
+        Some(DesiredData {
+            data: data.clone(),
+            rpo: workload.spec.rpo,
+            log,
+            sealed,
+            opened: self.copied.open(state, name, &readable, opening),
+            federation: state.federation().value.id,
+            recipients,
+        })
     }
 
     /// Returns the previous copy if nothing has changed. Manifests are compared by their workload's
@@ -98,7 +144,7 @@ fn same_but_manifests(a: &DesiredCopy, b: &DesiredCopy) -> bool {
     let same = |a: &Arc<[DesiredSecret]>, b: &Arc<[DesiredSecret]>| Arc::ptr_eq(a, b) || a == b;
     (a.epoch, a.role, &a.mode, a.generation, a.stop_budget)
         == (b.epoch, b.role, &b.mode, b.generation, b.stop_budget)
-        && a.database == b.database
+        && (&a.database, &a.data) == (&b.database, &b.data)
         && same(&a.secrets, &b.secrets)
         && same(&a.sealed_manifests, &b.sealed_manifests)
 }
@@ -135,6 +181,7 @@ fn wanted(workload: &Held<Workload>, copy: &PlacedCopy) -> DesiredCopy {
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
         database: None,
+        data: None,
         amounts: spec.requirements.amounts.clone(),
     }
 }
@@ -163,6 +210,7 @@ fn gone(state: &State, cluster: &Cluster, name: &WorkloadName) -> Option<Desired
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
         database: None,
+        data: None,
         amounts: Amounts::default(),
     })
 }

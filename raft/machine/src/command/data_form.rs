@@ -1,14 +1,16 @@
-//! The form of a workload with a database.
+//! The form of a workload with `data`.
+
+use std::collections::BTreeSet;
 
 use serde_json::Value;
 use verbund_model::Refusal;
 use verbund_model::phrase::{self};
-use verbund_model::resource::{FailoverAuthority, FenceLevel, Mode, WorkloadSpec};
+use verbund_model::resource::{Data, FailoverAuthority, FenceLevel, Mode, Postgres, WorkloadSpec};
 
 use super::form;
-use crate::command_context::invalid;
+use crate::command_context::{invalid, within};
 use crate::format::DATABASE_CHECKS;
-use crate::limits::MAX_DATA_WAIT;
+use crate::limits::{MAX_COPIED, MAX_DATA_WAIT, MIN_FILES_RPO};
 
 /// Fields of a `Cluster` that agents set, or that contradict those.
 const RESERVED: [&str; 8] = [
@@ -25,13 +27,59 @@ const ON: [&str; 4] = ["on", "true", "yes", "1"];
 /// Values of `synchronous_commit` with which a commit waits until the standby has it on disk.
 const WAITING_COMMITS: [&str; 5] = ["on", "true", "yes", "1", "remote_apply"];
 
-/// Checks `spec.data` and the `Cluster` that it names.
 pub(super) fn check_data(spec: &WorkloadSpec, format: u32) -> Result<(), Refusal> {
     if spec.failover == FailoverAuthority::WithinRpo && (spec.data.is_none() || spec.rpo == 0) {
         return Err(invalid("spec.failover", phrase::within_rpo_needs_data()));
     }
 
     let Some(data) = &spec.data else { return Ok(()) };
+    match data.database() {
+        Some(database) => check_database(spec, &database, format)?,
+        None => check_without_database(spec, data)?,
+    }
+    check_copies(spec, data)
+}
+
+fn check_without_database(spec: &WorkloadSpec, data: &Data) -> Result<(), Refusal> {
+    if !data.has_copies() {
+        return Err(invalid("spec.data", phrase::data_is_empty()));
+    }
+    if !matches!(spec.mode, Mode::Exclusive { .. }) {
+        return Err(invalid("spec.mode", phrase::copies_need_exclusive()));
+    }
+    if spec.standby.is_none() {
+        return Err(invalid("spec.standby", phrase::copies_need_standby()));
+    }
+    form::number("spec.data.wait", data.wait.into(), 0, MAX_DATA_WAIT.into())
+}
+
+/// Checks `data.volumes` and `data.secrets`. Clients and agents look for the claims, because they
+/// may be in sealed manifests.
+fn check_copies(spec: &WorkloadSpec, data: &Data) -> Result<(), Refusal> {
+    for (field, names) in
+        [("spec.data.volumes", &data.volumes), ("spec.data.secrets", &data.secrets)]
+    {
+        within(|| phrase::number_of(field), names.len() as u64, MAX_COPIED)?;
+        if let Some(name) = names.iter().find(|name| !Data::is_object_name(name)) {
+            return Err(form::wrong(field, name, phrase::name_of_object()));
+        }
+    }
+    if spec.copies_files() && spec.rpo < MIN_FILES_RPO {
+        return Err(invalid("spec.rpo", phrase::volumes_need_rpo(MIN_FILES_RPO)));
+    }
+
+    let mut taken: BTreeSet<String> = spec.sealed().map(ToString::to_string).collect();
+    for secret in data.copied_secrets() {
+        let sealed = Data::sealed_name(secret).map(|name| name.to_string()).unwrap_or_default();
+        if taken.contains(secret) || !taken.insert(sealed) {
+            return Err(invalid("spec.data.secrets", phrase::copied_secret_clashes(secret)));
+        }
+    }
+    Ok(())
+}
+
+/// Checks the database in `data`, and the `Cluster` that it names.
+fn check_database(spec: &WorkloadSpec, data: &Postgres, format: u32) -> Result<(), Refusal> {
     if spec.mode != (Mode::Exclusive { fence: FenceLevel::Data }) {
         return Err(invalid("spec.mode", phrase::data_needs_fence()));
     }
@@ -61,7 +109,7 @@ pub(super) fn check_data(spec: &WorkloadSpec, format: u32) -> Result<(), Refusal
         for (field, cluster) in
             items.chain([(field.clone(), &manifest)]).filter(|(_, one)| data.is_cluster(one))
         {
-            check_cluster(&field, &cluster["spec"], spec.rpo == 0)?;
+            check_cluster(&field, &cluster["spec"], spec.database_rpo() == 0)?;
             if format >= DATABASE_CHECKS {
                 check_durability(&field, &cluster["spec"])?;
             }

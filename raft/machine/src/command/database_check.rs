@@ -80,7 +80,7 @@ impl CommandContext<'_> {
         let waited = self
             .state
             .find::<Workload>(&replication.workload)
-            .is_none_or(|one| one.value.spec.rpo == 0);
+            .is_none_or(|one| one.value.spec.database_rpo() == 0);
         let standby = replication.detached().filter(|_| !waited).cloned();
 
         if let Some(copy) = standby.and_then(|standby| replication.copies.get_mut(&standby)) {

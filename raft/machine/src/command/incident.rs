@@ -296,7 +296,7 @@ impl CommandContext<'_> {
             return;
         };
         let (placement, workload) = (placement.value.clone(), &workload.value);
-        // An automatic failover waits for a person only if rows may be missing.
+        // An automatic failover waits for a person only if data may be missing.
         let asks = workload.spec.failover != FailoverAuthority::Manual && !workload.deleting;
         let decision = AwaitedDecision { since: self.now, rpo: workload.spec.rpo };
 
@@ -342,7 +342,8 @@ impl CommandContext<'_> {
         let missing = self
             .state
             .find::<Replication>(&placement.workload)
-            .and_then(|found| rows_missing(&found.value));
+            .and_then(|found| rows_missing(&found.value))
+            .or_else(|| self.files_missing(&placement.workload));
         for incident in &left {
             let reason = missing
                 .as_ref()

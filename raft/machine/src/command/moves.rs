@@ -4,7 +4,7 @@ use verbund_model::phrase::{self};
 use verbund_model::resource::{
     Cause, CopyRole, Lease, Millis, PlacedCopy, Placement, Presence, Waiting, Workload,
 };
-use verbund_model::{ClusterName, Refusal, TicketName, WorkloadName};
+use verbund_model::{Accepted, ClusterName, Refusal, TicketName, WorkloadName};
 use verbund_planner::{Plan, Request, plan};
 
 use super::planning::{Ticket, sound};
@@ -33,12 +33,16 @@ impl CommandContext<'_> {
         let plan =
             self.plan_on(&self.state.index.inventory, name, Cause::Failover, to.cloned(), &ticket)?;
         let accepted = self.accept_loss(&plan.placement, accept_loss)?;
-        if !self.put_plan(plan, ticket) && accepted.is_none() {
+        let files = self.accept_loss_of_files(&plan.placement, accept_loss)?;
+        if !self.put_plan(plan, ticket) && accepted.is_none() && files.is_none() {
             return Err(conflict(phrase::nothing_moves(name)));
         }
 
         if let Some(replication) = accepted {
             self.put(replication);
+        }
+        if let Some(copy) = files {
+            self.put_data_copy(copy);
         }
         Ok(self.changed())
     }
@@ -71,6 +75,19 @@ impl CommandContext<'_> {
         let workload = self.living(name)?.clone();
         let ticket = self.planned_change(&workload, Purpose::Drill, emergency)?;
         self.move_to(name, Cause::Drill, None, ticket, emergency.is_some())
+    }
+
+    /// Moves the standby. No window is needed, because no running copy changes.
+    pub(crate) fn choose_standby(&mut self, name: &WorkloadName, to: &ClusterName) -> Decision {
+        let workload = self.living(name)?.clone();
+        let ticket = self.normal_change(&workload, Purpose::Relocate)?;
+        let inventory = &self.state.index.inventory;
+        let plan = self.plan_on(inventory, name, Cause::Room, Some(to.clone()), &ticket)?;
+
+        if self.put_plan(plan, ticket) {
+            return Ok(self.changed());
+        }
+        Ok(Accepted::Unchanged { version: self.existing::<Placement>(name)?.version })
     }
 
     /// An `urgent` move does not wait for windows.

@@ -219,6 +219,7 @@ fn refused_move(workload: &WorkloadName, refused: &Refused) -> Refusal {
         Refused::NoHome => phrase::never_moved(workload),
         Refused::NotActive => phrase::not_active(workload),
         Refused::LacksData { cluster } => phrase::lacks_data(cluster, workload),
+        Refused::LacksFiles { cluster } => phrase::lacks_copy(cluster, workload),
         Refused::NoTarget => phrase::no_target(workload),
     };
 

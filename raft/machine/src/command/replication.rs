@@ -24,7 +24,7 @@ impl CommandContext<'_> {
     ) -> Decision {
         check_report(report)?;
         let spec = &self.existing::<Workload>(name)?.value.spec;
-        let (has_data, rpo) = (spec.data.is_some(), spec.rpo);
+        let (has_data, rpo) = (spec.database().is_some(), spec.database_rpo());
         let placement = self.existing::<Placement>(name)?.clone();
         let unchanged = Accepted::Unchanged { version: placement.version };
         let copy = placement.value.copies.iter().find(|copy| copy.cluster == *cluster);
@@ -147,7 +147,7 @@ impl CommandContext<'_> {
         };
         let mut after = before.value.clone();
         self.follow_placement(&mut after, &placement.value);
-        if workload.value.spec.rpo > 0 && after.state.is_synchronous() {
+        if workload.value.spec.database_rpo() > 0 && after.state.is_synchronous() {
             self.set_state(&mut after, ReplicaState::Streaming);
         }
         if after != before.value {

@@ -54,6 +54,9 @@ impl CommandContext<'_> {
         if new_database {
             self.delete_replication(name);
         }
+        if let Some(copy) = self.state.data_copy_with(&workload) {
+            self.put_data_copy(copy);
+        }
         self.state.ordered_consent(name).into_iter().for_each(|consent| self.put(consent));
 
         self.put(workload);
@@ -217,6 +220,11 @@ impl State {
             inventory.remove_replication(&workload.name);
         }
 
+        match self.data_copy_with(workload) {
+            Some(copy) => inventory.put_data_copy(&copy),
+            None => inventory.remove_data_copy(&workload.name),
+        }
+
         inventory.put_workload(workload);
         self.ordered_consent(&workload.name)
             .iter()
@@ -241,5 +249,5 @@ impl State {
 
 /// Returns the name of a workload's database.
 fn database(workload: &Workload) -> Option<&str> {
-    workload.spec.data.as_ref().map(|data| data.postgres.as_str())
+    workload.spec.data.as_ref()?.postgres.as_deref()
 }

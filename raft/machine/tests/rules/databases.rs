@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use verbund_identity::Statement;
 use verbund_machine::LogEntry;
 use verbund_model::resource::{
-    Data, DatabaseReport, DistanceClass, FailoverAuthority, FenceLevel, Incident, Mode,
+    DatabaseReport, DistanceClass, FailoverAuthority, FenceLevel, Incident, Mode, Postgres,
     ReplicaState, Replication, ServedName, Standby, VoterFinding, Waiting, WorkloadSpec,
 };
 use verbund_model::view::Kind;
@@ -23,7 +23,7 @@ pub fn with_data() -> WorkloadSpec {
     let plain =
         spec(Mode::Exclusive { fence: FenceLevel::Data }, FailoverAuthority::Automatic, standby);
     WorkloadSpec {
-        data: Some(Data { postgres: "db".into(), wait: 0 }),
+        data: Some(Postgres { postgres: "db".into(), wait: 0 }),
         secrets: [name("db-sites-ca")].into(),
         ..plain
     }
@@ -351,7 +351,7 @@ fn person_ends_the_wait_for_the_last_rows() {
 fn failover_waits_for_the_return_of_the_site() {
     for returns in [false, true] {
         let mut scene = Scene::new(WorkloadSpec {
-            data: Some(Data { postgres: "db".into(), wait: 60 }),
+            data: Some(Postgres { postgres: "db".into(), wait: 60 }),
             ..with_data()
         });
         scene.observe(&[Streaming, Joining, Current]);
@@ -431,7 +431,7 @@ fn refusal_names_the_field_that_would_lose_rows() {
         cluster(json!({ "postgresql": { "parameters": { "synchronous_commit": value } } }))
     };
     let data = |postgres: &str, wait| WorkloadSpec {
-        data: Some(Data { postgres: postgres.into(), wait }),
+        data: Some(Postgres { postgres: postgres.into(), wait }),
         ..cluster(json!({}))
     };
 

@@ -24,7 +24,7 @@ pub struct NameError {
 }
 
 /// Returns true for a DNS label in lower case with at most `max` characters.
-pub(super) fn is_label(text: &str, max: usize) -> bool {
+pub(crate) fn is_label(text: &str, max: usize) -> bool {
     let alphabet = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
     let bytes = text.as_bytes();
     (1..=max).contains(&bytes.len())

@@ -479,6 +479,17 @@ sentences! {
     lacks_data(cluster, workload) "cluster {cluster} does not have the database of workload {workload}; it can move to its standby once that receives rows";
     rows_missing_since(cluster, since) "the database at cluster {cluster} lacks the rows written since {since}; accept the loss, or wait for the old copy";
     last_rows_missing(cluster) "the database at cluster {cluster} may lack the last rows, because commits did not wait for it; accept the loss, or wait for the old copy";
+    data_is_empty() "name a database, volumes or Secrets, or remove data";
+    copies_need_exclusive() "a workload with data must be exclusive, because only one copy may write";
+    copies_need_standby() "a workload with data needs a standby, which gets the copy";
+    volumes_need_rpo(least) "files are copied with a delay; set rpo to at least {least} seconds";
+    name_of_object() "the name of a Kubernetes object: a-z, 0-9, hyphens and dots";
+    copied_secret_clashes(secret) "the name {secret} is too similar to that of another secret of this workload; a sealed secret reaches the standby anyway";
+    lacks_copy(cluster, workload) "cluster {cluster} does not have a current copy of the files and Secrets of workload {workload}; \"verbund describe standby {workload}\" shows what is missing";
+    files_missing_since(cluster, since) "cluster {cluster} may lack the files written since {since}; accept the loss, or wait for the old copy";
+    files_missing(cluster) "cluster {cluster} does not have a complete copy of the files; accept the loss, or wait for the old copy";
+    secrets_missing(cluster) "not every Secret in data.secrets has reached cluster {cluster}; accept the loss, or wait for the old copy";
+    no_such_files(cluster, workload) "cluster {cluster} has no such files of workload {workload}";
     not_host_and_port() "the address must be host:port, with IPv6 in brackets";
     address_of_host() "the IP address of one host";
     zone_without_servers() "no name server would answer for the zone; set servers, updates, or both";

@@ -95,6 +95,8 @@ pub enum Waiting {
         /// Time of the failover, in milliseconds since 1970.
         until: Millis,
     },
+    /// The active copy is lost, and the standby has not yet reported how old its files are.
+    Files,
 }
 
 /// The cause of a placement.

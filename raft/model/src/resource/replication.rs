@@ -11,19 +11,17 @@ use super::{Address, ApiKind, Measurement, Millis};
 use crate::id::{ClusterName, SecretName, WorkloadName};
 
 /// A database that follows the workload to its standby.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[schemars(rename = "WorkloadDatabase")]
-pub struct Data {
+pub struct Postgres {
     /// Name of a CloudNativePG `Cluster` in the manifests.
     pub postgres: String,
-    /// Seconds for which the active copy must stay lost before an automatic failover, from 0 to
-    /// 3,600.
+    /// As in [`super::Data`].
     #[serde(default)]
     pub wait: u32,
 }
 
-impl Data {
+impl Postgres {
     /// API group of CloudNativePG.
     pub const GROUP: &str = "postgresql.cnpg.io";
 

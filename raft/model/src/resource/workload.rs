@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Data, DistanceClass, Maintenance, Millis, Requirements, ServedName};
+use super::{Data, DistanceClass, Maintenance, Millis, Postgres, Requirements, ServedName};
 use crate::document::Document;
 use crate::id::{ExceptionName, KeyId, OrgName, SecretName, SiteName, WorkloadName};
 
@@ -97,12 +97,13 @@ pub struct WorkloadSpec {
     /// Seconds for which the workload may be unavailable (RTO). 0 if it is not stated.
     #[serde(default)]
     pub rto: u32,
-    /// Seconds of recent writes that a failover may lose (RPO). 0 if nothing may be lost.
+    /// Seconds of recent writes that a failover may lose (RPO). 0 if nothing may be lost. With
+    /// `data.volumes` it is at least 30, and limits only the files.
     #[serde(default)]
     pub rpo: u32,
     /// The decision about a failover when the workload's site is lost.
     pub failover: FailoverAuthority,
-    /// A database that follows the workload to its standby. It needs the fence level `data`.
+    /// The data that follows the workload to its standby. A database needs the fence level `data`.
     #[serde(
         default,
         skip_serializing_if = "Option::is_none",
@@ -136,6 +137,28 @@ impl WorkloadSpec {
     /// Returns everything that its site must be able to open: secrets and sealed manifests.
     pub fn sealed(&self) -> impl Iterator<Item = &SecretName> {
         self.secrets.iter().chain(&self.sealed_manifests)
+    }
+
+    #[must_use]
+    pub fn database(&self) -> Option<Postgres> {
+        self.data.as_ref()?.database()
+    }
+
+    /// Returns `data` if it names volumes or Secrets.
+    #[must_use]
+    pub fn copied(&self) -> Option<&Data> {
+        self.data.as_ref().filter(|data| data.has_copies())
+    }
+
+    #[must_use]
+    pub fn copies_files(&self) -> bool {
+        self.data.as_ref().is_some_and(|data| !data.volumes.is_empty())
+    }
+
+    /// Returns the seconds of rows that a failover may lose. With volumes, `rpo` is for files only.
+    #[must_use]
+    pub fn database_rpo(&self) -> u32 {
+        if self.copies_files() { 0 } else { self.rpo }
     }
 
     /// Returns true if it has one of the fields that exist from log format 6 on.

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use verbund_model::resource::{
-    Cause, CopyRole, FailoverAuthority, FenceLevel, Lag, Mode, PlacedCopy, ReplicaState, Waiting,
+    Cause, CopyRole, FailoverAuthority, FenceLevel, HandoverKind, Lag, Mode, PlacedCopy,
+    ReplicaState, Waiting,
 };
 
 use super::{Case, Violation};
@@ -131,7 +132,7 @@ impl Case<'_> {
                 self.demand.failover == FailoverAuthority::Automatic
                     && self.demand.data_wait.is_none()
             }
-            Some(Waiting::Return { .. }) => self.demand.data_wait.is_none(),
+            Some(Waiting::Return { .. } | Waiting::Files) => self.demand.data_wait.is_none(),
             Some(Waiting::NotPlaceable | Waiting::Turn) => false,
             None | Some(Waiting::Window) => self.role(CopyRole::Active).next().is_none(),
         };
@@ -142,6 +143,7 @@ impl Case<'_> {
     fn activation(&self, copy: &PlacedCopy) -> Result<(), Violation> {
         self.authority(copy)?;
         self.rows(copy)?;
+        self.files(copy)?;
         let open = self
             .inventory
             .leases
@@ -220,6 +222,27 @@ impl Case<'_> {
                 _ => false,
             };
         if replication.primary == *cluster || gets_all || (has_some && (accepted || lacks_little)) {
+            return Ok(());
+        }
+        Err(Violation::LacksData(cluster.clone()))
+    }
+
+    /// Checks the same for files and Secrets (files.md 5 and 6).
+    fn files(&self, started: &PlacedCopy) -> Result<(), Violation> {
+        let (workload, cluster) = (&self.placement.workload, &started.cluster);
+        let Some(copy) = self.inventory.data_copy(workload) else { return Ok(()) };
+
+        let accepted =
+            self.placement.cause == Cause::Failover || copy.loss_accepted.as_ref() == Some(cluster);
+        let handed_over = copy.handover.is_some_and(|handover| {
+            let may_lose = self.demand.failover == FailoverAuthority::Automatic;
+            handover.is_done == Some(true) && (handover.kind == HandoverKind::Planned || may_lose)
+        });
+        let has_copy = copy.standby.as_ref() == Some(cluster)
+            && (copy.volumes.is_empty() || handed_over)
+            && self.inventory.has_copied_secrets(workload, cluster);
+
+        if copy.source == *cluster || accepted || has_copy {
             return Ok(());
         }
         Err(Violation::LacksData(cluster.clone()))

@@ -7,16 +7,16 @@ use verbund_model::resource::{Cause, Lag, Millis, Replication, Waiting};
 use super::draft::Draft;
 
 impl Draft<'_, '_> {
-    /// Returns true if the workload may move to a cluster. A planned move may go to a standby that
-    /// still lacks some rows, because the new primary waits for them.
-    pub(super) fn may_go_to(&self, cluster: &ClusterName) -> bool {
-        self.may_start_at(cluster)
+    /// Returns true if a cluster has the rows. A planned move may also go to a standby that still
+    /// lacks some, because the new primary waits for them.
+    pub(super) fn gets_rows_at(&self, cluster: &ClusterName) -> bool {
+        self.has_rows_at(cluster)
             || self.replication.and_then(Replication::follower) == Some(cluster)
     }
 
     /// Returns true if a cluster has every acknowledged row or will get it, or if a person has
     /// accepted the loss.
-    pub(super) fn may_start_at(&self, cluster: &ClusterName) -> bool {
+    pub(super) fn has_rows_at(&self, cluster: &ClusterName) -> bool {
         let Some(replication) = self.replication else { return true };
         let ordered =
             self.request.cause == Cause::Failover && replication.complete_until(cluster).is_some();
@@ -47,12 +47,6 @@ impl Draft<'_, '_> {
             .then_some(standby)
     }
 
-    /// Returns true if a standby lacks no more rows than the owner allows, and can run the workload
-    /// now.
-    pub(super) fn has_standby_within_rpo(&self) -> bool {
-        self.standby_within_rpo().is_some_and(|standby| self.unfit(standby, &[]).is_none())
-    }
-
     /// Returns true if the standby's agent has reported that its database does not keep up, or does
     /// not answer.
     pub(super) fn standby_is_behind(&self) -> bool {
@@ -76,11 +70,14 @@ impl Draft<'_, '_> {
             && (self.is_lost(old) || self.request.cause == Cause::Failover)
     }
 
-    /// Returns true if a standby has every acknowledged row, and can run the workload now.
-    pub(super) fn has_current_standby(&self) -> bool {
-        self.replication
-            .and_then(Replication::current)
-            .is_some_and(|standby| self.unfit(standby, &[]).is_none())
+    /// Returns the standby of a workload with data, if it can run the workload now, and lacks no
+    /// more rows than the owner allows.
+    pub(super) fn standby_with_rows(&self) -> Option<&ClusterName> {
+        let standby = match self.replication {
+            Some(replication) => replication.current().or_else(|| self.standby_within_rpo()),
+            None => self.data_copy?.standby.as_ref(),
+        };
+        standby.filter(|standby| self.unfit(standby, &[]).is_none())
     }
 
     /// Returns the time until which the workload waits for its lost copy (`data.wait`), unless it

@@ -3,7 +3,8 @@
 use std::borrow::Cow;
 
 use verbund_model::resource::{
-    Cause, CopyPhase, CopyRole, FailoverAuthority, PlacedCopy, Placement, Replication, Waiting,
+    Cause, CopyPhase, CopyRole, DataCopy, FailoverAuthority, PlacedCopy, Placement, Replication,
+    Waiting,
 };
 use verbund_model::{ClusterName, SiteName};
 
@@ -22,6 +23,8 @@ pub(super) struct Draft<'g, 'a> {
     pub(super) demand: &'a Demand,
     /// `None` if the place of a database does not limit the plan.
     pub(super) replication: Option<&'a Replication>,
+    /// `None` if the place of files or Secrets does not limit the plan.
+    pub(super) data_copy: Option<&'a DataCopy>,
     subject: Subject<'a>,
     authority: Authority,
     /// `None` if it has no placement yet.
@@ -43,16 +46,17 @@ impl<'g, 'a> Draft<'g, 'a> {
         let mut placement = before.cloned().unwrap_or_else(|| empty(&demand.name, request));
         placement.waiting = None;
         let subject = workspace.subject(demand);
-        let replication = workspace
-            .inventory
-            .replication(&demand.name)
-            .filter(|_| authority == Authority::AsDemanded);
+        let (inventory, follows_data) = (workspace.inventory, authority == Authority::AsDemanded);
+        let replication = inventory.replication(&demand.name).filter(|_| follows_data);
+        let data_copy = inventory.data_copy(&demand.name).filter(|_| follows_data);
+
         let (choices, lacks) = (vec![], vec![]);
         Self {
             workspace,
             request,
             demand,
             replication,
+            data_copy,
             subject,
             authority,
             before,
@@ -86,8 +90,14 @@ impl<'g, 'a> Draft<'g, 'a> {
         self.request.held && self.request.cause != Cause::Applied
     }
 
-    fn moves_by_itself(&self) -> bool {
+    pub(super) fn moves_by_itself(&self) -> bool {
         self.authority == Authority::Ignored || self.demand.failover == FailoverAuthority::Automatic
+    }
+
+    /// Returns the cluster whose data counts, if the workload runs only where its data is.
+    pub(super) fn data_source(&self) -> Option<&'a ClusterName> {
+        let primary = self.replication.map(|replication| &replication.primary);
+        primary.or(self.data_copy.map(|copy| &copy.source))
     }
 
     /// Returns true if the workload already had permission to continue, and only waited for a
@@ -179,10 +189,16 @@ impl<'g, 'a> Draft<'g, 'a> {
         let seek = self.seek(CopyRole::Active, others, &[]);
         match self.workspace.reasons(&seek, cluster) {
             None => Some(Refused::UnknownCluster { cluster: cluster.clone() }),
-            Some(reasons) if reasons.is_empty() => {
-                (!self.may_go_to(cluster)).then(|| Refused::LacksData { cluster: cluster.clone() })
+            Some(reasons) if !reasons.is_empty() => {
+                Some(Refused::Unfit { cluster: cluster.clone(), reasons })
             }
-            Some(reasons) => Some(Refused::Unfit { cluster: cluster.clone(), reasons }),
+            Some(_) if !self.gets_rows_at(cluster) => {
+                Some(Refused::LacksData { cluster: cluster.clone() })
+            }
+            Some(_) if !self.gets_files_at(cluster) => {
+                Some(Refused::LacksFiles { cluster: cluster.clone() })
+            }
+            Some(_) => None,
         }
     }
 
@@ -224,8 +240,8 @@ impl<'g, 'a> Draft<'g, 'a> {
             !avoid.contains(cluster) && self.unfit(cluster, others).is_none()
         };
         let standby = self.at(CopyRole::Standby).find(fits);
-        if let Some(replication) = self.replication {
-            return standby.or(Some(&replication.primary).filter(fits)).cloned();
+        if let Some(source) = self.data_source() {
+            return standby.or(Some(source).filter(fits)).cloned();
         }
         let best = || {
             self.workspace

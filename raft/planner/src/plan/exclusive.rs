@@ -51,15 +51,20 @@ fn keep_or_move(
     }
 
     let is_lost = draft.is_lost(serving) || (!leased && draft.unfit(serving, &[]).is_some());
-    if is_lost
-        && draft.may_replace()
-        && (draft.has_current_standby() || draft.has_standby_within_rpo())
-    {
-        match draft.waits_until() {
-            Some(until) => draft.wait(Waiting::Return { until }),
-            None => draft.stop(serving),
+    // Only a database fences a copy that still has its lease.
+    let may_fail_over = is_lost && draft.may_replace() && (!leased || draft.replication.is_some());
+    if let Some(standby) = draft.standby_with_rows().filter(|_| may_fail_over).cloned() {
+        if draft.awaits_files_at(&standby) {
+            draft.wait(Waiting::Files);
+            return Ok(());
         }
-        return Ok(());
+        if draft.has_files_at(&standby) {
+            match draft.waits_until() {
+                Some(until) => draft.wait(Waiting::Return { until }),
+                None => draft.stop(serving),
+            }
+            return Ok(());
+        }
     }
 
     if leased {
@@ -77,7 +82,7 @@ fn keep_or_move(
             Some(cluster) => draft.wait(Waiting::Fence { cluster }),
             None => draft.activate(serving, &[]),
         }
-    } else if draft.may_replace() && draft.replication.is_none() {
+    } else if draft.may_replace() && draft.data_source().is_none() {
         draft.stop(serving);
     } else {
         draft.wait(Waiting::Person);
@@ -109,7 +114,7 @@ fn reserve_target(draft: &mut Draft<'_, '_>, serving: Option<&ClusterName>) -> R
             Some(target) => target,
             // Without an active copy, `start` searches for a place, and reports what the workload
             // waits for.
-            None if serving.is_none() && draft.replication.is_none() => return Ok(()),
+            None if serving.is_none() && draft.data_source().is_none() => return Ok(()),
             None => draft
                 .find(&[], &away)
                 .ok_or_else(|| lacks_data(draft).unwrap_or(Refused::NoPlace))?,
@@ -142,10 +147,11 @@ fn standby_that_fits(draft: &Draft<'_, '_>) -> Option<ClusterName> {
     draft.at(CopyRole::Standby).find(|standby| draft.unfit(standby, &[]).is_none()).cloned()
 }
 
-/// Returns the refusal for a standby that lacks nothing but the database.
+/// Returns the refusal for a standby that lacks nothing but the data.
 fn lacks_data(draft: &Draft<'_, '_>) -> Option<Refused> {
     let mut refusals = draft.at(CopyRole::Standby).filter_map(|standby| draft.unfit(standby, &[]));
-    refusals.find(|refused| matches!(refused, Refused::LacksData { .. }))
+    refusals
+        .find(|refused| matches!(refused, Refused::LacksData { .. } | Refused::LacksFiles { .. }))
 }
 
 /// Moves a copy whose place is no longer valid, if there is another place, which is reserved first.
@@ -179,8 +185,11 @@ fn start(draft: &mut Draft<'_, '_>, fence: FenceLevel) {
             draft.reserve(&place, &[]);
             draft.wait(Waiting::Fence { cluster });
         }
-        None if !draft.may_start_at(&place) => draft.wait(Waiting::Person),
+        None if !draft.has_rows_at(&place) => draft.wait(Waiting::Person),
+        None if draft.awaits_files_at(&place) => draft.wait(Waiting::Files),
+        None if !draft.has_files_at(&place) => draft.wait(Waiting::Person),
         None => {
+            draft.keep_way_back(&place);
             draft.activate(&place, &[]);
             draft.placement.target = None;
         }

@@ -4,19 +4,54 @@ use verbund_model::ClusterName;
 use verbund_model::resource::CopyRole;
 
 use super::draft::Draft;
-use crate::report::Lack;
+use crate::report::{Lack, Refused};
 
-/// Plans the standby beside the active copies.
-pub(super) fn place(draft: &mut Draft<'_, '_>) {
+/// Plans the standby beside the active copies. The target of a request that is not a move is the
+/// place that a person has chosen for it.
+pub(super) fn place(draft: &mut Draft<'_, '_>) -> Result<(), Refused> {
     let active = draft.of_role(CopyRole::Active);
-    if active.is_empty() {
+    if let Some(chosen) = draft.request.target.clone().filter(|_| !draft.is_asked()) {
+        choose(draft, chosen, &active)?;
+    } else if active.is_empty() {
         hold(draft);
-        return;
+    } else {
+        keep_or_seek(draft, &active);
+    }
+    Ok(())
+}
+
+/// Replaces the standby by one at the cluster that a person has chosen.
+fn choose(
+    draft: &mut Draft<'_, '_>,
+    cluster: ClusterName,
+    active: &[ClusterName],
+) -> Result<(), Refused> {
+    if active.is_empty() || draft.placement.waiting.is_some() {
+        return Err(Refused::NotActive);
+    }
+    if draft.demand.standby.is_none() {
+        return Err(Refused::NoStandby);
+    }
+    if draft.copy(&cluster).is_some_and(|copy| copy.role != CopyRole::Standby) {
+        return Err(Refused::AlreadyThere { cluster });
+    }
+    match draft.workspace.reasons(&draft.seek(CopyRole::Standby, active, &[]), &cluster) {
+        None => return Err(Refused::UnknownCluster { cluster }),
+        Some(reasons) if !reasons.is_empty() => return Err(Refused::Unfit { cluster, reasons }),
+        Some(_) => {}
     }
 
+    for standby in draft.of_role(CopyRole::Standby).iter().filter(|other| **other != cluster) {
+        draft.drop_copy(standby);
+    }
+    draft.reserve(&cluster, active);
+    Ok(())
+}
+
+fn keep_or_seek(draft: &mut Draft<'_, '_>, active: &[ClusterName]) {
     let mut kept = None;
     for standby in draft.of_role(CopyRole::Standby) {
-        if kept.is_none() && draft.demand.standby.is_some() && stays(draft, &standby, &active) {
+        if kept.is_none() && draft.demand.standby.is_some() && stays(draft, &standby, active) {
             kept = Some(standby);
         } else {
             draft.drop_copy(&standby);
@@ -28,9 +63,9 @@ pub(super) fn place(draft: &mut Draft<'_, '_>) {
 
     let held: Vec<ClusterName> =
         draft.placement.copies.iter().map(|copy| copy.cluster.clone()).collect();
-    let seek = draft.seek(CopyRole::Standby, &active, &held);
+    let seek = draft.seek(CopyRole::Standby, active, &held);
     match draft.workspace.best(&seek) {
-        Some((place, _)) => draft.reserve(place, &active),
+        Some((place, _)) => draft.reserve(place, active),
         None => draft.lack(Lack::Standby),
     }
 }

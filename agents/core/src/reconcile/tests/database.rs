@@ -9,7 +9,8 @@ use data_encoding::BASE64;
 use serde_json::Value;
 use verbund_model::ClusterName;
 use verbund_model::resource::{
-    Data, DatabaseCopy, DatabaseReport, FenceLevel, Mode, ReplicaState, Replication, Stuck, WalEnd,
+    DatabaseCopy, DatabaseReport, FenceLevel, Mode, Postgres, ReplicaState, Replication, Stuck,
+    WalEnd,
 };
 
 use super::*;
@@ -105,7 +106,7 @@ impl Site {
             &[deployment(), database],
         );
         copy.database = Some(DesiredDatabase {
-            data: Data { postgres: "db".into(), wait: 0 },
+            data: Postgres { postgres: "db".into(), wait: 0 },
             synchronous: true,
             replication: None,
             measuring: None,

@@ -55,6 +55,7 @@ pub fn copy(
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
         database: None,
+        data: None,
         amounts: Amounts { pods: 1, ..Amounts::default() },
     }
 }

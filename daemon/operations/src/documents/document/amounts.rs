@@ -8,7 +8,7 @@ use verbund_agent_core::quantity::Quantity;
 use verbund_agent_core::requests::{AgentRequest, larger, of_pod, of_resources};
 use verbund_agent_core::{ObjectKey, pods};
 use verbund_model::Document;
-use verbund_model::resource::{Amounts, Data, FenceLevel, Mode, WorkloadSpec};
+use verbund_model::resource::{Amounts, FenceLevel, Mode, Postgres, WorkloadSpec};
 use verbund_texts::{listed, t};
 
 use super::units::Unit;
@@ -109,7 +109,7 @@ fn of_object(object: &Value, all: &[Value], defaults: &Amounts) -> Option<Amount
         match (kind.group.as_str(), kind.kind.as_str(), pods::template(&kind, object)) {
             ("apps", "DaemonSet", _) => return None,
             ("", "PersistentVolumeClaim", _) => return Some(of_claim(spec)),
-            (Data::GROUP, "Cluster", _) => {
+            (Postgres::GROUP, "Cluster", _) => {
                 (of_instance(spec, defaults), spec["instances"].as_u64())
             }
             (_, _, Some(template)) => {
@@ -120,7 +120,7 @@ fn of_object(object: &Value, all: &[Value], defaults: &Amounts) -> Option<Amount
             }
             (group, ..) => {
                 let is_custom = group.contains('.') && !group.ends_with(".k8s.io");
-                return (!is_custom || pods::is_inert(&kind) || Data::is_schedule(object))
+                return (!is_custom || pods::is_inert(&kind) || Postgres::is_schedule(object))
                     .then(Amounts::default);
             }
         };

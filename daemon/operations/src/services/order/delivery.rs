@@ -10,7 +10,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use verbund_client::failure::Failure;
 use verbund_model::catalogue::{Offer, ServicePlan};
-use verbund_model::resource::{Data, Workload};
+use verbund_model::resource::{Postgres, Workload};
 use verbund_model::view::{API_VERSION, Kind};
 use verbund_model::{CatalogueName, PlanName, SecretName, WorkloadName};
 use verbund_texts::t;
@@ -128,7 +128,7 @@ impl Delivery {
         faults.extend(self.set.iter().filter_map(|setting| setting.fault(offer)));
 
         // `apply` creates the CA of each database.
-        let authority = template.spec.data.as_ref().and_then(Data::authority);
+        let authority = template.spec.database().and_then(|database| database.authority());
         let needed = |name: &SecretName| {
             template.spec.secrets.contains(name) && Some(name) != authority.as_ref()
         };

@@ -8,7 +8,7 @@ use verbund_agent_core::ObjectKey;
 use verbund_agent_core::secret::in_data;
 use verbund_keys::SecretValues;
 use verbund_model::Document;
-use verbund_model::resource::{Data, Workload};
+use verbund_model::resource::{Postgres, Workload};
 use zeroize::Zeroizing;
 
 use crate::documents::document::volatile::Volatile;
@@ -48,7 +48,7 @@ pub fn part(described: &Described, plain: bool) -> Parted {
     let manifests = std::mem::take(&mut workload.spec.manifests);
     let (names, bound) = (Vec::new(), Vec::new());
     let (fixed, generated) = (SecretValues::default(), BTreeMap::new());
-    let authority = workload.spec.data.as_ref().and_then(Data::authority);
+    let authority = workload.spec.database().and_then(|database| database.authority());
     let mut all =
         Parted { workload, volatile: Vec::new(), names, fixed, generated, authority: None, bound };
 

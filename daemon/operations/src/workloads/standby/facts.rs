@@ -11,8 +11,8 @@ use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource, now};
 use verbund_machine::planner::Report;
 use verbund_model::resource::{
-    Cluster, ClusterAddresses, CopyRole, Data, DatabaseCheck, DnsZone, FailoverAuthority, Millis,
-    PlacedCopy, Placement, Replication, SealedSecret, ServedName, Standby, Workload,
+    Cluster, ClusterAddresses, CopyRole, DatabaseCheck, DnsZone, FailoverAuthority, Millis,
+    PlacedCopy, Placement, Postgres, Replication, SealedSecret, ServedName, Standby, Workload,
 };
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{ClusterName, HostName, OrgName, TicketName, WorkloadName};
@@ -31,7 +31,7 @@ pub struct Outline {
     pub standby: Option<Standby>,
     pub rpo: u32,
     pub failover: FailoverAuthority,
-    pub data: Option<Data>,
+    pub data: Option<Postgres>,
     pub names: Vec<ServedName>,
 }
 

@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 use verbund_agent_core::ObjectKey;
-use verbund_model::resource::Data;
+use verbund_model::resource::Postgres;
 
 use crate::cli::{Running, Said, json};
 use crate::logs::Site;
@@ -44,7 +44,7 @@ impl Federation {
         let kinds =
             OPERATORS.map(|(api_version, kind)| ObjectKey::new(api_version, kind, None, "").kind);
         let agent = |(name, address)| {
-            let kinds = kinds.iter().cloned().chain([Data::required_kind()]);
+            let kinds = kinds.iter().cloned().chain([Postgres::required_kind()]);
             scene.agent(name, &TestCluster::with_kinds(address, kinds))
         };
         let clusters = [("mitte-1", "192.0.2.1"), ("nord-1", "192.0.2.2"), ("sued-1", "192.0.2.3")];

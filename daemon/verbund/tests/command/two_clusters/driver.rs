@@ -12,7 +12,7 @@ use verbund_agent_core::{
 };
 use verbund_agent_simulated::{ApiError, Shape, Simulated};
 use verbund_model::WorkloadName;
-use verbund_model::resource::{ApiKind, Data};
+use verbund_model::resource::{ApiKind, Postgres};
 
 pub struct TestCluster {
     pub simulated: Simulated,
@@ -32,7 +32,7 @@ impl TestCluster {
         let kind = ObjectKey::new("postgresql.cnpg.io/v1", "Cluster", None, "").kind;
         Self::with_kinds(
             address,
-            [kind, Data::required_kind()].into_iter().filter(|_| has_operator),
+            [kind, Postgres::required_kind()].into_iter().filter(|_| has_operator),
         )
     }
 
@@ -106,7 +106,7 @@ impl Driver for TestCluster {
         if let Some(reason) = self.rejection(object) {
             return Err(ApiError::Refused(reason));
         }
-        if object.key.kind.group != Data::GROUP {
+        if object.key.kind.group != Postgres::GROUP {
             return self.simulated.apply(workload, object).await;
         }
 
@@ -130,7 +130,7 @@ impl Driver for TestCluster {
 
     async fn delete(&self, workload: &WorkloadName, key: &ObjectKey) -> Result<(), ApiError> {
         self.simulated.delete(workload, key).await?;
-        if key.kind.group == Data::GROUP {
+        if key.kind.group == Postgres::GROUP {
             *self.database.lock().unwrap() = None;
         }
         Ok(())
@@ -139,7 +139,7 @@ impl Driver for TestCluster {
     async fn database(
         &self,
         _: &WorkloadName,
-        _: &Data,
+        _: &Postgres,
         _: std::time::Duration,
     ) -> Result<DatabaseReading, ApiError> {
         let Some(cluster) = self.database.lock().unwrap().clone() else {

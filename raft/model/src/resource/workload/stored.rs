@@ -2,7 +2,7 @@
 //! hash.
 //!
 //! The binary form has no names of fields, so it cannot get optional ones. A workload with `data`
-//! or `names` stores them in a third variant of its mode. All other workloads keep their bytes.
+//! or `names` stores them in a further variant of its mode. All other workloads keep their bytes.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -12,13 +12,22 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use super::{FailoverAuthority, FenceLevel, Mode, Standby, WorkloadSpec};
 use crate::document::Document;
 use crate::id::SecretName;
-use crate::resource::{Data, Maintenance, Requirements, ServedName};
+use crate::resource::{Data, Maintenance, Postgres, Requirements, ServedName};
 
 #[derive(Serialize, Deserialize)]
 enum StoredMode<'a> {
     Exclusive(FenceLevel),
     Parallel(u8),
-    Served(Mode, Cow<'a, Option<Data>>, Cow<'a, [ServedName]>),
+    Served(Mode, Option<Postgres>, Cow<'a, [ServedName]>),
+    Copied(Mode, StoredData<'a>, Cow<'a, [ServedName]>),
+}
+
+#[derive(Serialize, Deserialize)]
+struct StoredData<'a> {
+    postgres: Option<String>,
+    wait: u32,
+    volumes: Cow<'a, BTreeSet<String>>,
+    secrets: Cow<'a, BTreeSet<String>>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -43,14 +52,22 @@ impl Serialize for WorkloadSpec {
             return Self::serialize(self, serializer);
         }
 
-        let mode = match self.mode {
-            _ if self.has_data_or_names() => StoredMode::Served(
-                self.mode.clone(),
-                Cow::Borrowed(&self.data),
-                Cow::Borrowed(&self.names),
-            ),
-            Mode::Exclusive { fence } => StoredMode::Exclusive(fence),
-            Mode::Parallel { copies } => StoredMode::Parallel(copies),
+        let names = Cow::Borrowed(self.names.as_slice());
+        let mode = match (self.mode.clone(), &self.data) {
+            (mode, Some(data)) if !data.is_only_database() => {
+                let data = StoredData {
+                    postgres: data.postgres.clone(),
+                    wait: data.wait,
+                    volumes: Cow::Borrowed(&data.volumes),
+                    secrets: Cow::Borrowed(&data.secrets),
+                };
+                StoredMode::Copied(mode, data, names)
+            }
+            (mode, _) if self.has_data_or_names() => {
+                StoredMode::Served(mode, self.database(), names)
+            }
+            (Mode::Exclusive { fence }, _) => StoredMode::Exclusive(fence),
+            (Mode::Parallel { copies }, _) => StoredMode::Parallel(copies),
         };
 
         let stored = Stored {
@@ -81,7 +98,13 @@ impl<'de> Deserialize<'de> for WorkloadSpec {
         let (mode, data, names) = match stored.mode {
             StoredMode::Exclusive(fence) => (Mode::Exclusive { fence }, None, Vec::new()),
             StoredMode::Parallel(copies) => (Mode::Parallel { copies }, None, Vec::new()),
-            StoredMode::Served(mode, data, names) => (mode, data.into_owned(), names.into_owned()),
+            StoredMode::Served(mode, data, names) => {
+                (mode, data.map(Data::from), names.into_owned())
+            }
+            StoredMode::Copied(mode, StoredData { postgres, wait, volumes, secrets }, names) => {
+                let (volumes, secrets) = (volumes.into_owned(), secrets.into_owned());
+                (mode, Some(Data { postgres, wait, volumes, secrets }), names.into_owned())
+            }
         };
 
         Ok(Self {

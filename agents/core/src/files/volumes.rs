@@ -1,0 +1,160 @@
+//! Finds the claims of `data.volumes` in the manifests, and the pods that use them.
+
+use std::fmt;
+
+use serde_json::{Value, json};
+
+use crate::manifest::Manifest;
+use crate::pods;
+use crate::role::Role;
+
+/// A claim whose files can be copied.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Volume<'a> {
+    pub claim: &'a str,
+    /// The `spec` of the application's pod that uses it.
+    pub(super) pod: &'a Value,
+    /// The container of that pod that mounts it. `null` if none does.
+    pub(super) container: &'a Value,
+    /// The claim as its StatefulSet would create it. `None` if it is an object of the manifests.
+    pub(super) template: Option<Value>,
+}
+
+/// Why the files of a claim cannot be copied.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Unusable {
+    /// The manifests have no such claim, but these.
+    Missing { known: Vec<String> },
+    /// It is a block device, which has no files.
+    Block,
+    /// Its access mode is `ReadWriteOncePod`, so the sender cannot mount it beside the application.
+    OnePod,
+    /// It exists at only one of the two copies.
+    OneCopy,
+    /// No pod template in the manifests uses it, so the owner of its files is unknown.
+    Unused,
+    /// This object would use it at the standby, beside the receiver (files.md 1).
+    UsedAtStandby { object: String },
+}
+
+impl fmt::Display for Unusable {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Missing { .. } => {
+                f.write_str("the manifests for this cluster have no such claim")
+            }
+            Self::Block => f.write_str("a block volume has no files; use volumeMode: Filesystem"),
+            Self::OnePod => f.write_str("a second pod must read it; use ReadWriteOnce"),
+            Self::OneCopy => f.write_str("both copies need the claim; remove its verbund.de/role"),
+            Self::Unused => f.write_str("no pod template in the manifests uses it"),
+            Self::UsedAtStandby { object } => {
+                write!(f, "{object} would use it at the standby; remove its verbund.de/role")
+            }
+        }
+    }
+}
+
+impl Volume<'_> {
+    /// Returns a field of the security context with which the application uses the files.
+    pub(super) fn security(&self, field: &str) -> &Value {
+        let own = &self.container["securityContext"][field];
+        if own.is_null() { &self.pod["securityContext"][field] } else { own }
+    }
+
+    /// Returns true if the manifests say as which user the application runs.
+    #[must_use]
+    pub fn names_user(&self) -> bool {
+        self.security("runAsUser").is_u64()
+    }
+}
+
+/// Finds a claim. Fails if its files cannot be copied.
+pub fn find<'a>(claim: &'a str, manifests: &'a [Manifest]) -> Result<Volume<'a>, Unusable> {
+    let declared = manifests.iter().find(|one| is_claim(&one.body) && one.key.name == claim);
+    let made = manifests.iter().find_map(|one| {
+        let (_, template) = of_stateful_set(&one.body).find(|(name, _)| name == claim)?;
+        Some((one, template))
+    });
+
+    let spec = declared.map(|one| &one.body).or(made.map(|(_, template)| template));
+    let spec = &spec.ok_or_else(|| Unusable::Missing { known: all(manifests) })?["spec"];
+    if spec["volumeMode"] == "Block" {
+        return Err(Unusable::Block);
+    }
+    if spec["accessModes"].as_array().into_iter().flatten().any(|mode| mode == "ReadWriteOncePod") {
+        return Err(Unusable::OnePod);
+    }
+    if declared.is_some_and(|one| Role::of(&one.body) == Some(Role::Active)) {
+        return Err(Unusable::OneCopy);
+    }
+
+    let of_set = made.map(|(set, template)| (set, &template["metadata"]["name"]));
+    let others = manifests.iter().filter_map(|one| Some((one, volume_name(one, claim)?)));
+    let users: Vec<(&Manifest, &Value)> = of_set.into_iter().chain(others).collect();
+    if let Some((replica, _)) = users.iter().find(|(one, _)| Role::label(&one.body).is_some()) {
+        let object = format!("{} {}", replica.key.kind.kind, replica.key.name);
+        return Err(Unusable::UsedAtStandby { object });
+    }
+
+    // A Job may run as another user than the application.
+    let user = users.into_iter().min_by_key(|(one, _)| one.key.kind.group == "batch");
+    let (user, name) = user.ok_or(Unusable::Unused)?;
+    let pod = &pods::template(&user.key.kind, &user.body).ok_or(Unusable::Unused)?["spec"];
+    let mounts =
+        |container: &&Value| items(&container["volumeMounts"]).any(|one| one["name"] == *name);
+    let container = items(&pod["containers"]).find(mounts).unwrap_or(&Value::Null);
+
+    let template = made.filter(|_| declared.is_none());
+    let template = template.map(|(set, template)| claim_of(claim, &set.body, template));
+    Ok(Volume { claim, pod, container, template })
+}
+
+/// Returns the names of the claims that a StatefulSet creates, each with its template. Returns
+/// nothing for other objects.
+pub(crate) fn of_stateful_set(body: &Value) -> impl Iterator<Item = (String, &Value)> {
+    /// More than a workload can list.
+    const MAX_REPLICAS: u64 = 64;
+
+    let spec = if body["kind"] == "StatefulSet" { &body["spec"] } else { &Value::Null };
+    let first = spec["ordinals"]["start"].as_u64().unwrap_or(0);
+    let count = spec["replicas"].as_u64().unwrap_or(1).clamp(1, MAX_REPLICAS);
+
+    let name = |object: &Value| object["metadata"]["name"].as_str().unwrap_or_default().to_owned();
+    items(&spec["volumeClaimTemplates"]).flat_map(move |template| {
+        let prefix = format!("{}-{}", name(template), name(body));
+        (first..first.saturating_add(count))
+            .map(move |number| (format!("{prefix}-{number}"), template))
+    })
+}
+
+fn all(manifests: &[Manifest]) -> Vec<String> {
+    let declared = manifests.iter().filter(|one| is_claim(&one.body));
+    let made = manifests.iter().flat_map(|one| of_stateful_set(&one.body)).map(|(name, _)| name);
+    declared.map(|one| one.key.name.clone()).chain(made).collect()
+}
+
+fn is_claim(body: &Value) -> bool {
+    body["apiVersion"] == "v1" && body["kind"] == "PersistentVolumeClaim"
+}
+
+/// Returns the name that a claim has in the pods of an object.
+fn volume_name<'a>(manifest: &'a Manifest, claim: &str) -> Option<&'a Value> {
+    let template = pods::template(&manifest.key.kind, &manifest.body)?;
+    let mut volumes = items(&template["spec"]["volumes"]);
+    volumes.find(|one| one["persistentVolumeClaim"]["claimName"] == claim).map(|one| &one["name"])
+}
+
+/// Returns the claim that a StatefulSet would create.
+fn claim_of(name: &str, set: &Value, template: &Value) -> Value {
+    let object = |value: &Value| value.as_object().cloned().unwrap_or_default();
+    let mut labels = object(&template["metadata"]["labels"]);
+    labels.extend(object(&set["spec"]["selector"]["matchLabels"]));
+
+    let annotations = object(&template["metadata"]["annotations"]);
+    let metadata = json!({ "name": name, "labels": labels, "annotations": annotations });
+    json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": metadata, "spec": template["spec"] })
+}
+
+fn items(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
+}

@@ -1,0 +1,221 @@
+//! The steps that copy Secrets and files to the standby.
+
+use std::sync::Arc;
+
+use verbund_model::resource::{CopyPhase, Data, DataCopy, DataReport};
+
+use super::activate::differs;
+use super::own_objects::OwnObjects;
+use super::{SETTLE, Work};
+use crate::action::{Act, Why};
+use crate::copied::{self, Content, Copied};
+use crate::desired::{DesiredCopy, DesiredData, DesiredRole};
+use crate::facts::Facts;
+use crate::files::{self, Copier, volumes};
+use crate::manifest::{self, Manifest};
+use crate::object::{Object, ObjectKey};
+use crate::observed::ObservedCopy;
+use crate::readiness::{self, Readiness};
+use crate::render::Context;
+
+/// Returns the keys of the listed Secrets and claims, which may lack the owner's label.
+pub(super) fn keys(copy: &DesiredCopy) -> impl Iterator<Item = ObjectKey> {
+    copy.data.iter().flat_map(move |DesiredData { data, .. }| {
+        let claims = data.volumes.iter().map(move |claim| Copier::claim_key(copy, claim));
+        data.copied_secrets().map(move |name| copied::key(copy, name)).chain(claims)
+    })
+}
+
+impl Work<'_> {
+    /// Seals the Secrets at the source, and creates them elsewhere. A new source creates them, too,
+    /// until its application may start.
+    pub(super) fn copy_secrets(
+        &mut self,
+        copy: &DesiredCopy,
+        facts: &Facts,
+        observed: &ObservedCopy,
+        context: &Context<'_>,
+    ) {
+        let Some((wanted, log)) = with_log(copy) else { return };
+        let here = context.cluster.name;
+        let is_source = copy.role != DesiredRole::Standby && log.epoch == copy.epoch;
+
+        for name in wanted.data.copied_secrets() {
+            let (copied, live) =
+                (Copied::find(wanted, name), observed.live(&copied::key(copy, name)));
+            let from = log.secrets.get(name).map(|secret| &secret.from);
+            let is_sealed = from == Some(here)
+                && wanted.sealed.get(name).is_some_and(|sealed| sealed.has_recipients);
+            let (is_key, is_foreign) =
+                (name == Data::FILES_KEY, from.is_some_and(|from| from != here));
+
+            if is_key && is_source && !is_sealed {
+                // Each pair of sites gets its own key.
+                let act =
+                    Act::SealSecret { name: name.to_owned(), content: None, same_values: false };
+                self.push(act, Why::Changed);
+            } else if is_key || !is_source || (facts.fenced && is_foreign) {
+                let object = copied.and_then(|copied| copied.to_write(copy, live));
+                if let Some(object) =
+                    object.filter(|_| is_source || copy.role == DesiredRole::Standby)
+                {
+                    self.push(Act::Apply { object: Arc::new(object) }, Why::Changed);
+                }
+            } else if let Some(content) = live.map(Content::of) {
+                let old = copied.map(|copied| copied.content);
+                if !is_sealed || old.as_ref().is_some_and(|old| *old != content) {
+                    // In doubt, the sites that could open the last revision know these values.
+                    let same_values = wanted.sealed.contains_key(name)
+                        && old.is_none_or(|old| content.has_values_of(&old));
+                    let (name, content) = (name.to_owned(), Some(content));
+                    self.push(Act::SealSecret { name, content, same_values }, Why::Changed);
+                }
+            }
+        }
+    }
+
+    /// Runs a sender or a receiver for each volume, and removes all others. Returns the state of
+    /// the first one that is not ready.
+    pub(super) fn copy_files(
+        &mut self,
+        copy: &DesiredCopy,
+        facts: &Facts,
+        observed: &ObservedCopy,
+        context: &Context<'_>,
+    ) -> Readiness {
+        let manifests = files::log(copy).map(|_| manifest::read(copy, context.cluster));
+        // The pods stay as they are while the manifests cannot be read.
+        let Ok(manifests) = manifests.unwrap_or(Ok(Vec::new())) else { return Readiness::Ready };
+        let (copiers, mut state) = copiers(copy, facts, &manifests, observed, context);
+
+        let own = OwnObjects::of(copy.workload.as_str(), observed);
+        let mut wanted: Vec<ObjectKey> = Vec::new();
+        for copier in &copiers {
+            if let Some(claim) = copier.missing_claim() {
+                self.push(Act::Apply { object: Arc::new(claim) }, Why::Missing);
+            }
+            for object in copier.objects() {
+                wanted.push(object.key.clone());
+                let found = self.apply_copier(object, &own, facts);
+                state = if state == Readiness::Ready { found } else { state };
+            }
+            self.report_address(copier);
+        }
+
+        let objects = own.in_order_of_removal(|key| {
+            own.is_copier(key) && !wanted.iter().any(|one| one.identity() == key.identity())
+        });
+        if !objects.is_empty() {
+            self.push(Act::Prune { objects }, Why::LeftManifest);
+        }
+        state
+    }
+
+    fn apply_copier(&mut self, object: Object, own: &OwnObjects<'_>, facts: &Facts) -> Readiness {
+        let (key, there) = (object.key.clone(), own.get(&object.key));
+        let is_pod = key.kind.kind == "Deployment";
+
+        // Controllers back off when their pods are rejected.
+        let may_write = !is_pod || there.is_some() || facts.admits(true);
+        if let Some(why) = differs(&object, there).filter(|_| may_write) {
+            self.push(Act::Apply { object: Arc::new(object) }, why);
+        }
+
+        let is_ready =
+            there.is_some_and(|one| readiness::of(&key.kind, &one.live) == Readiness::Ready);
+        if is_ready || !is_pod {
+            return Readiness::Ready;
+        }
+        Readiness::Waiting(format!("{key} is not ready"))
+    }
+
+    fn report_address(&mut self, copier: &Copier<'_>) {
+        let claim = copier.volume.claim;
+        let known = copier.log.volumes.get(claim).and_then(Option::as_ref);
+
+        if let Some(address) = copier.address().filter(|address| known != Some(address)) {
+            let report = DataReport::Reachable { claim: claim.to_owned(), address };
+            self.push(Act::ReportData { report }, Why::Observed);
+        }
+    }
+
+    /// Offers the files of an application that has stopped for `quiet` milliseconds, until the
+    /// standby has them (files.md 6).
+    pub(super) fn hand_over_files(
+        &mut self,
+        copy: &DesiredCopy,
+        facts: &Facts,
+        observed: &ObservedCopy,
+        quiet: u64,
+        context: &Context<'_>,
+    ) {
+        self.copy_files(copy, facts, observed, context);
+
+        if quiet >= SETTLE && files::log(copy).is_some_and(|log| log.handover.is_none()) {
+            let report = DataReport::Stopped { epoch: copy.epoch };
+            self.push(Act::ReportData { report }, Why::Stopping);
+        }
+        let reason = "waiting until the standby has the last files".to_owned();
+        self.report(copy.epoch, CopyPhase::Starting { reason });
+    }
+}
+
+fn with_log(copy: &DesiredCopy) -> Option<(&DesiredData, &DataCopy)> {
+    let wanted = copy.data.as_ref()?;
+    Some((wanted, wanted.log.as_ref()?))
+}
+
+/// Returns the copiers that can run, and the reason if one cannot.
+fn copiers<'a>(
+    copy: &'a DesiredCopy,
+    facts: &Facts,
+    manifests: &'a [Manifest],
+    observed: &'a ObservedCopy,
+    context: &Context<'a>,
+) -> (Vec<Copier<'a>>, Readiness) {
+    let (Some(wanted), Some(log)) = (&copy.data, files::log(copy)) else {
+        return (Vec::new(), Readiness::Ready);
+    };
+    let (here, settings) = (context.cluster.name, context.settings);
+
+    let has_part = match copy.role {
+        DesiredRole::Standby => log.standby.as_ref() == Some(here),
+        _ => log.epoch == copy.epoch,
+    };
+    let is_of_source = log.secrets.get(Data::FILES_KEY).is_some_and(|key| key.from == log.source);
+    let key = Copied::find(wanted, Data::FILES_KEY).filter(|_| has_part && is_of_source);
+    let Some(key_stamp) = key.map(|key| key.stamp) else {
+        return (
+            Vec::new(),
+            Readiness::Waiting("waiting for the key of the active copy".to_owned()),
+        );
+    };
+
+    let (mut copiers, mut state) = (Vec::new(), Readiness::Ready);
+    for claim in log.volumes.keys() {
+        match volumes::find(claim, manifests) {
+            // Without a user of its own for the guard, the cluster gives all pods the same one.
+            Ok(volume) if volume.names_user() || settings.guard_user.is_none() => {
+                let epoch =
+                    if copy.role == DesiredRole::Standby { facts.epoch } else { copy.epoch };
+                copiers.push(Copier {
+                    copy,
+                    log,
+                    volume,
+                    here,
+                    epoch,
+                    key_stamp,
+                    settings,
+                    observed,
+                });
+            }
+            Ok(_) => {
+                let reason =
+                    "the owner of its files is unknown; set runAsUser in the pod that uses it";
+                state = Readiness::Failed(format!("claim {claim}: {reason}"));
+            }
+            Err(unusable) => state = Readiness::Failed(format!("claim {claim}: {unusable}")),
+        }
+    }
+    (copiers, state)
+}
