@@ -14,7 +14,7 @@ use verbund_model::{ClusterName, FederationId, KeyId, Outcome, Refusal, SiteName
 use crate::port::SessionInfo;
 
 /// The kinds that the last release does not know.
-const LATER_KINDS: [Kind; 2] = [Kind::NodeAbsence, Kind::DatabaseCheck];
+const LATER_KINDS: [Kind; 3] = [Kind::NodeAbsence, Kind::DatabaseCheck, Kind::DataCopy];
 
 /// Returns the kinds of a watch that names none. Clients of earlier releases end such a watch at a
 /// kind that they do not know, so later kinds are sent only on request.

@@ -79,7 +79,8 @@ pub fn from_resource<T: serde::de::DeserializeOwned>(resource: &Resource) -> Res
         | Kind::CryptoAbility
         | Kind::EvidenceReview
         | Kind::CoordinatorName => {}
-        Kind::Replication | Kind::DatabaseCheck | Kind::ClusterAddresses | Kind::SealingKey => {}
+        Kind::Replication | Kind::DatabaseCheck | Kind::DataCopy => {}
+        Kind::ClusterAddresses | Kind::SealingKey => {}
         Kind::OrganisationKey | Kind::CatalogueVersion | Kind::Statement | Kind::NodeAbsence => {}
         _ => drop(fields.insert("name".to_owned(), json!(name))),
     }

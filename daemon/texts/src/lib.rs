@@ -58,6 +58,7 @@ files!(
     "document.ftl",
     "drain.ftl",
     "errors.ftl",
+    "files.ftl",
     "help.ftl",
     "joining.ftl",
     "logs.ftl",

@@ -501,6 +501,11 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-standby": "/status/standby"),
             column!("column-lag": "/status/lag", lag),
         ],
+        Kind::DataCopy => &[
+            column!("column-source": "/status/source"),
+            column!("column-standby": "/status/standby"),
+            column!("column-volumes": "/status/volumes", fields),
+        ],
         Kind::Zone => &[
             column!("column-organisations": "/spec/organisations"),
             column!("column-zone-network": "/spec/network"),

@@ -40,11 +40,18 @@ pub fn facts(workload: &Workload, placement: Option<&Placement>) -> Table {
     let goals = t!("workload-goals-value", rto = spec.rto, rpo = spec.rpo, stop = spec.stop_budget);
     table.row(vec![t!("workload-goals"), goals]);
 
-    if let Some(data) = &spec.data {
+    if let Some(data) = spec.database() {
         table.row(vec![
             t!("workload-database"),
             t!("workload-database-value", name = data.postgres.as_str()),
         ]);
+    }
+    for (label, names) in spec.copied().into_iter().flat_map(|data| {
+        [(t!("workload-volumes"), &data.volumes), (t!("workload-copied-secrets"), &data.secrets)]
+    }) {
+        if !names.is_empty() {
+            table.row(vec![label, t!("workload-copied-value", names = listed(names))]);
+        }
     }
     if !spec.names.is_empty() {
         table.row(vec![t!("workload-names"), listed(spec.names.iter().map(|name| &name.host))]);

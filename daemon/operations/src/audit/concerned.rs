@@ -9,7 +9,8 @@ use verbund_identity::Directive;
 use verbund_machine::State;
 use verbund_model::catalogue::OrderStep;
 use verbund_model::resource::{
-    Action, DatabaseReport, DirectiveAction, DirectiveSignature, EvidenceSubject, SignedDirective,
+    Action, DataReport, DatabaseReport, DirectiveAction, DirectiveSignature, EvidenceSubject,
+    SignedDirective,
 };
 use verbund_model::{ClusterName, Command, Hash, NodeId, SiteName, WorkloadName, WrittenResource};
 
@@ -236,6 +237,7 @@ pub fn reason(state: &State, said: &Said<'_>) -> Option<String> {
         C::Apply { resource: WrittenResource::Suspension(suspension) } => Some(&suspension.reason),
         C::ApplyWorkload { emergency, .. }
         | C::Relocate { emergency, .. }
+        | C::RelocateWithKeptFiles { emergency, .. }
         | C::Failback { emergency, .. }
         | C::StartDrill { emergency, .. } => emergency.as_ref(),
         C::OpenChange { description, .. } => Some(description),
@@ -301,6 +303,10 @@ pub fn is_routine(state: &State, said: &Said<'_>) -> bool {
                     | C::Receipt { .. }
                     | C::ReportDatabase {
                         report: DatabaseReport::Serving { .. } | DatabaseReport::Reachable { .. },
+                        ..
+                    }
+                    | C::ReportData {
+                        report: DataReport::Reachable { .. } | DataReport::Files(_),
                         ..
                     }
                     | C::ConfirmAnchor { .. }

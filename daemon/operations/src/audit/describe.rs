@@ -5,7 +5,8 @@ use verbund_audit::Said;
 use verbund_identity::{Directive, key_id};
 use verbund_machine::State;
 use verbund_model::resource::{
-    Action, DatabaseReport, KeyOwner, Measurement, SignedDirective, VoterFinding,
+    Action, DataReport, DatabaseReport, Discarded, KeyOwner, Measurement, SignedDirective,
+    VoterFinding,
 };
 use verbund_model::view::Kind;
 use verbund_model::{
@@ -164,6 +165,13 @@ fn command_told(state: &State, command: &Command) -> String {
         C::Relocate { workload, to, .. } => {
             t!("did-relocate", workload = workload.to_string(), to = to.to_string())
         }
+        C::RelocateWithKeptFiles { workload, to, .. } => {
+            t!("did-relocate-kept", workload = workload.to_string(), to = to.to_string())
+        }
+        C::ChooseStandby { workload, cluster } => {
+            t!("did-choose-standby", workload = workload.to_string(), cluster = cluster.to_string())
+        }
+        C::DiscardFiles { workload, cluster, what } => discard_told(cluster, workload, *what),
         C::Failback { workload, .. } => t!("did-failback", workload = workload.to_string()),
         C::StartDrill { workload, .. } => t!("did-drill", workload = workload.to_string()),
         C::RequestException { name, workload, reason, .. } => t!(
@@ -268,6 +276,7 @@ fn command_told(state: &State, command: &Command) -> String {
             t!("did-receipt", workload = workload.to_string(), cluster = cluster.to_string())
         }
         C::ReportDatabase { cluster, workload, report } => database_told(cluster, workload, report),
+        C::ReportData { cluster, workload, report } => data_told(cluster, workload, report),
         C::ProveCoordinator {} => t!("did-prove"),
         C::RetireCoordinator { key } => t!("did-retire-coordinator", key = key.0.short()),
         C::AppointCoordinators { signatures, .. } => {
@@ -335,6 +344,36 @@ fn database_told(
         DatabaseReport::Discarded { .. } => {
             t!("did-database-discarded", workload = workload, cluster = cluster)
         }
+    }
+}
+
+/// Describes an agent's report about files or Secrets.
+fn data_told(cluster: &ClusterName, workload: &WorkloadName, report: &DataReport) -> String {
+    let (workload, cluster) = (workload.to_string(), cluster.to_string());
+    match report {
+        DataReport::Reachable { claim, address } => t!(
+            "did-files-reachable",
+            workload = workload,
+            cluster = cluster,
+            claim = claim.as_str(),
+            address = address.to_string()
+        ),
+        DataReport::Files(_) => t!("did-files-measured", workload = workload, cluster = cluster),
+        DataReport::Stopped { .. } => {
+            t!("did-files-stopped", workload = workload, cluster = cluster)
+        }
+        DataReport::Secret { name, .. } => {
+            t!("did-copy-secret", workload = workload, cluster = cluster, secret = name.as_str())
+        }
+    }
+}
+
+fn discard_told(cluster: &ClusterName, workload: &WorkloadName, what: Discarded) -> String {
+    let (workload, cluster) = (workload.to_string(), cluster.to_string());
+    match what {
+        Discarded::KeptFiles => t!("did-discard-kept", workload = workload, cluster = cluster),
+        Discarded::Copy => t!("did-discard-copy", workload = workload, cluster = cluster),
+        Discarded::Everything => t!("did-discard-files", workload = workload, cluster = cluster),
     }
 }
 

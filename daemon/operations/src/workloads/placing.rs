@@ -95,6 +95,7 @@ pub fn waiting(waiting: &Waiting) -> String {
         Waiting::NotPlaceable => t!("waiting-not-placeable"),
         Waiting::Fence { cluster } => t!("waiting-fence", cluster = cluster.to_string()),
         Waiting::Person => t!("waiting-person"),
+        Waiting::Files => t!("waiting-files"),
         Waiting::Turn => t!("waiting-turn"),
         Waiting::Window => t!("waiting-window"),
         Waiting::Return { until } => t!("waiting-return", until = verbund_texts::local(*until)),

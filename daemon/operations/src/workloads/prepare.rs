@@ -14,7 +14,7 @@ use verbund_keys::SecretValues;
 use verbund_machine::DryRun;
 use verbund_machine::limits::MAX_SECRET_BYTES;
 use verbund_machine::planner::Rule;
-use verbund_model::resource::{Postgres, SealedSecret, Workload};
+use verbund_model::resource::{SealedSecret, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{Hash, SecretName, WorkloadName};
 use verbund_texts::{listed, t};
@@ -88,7 +88,7 @@ pub async fn ready(
     if workload.spec.has_data_or_names()
         && !now.as_ref().is_some_and(|now: &Workload| now.spec.has_data_or_names())
     {
-        let field = if workload.spec.database().is_some() { "spec.data" } else { "spec.names" };
+        let field = if workload.spec.data.is_some() { "spec.data" } else { "spec.names" };
         check_format(client, &workload, field, DATA_AND_NAMES).await?;
     }
     if workload.spec.failover == verbund_model::resource::FailoverAuthority::WithinRpo {

@@ -26,7 +26,9 @@ pub fn settled(placement: &Placement, goal: Goal) -> Option<Exit> {
     match placement.waiting {
         Some(Waiting::NotPlaceable) => return Some(Exit::NotPlaceable),
         Some(Waiting::Person) => return Some(Exit::Waiting),
-        Some(Waiting::Fence { .. } | Waiting::Turn | Waiting::Return { .. }) => return None,
+        Some(Waiting::Fence { .. } | Waiting::Turn | Waiting::Return { .. } | Waiting::Files) => {
+            return None;
+        }
         // The workload runs. Only a later move waits.
         Some(Waiting::Window) | None => {}
     }

@@ -531,6 +531,7 @@ refusal-of-evidence-reviews = Prüfung des Nachweises { $name }
 refusal-of-tasks = Aufgabe { $name }
 refusal-of-suspensions = Aussetzung { $name }
 refusal-of-coordinator-names = Name des Koordinators { $name }
+refusal-of-data-copies = Kopie der Daten des Fachverfahrens { $name }
 refusal-of-database-checks = Prüfung der Datenbank des Fachverfahrens { $name }
 refusal-of-replications = Replikation des Fachverfahrens { $name }
 refusal-of-zones = Zone { $name }

@@ -24,8 +24,14 @@ const PAGES: [(Kind, &str); 11] = [
     (Kind::Change, "/changes"),
 ];
 /// Kinds that only add to another resource of the same name.
-const REPEATED: [Kind; 5] =
-    [Kind::Placement, Kind::Replication, Kind::DatabaseCheck, Kind::Lease, Kind::Presence];
+const REPEATED: [Kind; 6] = [
+    Kind::Placement,
+    Kind::Replication,
+    Kind::DatabaseCheck,
+    Kind::DataCopy,
+    Kind::Lease,
+    Kind::Presence,
+];
 
 pub fn page(ui: &WebUi, input: &Input) -> Page {
     let (wanted, from) = (input.get("q").to_lowercase(), search::first_row(input));

@@ -16,9 +16,8 @@ use super::Leaver;
 pub(super) async fn write(client: &Client, leaver: &Leaver, out: &Path) -> Result<usize, Failure> {
     let mut resources: Vec<Resource> = Vec::new();
     // Absences and measurements last only minutes, and older daemons do not know them.
-    for kind in
-        Kind::ALL.iter().filter(|kind| ![Kind::NodeAbsence, Kind::DatabaseCheck].contains(kind))
-    {
+    let passing = [Kind::NodeAbsence, Kind::DatabaseCheck, Kind::DataCopy];
+    for kind in Kind::ALL.iter().filter(|kind| !passing.contains(kind)) {
         let all = client.list(*kind).await?.value;
         resources.extend(all.into_iter().filter(|resource| belongs(resource, leaver)));
     }

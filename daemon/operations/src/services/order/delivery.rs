@@ -10,7 +10,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use verbund_client::failure::Failure;
 use verbund_model::catalogue::{Offer, ServicePlan};
-use verbund_model::resource::{Postgres, Workload};
+use verbund_model::resource::Workload;
 use verbund_model::view::{API_VERSION, Kind};
 use verbund_model::{CatalogueName, PlanName, SecretName, WorkloadName};
 use verbund_texts::t;

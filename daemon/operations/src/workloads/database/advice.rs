@@ -23,7 +23,7 @@ pub(crate) enum Advice {
 impl Advice {
     pub(crate) fn of(workload: &Workload) -> Vec<Self> {
         let spec = &workload.spec;
-        let Some(data) = &spec.data else { return Vec::new() };
+        let Some(data) = spec.database() else { return Vec::new() };
         let objects: Vec<Value> =
             spec.manifests.iter().flat_map(|manifest| unfold(manifest.to_value())).collect();
         let Some(cluster) = objects.iter().find(|object| data.is_cluster(object)) else {
@@ -41,7 +41,7 @@ impl Advice {
         let all = [
             (!has_image).then_some(Self::NoImage),
             (claimed > stated).then_some(Self::Storage { claimed, stated }),
-            (sets_commits && spec.rpo == 0).then_some(Self::SetsCommits),
+            (sets_commits && spec.database_rpo() == 0).then_some(Self::SetsCommits),
             (has_archive(cluster) && !has_schedule).then_some(Self::NoSchedule),
         ];
         all.into_iter().flatten().collect()

@@ -8,7 +8,7 @@ use verbund_agent_core::ObjectKey;
 use verbund_agent_core::secret::in_data;
 use verbund_keys::SecretValues;
 use verbund_model::Document;
-use verbund_model::resource::{Postgres, Workload};
+use verbund_model::resource::Workload;
 use zeroize::Zeroizing;
 
 use crate::documents::document::volatile::Volatile;

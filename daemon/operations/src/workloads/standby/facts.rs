@@ -11,7 +11,7 @@ use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource, now};
 use verbund_machine::planner::Report;
 use verbund_model::resource::{
-    Cluster, ClusterAddresses, CopyRole, DatabaseCheck, DnsZone, FailoverAuthority, Millis,
+    Cluster, ClusterAddresses, CopyRole, Data, DatabaseCheck, DnsZone, FailoverAuthority, Millis,
     PlacedCopy, Placement, Postgres, Replication, SealedSecret, ServedName, Standby, Workload,
 };
 use verbund_model::view::{Kind, Resource};
@@ -46,7 +46,7 @@ impl Outline {
             standby: spec.standby,
             rpo: spec.rpo,
             failover: spec.failover,
-            data: spec.data.clone(),
+            data: spec.database(),
             names: spec.names.clone(),
         }
     }
@@ -70,7 +70,7 @@ impl Outline {
             standby: Deserialize::deserialize(&spec["standby"])?,
             rpo: Deserialize::deserialize(&spec["rpo"])?,
             failover: Deserialize::deserialize(&spec["failover"])?,
-            data: Deserialize::deserialize(&spec["data"])?,
+            data: Option::<Data>::deserialize(&spec["data"])?.and_then(|data| data.database()),
             names: Option::deserialize(&spec["names"])?.unwrap_or_default(),
         })
     }
