@@ -59,7 +59,7 @@ pub use command::run;
 pub use image::{Image, ImageFile};
 pub use process::{Process, ProcessId, Signal, Usage, tail, usage_of};
 pub use root::may_run;
-pub use site::{DatabasePrograms, Site, WEB_IMAGE, postgres_image};
+pub use site::{CertificatePrograms, DatabasePrograms, Pebble, Site, WEB_IMAGE, postgres_image};
 pub use space::Space;
 pub use testbed::{Remains, Testbed};
 pub use wait::{WAIT_TIMEOUT, until, until_async, until_blocking};

@@ -1,5 +1,6 @@
 //! A space with a Kubernetes cluster.
 
+mod certificates;
 mod databases;
 mod postgres;
 mod services;
@@ -25,6 +26,7 @@ use crate::process::{Process, ProcessId, Signal, tail};
 use crate::space::{Space, lock};
 use crate::teardown;
 use crate::wait::until;
+pub use certificates::{CertificatePrograms, Pebble};
 pub use databases::DatabasePrograms;
 pub use postgres::{WEB_IMAGE, postgres_image};
 
