@@ -116,7 +116,7 @@ def serve(create: Callable[[str, str | None], Client]) -> None:
                 answer = {"ok": True, **run(client, line.split())}
             finally:
                 signal.setitimer(signal.ITIMER_REAL, 0)
-        except (Exception, Expired) as error:
+        except (Exception, Expired) as error:  # noqa: BLE001 - no request may end the program
             answer = {"ok": False, "error": f"{type(error).__name__}: {error}"}
             client.close()
         print(json.dumps(answer), flush=True)

@@ -1,0 +1,8 @@
+apiVersion: postgresql.cnpg.io/v1
+kind: Cluster
+metadata: {name: db}
+spec:
+  instances: 1
+  imageName: registry.example/postgresql:15    # an image for CloudNativePG
+  storage: {size: 1Gi}
+  resources: {requests: {cpu: 100m, memory: 256Mi}}
