@@ -1,0 +1,271 @@
+//! One pass: list what the source no longer has, copy, and delete last (files.md 3).
+
+use std::collections::HashSet;
+use std::fs;
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+
+use verbund_model::resource::FileTrouble;
+
+use crate::history::Offer;
+use crate::kept::{self, Kept};
+use crate::list::{self, List};
+use crate::output::{Change, Item, Mark, Outcome};
+use crate::trouble::{Cannot as _, Result};
+use crate::volume::{Entry, TEMPORARY, Volume};
+
+/// The longest chain of renames, as in a rotation of logs, that is copied in a safe order.
+const MAX_CHAIN: usize = 32;
+
+/// A run of rsync. None of them deletes a file that the source lacks.
+#[derive(Clone, Copy, Debug)]
+pub enum Step<'a> {
+    /// Changes nothing, and names the differences.
+    Compare,
+    /// Changes nothing, and names everything that the source has.
+    Survey,
+    /// Copies, and names everything that the source has.
+    Copy,
+    /// Copies these files, if the source still has them.
+    CopyOnly(&'a [&'a Path]),
+}
+
+/// The sender, as a receiver sees it.
+pub trait Source {
+    fn offer(&mut self) -> Result<Offer>;
+
+    /// Copies the lists of the takeovers into `folder`.
+    fn fetch_lists(&mut self, folder: &Path) -> Result<()>;
+
+    /// Fails if the sender is not the one that made `offer`.
+    fn run(&mut self, offer: &Offer, step: Step<'_>, see: &mut dyn FnMut(Item)) -> Result<Outcome>;
+}
+
+/// The knowledge about a volume that saves work in the next pass.
+#[derive(Debug, Default)]
+pub struct Memory {
+    pub kept: Vec<Kept>,
+    pub files: u64,
+    /// True if the volume is durable and listed, and no pass has changed or failed since.
+    pub is_settled: bool,
+    /// The hash of the list in the volume.
+    pub list: Option<u64>,
+}
+
+pub(crate) struct Pass<'a> {
+    pub(crate) volume: &'a Volume,
+    pub(crate) source: &'a mut dyn Source,
+    pub(crate) offer: &'a Offer,
+    pub(crate) memory: &'a mut Memory,
+}
+
+/// The result of [`Step::Compare`].
+#[derive(Default)]
+struct Differences {
+    gone: HashSet<PathBuf>,
+    announced: Vec<Item>,
+    is_any: bool,
+}
+
+impl Pass<'_> {
+    /// The pass is complete and durable if it returns [`Outcome::Done`].
+    pub(crate) fn run(&mut self) -> Result<Outcome> {
+        let was_settled = std::mem::take(&mut self.memory.is_settled);
+        if !was_settled {
+            self.volume.remove(&self.volume.own(TEMPORARY))?;
+            self.volume.create(&self.volume.own(TEMPORARY))?;
+        }
+
+        let differences = self.compare()?;
+        let outcome = if differences.is_any || !(was_settled || self.memory.kept.is_empty()) {
+            self.copy(differences)?
+        } else {
+            if !was_settled {
+                self.list_and_delete(&|_, _| false)?;
+            }
+            Outcome::Done
+        };
+        self.memory.is_settled = outcome == Outcome::Done;
+        Ok(outcome)
+    }
+
+    fn compare(&mut self) -> Result<Differences> {
+        let mut found = Differences::default();
+        if self.volume.is_bare()? {
+            return Ok(Differences { is_any: true, ..found });
+        }
+
+        let compared = self.source.run(self.offer, Step::Compare, &mut |item| {
+            // The mode of the root may differ permanently.
+            found.is_any |= item.change != Change::None && !item.path.as_os_str().is_empty();
+            match item.change {
+                Change::Gone => drop(found.gone.insert(item.path)),
+                Change::Content => found.announced.push(item),
+                Change::None | Change::Attributes => {}
+            }
+        });
+
+        match compared {
+            Ok(outcome) => found.is_any |= outcome != Outcome::Done,
+            Err(trouble) if trouble.kind == FileTrouble::Unreachable => return Err(trouble),
+            // One unreadable folder must not hold back the others. The copy meets it again.
+            Err(_) => (found.gone, found.is_any) = (HashSet::new(), true),
+        }
+        Ok(found)
+    }
+
+    fn copy(&mut self, differences: Differences) -> Result<Outcome> {
+        let Differences { mut gone, announced, .. } = differences;
+        let kept: HashSet<PathBuf> =
+            self.memory.kept.iter().map(|file| file.path.clone()).collect();
+        let (mut kept_at_source, mut arrived) = (HashSet::new(), HashSet::new());
+
+        let copied = self.copy_moved_first(&announced).and_then(|()| {
+            let has_gone = !gone.is_empty();
+            self.source.run(self.offer, Step::Copy, &mut |item| {
+                gone.remove(&item.path);
+                arrived.extend(item.mark.filter(|_| has_gone));
+                if kept.contains(&item.path) {
+                    kept_at_source.insert(item.path);
+                }
+            })
+        });
+
+        match copied {
+            Ok(outcome) => {
+                // A file that has moved again was announced, but has not arrived.
+                let mut awaited = self.lacking(if gone.is_empty() { &[] } else { &announced });
+                awaited.retain(|mark| !arrived.contains(mark));
+                self.delete(&gone, &awaited)?;
+
+                if outcome == Outcome::Done {
+                    kept::drop_copied(self.volume, &kept_at_source)?;
+                    self.memory.kept = kept::all(self.volume)?;
+                }
+                Ok(outcome)
+            }
+            Err(trouble) => {
+                // The trouble of the copy says more than a second one.
+                if trouble.kind == FileTrouble::Full && !gone.is_empty() {
+                    self.make_room(gone, announced).ok();
+                } else {
+                    self.list_and_delete(&|_, _| false).ok();
+                }
+                Err(trouble)
+            }
+        }
+    }
+
+    /// After `mv a b` and a new `a`, copies `b` before the copy overwrites `a`.
+    fn copy_moved_first(&mut self, announced: &[Item]) -> Result<()> {
+        let overwritten =
+            |item: &Item| self.mark_at(&item.path).filter(|old| Some(*old) != item.mark);
+        let threatened: HashSet<Mark> = announced.iter().filter_map(overwritten).collect();
+
+        let has_moved = |item: &&Item| item.mark.is_some_and(|mark| threatened.contains(&mark));
+        let has_place =
+            |item: &&Item| matches!(self.volume.entry(&item.path), Ok(None | Some(Entry::File(_))));
+        let moved = announced.iter().filter(has_moved).filter(has_place);
+        let mut moved: Vec<(&Item, Option<Mark>)> =
+            moved.map(|item| (item, overwritten(item))).collect();
+
+        for _ in 0..MAX_CHAIN {
+            let awaited: HashSet<Option<Mark>> = moved.iter().map(|(item, _)| item.mark).collect();
+            let ready = moved.extract_if(.., |(_, overwritten)| !awaited.contains(overwritten));
+            let ready: Vec<&Path> = ready.map(|(item, _)| item.path.as_path()).collect();
+            if ready.is_empty() {
+                break;
+            }
+
+            match self.source.run(self.offer, Step::CopyOnly(&ready), &mut drop) {
+                Err(trouble)
+                    if matches!(trouble.kind, FileTrouble::Full | FileTrouble::Unreachable) =>
+                {
+                    return Err(trouble);
+                }
+                // The copy meets any other trouble again.
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+
+    /// Deletes on a full volume, where no copy can succeed first. A second scan takes its place,
+    /// and each file stays that may have moved to a path that is not yet copied.
+    fn make_room(&mut self, mut gone: HashSet<PathBuf>, mut announced: Vec<Item>) -> Result<()> {
+        self.source.run(self.offer, Step::Survey, &mut |item| {
+            gone.remove(&item.path);
+            announced.extend(item.mark.is_some().then_some(item));
+        })?;
+        self.delete(&gone, &self.lacking(&announced))
+    }
+
+    /// Returns the marks of the announced files that are not at their paths. Leaves out a file with
+    /// a folder in its way, because it can arrive only after the deletions.
+    fn lacking(&self, announced: &[Item]) -> HashSet<Mark> {
+        let lacks = |item: &&Item| match self.volume.entry(&item.path) {
+            Ok(Some(entry)) => entry != Entry::Folder && mark(entry) != item.mark,
+            _ => true,
+        };
+        announced.iter().filter(lacks).filter_map(|item| item.mark).collect()
+    }
+
+    fn mark_at(&self, path: &Path) -> Option<Mark> {
+        self.volume.entry(path).ok().flatten().and_then(mark)
+    }
+
+    fn delete(&mut self, gone: &HashSet<PathBuf>, awaited: &HashSet<Mark>) -> Result<()> {
+        self.list_and_delete(&|path, entry| {
+            gone.contains(path) && !mark(entry).is_some_and(|mark| awaited.contains(&mark))
+        })
+    }
+
+    /// Lists the files that stay, and only then deletes the others.
+    fn list_and_delete(&mut self, is_doomed: &dyn Fn(&Path, Entry) -> bool) -> Result<()> {
+        let (mut list, mut files, mut doomed) = (List::default(), 0, Vec::new());
+        self.volume.walk(&mut |path, entry| {
+            if is_doomed(path, entry) {
+                doomed.push((self.volume.root.join(path), entry));
+            } else if let Entry::File(stamp) = entry {
+                list.push(path, stamp);
+                files += 1;
+            }
+            Ok(())
+        })?;
+        self.volume.sync()?;
+
+        let listed = self.write_list(&list);
+        if listed.is_err() {
+            self.volume.remove(&self.volume.own(list::CURRENT))?;
+        }
+
+        for (path, entry) in &doomed {
+            let remove = |path: &Path| match entry {
+                Entry::Folder => fs::remove_dir(path),
+                Entry::File(_) | Entry::Other => fs::remove_file(path),
+            };
+            match self.volume.change(path, remove) {
+                Err(error) if error.kind() == ErrorKind::DirectoryNotEmpty => {}
+                removed => removed.cannot("delete", path)?,
+            }
+        }
+        self.memory.files = files;
+        if doomed.is_empty() { listed } else { self.volume.sync().and(listed) }
+    }
+
+    fn write_list(&mut self, list: &List) -> Result<()> {
+        let mut hasher = DefaultHasher::new();
+        list.hash(&mut hasher);
+
+        if self.memory.list.take() != Some(hasher.finish()) {
+            self.volume.write(&self.volume.own(list::CURRENT), &list.0)?;
+        }
+        self.memory.list = Some(hasher.finish());
+        Ok(())
+    }
+}
+
+fn mark(entry: Entry) -> Option<Mark> {
+    if let Entry::File(stamp) = entry { Some((stamp.size, stamp.seconds)) } else { None }
+}
