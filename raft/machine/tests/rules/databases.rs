@@ -23,7 +23,7 @@ pub fn with_data() -> WorkloadSpec {
     let plain =
         spec(Mode::Exclusive { fence: FenceLevel::Data }, FailoverAuthority::Automatic, standby);
     WorkloadSpec {
-        data: Some(Postgres { postgres: "db".into(), wait: 0 }),
+        data: Some(Postgres { postgres: "db".into(), wait: 0 }.into()),
         secrets: [name("db-sites-ca")].into(),
         ..plain
     }
@@ -152,7 +152,7 @@ impl Scene {
         (incident, reason)
     }
 
-    fn act(&mut self, command: Command) {
+    pub fn act(&mut self, command: Command) {
         self.scenario.federation.act(&self.scenario.ada(), command);
     }
 
@@ -351,7 +351,7 @@ fn person_ends_the_wait_for_the_last_rows() {
 fn failover_waits_for_the_return_of_the_site() {
     for returns in [false, true] {
         let mut scene = Scene::new(WorkloadSpec {
-            data: Some(Postgres { postgres: "db".into(), wait: 60 }),
+            data: Some(Postgres { postgres: "db".into(), wait: 60 }.into()),
             ..with_data()
         });
         scene.observe(&[Streaming, Joining, Current]);
@@ -431,7 +431,7 @@ fn refusal_names_the_field_that_would_lose_rows() {
         cluster(json!({ "postgresql": { "parameters": { "synchronous_commit": value } } }))
     };
     let data = |postgres: &str, wait| WorkloadSpec {
-        data: Some(Postgres { postgres: postgres.into(), wait }),
+        data: Some(Postgres { postgres: postgres.into(), wait }.into()),
         ..cluster(json!({}))
     };
 

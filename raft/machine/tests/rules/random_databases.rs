@@ -271,7 +271,7 @@ fn run(seed: u64, without: Without) -> Result<usize, String> {
     Ok(world.promotions - 1)
 }
 
-fn setting(variable: &str) -> Option<u64> {
+pub fn setting(variable: &str) -> Option<u64> {
     std::env::var(variable).ok().map(|text| text.parse().unwrap())
 }
 

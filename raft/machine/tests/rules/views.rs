@@ -95,6 +95,8 @@ fn of_everything() -> Scenario {
     scenario.federation.switch_all_on();
     crate::names::name_one(&mut scenario);
     let primary = crate::databases::start(&mut scenario, "d", crate::databases::with_data());
+    crate::data_copies::offer_kinds(&mut scenario);
+    scenario.federation.act(&ada, crate::scenario::apply("f", crate::data_copies::with_files()));
     let report = DatabaseReport::Measured(Measurement::Settings {
         skips_standby: true,
         has_own_wal_size: false,

@@ -1,0 +1,431 @@
+//! A workload with `data.volumes` or `data.secrets` runs only where they are (architecture/files.md).
+
+use serde_json::json;
+use verbund_machine::LogEntry;
+use verbund_model::resource::{
+    ApiKind, CopyRole, Data, DataCopy, DataReport, DatabaseReport, Discarded, DistanceClass,
+    FailoverAuthority, FenceLevel, FileTrouble, FilesReport, Millis, Mode, Postgres, ReplicaState,
+    Standby, Waiting, WorkloadSpec,
+};
+use verbund_model::{Accepted, Command, Document, Outcome, Refusal};
+
+use crate::databases::{self, CLUSTERS, Scene, drill, site_of};
+use crate::scenario::{Scenario, apply, restored, spec};
+use crate::secrets::sealed;
+use crate::support::build::{at, entry, name, signed};
+
+pub const RPO: Millis = 60_000;
+
+pub fn with_files() -> WorkloadSpec {
+    let standby = Some(Standby { distance: DistanceClass::Betriebsredundant });
+    let mode = Mode::Exclusive { fence: FenceLevel::Data };
+    let settings = json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "a" } });
+    WorkloadSpec {
+        data: Some(Data { volumes: ["files".into()].into(), ..Data::default() }),
+        rpo: 60,
+        manifests: vec![Document::from_value(&settings).unwrap()],
+        ..spec(mode, FailoverAuthority::Automatic, standby)
+    }
+}
+
+fn with(data: Data) -> WorkloadSpec {
+    WorkloadSpec { data: Some(data), ..with_files() }
+}
+
+fn with_secret() -> WorkloadSpec {
+    with(Data { secrets: ["cloud.example-tls".into()].into(), ..Data::default() })
+}
+
+/// Lets all clusters support the kinds in the manifests of these tests.
+pub fn offer_kinds(scenario: &mut Scenario) {
+    let kind = |(group, kind): (&str, &str)| ApiKind {
+        group: group.into(),
+        version: "v1".into(),
+        kind: kind.into(),
+    };
+
+    for cluster in CLUSTERS {
+        let mut observation = crate::scenario::observation(true, "");
+        observation.kinds.extend([("", "ConfigMap"), (Postgres::GROUP, "Cluster")].map(kind));
+        let observe = Command::Observe { cluster: name(cluster), observation };
+        scenario.federation.act(&scenario.agent(cluster), observe);
+    }
+}
+
+fn failover(accept_loss: bool) -> Command {
+    Command::Failover { workload: name("w"), to: None, accept_loss }
+}
+
+impl Scene {
+    pub fn copying(wanted: WorkloadSpec) -> Self {
+        let mut scenario = Scenario::new();
+        scenario.federation.switch_all_on();
+        offer_kinds(&mut scenario);
+        scenario.federation.act(&scenario.ada(), apply("w", wanted));
+
+        let copy = scenario.federation.state.data_copy(&name("w")).unwrap().value.clone();
+        Self {
+            scenario,
+            primary: copy.source.to_string(),
+            standby: copy.standby.unwrap().to_string(),
+        }
+    }
+
+    /// Returns a scene whose standby has a current copy.
+    fn following(wanted: WorkloadSpec) -> Self {
+        let mut scene = Self::copying(wanted);
+        scene.measure(5_000, |_| ());
+        scene
+    }
+
+    pub fn data(&self) -> DataCopy {
+        self.scenario.federation.state.data_copy(&name("w")).unwrap().value.clone()
+    }
+
+    /// Returns true if the report changed the state.
+    pub fn report_data(&mut self, cluster: &str, report: DataReport) -> bool {
+        let command = Command::ReportData { cluster: name(cluster), workload: name("w"), report };
+        let accepted = self.scenario.federation.act(&self.scenario.agent(cluster), command);
+        matches!(accepted, Accepted::Changed { .. })
+    }
+
+    /// The standby reports a copy of this age. Returns the time until which it is complete.
+    fn measure(&mut self, age: Millis, change: impl FnOnce(&mut FilesReport)) -> Millis {
+        let (copy, until) = (self.data(), self.scenario.federation.clock - age);
+        let mut report = FilesReport {
+            round: copy.round,
+            complete_until: Some(until),
+            is_current: age <= RPO,
+            ..FilesReport::default()
+        };
+
+        change(&mut report);
+        self.report_data(copy.standby.unwrap().as_str(), DataReport::Files(report));
+        until
+    }
+
+    fn seal(&mut self, from: &str, revision: u64, sites: &[&str]) -> bool {
+        let report = DataReport::Secret {
+            epoch: self.data().epoch,
+            name: "cloud.example-tls".into(),
+            sealed: sealed(&self.scenario, revision, sites),
+            same_values: false,
+            certificate_ends: Some(7),
+        };
+        self.report_data(from, report)
+    }
+
+    fn stop_application(&mut self) {
+        let copy = self.data();
+        assert!(self.report_data(copy.source.as_str(), DataReport::Stopped { epoch: copy.epoch }));
+    }
+
+    fn wait(&mut self, time: Millis) {
+        let federation = &mut self.scenario.federation;
+        federation.wait_until(federation.clock + time);
+        if federation.state.is_due(&name("w"), federation.clock) {
+            let node = self.scenario.node(0);
+            self.scenario.federation.act(&node, Command::Replan { workload: name("w") });
+        }
+    }
+
+    fn third(&self) -> &'static str {
+        CLUSTERS.into_iter().find(|one| *one != self.primary && *one != self.standby).unwrap()
+    }
+}
+
+#[test]
+fn failover_waits_for_a_fresh_answer() {
+    let mut scene = Scene::following(with_files());
+    let (old, new, round) = (scene.primary.clone(), scene.standby.clone(), scene.data().round);
+
+    scene.lose_primary_for_good();
+    scene.measure(1_000, |report| report.round = round);
+    assert_eq!((scene.active(), scene.waiting()), (Some(old.clone()), Some(Waiting::Files)));
+
+    let until = scene.measure(8_000, |_| ());
+    let (copy, state) = (scene.data(), &scene.scenario.federation.state);
+    assert_eq!((scene.active(), copy.source.as_str()), (Some(new.clone()), new.as_str()));
+    assert_eq!(copy.gap.as_ref().unwrap().since, Some(until));
+    assert!(copy.files_at(&name(&old)).may_have_late_files);
+    assert!(scene.incident().1.contains("may be missing"), "{}", scene.incident().1);
+    assert_eq!(restored(state).head(), state.head());
+}
+
+#[test]
+fn old_or_missing_answer_waits_for_a_person() {
+    let cases: [fn(&mut Scene); 4] = [
+        |scene| _ = scene.measure(RPO + 5_000, |_| ()),
+        |scene| _ = scene.measure(0, |report| report.complete_until = None),
+        |scene| _ = scene.measure(0, |report| report.trouble = Some(FileTrouble::OtherVolume)),
+        |scene| scene.wait(20_000),
+    ];
+
+    for answer in cases {
+        let mut scene = Scene::following(with_files());
+        scene.lose_primary_for_good();
+        answer(&mut scene);
+        assert_eq!(scene.waiting(), Some(Waiting::Person));
+        assert!(scene.incident().0.awaits.is_some());
+        assert!(scene.refused(failover(false)).contains("accept the loss"));
+
+        scene.act(failover(true));
+        assert_eq!(scene.active(), Some(scene.standby.clone()));
+    }
+}
+
+#[test]
+fn person_who_was_asked_accepts_rpo_without_a_flag() {
+    let mut scene =
+        Scene::following(WorkloadSpec { failover: FailoverAuthority::Ask, ..with_files() });
+    scene.lose_primary_for_good();
+    scene.measure(8_000, |_| ());
+    assert_eq!(scene.waiting(), Some(Waiting::Person));
+
+    scene.act(failover(false));
+    assert_eq!(scene.active(), Some(scene.standby.clone()));
+}
+
+#[test]
+fn database_with_volumes_is_synchronous_and_waits_for_them() {
+    let data = Data { volumes: ["files".into()].into(), ..databases::with_data().data.unwrap() };
+    let cluster = json!({ "apiVersion": "postgresql.cnpg.io/v1", "kind": "Cluster", "metadata": { "name": "db" } });
+    let mut scene = Scene::current();
+    let manifests = vec![Document::from_value(&cluster).unwrap()];
+    offer_kinds(&mut scene.scenario);
+    scene.act(apply(
+        "w",
+        WorkloadSpec { data: Some(data), rpo: 60, manifests, ..databases::with_data() },
+    ));
+    assert_eq!(scene.log().state, ReplicaState::Current);
+
+    scene.measure(5_000, |_| ());
+    let (old, new) = (scene.primary.clone(), scene.standby.clone());
+    scene.lose(&old);
+    assert_eq!(scene.waiting(), Some(Waiting::Files));
+
+    scene.measure(5_000, |_| ());
+    assert_eq!(scene.active(), Some(new.clone()));
+    assert!(scene.report(&new, DatabaseReport::Serving { epoch: 2 }));
+}
+
+#[test]
+fn planned_move_needs_a_pass_of_its_round() {
+    let mut scene = Scene::following(with_files());
+    let (old, new, before) = (scene.primary.clone(), scene.standby.clone(), scene.data().round);
+    scene.act(drill());
+    scene.measure(0, |report| report.has_final_pass = true);
+    scene.stop_application();
+
+    scene.measure(0, |report| (report.round, report.has_final_pass) = (before, true));
+    scene.measure(0, |_| ());
+    assert_eq!(scene.data().handover.unwrap().is_done, None);
+
+    scene.measure(0, |report| report.has_final_pass = true);
+    scene.scenario.receipt("w", &old, 1);
+    assert_eq!((scene.active(), scene.data().gap), (Some(new), None));
+}
+
+#[test]
+fn move_without_the_last_files_ends_in_place() {
+    for has_receipt in [false, true] {
+        let mut scene = Scene::following(with_files());
+        let (old, new) = (scene.primary.clone(), scene.standby.clone());
+        scene.act(drill());
+        scene.stop_application();
+        if has_receipt {
+            scene.scenario.receipt("w", &old, 1);
+        }
+
+        scene.wait(RPO / 2);
+        assert_eq!(scene.active(), None);
+        scene.wait(RPO);
+        assert_eq!((scene.active(), scene.data().gap), (Some(old), None));
+        assert_eq!(scene.scenario.placement("w").home, Some(name(&new)));
+        assert!(scene.incident().1.contains("the move has ended"));
+    }
+}
+
+#[test]
+fn move_without_a_current_copy_is_refused() {
+    let mut scene = Scene::copying(with_files());
+    assert!(scene.refused(drill()).contains("does not have a current copy"));
+
+    scene.measure(0, |_| ());
+    let volumes = ["files".into(), "more".into()].into();
+    scene.act(apply("w", with(Data { volumes, ..Data::default() })));
+    assert!(scene.refused(drill()).contains("does not have a current copy"));
+}
+
+#[test]
+fn apply_that_adds_volumes_does_not_leave_them() {
+    let mut scenario = Scenario::new();
+    scenario.federation.switch_all_on();
+    offer_kinds(&mut scenario);
+    scenario
+        .federation
+        .act(&scenario.ada(), apply("w", WorkloadSpec { data: None, ..with_files() }));
+    let first = scenario.active("w")[0].cluster.to_string();
+
+    let mut elsewhere = with_files();
+    let others = CLUSTERS.into_iter().filter(|one| *one != first);
+    elsewhere.requirements.sites = others.map(|one| name(site_of(one))).collect();
+    scenario.federation.act(&scenario.ada(), apply("w", elsewhere));
+    scenario.receipt("w", &first, 1);
+
+    assert!(scenario.active("w").iter().all(|copy| copy.cluster.as_str() == first));
+}
+
+#[test]
+fn failover_needs_every_listed_secret() {
+    for is_sealed in [false, true] {
+        let mut scene = Scene::copying(with_secret());
+        let (old, new) = (scene.primary.clone(), scene.standby.clone());
+        if is_sealed {
+            assert!(scene.seal(&old, 1, &[site_of(&old), site_of(&new)]));
+        }
+
+        scene.lose_primary_for_good();
+        assert_eq!(scene.active(), Some(if is_sealed { new } else { old }));
+    }
+}
+
+#[test]
+fn only_the_source_seals_and_only_for_the_standby() {
+    let mut scene = Scene::copying(with_secret());
+    let (old, new) = (scene.primary.clone(), scene.standby.clone());
+    let both = [site_of(&old), site_of(&new)];
+
+    assert!(!scene.seal(&new, 1, &both));
+    assert!(!scene.seal(&old, 1, &CLUSTERS.map(site_of)));
+    assert!(!scene.seal(&old, 2, &both));
+    assert!(scene.seal(&old, 1, &both) && !scene.seal(&old, 1, &both));
+    assert_eq!(scene.data().secrets["cloud.example-tls"].certificate_ends, Some(7));
+}
+
+#[test]
+fn copied_secret_ends_with_its_entry() {
+    for next in [with_files(), WorkloadSpec { data: None, ..with_files() }] {
+        let mut scene = Scene::copying(with_secret());
+        let (old, new) = (scene.primary.clone(), scene.standby.clone());
+        scene.seal(&old, 1, &[site_of(&old), site_of(&new)]);
+        assert_eq!(scene.scenario.federation.state.secrets().count(), 1);
+
+        scene.act(apply("w", next));
+        assert_eq!(scene.scenario.federation.state.secrets().count(), 0);
+    }
+}
+
+#[test]
+fn chosen_standby_replaces_the_present_one() {
+    let mut scene = Scene::following(with_files());
+    let choose =
+        |cluster: &str| Command::ChooseStandby { workload: name("w"), cluster: name(cluster) };
+    let third = scene.third();
+
+    scene.act(choose(third));
+    scene.wait(1_000);
+    let copies = scene.scenario.copies("w");
+    assert!(copies.len() == 2 && copies.contains(&(third.to_owned(), CopyRole::Standby, 0)));
+    assert!(scene.refused(drill()).contains("does not have a current copy"));
+    assert!(scene.refused(choose(&scene.primary.clone())).contains("already"));
+}
+
+#[test]
+fn kept_files_return_only_in_the_move_that_asks_for_them() {
+    let mut scene = Scene::following(with_files());
+    let to = name(&scene.standby);
+    let back = Command::RelocateWithKeptFiles { workload: name("w"), to, emergency: None };
+    assert!(scene.refused(back.clone()).contains("no such files"));
+
+    scene.measure(0, |report| report.kept = 3);
+    scene.act(back);
+    scene.stop_application();
+    assert_eq!(scene.data().returns_kept_files, Some(name(&scene.standby)));
+
+    scene.wait(2 * RPO);
+    scene.measure(0, |report| report.kept = 3);
+    scene.act(drill());
+    assert_eq!(scene.data().returns_kept_files, None);
+}
+
+#[test]
+fn order_to_discard_ends_when_it_is_carried_out() {
+    let mut scene = Scene::following(with_files());
+    let cluster = name(&scene.standby);
+    let order = |scene: &Scene| scene.data().files_at(&name(&scene.standby)).discard;
+    let discard = Command::DiscardFiles { workload: name("w"), cluster, what: Discarded::Copy };
+    assert!(scene.refused(discard.clone()).contains("no such files"));
+
+    scene.measure(0, |report| report.trouble = Some(FileTrouble::OlderSource));
+    scene.act(discard);
+    let index = order(&scene).unwrap().index;
+    scene.measure(0, |report| report.discarded = index);
+    assert_eq!(order(&scene), None);
+}
+
+#[test]
+fn recovery_asks_the_standby_again() {
+    let mut scene = Scene::following(with_files());
+    scene.act(drill());
+    scene.stop_application();
+    scene.measure(0, |report| report.has_final_pass = true);
+
+    crate::recoveries::recover_alone(&mut scene.scenario);
+    let (copy, placement) = (scene.data(), scene.scenario.placement("w"));
+    assert_eq!((copy.handover.unwrap().is_done, copy.epoch), (None, placement.epoch));
+}
+
+#[test]
+fn refusal_names_the_field() {
+    let names = |all: &[&str]| all.iter().map(|one| (*one).to_owned()).collect();
+    let secrets = |all: &[&str]| with(Data { secrets: names(all), ..Data::default() });
+    let cases = [
+        (with(Data::default()), "spec.data"),
+        (WorkloadSpec { mode: Mode::Parallel { copies: 2 }, ..with_files() }, "spec.mode"),
+        (WorkloadSpec { standby: None, ..with_files() }, "spec.standby"),
+        (WorkloadSpec { rpo: 29, ..with_files() }, "spec.rpo"),
+        (with(Data { volumes: names(&["../x"]), ..Data::default() }), "spec.data.volumes"),
+        (secrets(&["1", "2", "3", "4", "5", "6", "7", "8", "9"]), "spec.data.secrets"),
+        (secrets(&["a.b", "a-b"]), "spec.data.secrets"),
+        (WorkloadSpec { secrets: [name("a")].into(), ..secrets(&["a"]) }, "spec.data.secrets"),
+    ];
+
+    let mut scene = Scene::copying(with_files());
+    for (wanted, field) in cases {
+        let refusal = scene.refused(apply("w", wanted));
+        assert!(refusal.contains(field), "{field}: {refusal}");
+    }
+    scene.act(apply("w", secrets(&["1", "2", "3", "4", "5", "6", "7", &"a".repeat(253)])));
+}
+
+#[test]
+fn format_6_treats_the_new_fields_like_unknown_ones() {
+    let mut scenario = Scenario::new();
+    scenario.federation.switch_on(6);
+    let ada = scenario.ada();
+    let statement = scenario.federation.statement(&ada, apply("w", databases::with_data()));
+    let payload = String::from_utf8(statement.to_payload()).unwrap();
+
+    let with = |fields: &str| {
+        let payload = payload.replace(r#""postgres":"db","#, fields);
+        let bytes = entry(scenario.federation.clock, &signed(&ada, payload.into_bytes()));
+        let (mut state, id) =
+            (scenario.federation.state.clone(), at(scenario.federation.index + 1));
+        state.apply(id, LogEntry::Command(&bytes), &scenario.federation.verifier).record.outcome
+    };
+
+    let unknown = with(r#""postgres":"db","unknown":1,"#);
+    assert!(matches!(unknown, Some(Outcome::Refused(Refusal::Malformed { .. }))), "{unknown:?}");
+    assert!(matches!(with(r#""postgres":"db","#), Some(Outcome::Accepted(_))));
+    for fields in [
+        "",
+        r#""postgres":null,"#,
+        r#""postgres":"db","volumes":[],"#,
+        r#""postgres":"db","volumes":["a"],"#,
+        r#""postgres":"db","secrets":[],"#,
+        r#""postgres":"db","secrets":["a"],"#,
+    ] {
+        assert_eq!(with(fields), unknown, "{fields}");
+    }
+}
