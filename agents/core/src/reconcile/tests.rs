@@ -1,3 +1,4 @@
+mod copies;
 mod database;
 mod mirror;
 mod random;
@@ -50,10 +51,7 @@ fn phase(actions: &[Action]) -> Option<CopyPhase> {
 fn settle(toy: &mut Toy, copy: &DesiredCopy, given: Given) -> Vec<Action> {
     for _ in 0..12 {
         let actions = round(toy, copy, given);
-        if actions
-            .iter()
-            .all(|action| matches!(action.act, Act::Report { .. } | Act::SignReceipt { .. }))
-        {
+        if actions.iter().all(|action| action.act.is_report()) {
             return actions;
         }
     }
@@ -71,7 +69,8 @@ fn acts(actions: &[Action]) -> Vec<&'static str> {
         Act::RestartPods { .. } => "restart",
         Act::MarkStopped { .. } => "mark",
         Act::SignReceipt { .. } => "receipt",
-        Act::Report { .. } | Act::ReportDatabase { .. } => "report",
+        Act::Report { .. } | Act::ReportDatabase { .. } | Act::ReportData { .. } => "report",
+        Act::SealSecret { .. } => "seal",
     };
     actions.iter().map(|action| name(&action.act)).collect()
 }
@@ -232,13 +231,8 @@ fn no_receipt_while_a_pod_may_run() {
             name: "left".to_owned(),
             epoch: 1,
             terminating: true,
-            ended: false,
-            ready: false,
-            is_replica: false,
-            is_standby_only: false,
-            had_no_lease: false,
             confirmed: true,
-            trouble: String::new(),
+            ..ObservedPod::default()
         };
         let fixture = ClusterFixture::new();
         spoil(&mut pod);
@@ -271,13 +265,8 @@ fn vanished_pod_blocks_only_until_its_epoch_is_over() {
         name: "left".to_owned(),
         epoch: 1,
         terminating: true,
-        ended: false,
-        ready: false,
-        is_replica: false,
-        is_standby_only: false,
-        had_no_lease: false,
-        confirmed: false,
         trouble: "it vanished".to_owned(),
+        ..ObservedPod::default()
     });
     let fixture = ClusterFixture::new();
 

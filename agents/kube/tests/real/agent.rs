@@ -144,9 +144,7 @@ impl Agent {
             Act::StopPods { pods, grace } | Act::RestartPods { pods, grace } => {
                 return Ok(self.driver.restart_pods(workload, &pods, grace).await?);
             }
-            Act::SignReceipt { .. } | Act::Report { .. } | Act::ReportDatabase { .. } => {
-                return Ok(());
-            }
+            _ => return Ok(()),
         };
 
         for object in objects {

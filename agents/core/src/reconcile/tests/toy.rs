@@ -15,6 +15,8 @@ pub(super) struct Toy {
     applied: BTreeMap<ObjectKey, Value>,
     pub(super) objects: BTreeMap<ObjectKey, Value>,
     pub(super) pods: BTreeMap<String, ObservedPod>,
+    /// The node of all pods, if it is not `node-1`.
+    pub(super) node: Option<String>,
 }
 
 impl Toy {
@@ -45,7 +47,7 @@ impl Toy {
                 self.pods.retain(|name, _| !pods.contains(name));
                 Ok(())
             }
-            Act::SignReceipt { .. } | Act::Report { .. } | Act::ReportDatabase { .. } => Ok(()),
+            _ => Ok(()),
         }
     }
 
@@ -122,6 +124,9 @@ impl Toy {
 
     fn start(&mut self, name: String, template: &Value) {
         let epoch = template["metadata"]["annotations"][names::EPOCH].as_str();
+        let volumes = template["spec"]["volumes"].as_array().into_iter().flatten();
+        let claims = volumes.filter_map(|one| one["persistentVolumeClaim"]["claimName"].as_str());
+
         let pod = ObservedPod {
             name: name.clone(),
             epoch: epoch.map_or(0, |epoch| epoch.parse().unwrap()),
@@ -133,6 +138,9 @@ impl Toy {
             had_no_lease: false,
             confirmed: true,
             trouble: String::new(),
+            node: self.node.clone().or(Some("node-1".to_owned())),
+            node_address: None,
+            claims: claims.map(str::to_owned).collect(),
         };
         self.pods.insert(name, pod);
     }

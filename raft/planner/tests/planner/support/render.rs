@@ -39,6 +39,7 @@ pub fn plan(plan: &Plan, cause: &Cause, before: Option<&Placement>, out: &mut St
         Some(Waiting::Return { .. }) => Some("its lost copy".to_owned()),
         Some(Waiting::Turn) => Some("its turn".to_owned()),
         Some(Waiting::Window) => Some("its window".to_owned()),
+        Some(Waiting::Files) => Some("the age of its files".to_owned()),
     };
     if let Some(waiting) = waiting {
         writeln!(out, "  waiting for {waiting}").unwrap();
