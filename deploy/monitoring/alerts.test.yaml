@@ -24,6 +24,18 @@ tests:
   - {eval_time: 2h, alertname: VerbundWorkloadNowhere}
   - {eval_time: 2h, alertname: VerbundDecisionAwaited}
   - {eval_time: 2h, alertname: VerbundNoAgentWorks}
+- name: the files of one workload leave its rpo
+  interval: 1m
+  input_series:
+  - {series: 'verbund_files_within_rpo{instance="mitte", workload="cloud"}', values: '1x4 0x30'}
+  - {series: 'verbund_files_within_rpo{instance="mitte", workload="wiki"}', values: '1x4 0x5 1x25'}
+  promql_expr_test:
+  - expr: count by (workload) (ALERTS{alertname="VerbundFilesOutsideRpo", alertstate="firing"})
+    eval_time: 19m
+    exp_samples: []
+  - expr: count by (workload) (ALERTS{alertname="VerbundFilesOutsideRpo", alertstate="firing"})
+    eval_time: 21m
+    exp_samples: [{labels: '{workload="cloud"}', value: 1}]
 - name: a site is lost, and a workload waits for a person
   interval: 1m
   input_series:

@@ -164,6 +164,15 @@ groups:
       action: "verbund status zeigt, welche es sind. Den Grund zeigen verbund why NAME und verbund logs NAME."
       summary_en: "{{ $value }} workloads do not run as wanted ({{ $labels.state }})."
       action_en: "verbund status shows which ones. For the reason: verbund why NAME and verbund logs NAME."
+  - alert: VerbundFilesOutsideRpo
+    expr: max by (workload) (verbund_files_within_rpo) == 0
+    for: 15m
+    labels: {severity: ticket}
+    annotations:
+      summary: "Der Standby von {{ $labels.workload }} hat keine Kopie der Dateien innerhalb der RPO. Ein Failover braucht einen Menschen."
+      action: "verbund describe standby {{ $labels.workload }} nennt die Ursache und sagt, was zu tun ist."
+      summary_en: "The standby of {{ $labels.workload }} has no copy of the files within the RPO. A failover needs a person."
+      action_en: "verbund describe standby {{ $labels.workload }} names the cause, and says what to do."
   - alert: VerbundClusterNotReady
     expr: max by (cluster, site) (verbund_cluster_ready) == 0
     for: 5m

@@ -10,7 +10,7 @@ use crate::pages::services::{catalogue, order_form, orders, statements};
 use crate::pages::sites::{clusters, site};
 use crate::pages::status::{overview, todo};
 use crate::pages::workloads::{
-    changes, drain, drills, list, logs, moves, new_workload, secrets, workload,
+    changes, drain, drills, files, list, logs, moves, new_workload, secrets, workload,
 };
 use crate::pages::{self, administration, audit};
 use crate::server::handlers::{Forms, Pages};
@@ -35,6 +35,7 @@ pub fn pages() -> Pages {
         .at("/workloads/{name}", async |ui, [name], _| workload::one(&ui, &name).await)
         .at("/workloads/{name}/move", async |ui, [name], query| moves::page(&ui, &name, &query).await)
         .at("/workloads/{name}/drill", async |ui, [name], _| drills::page(&ui, &name))
+        .at("/workloads/{name}/files", async |ui, [name], _| files::page(&ui, &name).await)
         .at("/workloads/{name}/output", async |ui, [name], query| logs::page(&ui, &name, &query).await)
         .at("/workloads/{name}/secrets", async |ui, [name], _| secrets::page(&ui, &name).await)
         .at("/changes/{name}", async |ui, [name], _| changes::page(&ui, &name))

@@ -2,12 +2,14 @@
 //! know before.
 
 pub mod apply;
+pub mod classes;
 pub mod cluster;
 pub mod consent;
 pub mod data;
 pub mod database;
 pub mod drain;
 pub mod drill;
+pub mod files;
 pub mod logs;
 pub mod moves;
 pub mod outage;

@@ -38,6 +38,31 @@ const INCIDENTS: &[(&str, &str, &str)] = &[
         "the copy on the cluster {0} is lost, and the standby may lack the last rows",
         "die Kopie auf dem Cluster {0} ist ausgefallen, und dem Standby können die letzten Zeilen fehlen",
     ),
+    (
+        "the copy at cluster {} is down, and there is no automatic failover: the standby may lack the files written since {}",
+        "the copy on the cluster {0} is lost, and the standby may lack the files written since {1}",
+        "die Kopie auf dem Cluster {0} ist ausgefallen, und dem Standby können die Dateien seit {1} fehlen",
+    ),
+    (
+        "the copy at cluster {} is down, and there is no automatic failover: the standby may lack any file or Secret",
+        "the copy on the cluster {0} is lost, and the standby has no complete copy of the files and Secrets",
+        "die Kopie auf dem Cluster {0} ist ausgefallen, und der Standby hat keine vollständige Kopie der Dateien und Secrets",
+    ),
+    (
+        "files written from {} to {} may be missing; cluster {} keeps them",
+        "files written from {0} to {1} may be missing; the cluster {2} keeps them",
+        "Dateien, die von {0} bis {1} geschrieben wurden, können fehlen; der Cluster {2} bewahrt sie auf",
+    ),
+    (
+        "files written before {} may be missing; cluster {} keeps them",
+        "files written before {0} may be missing; the cluster {1} keeps them",
+        "Dateien, die vor {0} geschrieben wurden, können fehlen; der Cluster {1} bewahrt sie auf",
+    ),
+    (
+        "the move has ended, because the standby did not get the last files; the workload runs at cluster {} again",
+        "the move has ended, because the standby did not get the last files; the workload runs on the cluster {0} again",
+        "der Umzug ist beendet, weil der Standby die letzten Dateien nicht erhalten hat; das Fachverfahren läuft wieder auf dem Cluster {0}",
+    ),
 ];
 
 /// The words in the log for a drill, and for an incident whose standby may lack rows.
@@ -153,6 +178,27 @@ mod tests {
         assert!(
             is_about_missing_rows(reason) && !is_about_missing_rows("site nord was found lost")
         );
+    }
+
+    #[test]
+    fn incidents_about_files_are_translated() {
+        let down = "the copy at cluster nord-1 is down, and there is no automatic failover: the standby may lack";
+        let time = "2026-11-22T16:04:31.000Z";
+
+        for reason in [
+            format!("{down} the files written since {time}"),
+            format!("{down} any file or Secret"),
+            format!(
+                "files written from {time} to {time} may be missing; cluster nord-1 keeps them"
+            ),
+            format!("files written before {time} may be missing; cluster nord-1 keeps them"),
+        ] {
+            let told = crate::within(Lang::De, || happened(&reason));
+            assert!(
+                told.contains("Dateien") && told.contains("nord-1") && !told.contains(time),
+                "{told}"
+            );
+        }
     }
 
     #[test]

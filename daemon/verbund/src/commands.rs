@@ -22,8 +22,8 @@ use crate::services::{order, portal};
 use crate::site::{alarm, backup, check, config, context, found, join, keys, network};
 use crate::status::{self, capacity, ui};
 use crate::workloads::{
-    agent, apply, cluster, consent, drill, events, fence, guard, logs, moves, plan, secret, ticket,
-    why, workload,
+    agent, apply, cluster, consent, drill, events, fence, files, guard, logs, moves, plan, secret,
+    ticket, why, workload,
 };
 
 /// The commands, in the order of the main help.
@@ -119,6 +119,7 @@ pub enum Get {
 #[derive(Subcommand)]
 pub enum Describe {
     Crypto,
+    Files(files::DescribeFiles),
     Standby(workload::DescribeStandby),
     Timings,
 }
@@ -250,6 +251,7 @@ pub async fn dispatch(app: &App, command: Command, matches: &ArgMatches) -> Resu
         Command::Describe(command) => match command {
             OwnOr::Own(args) => describe::run(app, args).await,
             OwnOr::Subcommand(Describe::Crypto) => crypto::describe_crypto(app).await,
+            OwnOr::Subcommand(Describe::Files(args)) => files::run(app, args).await,
             OwnOr::Subcommand(Describe::Standby(args)) => {
                 workload::describe_standby(app, args).await
             }

@@ -11,6 +11,7 @@ pub mod drain;
 pub mod drill;
 pub mod events;
 pub mod fence;
+pub mod files;
 pub mod guard;
 pub mod logs;
 pub mod moves;

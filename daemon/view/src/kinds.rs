@@ -7,13 +7,13 @@ use serde_json::Value;
 use verbund_client::from_resource;
 use verbund_model::catalogue::Decimal;
 use verbund_model::resource::{
-    Action, Address, CopyRole, DirectiveAction, KeyOwner, PlacedCopy, Waiting,
+    Action, Address, CopyRole, DataCopy, DirectiveAction, KeyOwner, PlacedCopy, Waiting,
 };
 use verbund_model::view::{Kind, Metadata, Resource};
 use verbund_operations::members::proposal::act;
 use verbund_operations::services::catalogue::Entry;
 use verbund_operations::workloads::silence::Silences;
-use verbund_operations::workloads::{database, placing, silence};
+use verbund_operations::workloads::{database, files, placing, silence};
 use verbund_texts::{listed, local_of, t};
 
 use crate::{Cell, Table, numbers};
@@ -122,6 +122,21 @@ fn lag(value: &Value) -> String {
     let now = verbund_client::now();
     serde_json::from_value(value.clone())
         .map_or_else(|_| text(value), |lag| database::lag(lag, now))
+}
+
+/// Describes the standby's copy of the files.
+fn copied_files(resource: &Resource) -> String {
+    let copy = from_resource::<DataCopy>(resource).ok().filter(|copy| !copy.volumes.is_empty());
+    let Some(found) = copy.and_then(|copy| Some(copy.files_at(copy.standby.as_ref()?))) else {
+        return "-".to_owned();
+    };
+    let cause = found.trouble.map(|trouble| format!(": {}", files::cause(trouble)));
+    files::state(found) + &cause.unwrap_or_default()
+}
+
+fn kept_files(clusters: &Value) -> String {
+    let all = clusters.as_object().into_iter().flatten();
+    all.filter_map(|(_, files)| files["kept"].as_u64()).fold(0, u64::saturating_add).to_string()
 }
 
 fn count(value: &Value) -> String {
@@ -505,6 +520,9 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-source": "/status/source"),
             column!("column-standby": "/status/standby"),
             column!("column-volumes": "/status/volumes", fields),
+            column!("column-files", copied_files),
+            column!("column-kept": "/status/clusters", kept_files),
+            column!("workload-copied-secrets": "/status/secrets", fields),
         ],
         Kind::Zone => &[
             column!("column-organisations": "/spec/organisations"),

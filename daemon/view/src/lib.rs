@@ -7,6 +7,7 @@ pub mod coordinators;
 pub mod directives;
 pub mod drills;
 pub mod events;
+pub mod files;
 pub mod focus;
 pub mod kinds;
 pub mod numbers;

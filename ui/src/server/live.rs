@@ -41,6 +41,8 @@ pub struct Live {
     pub drills: Drills,
     pub arrivals: Arrivals,
     resources: Mirror,
+    /// A watch of all kinds leaves these out, so they have their own.
+    data_copies: Mirror,
     last_status: Mutex<Option<Arc<LastStatus>>>,
     /// The latest statuses of the other sites, and when they were requested.
     others: Mutex<(Millis, Vec<Status>)>,
@@ -201,8 +203,32 @@ impl Live {
                     tokio::time::sleep(STATUS_INTERVAL).await;
                 }
                 () = self.site_changed.notified() => {}
+                () = self.watch_data_copies(client) => {}
             }
         }
+    }
+
+    /// Never returns.
+    async fn watch_data_copies(&self, client: &Client) {
+        loop {
+            self.data_copies.begin_watch();
+            let each = |item: Watched| {
+                let is_first_state = matches!(item, Watched::Resource(_));
+                self.data_copies.see(item);
+                if !is_first_state {
+                    self.changed();
+                }
+                Ok(true)
+            };
+
+            // Daemons of earlier releases do not know the kind.
+            let _unknown = client.watch_at(Consistency::Stale, &[Kind::DataCopy], None, each).await;
+            tokio::time::sleep(DETAILS_INTERVAL).await;
+        }
+    }
+
+    fn mirror_of(&self, kind: Kind) -> &Mirror {
+        if kind == Kind::DataCopy { &self.data_copies } else { &self.resources }
     }
 
     async fn poll_status(&self, client: &Client) {
@@ -313,14 +339,14 @@ fn summary(status: &Status) -> serde_json::Value {
 
 impl Lists for Live {
     async fn all(&self, kind: Kind) -> Result<Vec<Arc<Resource>>, Failure> {
-        Ok(self.every(kind))
+        Ok(self.mirror_of(kind).every(kind))
     }
 
     async fn all_typed<T: DeserializeOwned + Send + Sync + 'static>(
         &self,
         kind: Kind,
     ) -> Result<Vec<Arc<T>>, Failure> {
-        self.resources.all_typed(kind).await
+        self.mirror_of(kind).all_typed(kind).await
     }
 
     async fn named<T: DeserializeOwned + Send + Sync + 'static>(
@@ -328,7 +354,7 @@ impl Lists for Live {
         kind: Kind,
         name: &str,
     ) -> Result<Option<Arc<T>>, Failure> {
-        self.resources.named(kind, name).await
+        self.mirror_of(kind).named(kind, name).await
     }
 
     async fn remembered<T: Send + Sync + 'static>(

@@ -49,6 +49,15 @@ pub trait Lists {
             .transpose()
     }
 
+    /// Like [`Lists::named`], but works without a leader.
+    async fn named_stale<T: Typed>(
+        &self,
+        kind: Kind,
+        name: &str,
+    ) -> Result<Option<Arc<T>>, Failure> {
+        self.named(kind, name).await
+    }
+
     /// Returns the result of `compute`, which reads only resources of these kinds and the present
     /// minute. A source may reuse it for the same key until one of those changes.
     async fn remembered<T: Send + Sync + 'static>(
@@ -94,6 +103,14 @@ impl Lists for Client {
 
     async fn named<T: Typed>(&self, kind: Kind, name: &str) -> Result<Option<Arc<T>>, Failure> {
         self.get(kind, name).await?.map(|read| from_resource(&read.value).map(Arc::new)).transpose()
+    }
+
+    async fn named_stale<T: Typed>(
+        &self,
+        kind: Kind,
+        name: &str,
+    ) -> Result<Option<Arc<T>>, Failure> {
+        self.get_stale(kind, name).await?.map(|one| from_resource(&one).map(Arc::new)).transpose()
     }
 
     async fn parts(&self, kind: Kind, fields: &[&str]) -> Result<Vec<Arc<Resource>>, Failure> {

@@ -59,7 +59,8 @@ pub async fn gaps(
     }
 
     let workloads = Outline::with_standby(lists).await?;
-    let facts = Facts::read(lists, &workloads, running, clusters, silences).await?;
+    let mut facts = Facts::read(lists, &workloads, running, clusters, silences).await?;
+    facts.read_documents(lists, &workloads).await?;
 
     let worst = |workload: &Outline| {
         let Readiness { workload, checks, .. } = assess(&facts, workload, None);

@@ -228,9 +228,7 @@ async fn settle(
     if let Some(seen) = how.plan {
         one.expect = ready.expected(client, seen).await?;
     }
-    if let Some(text) = ready.fate(how.secrets.plain_secrets) {
-        tell(&text);
-    }
+    ready.notes(how.secrets.plain_secrets).iter().for_each(|note| tell(note));
 
     let (expect, precondition) = (one.expect, one.precondition);
     let first = |bare: Workload| Change {

@@ -1,6 +1,7 @@
 //! The data that a workload has on clusters. [`clearing`] deletes what it left behind.
 
 pub mod clearing;
+mod files;
 
 use verbund_agent_core::{DataObject, Question, WorkloadData};
 use verbund_api::ProblemKind;

@@ -45,6 +45,7 @@ use verbund_texts::t;
 
 use crate::cache::lists::runs_workloads;
 use crate::workloads::placing::PlacedWorkload;
+use crate::workloads::progress::Origin;
 use crate::workloads::volumes::MissingVolumes;
 use crate::workloads::{placing, volumes, why};
 
@@ -351,6 +352,7 @@ struct Planned {
     priority: u16,
     /// `None` if the copy stays, or is already moving.
     step: Option<Step>,
+    origin: Option<Origin>,
 }
 
 /// How a copy is moved.
@@ -423,7 +425,7 @@ impl<'a> Survey<'a> {
         if workload.deleting || is_under_way(&before, here) {
             copy.course = Course::UnderWay;
             copy.to = before.target.filter(|target| target != here);
-            return Ok(Some(Planned { copy, priority, step: None }));
+            return Ok(Some(Planned { copy, priority, step: None, origin: None }));
         }
 
         let placed = PlacedWorkload { workload, placement: Some(before) };
@@ -447,7 +449,8 @@ impl<'a> Survey<'a> {
             }
         }
 
-        Ok(Some(Planned { copy, priority, step }))
+        let origin = Origin::of(&placed).filter(|_| role == CopyRole::Active);
+        Ok(Some(Planned { copy, priority, step, origin }))
     }
 
     /// Finds a place for a copy, and how it gets there. The planner chooses the place. A person can

@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_machine::DryRun;
 use verbund_model::resource::{
     CopyPhase, CopyRole, Millis, Mode, PlacedCopy, Placement, Waiting, Workload,
@@ -11,7 +12,7 @@ use verbund_texts::{t, utc};
 
 use crate::workloads::outage::Outage;
 use crate::workloads::placing::PlacedWorkload;
-use crate::workloads::progress::{Goal, settled};
+use crate::workloads::progress::{Goal, Origin, settled};
 
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -36,6 +37,11 @@ pub struct Report {
     /// What visitors noticed; `None` if that was not measured.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub outage: Option<Outage>,
+    /// Whether the move has ended, and the workload runs at its old cluster again.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    came_back: bool,
+    #[serde(skip)]
+    origin: Option<Origin>,
 }
 
 /// The prediction of the plan.
@@ -71,6 +77,7 @@ fn active(placement: Option<&Placement>) -> Vec<ClusterName> {
 impl Report {
     /// Creates the report of a drill that was logged at `began`, before anything is observed.
     pub fn new(before: &PlacedWorkload, dry: &DryRun, began: Millis) -> Self {
+        let origin = Origin::of(before);
         let PlacedWorkload { workload, placement: before } = before;
         let (after, from) = (dry.plan.placement.clone(), active(before.as_ref()));
         let to = after.target.clone();
@@ -91,7 +98,14 @@ impl Report {
             within_rto: None,
             seen: Vec::new(),
             outage: None,
+            came_back: false,
+            origin,
         }
+    }
+
+    /// Returns the failure of a drill whose move has ended where it began.
+    pub fn failure(&self) -> Option<Failure> {
+        self.origin.as_ref().filter(|_| self.came_back).map(Origin::failure)
     }
 
     /// Returns a file name that no other drill has.
@@ -115,6 +129,11 @@ impl Report {
         if is_new {
             let (copies, waiting) = (placement.copies.clone(), placement.waiting.clone());
             self.seen.push(PlacementSnapshot { after, copies, waiting });
+        }
+
+        self.came_back = self.origin.as_ref().is_some_and(|origin| origin.is_back(placement));
+        if self.came_back {
+            return false;
         }
 
         let moved = |copy: &&PlacedCopy| {
@@ -197,6 +216,8 @@ mod tests {
             within_rto: None,
             seen: vec![],
             outage: None,
+            came_back: false,
+            origin: None,
         }
     }
 
@@ -223,6 +244,21 @@ mod tests {
         let mut stays = report(0);
         assert!(stays.note(&placed(&[("nord", "active", "ready")], Value::Null), 5));
         assert_eq!((stays.stopped_after, stays.ready_after, stays.finished), (None, None, false));
+    }
+
+    #[test]
+    fn drill_fails_if_the_old_copy_starts_again() {
+        let before = placed(&[("nord", "active", "ready")], Value::Null);
+        let mut again = before.clone();
+        again.copies[0].epoch += 1;
+
+        let workload = crate::workloads::database::tests::workload(&[]);
+        let origin = Origin::of(&PlacedWorkload { workload, placement: Some(before.clone()) });
+        let mut report = Report { origin, ..report(0) };
+
+        assert!(report.note(&before, 1) && report.failure().is_none());
+        assert!(!report.note(&again, 2) && !report.finished);
+        assert!(report.failure().unwrap().problem().contains("on nord again"));
     }
 
     #[test]

@@ -5,6 +5,8 @@
 //! In the API and the log, `move --to` is called `Relocate`, and `move --back` is `Failback`.
 
 mod facts;
+mod files;
+pub mod preparation;
 #[cfg(test)]
 mod tests;
 
@@ -18,9 +20,11 @@ use verbund_texts::{listed, t};
 
 use self::facts::Facts;
 pub use self::facts::targets;
+pub use self::files::Returning;
 use crate::action::{self, Loss, SubmitError};
 use crate::changes::change;
 use crate::workloads::database::Successor;
+use crate::workloads::files::FileLoss;
 use crate::workloads::placing::PlacedWorkload;
 use crate::workloads::volumes::{self, MissingVolumes};
 
@@ -35,6 +39,8 @@ pub struct Request {
     pub to: Option<ClusterName>,
     /// Why a planned move cannot wait for a maintenance window.
     pub emergency: Option<String>,
+    /// True if the target of a planned move is to put its kept files back.
+    pub kept_files: bool,
 }
 
 /// What a move would do.
@@ -65,6 +71,10 @@ pub enum Effect {
     Rpo(u32),
     /// No maintenance window is open, so the move is an emergency change.
     Emergency,
+    /// A planned move ends if the last files need more than this many seconds.
+    LastFiles(u32),
+    /// The user has asked for kept files, and the target has none.
+    NoKeptFiles,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -73,6 +83,18 @@ pub enum Risk {
     CopyMayRun(Vec<ClusterName>),
     /// The workload continues on a database that may lack rows.
     MissingRows(Successor),
+    MissingFiles(FileLoss),
+    /// These Secrets of `data.secrets` have not reached the target.
+    MissingSecrets {
+        cluster: ClusterName,
+        secrets: Vec<String>,
+    },
+    /// The target has this many kept files, which the move does not put back.
+    KeptFilesStay {
+        cluster: ClusterName,
+        count: u64,
+    },
+    KeptFilesReturn(Returning),
     MissingVolumes(MissingVolumes),
     /// These sealed manifests may claim further volumes.
     SealedManifests(String),
@@ -83,10 +105,15 @@ pub enum Risk {
 impl action::Risk for Risk {
     fn loss(&self) -> Option<Loss> {
         match self {
-            Self::CopyMayRun(_) | Self::MissingRows(_) => Some(Loss::DataLoss),
+            Self::CopyMayRun(_) | Self::MissingRows(_) | Self::MissingSecrets { .. } => {
+                Some(Loss::DataLoss)
+            }
+            Self::MissingFiles(loss) => loss.needs_consent.then_some(Loss::DataLoss),
             Self::MissingVolumes(_) => Some(Loss::EmptyVolumes),
             Self::NoStandby(_) => Some(Loss::NoStandby),
-            Self::SealedManifests(_) => None,
+            Self::SealedManifests(_) | Self::KeptFilesStay { .. } | Self::KeptFilesReturn(_) => {
+                None
+            }
         }
     }
 
@@ -94,6 +121,14 @@ impl action::Risk for Risk {
         match self {
             Self::CopyMayRun(clusters) => t!("failover-may-run", clusters = listed(clusters)),
             Self::MissingRows(successor) => successor.text(),
+            Self::MissingFiles(loss) => loss.text(),
+            Self::MissingSecrets { cluster, secrets } => {
+                t!("failover-secrets", cluster = cluster.as_str(), secrets = listed(secrets))
+            }
+            Self::KeptFilesStay { cluster, count } => {
+                t!("kept-stay", cluster = cluster.as_str(), count = *count)
+            }
+            Self::KeptFilesReturn(returning) => returning.text(),
             Self::MissingVolumes(volumes) => volumes.text(),
             Self::SealedManifests(secrets) => t!("volumes-sealed", secrets = secrets.as_str()),
             Self::NoStandby(workload) => t!("move-no-standby", workload = workload.to_string()),
@@ -117,6 +152,8 @@ impl Effect {
             Self::Rpo(0) => t!("failover-rpo-none"),
             Self::Rpo(seconds) => t!("failover-rpo", seconds = *seconds),
             Self::Emergency => t!("move-emergency"),
+            Self::LastFiles(seconds) => t!("move-last-files", seconds = *seconds),
+            Self::NoKeptFiles => t!("kept-none-at-target"),
         }
     }
 }
@@ -196,11 +233,21 @@ impl Preview {
                     risks.push(Risk::MissingRows(successor))
                 }
                 Some(successor) => effects.push(Effect::AllRows(successor)),
-                None if facts.volumes.is_none() => effects.push(Effect::Rpo(workload.spec.rpo)),
+                None if facts.volumes.is_none() && !workload.spec.copies_files() => {
+                    effects.push(Effect::Rpo(workload.spec.rpo))
+                }
                 None => {}
             }
-        } else if facts.volumes.is_none() {
-            effects.push(hand_over(workload));
+            risks.extend(files::of_failover(&facts));
+        } else {
+            effects.extend(facts.volumes.is_none().then(|| hand_over(workload)));
+            effects.extend(
+                workload.spec.copies_files().then_some(Effect::LastFiles(workload.spec.rpo)),
+            );
+
+            let kept = files::kept(&request, &facts);
+            effects.extend((request.kept_files && kept.is_none()).then_some(Effect::NoKeptFiles));
+            risks.extend(kept);
         }
 
         risks.extend(facts.volumes.map(Risk::MissingVolumes));
@@ -229,6 +276,15 @@ impl Preview {
         })
     }
 
+    /// Returns the kept files that the move puts back.
+    #[must_use]
+    pub fn returning(&self) -> Option<&Returning> {
+        self.risks.iter().find_map(|risk| match risk {
+            Risk::KeptFilesReturn(returning) => Some(returning),
+            _ => None,
+        })
+    }
+
     /// Returns why the move has to wait for a maintenance window, and until when.
     #[must_use]
     pub fn not_now(&self) -> Option<&Refusal> {
@@ -244,7 +300,15 @@ impl Preview {
         }
         action::check(&self.risks, accepted)?;
 
-        let Request { workload, how, to, emergency } = self.request.clone();
+        let Request { workload, how, to, emergency, .. } = self.request.clone();
+        if let Some(returning) = self.returning() {
+            let to = returning.cluster.clone();
+            return Ok(change(
+                self.about(),
+                Command::RelocateWithKeptFiles { workload, to, emergency },
+            ));
+        }
+
         let command = match how {
             Move::Failover => {
                 Command::Failover { workload, to, accept_loss: accepted.contains(&Loss::DataLoss) }

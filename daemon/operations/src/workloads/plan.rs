@@ -19,6 +19,7 @@ use crate::documents::document::Described;
 use crate::workloads::apply::SecretsAmong;
 use crate::workloads::placing;
 use crate::workloads::prepare::ready;
+use crate::workloads::standby::{Check, planned_gaps};
 
 /// The plan of a workload, with the current state.
 pub struct Planned {
@@ -36,6 +37,8 @@ pub struct Planned {
     pub dry: DryRun,
     /// The answers of the API servers, if they were asked.
     pub server: Option<Vec<Tried>>,
+    /// What its clusters would lack.
+    pub gaps: Vec<Check>,
 }
 
 /// Plans a workload and changes nothing. With `server`, it also asks the API servers where the
@@ -48,9 +51,7 @@ pub async fn plan_one(
     tell: &mut (dyn FnMut(&str) + Send),
 ) -> Result<Planned, Failure> {
     let ready = ready(client, described, secrets).await?;
-    if let Some(text) = ready.fate(secrets.plain_secrets) {
-        tell(&text);
-    }
+    ready.notes(secrets.plain_secrets).iter().for_each(|note| tell(note));
 
     let before = placing::placement(client, &ready.workload.name).await?;
     let dry = client.plan(&ready.planned()).await?.value;
@@ -64,6 +65,8 @@ pub async fn plan_one(
         &document::shown(&ready.workload),
     );
     let id = ready.plan_id(&dry);
+    let gaps =
+        planned_gaps(client, &described.workload, ready.now.as_ref(), &dry.plan.placement).await?;
     Ok(Planned {
         workload: ready.workload,
         id,
@@ -72,6 +75,7 @@ pub async fn plan_one(
         before,
         dry,
         server,
+        gaps,
     })
 }
 

@@ -1,28 +1,30 @@
 //! Prepares a workload for planning and applying: its Secrets are sealed, and values that its chart
 //! would generate again are kept.
 
+mod note;
+
 use std::collections::BTreeSet;
 
-use serde::{Deserialize, Serialize};
 use serde_json::json;
 use sha2::{Digest as _, Sha256};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client, from_resource};
-use verbund_config::files;
 use verbund_keys::SecretValues;
 use verbund_machine::DryRun;
 use verbund_machine::limits::MAX_SECRET_BYTES;
 use verbund_machine::planner::Rule;
-use verbund_model::resource::{SealedSecret, Workload};
+use verbund_model::resource::{Data, FailoverAuthority, SealedSecret, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{Hash, SecretName, WorkloadName};
 use verbund_texts::{listed, t};
 
+use self::note::Note;
 use crate::documents::document::amounts::keep_stored;
 use crate::documents::document::{Described, volatile};
 use crate::workloads::apply::SecretsAmong;
 use crate::workloads::database::authority;
+use crate::workloads::files::manifests::Advice;
 use crate::workloads::secret::among::{GivenAuthority, Parted, part};
 use crate::workloads::secret::recipients::Recipients;
 use crate::workloads::secret::{find, recipients};
@@ -85,13 +87,19 @@ pub async fn ready(
 
     let Parted { mut workload, volatile, names, fixed, generated, authority, bound } =
         part(described, how.plain_secrets);
+    if let Some(data) = workload.spec.copied()
+        && now.as_ref().is_none_or(|now: &Workload| now.spec.copied().is_none())
+    {
+        let field = if data.volumes.is_empty() { "spec.data.secrets" } else { "spec.data.volumes" };
+        check_format(client, &workload, field, verbund_machine::DATA_COPIES).await?;
+    }
     if workload.spec.has_data_or_names()
         && !now.as_ref().is_some_and(|now: &Workload| now.spec.has_data_or_names())
     {
         let field = if workload.spec.data.is_some() { "spec.data" } else { "spec.names" };
         check_format(client, &workload, field, DATA_AND_NAMES).await?;
     }
-    if workload.spec.failover == verbund_model::resource::FailoverAuthority::WithinRpo {
+    if workload.spec.failover == FailoverAuthority::WithinRpo {
         check_format(client, &workload, "failover: within-rpo", verbund_machine::DATABASE_CHECKS)
             .await?;
     }
@@ -233,7 +241,7 @@ async fn prepare_authority(
     };
 
     if old.is_none() {
-        // The plan and the first command leave `data` out until the CA is sealed. This finds
+        // The plan and the first command leave the database out until the CA is sealed. This finds
         // mistakes in it before that.
         let mut whole = workload.clone();
         // Their zone may be among the same documents.
@@ -307,10 +315,12 @@ impl Ready {
         let mut workload = self.workload.clone();
         for part in &self.parts {
             workload.spec.sealed_manifests.remove(&part.name);
-            // The log refuses `data` without its CA.
+            // The log refuses a database without its CA. Volumes and Secrets stay, because they
+            // bind a running workload to its cluster.
             if self.is_authority(&part.name) && part.old.is_none() {
                 workload.spec.secrets.remove(&part.name);
-                workload.spec.data = None;
+                let rest = workload.spec.data.take().map(|data| Data { postgres: None, ..data });
+                workload.spec.data = rest.filter(Data::has_copies);
             }
         }
         workload
@@ -324,9 +334,9 @@ impl Ready {
     /// Returns the workload as it is created before its secrets are sealed.
     fn bare(&self) -> Workload {
         let mut bare = self.planned();
-        if self.workload.spec.database().is_some() {
-            // A database must begin in a cluster that can run it, because it moves only by
-            // replication.
+        if self.workload.spec.data.is_some() {
+            // It must begin in a cluster that can run its manifests, because it moves only to a
+            // copy of its data.
             bare.spec.requirements.kinds.extend(database::kinds_of_operators(&self.workload));
         }
         bare.spec.manifests.clear();
@@ -339,7 +349,7 @@ impl Ready {
         // The CA cannot be sealed here again, so it is also sealed for sites that install the
         // operator later.
         let ignored: &[Rule] =
-            if self.workload.spec.database().is_some() { &[Rule::ApiKinds] } else { &[] };
+            if self.workload.spec.data.is_some() { &[Rule::ApiKinds] } else { &[] };
         match recipients::fitting(client, &self.workload.name, ignored).await {
             Err(nowhere) if nowhere.exit() == Exit::NotPlaceable => Ok(None),
             to => to.map(Some),
@@ -370,8 +380,15 @@ impl Ready {
         Ok(Some(dry.hash))
     }
 
+    /// Returns what the user should know before the workload is applied.
+    pub fn notes(&self, plain: bool) -> Vec<String> {
+        let advice = self.now.iter().flat_map(|now| Advice::of_change(now, &self.workload));
+        let advice = advice.map(|advice| advice.text(self.workload.name.as_str()));
+        self.fate(plain).into_iter().chain(advice).collect()
+    }
+
     /// Describes what happens to the Secrets among the manifests, if there are any.
-    pub fn fate(&self, plain: bool) -> Option<String> {
+    fn fate(&self, plain: bool) -> Option<String> {
         if self.secrets.is_empty() {
             return None;
         }
@@ -479,55 +496,4 @@ impl Ready {
         }
         Ok(())
     }
-}
-
-/// A note about the values that this user sealed last, so that the same values are not sealed
-/// again. They cannot be opened here for a comparison. The note has their digest, and the key for
-/// it, which is stored nowhere else.
-#[derive(Serialize, Deserialize)]
-struct Note {
-    revision: u64,
-    key: Hash,
-    digest: Hash,
-}
-
-impl Note {
-    fn path(client: &Client, workload: &WorkloadName, secret: &SecretName) -> std::path::PathBuf {
-        let name = if secret.as_str() == FIXED {
-            workload.to_string()
-        } else {
-            format!("{workload}.{secret}")
-        };
-        client.paths().sealed().join(format!("{}-{name}.json", client.context().federation))
-    }
-
-    fn read(client: &Client, old: &SealedSecret) -> Option<Self> {
-        let text = files::read_text(&Self::path(client, &old.workload, &old.name), 4096).ok()??;
-        serde_json::from_str(&text).ok().filter(|note: &Self| note.revision == old.sealed.revision)
-    }
-
-    fn write(
-        client: &Client,
-        workload: &WorkloadName,
-        secret: &SecretName,
-        revision: u64,
-        values: &SecretValues,
-    ) -> Result<(), Failure> {
-        let key = Hash(rand::random());
-        let note = Self { revision, digest: digest(&key, values), key };
-        Ok(files::replace(&Self::path(client, workload, secret), &serde_json::to_vec(&note)?)?)
-    }
-
-    fn is_of(&self, values: &SecretValues) -> bool {
-        digest(&self.key, values) == self.digest
-    }
-}
-
-fn digest(key: &Hash, values: &SecretValues) -> Hash {
-    let mut digest = Sha256::new().chain_update(key.0);
-    for part in values.iter().flat_map(|(key, value)| [key.as_bytes(), value]) {
-        digest.update((part.len() as u64).to_be_bytes());
-        digest.update(part);
-    }
-    Hash(digest.finalize().into())
 }

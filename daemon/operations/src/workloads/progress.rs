@@ -3,11 +3,12 @@
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, Watched, from_resource};
-use verbund_model::WorkloadName;
-use verbund_model::resource::{CopyPhase, CopyRole, Placement, Waiting};
+use verbund_model::resource::{CopyPhase, CopyRole, Placement, Waiting, Workload};
 use verbund_model::view::{Change as Happened, Kind};
+use verbund_model::{ClusterName, WorkloadName};
 use verbund_texts::t;
 
+use crate::workloads::placing::PlacedWorkload;
 use crate::workloads::unconfirmed::confirmation;
 
 /// When a move counts as finished.
@@ -17,6 +18,47 @@ pub enum Goal {
     Serving,
     /// The same, and every old copy has stopped.
     Moved,
+}
+
+/// The copy from which a planned move of a workload with `data` begins. The log starts it again if
+/// the target does not get the data (files.md 6).
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Origin {
+    workload: WorkloadName,
+    cluster: ClusterName,
+    epoch: u64,
+    has_files: bool,
+}
+
+impl Origin {
+    /// Returns `None` for a workload without `data`, or without an active copy.
+    #[must_use]
+    pub fn of(before: &PlacedWorkload) -> Option<Self> {
+        let Workload { name, spec, .. } = &before.workload;
+        let copy = before.active_copies().next().filter(|_| spec.data.is_some())?;
+        let (cluster, epoch) = (copy.cluster.clone(), copy.epoch);
+        Some(Self { workload: name.clone(), cluster, epoch, has_files: spec.copies_files() })
+    }
+
+    /// Returns true if the move has ended where it began.
+    #[must_use]
+    pub fn is_back(&self, placement: &Placement) -> bool {
+        let mut active = placement.copies.iter().filter(|copy| copy.role == CopyRole::Active);
+        active.any(|copy| copy.cluster == self.cluster && copy.epoch > self.epoch)
+    }
+
+    /// Returns the failure of such a move.
+    #[must_use]
+    pub fn failure(&self) -> Failure {
+        let (workload, cluster) = (self.workload.as_str(), self.cluster.as_str());
+        let problem = if self.has_files {
+            t!("move-ended-files", workload = workload, cluster = cluster)
+        } else {
+            t!("move-ended", workload = workload, cluster = cluster)
+        };
+        let command = format!("verbund describe standby {workload}");
+        Failure::new(problem).remedy(t!("move-ended-remedy", command = command))
+    }
 }
 
 /// Returns how the move ended, or `None` while it continues.

@@ -3,9 +3,12 @@
 
 mod certificates;
 mod check;
+mod classes;
+mod copies;
 mod facts;
 mod name_servers;
 pub mod outgrown;
+mod planned;
 #[cfg(test)]
 mod tests;
 
@@ -24,6 +27,7 @@ use verbund_texts::{age, listed, local, t};
 pub use self::check::{Check, State, Subject};
 pub use self::facts::{Details, Facts, LastDrill, Outline};
 pub use self::name_servers::{NameReplies, ask_name_servers};
+pub use self::planned::planned_gaps;
 use crate::workloads::database::Successor;
 use crate::workloads::{database, silence, volumes, why};
 
@@ -97,9 +101,11 @@ pub fn assess(facts: &Facts, workload: &Outline, details: Option<&Details>) -> R
         Some(standby) => assessment.place(&standby.cluster, details),
         None => assessment.no_standby(active.len(), details),
     }
-    if workload.data.is_some() {
+    assessment.classes(copies, details);
+    if workload.has_database() {
         assessment.database(facts.replications.get(&workload.name).map(AsRef::as_ref));
     }
+    assessment.copies(standby, details);
     details.inspect(|details| assessment.volumes(details));
 
     if let Some(standby) = standby {
@@ -217,7 +223,7 @@ impl Assessment<'_> {
                 .warn_if(true, Subject::Data, State::DataLoss, || t!("standby-data-not-begun"));
         };
         let (workload, rpo, state) =
-            (self.workload.name.clone(), self.workload.rpo, replication.state);
+            (self.workload.name.clone(), self.workload.database_rpo(), replication.state);
         let check = self.facts.checks.get(&workload).cloned();
         if check.as_ref().is_some_and(|check| check.skips_standby) {
             self.warn_if(true, Subject::Data, State::DataLoss, || t!("standby-data-skips"));
@@ -310,7 +316,10 @@ impl Assessment<'_> {
                 t!("standby-volumes-sealed", secrets = secrets.as_str())
             });
         }
-        if self.checks.len() == before && workload.spec.database().is_none() {
+        if self.checks.len() == before
+            && workload.spec.database().is_none()
+            && !workload.spec.copies_files()
+        {
             self.add(Subject::Data, State::Ready, || t!("standby-volumes-none"));
         }
     }

@@ -18,6 +18,7 @@ pub fn metrics(page: &mut Page, state: &State, status: &Status) {
     clusters(page, state, status);
     workloads(page, state, status);
     databases(page, state, status.now);
+    files(page, state, status);
     awaited(page, state, status.now);
 
     page.gauges(
@@ -149,6 +150,24 @@ fn databases(page: &mut Page, state: &State, now: Millis) {
         "How far the standby of a database is behind, as its agent has reported. 0 while it keeps up within 5 s. If the \
          agent does not know the lag, it is at least this large. verbund describe standby NAME shows more.",
         lags,
+    );
+}
+
+fn files(page: &mut Page, state: &State, status: &Status) {
+    let copies =
+        state.data_copies().map(|held| &held.value).filter(|copy| !copy.volumes.is_empty());
+    let values = copies.map(|copy| {
+        // Only the standby's agent reports that its copy has left the `rpo`.
+        let standby = copy.standby.as_ref().filter(|standby| !is_silent(state, status, standby));
+        let is_current = standby.is_some_and(|standby| copy.files_at(standby).is_current);
+        (vec![("workload", copy.workload.to_string())], u64::from(is_current))
+    });
+
+    page.gauges(
+        "verbund_files_within_rpo",
+        "1 if the standby has a copy of the files in data.volumes that is within the workload's rpo. 0 if the copy is \
+         older or incomplete, or if no standby reports. verbund describe standby NAME shows the cause.",
+        values,
     );
 }
 

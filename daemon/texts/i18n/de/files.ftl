@@ -17,3 +17,159 @@ did-files-reachable = hat die Adresse { $address } für das Volume { $claim } vo
 did-files-measured = hat den Zustand der Dateien von { $workload } auf { $cluster } gemeldet
 did-files-stopped = hat gemeldet, dass { $workload } auf { $cluster } für einen geplanten Umzug keine Dateien mehr schreibt
 did-copy-secret = hat das Secret { $secret } von { $workload } auf { $cluster } für den Standby versiegelt
+
+help-describe-files = Zeigen, wie alt die Kopie der Dateien eines Fachverfahrens beim Standby ist, und die aufbewahrten Dateien auflisten
+help-describe-files_name = Name des Fachverfahrens.
+help-describe-files_cluster = Nur diesen Cluster zeigen (Vorgabe: alle).
+help-move_kept-files = Die Dateien auflisten, die das Ziel seit einem Failover aufbewahrt, und sie zurücklegen, bevor das Fachverfahren dort startet.
+help-delete-data_kept-files = Die Dateien löschen, die seit einem Failover nur dieser Cluster hat.
+
+claim-refused = spec.data.volumes: Der Claim { $claim } lässt sich nicht kopieren: { $cause }
+claim-refused-on = spec.data.volumes: Der Claim { $claim } lässt sich auf { $cluster } nicht kopieren: { $cause }
+claim-none = Die Manifeste haben keine Claims. Einen PersistentVolumeClaim ergänzen oder den Namen aus der Liste nehmen
+claim-missing = Die Manifeste haben keinen solchen Claim. Sie haben: { $known }
+claim-block = Ein Block-Volume hat keine Dateien. volumeMode: Filesystem verwenden
+claim-one-pod = Ein zweiter Pod muss ihn lesen, was ReadWriteOncePod verbietet. ReadWriteOnce verwenden
+claim-one-copy = Beide Kopien brauchen den Claim. Seine Annotation verbund.de/role entfernen
+claim-unused = Keine Pod-Vorlage in den Manifesten verwendet ihn, darum ist der Eigentümer seiner Dateien unbekannt. Ihn einhängen oder aus der Liste nehmen
+claim-at-standby = { $object } würde ihn am Standby verwenden, während Dateien ankommen. Die Annotation verbund.de/role dieses Objekts entfernen
+claim-no-user = { $workload }: Der Pod, der den Claim { $claim } verwendet, setzt runAsUser nicht. Den Wert in seinem securityContext setzen; ohne ihn werden die Dateien nur auf OpenShift kopiert.
+claim-database = { $workload }: Der Claim { $claim } scheint eine laufende Datenbank zu enthalten. Ihre Kopie wäre beschädigt, weil Dateien zu verschiedenen Zeitpunkten kopiert werden. data.postgres oder die Replikation der Datenbank verwenden.
+claim-unlisted = { $workload }: Der Claim { $claim } entfällt in data.volumes. Damit endet sein Schutz: Seine Dateien werden nicht mehr kopiert, und die Kopie des Standbys veraltet.
+listed-secret-declared = spec.data.secrets: Das Fachverfahren bringt das Secret { $secret } selbst mit, darum erreicht es den Standby ohnehin. Nur Secrets nennen, die ein Programm im Cluster anlegt
+listed-secret-reserved = spec.data: Der Name { $secret } ist für den Schlüssel reserviert, der Dateien zwischen Standorten schützt. Dem Secret einen anderen Namen geben
+
+class-ingress = { $cluster } hat die Ingress-Klasse { $name } nicht (vorhanden: { $found }). Die Klasse der Vorgabe jedes Clusters überlassen, oder jedem Cluster mit verbund.de/clusters einen eigenen Ingress geben
+class-storage = { $cluster } hat die Speicherklasse { $name } nicht (vorhanden: { $found }). Die Klasse der Vorgabe jedes Clusters überlassen, oder sie in requirements.storageClasses verlangen
+class-no-ingress = ein Ingress braucht die vorgegebene Ingress-Klasse, aber { $cluster } hat keine Ingress-Klasse. Den Plattformbetreiber um eine bitten
+class-no-storage = ein Volume braucht die vorgegebene Speicherklasse, aber { $cluster } hat keine Speicherklasse. Den Plattformbetreiber um eine bitten
+
+standby-subject-files = Dateien
+standby-subject-secret = Secrets
+standby-subject-class = Klassen
+standby-files-age = vollständig bis vor { $ago } (rpo { $rpo } s)
+standby-files-current = vollständig bis auf höchstens die letzten { $rpo } s (rpo)
+standby-files-copying = { $state } (rpo { $rpo } s). Bis der Standby aufgeholt hat, muss ein Mensch über einen Failover entscheiden
+standby-files-trouble = { $state } (rpo { $rpo } s): { $cause }. { $remedy }
+standby-files-nowhere = die Dateien werden nicht kopiert, weil das Fachverfahren keinen Standby hat oder noch nicht lief
+standby-secrets-arrived = für den Standort des Standbys versiegelt: { $secrets }
+standby-secret-missing = { $secret } ist nicht angekommen, darum muss ein Mensch über einen Failover entscheiden. Prüfen, ob es auf { $source } ein Secret dieses Namens gibt
+standby-secret-not-sealed = { $secret } ist noch nicht für den Standort des Standbys versiegelt, darum muss ein Mensch über einen Failover entscheiden. Prüfen, ob der Agent von { $source } läuft
+
+files-current = innerhalb der rpo
+files-behind = nur bis { $time } vollständig
+files-incomplete = noch keine vollständige Kopie
+files-source = Quelle der Kopie
+files-not-copied = wird nicht kopiert, weil der Cluster nicht der Standby ist
+files-no-status = der kopierende Pod hat noch nichts gemeldet
+files-none-listed = { $workload } kopiert keine Dateien. Sollen sie zum Standby kopiert werden, ihre Claims in data.volumes nennen.
+files-none-here = Dort ist keine Kopie der Dateien von { $workload } bekannt. Wo es läuft, zeigt: verbund describe workload { $workload }
+files-other-volume = das Volume des Standbys hat Dateien, die nicht vom aktiven Volume stammen, darum bleibt es unverändert
+files-older-source = dem aktiven Volume fehlen Änderungen, die der Standby hat, wie nach einer Wiederherstellung, darum bleibt der Standby unverändert
+files-full = das Volume des Standbys ist voll
+files-unreadable = eine Datei oder ein Ordner des aktiven Volumes lässt sich nicht lesen
+files-unreachable = der Standby erreicht den aktiven Cluster nicht
+files-not-running = der kopierende Pod läuft nicht
+files-failed = der letzte Durchlauf ist fehlgeschlagen
+files-slow = die Durchläufe dauern zu lange
+files-decide = Mit den Dateien des Standbys weiterarbeiten: „{ $failover }“. Sie aufgeben: „{ $delete }“
+files-full-remedy = Im Claim mehr Speicher anfordern oder Dateien löschen
+files-unreadable-remedy = Sie für den Benutzer der Anwendung lesbar machen. Den Namen zeigt „{ $command }“
+files-unreachable-remedy = Die Firewall zwischen den Clustern prüfen, und ob der Service CLAIM-files eine Adresse hat. Einzelheiten zeigt „{ $command }“
+files-not-running-remedy = Den Grund zeigt „{ $command }“
+files-failed-remedy = Einzelheiten zeigt „{ $command }“
+files-slow-remedy = rpo auf mehr als drei Durchläufe erhöhen oder Dateien nach S3 verlegen. Die Dauer eines Durchlaufs zeigt „{ $command }“
+
+column-claim = Claim
+column-files = Dateien
+column-pass = Durchlauf
+column-kept = Aufbewahrt
+column-fate = Mit --kept-files
+column-bytes = Bytes
+column-kept-in = Aufbewahrt in
+column-path = Pfad
+fate-returns = kehrt zurück
+fate-replaces = ersetzt eine Datei
+fate-stays = bleibt aufbewahrt
+kept-heading = Aufbewahrte Dateien in { $claim } auf { $cluster } ({ $shown } von { $count }):
+kept-stay = { $cluster } bewahrt seit einem Failover { $count ->
+    [one] 1 Datei
+    *[other] { $count } Dateien
+    } auf. Dieser Umzug legt aufbewahrte Dateien nicht zurück; das tut „verbund move“ mit --kept-files.
+kept-return = { $cluster } legt seine aufbewahrten Dateien zurück, bevor das Fachverfahren startet. Kehren zurück: { $returns }. Ersetzen eine Datei, die dann aufbewahrt wird: { $replaces }. Bleiben aufbewahrt: { $stays }. Durch Änderungen bis zum Stopp können weitere Dateien aufbewahrt bleiben.
+kept-none-at-target = Das Ziel hat keine aufbewahrten Dateien, die es zurücklegen könnte.
+kept-unknown = die aufbewahrten Dateien auf { $cluster } lassen sich nicht auflisten, darum wurde nichts verlegt: { $reason }
+kept-unknown-remedy = Versuchen Sie es gleich noch einmal. Sie brauchen das Recht, die Logs des Fachverfahrens zu lesen.
+
+status-late = { $workload }: { $files }
+status-late-with-rows = { $workload } hat jede Zeile. { $files }
+late-between = Dateien, die von { $since } bis { $until } geschrieben wurden, können fehlen.
+late-before = Jede Datei, die vor { $until } geschrieben wurde, kann fehlen.
+late-earlier = Dateien aus der Zeit vor einem früheren Failover können fehlen.
+late-away = Lassen Sie es seine Dateien weder aufräumen noch neu einlesen, bis { $cluster } zurück ist.
+late-comparing = { $cluster } ist zurück und sucht sie.
+late-uncompared = { $cluster } hat sie vielleicht, ist aber nicht der Standby. Ausführen: { $command }
+late-kept = { $cluster } hat { $count ->
+    [one] 1 Datei aufbewahrt, die { $source } fehlt
+    *[other] { $count } Dateien aufbewahrt, die { $source } fehlen
+    }. Ausführen: { $command }
+late-beside = { $cluster } hat { $count ->
+    [one] 1 aufbewahrte Datei
+    *[other] { $count } aufbewahrte Dateien
+    }, die die Anwendung nicht verwendet. Mit „{ $list }“ auflisten, das Nötige sichern, dann ausführen: { $delete }
+late-lost = Die Dateien, die nur { $cluster } hatte, sind verloren, weil der Cluster ausgeschlossen ist. Diese Warnung beendet: { $delete }
+
+files-loss-last = Auf { $cluster } können die Dateien der letzten { $seconds } s fehlen.
+files-loss-since = Auf { $cluster } können die Dateien fehlen, die seit { $since } geschrieben wurden.
+files-loss-any = { $cluster } hat keine vollständige Kopie der Dateien, darum kann jede Datei fehlen.
+files-loss-stay = Der alte Cluster bewahrt diese Dateien auf, und ein Umzug zurück kann sie zurückbringen.
+failover-secrets = Diese Secrets haben { $cluster } nicht erreicht: { $secrets }. Das Fachverfahren startet dort vielleicht nicht oder erhält neue Werte.
+failover-files = nach einem Failover nach { $cluster } können Dateien oder Secrets fehlen, und Sie haben dem nicht zugestimmt
+failover-files-remedy = Warten Sie, bis der ausgefallene Standort zurück ist, oder nehmen Sie den Verlust mit --accept data-loss hin.
+move-last-files = Nach dem Stopp der alten Kopie holt der Standby die letzten Dateien. Dauert das länger als { $seconds } s (rpo), endet der Umzug, und das Fachverfahren startet wieder am alten Ort.
+move-ended = der Umzug ist beendet, weil das Ziel nicht übernehmen konnte; { $workload } ist wieder auf { $cluster } aktiv
+move-ended-files = der Umzug ist beendet, weil der Standby die letzten Dateien nicht rechtzeitig erhielt oder nicht übernehmen konnte; { $workload } ist wieder auf { $cluster } aktiv
+move-ended-remedy = Was dem Standby fehlt, zeigt: { $command }
+
+about-choose-standby = { $cluster } zum Standby des Fachverfahrens { $workload } machen
+confirm-prepare = { $target } zum Standby machen und { $workload } dorthin verlegen, sobald die Daten dort sind? Während dieses Umzugs ist es nicht erreichbar.
+prepare-steps = { $target } hat die aktuellen Daten von { $workload } nicht. Der Cluster wird zuerst Standby und kopiert die Daten. Danach kann das Fachverfahren umziehen.
+prepare-unprotected = Der Standby auf { $standby } wird aufgegeben, darum schützt nichts { $workload }, bis die Kopie vollständig ist.
+prepare-still-unprotected = Nichts schützt { $workload }, bis die Kopie vollständig ist.
+prepare-begun = Gestartet: { $about }. Nach Strg-C läuft die Kopie weiter, aber das Fachverfahren zieht nicht um. { $later }
+prepare-later = Sobald „verbund describe standby“ keine fehlenden Daten mehr zeigt, verlegt es dieser Befehl: { $command }
+prepare-waits = Dem Standby { $cluster } fehlt noch: { $lacks }
+prepare-rows = Zeilen
+prepare-files = Dateien
+prepare-secrets = die Secrets { $secrets }
+prepare-stuck = { $cluster } kann die Daten nicht erhalten, darum ist das Fachverfahren nicht umgezogen: { $cause }
+prepare-replaced = der Cluster ist nicht mehr der Standby
+
+about-discard = Dateien des Fachverfahrens { $workload } auf { $cluster } verwerfen
+clear-has-files = { $cluster } hat vielleicht Dateien von { $workload }, die kein anderer Cluster hat, darum wurde nichts gelöscht
+clear-has-files-remedy = Um auch sie zu löschen, ergänzen Sie --kept-files. Zurück bringt sie: { $command }
+clear-not-compared = { $cluster } hat noch nicht ermittelt, welche Dateien nur dort liegen, darum wurde nichts gelöscht
+clear-not-compared-remedy = Warten Sie, bis die Kopie dort vollständig ist. Das zeigt: { $command }
+clear-standby-files = Das löscht die Dateien am Standby { $cluster } endgültig, die den aktiven Volumes nicht folgen können. Darunter können Dateien sein, die diesen fehlen.
+clear-late-files = Das gibt die Dateien auf, die nur { $cluster } hat, weil sie kurz vor einem Failover geschrieben wurden.
+clear-kept-files = Das gibt { $count ->
+    [one] 1 aufbewahrte Datei
+    *[other] { $count } aufbewahrte Dateien
+    } auf { $cluster } endgültig auf. Kein anderer Cluster hat sie.
+clear-no-kept-files = { $workload } hat auf { $cluster } keine aufbewahrten Dateien.
+clear-done-kept-files = Die aufbewahrten Dateien von { $workload } auf { $cluster } sind gelöscht.
+clear-done-files = Die Dateien von { $workload } auf { $cluster } sind aufgegeben. Der Standby kopiert die aktiven Volumes neu.
+clear-done-forgotten = Der Verbund erwartet auf { $cluster } keine Dateien von { $workload } mehr.
+
+secret-copies = Ein Geheimnis namens copy-of-NAME ist das Secret NAME aus data.secrets, das der Agent des aktiven Clusters für den Standby versiegelt hat. Ändern Sie es im Cluster. copy-of-verbund-files ist der Schlüssel, der Dateien zwischen den Standorten schützt.
+secret-rotate-copy = { $workload }: Ersetzen Sie das Secret { $secret } im aktiven Cluster, etwa indem sein Programm ein neues ausstellt. Der Agent versiegelt dann die neuen Werte.
+secret-rotate-key = { $workload }: Den Schlüssel für Dateien ersetzt der Agent selbst, sobald das Fachverfahren ohne den ausgeschlossenen Standort läuft.
+
+page-files-of = Dateien von { $workload }
+page-kept-files = Aufbewahrte Dateien
+page-move-with-kept = Vorschau des Umzugs nach { $cluster }, der sie zurücklegt
+page-return-kept = Vorschau des Umzugs mit den aufbewahrten Dateien
+page-leave-kept = Vorschau des Umzugs ohne die aufbewahrten Dateien
+page-choose-standby = { $cluster } zum Standby machen
+page-accept-unprotected = Hinnehmen, dass nichts das Fachverfahren schützt, bis die Kopie vollständig ist.
+page-accept-files = Hinnehmen, dass auf { $cluster } Dateien oder Secrets fehlen können.

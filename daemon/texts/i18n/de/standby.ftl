@@ -60,9 +60,9 @@ standby-tls-sealed = { $secret } ist für den Standort des Standbys versiegelt; 
 standby-tls-not-sealed = { $secret } ist nicht für den Standort des Standbys versiegelt. Mit „verbund secret reseal“ versiegeln
 standby-tls-unusable = { $secret } hat kein Zertifikat unter dem Schlüssel tls.crt. Das Zertifikat ergänzen
 standby-tls-issued-early = cert-manager stellt { $secret } am Standby aus; das Zertifikat selbst wird nicht geprüft
-standby-tls-issued-late = cert-manager stellt { $secret } erst nach dem Failover aus. Ein Certificate mit der Annotation verbund.de/role: both ergänzen
+standby-tls-issued-late = cert-manager stellt { $secret } erst nach dem Failover aus. Das Secret in data.secrets nennen, damit der Standby eine Kopie erhält
 standby-tls-hidden = { $secret } steht vielleicht in den versiegelten Manifesten, die sich hier nicht lesen lassen
-standby-tls-missing = ein Ingress nennt { $secret }, aber das Fachverfahren bringt es nicht mit. Das Secret in die Manifeste aufnehmen, oder mit „verbund secret set“ anlegen und unter „secrets“ nennen
+standby-tls-missing = ein Ingress nennt { $secret }, aber das Fachverfahren bringt es nicht mit. Das Secret in die Manifeste aufnehmen, oder mit „verbund secret set“ anlegen und unter „secrets“ nennen. Legt ein Programm es an, in data.secrets nennen
 
 standby-names-none = das Fachverfahren hat keine „names“, darum schaltet Verbund kein DNS um
 standby-name-ready = { $host } würde zu { $addresses } führen; TTL { $ttl } s

@@ -1,7 +1,7 @@
 ### Volumes bleiben, wo sie sind, wenn ein Fachverfahren umzieht.
 
 confirm-start-empty = { $workload } dort ohne den Inhalt seiner Volumes starten?
-volumes-ask = { $workload } verwendet Volumes ({ $objects }), deren Inhalt nicht an andere Standorte kopiert wird. Darum gilt „failover: ask“ statt „automatic“: Ein Mensch entscheidet. Darf das Fachverfahren leer starten oder kopiert es seine Daten selbst, dem Objekt die Annotation verbund.de/data: disposable oder verbund.de/data: replicated geben.
+volumes-ask = { $workload } verwendet Volumes ({ $objects }), deren Inhalt nicht an andere Standorte kopiert wird. Darum gilt „failover: ask“ statt „automatic“: Ein Mensch entscheidet. Sollen die Dateien kopiert werden, ihre Claims in data.volumes nennen. Darf das Fachverfahren leer starten oder kopiert es seine Daten selbst, dem Objekt die Annotation verbund.de/data: disposable oder verbund.de/data: replicated geben.
 volumes-automatic = Eine ältere Version hat es mit „failover: automatic“ gespeichert, darum würde es von selbst umziehen und leer starten. Neu anwenden: Dann wird zuerst ein Mensch gefragt.
 volumes-content-stays = Der Inhalt von { $objects } bleibt auf { $clusters }. Er wird nicht an andere Standorte kopiert.
 volumes-empty = Auf { $cluster } starten die Volumes leer.
@@ -26,7 +26,7 @@ clear-left = Seine letzte Kopie dort wurde vor { $ago } gestoppt.
 clear-loses = Endgültig gelöscht wird, was { $workload } auf { $cluster } hinterlassen hat, mit seinem Namespace und dem Inhalt seiner Volumes:
 clear-nothing = { $workload } hat auf { $cluster } keine Daten.
 clear-unknown = es lässt sich nicht prüfen, welche Daten auf { $cluster } sind, darum wurde nichts gelöscht: { $reason }
-clear-wanted = { $workload } hat eine Kopie auf { $cluster } ({ $role }); löschen lassen sich nur die Daten einer Kopie, die umgezogen ist, oder eine erhaltene Datenbank
+clear-wanted = { $workload } hat eine Kopie auf { $cluster } ({ $role }); löschen lassen sich nur die Daten einer Kopie, die umgezogen ist, oder die eines Standbys, der nicht folgen kann. Aufbewahrte Dateien löscht --kept-files
 column-class = Klasse
 column-data = Kann Daten enthalten
 # Mit SS, wie die Befehlszeile es immer schrieb; nur sie zeigt es.

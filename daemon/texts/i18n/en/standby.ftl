@@ -60,9 +60,9 @@ standby-tls-sealed = { $secret } is sealed for the standby's site; its end canno
 standby-tls-not-sealed = { $secret } is not sealed for the standby's site. Seal it with "verbund secret reseal"
 standby-tls-unusable = { $secret } has no certificate under the key tls.crt. Add one
 standby-tls-issued-early = cert-manager issues { $secret } at the standby; the certificate itself is not checked
-standby-tls-issued-late = cert-manager issues { $secret } only after the failover. Add a Certificate with the annotation verbund.de/role: both
+standby-tls-issued-late = cert-manager issues { $secret } only after the failover. List it in data.secrets, so that the standby gets a copy
 standby-tls-hidden = { $secret } may be among the sealed manifests, which cannot be read here
-standby-tls-missing = an Ingress names { $secret }, but the workload does not bring it. Add it to the manifests, or to "secrets" with "verbund secret set"
+standby-tls-missing = an Ingress names { $secret }, but the workload does not bring it. Add it to the manifests, or to "secrets" with "verbund secret set". If a program creates it, list it in data.secrets
 
 standby-names-none = the workload has no "names", so Verbund does not switch DNS
 standby-name-ready = { $host } would lead to { $addresses }; TTL { $ttl } s

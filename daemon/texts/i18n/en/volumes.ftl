@@ -1,7 +1,7 @@
 ### Volumes stay where they are when a workload moves.
 
 confirm-start-empty = Start { $workload } there without the content of its volumes?
-volumes-ask = { $workload } uses volumes ({ $objects }) whose content is not copied to other sites. So "failover: ask" applies instead of "automatic": a person decides. If the workload may start empty, or copies its data itself, annotate the object with verbund.de/data: disposable, or verbund.de/data: replicated.
+volumes-ask = { $workload } uses volumes ({ $objects }) whose content is not copied to other sites. So "failover: ask" applies instead of "automatic": a person decides. To have the files copied, list their claims in data.volumes. If the workload may start empty, or copies its data itself, annotate the object with verbund.de/data: disposable, or verbund.de/data: replicated.
 volumes-automatic = An older release stored it with "failover: automatic", so it would move by itself and start empty. Apply it again: then a person is asked first.
 volumes-content-stays = The content of { $objects } stays on { $clusters }. It is not copied to other sites.
 volumes-empty = On { $cluster } the volumes start empty.
@@ -26,7 +26,7 @@ clear-left = Its last copy there stopped { $ago } ago.
 clear-loses = This permanently deletes what { $workload } left on { $cluster }: its namespace and the content of its volumes:
 clear-nothing = { $workload } has no data on { $cluster }.
 clear-unknown = cannot check which data is on { $cluster }, so nothing was deleted: { $reason }
-clear-wanted = { $workload } has a copy on { $cluster } ({ $role }); only the data of a copy that has moved away, or a kept database, can be deleted
+clear-wanted = { $workload } has a copy on { $cluster } ({ $role }); only the data of a copy that has moved away, or of a standby that cannot follow, can be deleted. Kept files are deleted with --kept-files
 column-class = Class
 column-data = May hold data
 column-size = Size

@@ -250,6 +250,13 @@ async fn print_sorted(
         return Ok(Exit::Ok);
     }
     app.output.resources(&read.value, read.index)?;
+
+    if kind == Kind::Secret && app.output.format() == Format::Table {
+        let secrets: Vec<_> = read.value.iter().flat_map(verbund_client::from_resource).collect();
+        verbund_operations::workloads::files::explain_copies(&secrets)
+            .iter()
+            .for_each(|text| say(text));
+    }
     Ok(Exit::Ok)
 }
 

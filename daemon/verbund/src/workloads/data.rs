@@ -5,6 +5,7 @@ use verbund_agent_core::{DataObject, WorkloadData};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::say;
+use verbund_model::resource::Discarded;
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_operations::action::{Loss, Risk as _};
 use verbund_operations::workloads::data::clearing::{self, Outcome};
@@ -84,17 +85,23 @@ fn cells(data: &WorkloadData, has_copy: bool) -> Vec<[String; 4]> {
     data.objects.iter().map(cells).collect()
 }
 
-/// Deletes the data that a workload left on a cluster when it moved away.
+/// Deletes the data that a workload left on a cluster when it moved away, the data of a standby that
+/// cannot follow, or kept files.
 pub async fn clear(
     app: &App,
     workload: &WorkloadName,
     cluster: &ClusterName,
+    kept_files: bool,
     yes: bool,
 ) -> Result<Exit, Failure> {
     let client = app.client()?;
     let (name, place) = (workload.as_str(), cluster.as_str());
-    let Some(preview) = clearing::preview(&client, workload, cluster).await? else {
-        say(&t!("clear-nothing", workload = name, cluster = place));
+    let Some(preview) = clearing::preview(&client, workload, cluster, kept_files).await? else {
+        say(&if kept_files {
+            t!("clear-no-kept-files", workload = name, cluster = place)
+        } else {
+            t!("clear-nothing", workload = name, cluster = place)
+        });
         return Ok(Exit::Ok);
     };
 
@@ -102,16 +109,30 @@ pub async fn clear(
     app.confirm(&t!("confirm-clear", workload = name, cluster = place), yes)?;
     let gone = clearing::submit(&client, &preview, &[Loss::DataLoss]).await? == Outcome::Gone;
 
-    let text = if gone && preview.is_standby {
-        t!("clear-done-standby", workload = name, cluster = place)
+    let text = if gone && preview.has_copy {
+        let files = preview.files.map(|what| match what {
+            Discarded::KeptFiles => t!("clear-done-kept-files", workload = name, cluster = place),
+            _ => t!("clear-done-files", workload = name, cluster = place),
+        });
+        let rows = preview
+            .data
+            .as_ref()
+            .map(|_| t!("clear-done-standby", workload = name, cluster = place));
+        rows.into_iter().chain(files).collect::<Vec<_>>().join("\n")
+    } else if gone && preview.data.is_none() {
+        t!("clear-done-forgotten", workload = name, cluster = place)
     } else if gone {
         t!("clear-done", workload = name, cluster = place)
     } else {
-        let command = format!("verbund describe workload {workload}");
+        let what = if preview.data.is_some() { "workload" } else { "files" };
+        let command = format!("verbund describe {what} {workload}");
         t!("clear-begun", workload = name, cluster = place, command = command)
     };
-    let value =
+    let mut value =
         json!({ "workload": workload, "cluster": cluster, "removed": preview.data, "gone": gone });
+    if let Some(files) = preview.files {
+        value["files"] = json!(files);
+    }
     app.output.value(&value, || text + "\n")?;
     Ok(if gone { Exit::Ok } else { Exit::Unknown })
 }

@@ -115,6 +115,9 @@ pub async fn run(app: &App, args: Drill) -> Result<Exit, Failure> {
     say(&t!("drill-report", path = path.display().to_string()));
 
     watched.transpose()?;
+    if let Some(failure) = report.failure() {
+        return Err(failure);
+    }
     if !report.finished {
         return Ok(Exit::Unknown);
     }
@@ -154,5 +157,6 @@ async fn offer_failback(
 }
 
 fn request(args: &Drill, how: Move) -> Request {
-    Request { workload: args.workload.clone(), how, to: None, emergency: args.urgency.emergency() }
+    let (workload, emergency) = (args.workload.clone(), args.urgency.emergency());
+    Request { workload, how, to: None, emergency, kept_files: false }
 }

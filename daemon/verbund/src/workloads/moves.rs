@@ -10,13 +10,16 @@ use verbund_machine::DryRun;
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, ClusterName, WorkloadName};
 use verbund_operations::action::{Loss, Risk as _};
-use verbund_operations::workloads::moves::{self, Preview, Request, Risk};
+use verbund_operations::workloads::files::FileLoss;
+use verbund_operations::workloads::moves::preparation::{self, Preparation};
+use verbund_operations::workloads::moves::{self, Preview, Request, Returning, Risk};
 use verbund_operations::workloads::placing::{self, PlacedWorkload};
-use verbund_operations::workloads::progress::Goal;
-use verbund_texts::{listed, t};
+use verbund_operations::workloads::progress::{Goal, Origin};
+use verbund_texts::{listed, local, t};
+use verbund_view::files::kept;
 use verbund_view::placements::difference;
 
-use super::{progress, volumes};
+use super::{files, progress, volumes};
 use crate::app::App;
 use crate::cli::losses;
 
@@ -79,6 +82,8 @@ pub struct Move {
     pub to: Option<ClusterName>,
     #[arg(long, conflicts_with = "to")]
     pub back: bool,
+    #[arg(long)]
+    pub kept_files: bool,
     #[command(flatten)]
     pub urgency: Urgency,
     #[command(flatten)]
@@ -102,19 +107,25 @@ pub struct Failback {
 
 pub async fn run(app: &App, args: Move) -> Result<Exit, Failure> {
     let how = if args.to.is_some() { How::Relocate } else { How::Failback };
-    let request =
-        Request { workload: args.workload, how, to: args.to, emergency: args.urgency.emergency() };
+    let (emergency, kept_files) = (args.urgency.emergency(), args.kept_files);
+    let request = Request { workload: args.workload, how, to: args.to, emergency, kept_files };
     carry_out(app, &*app.client()?, request, &args.agreed, &args.follow).await
 }
 
 pub async fn failback(app: &App, args: Failback) -> Result<Exit, Failure> {
     let Failback { workload, urgency, follow, agreed } = args;
-    run(app, Move { workload, to: None, back: true, urgency, follow, agreed }).await
+    run(app, Move { workload, to: None, back: true, kept_files: false, urgency, follow, agreed })
+        .await
 }
 
 pub async fn failover(app: &App, args: Failover) -> Result<Exit, Failure> {
-    let request =
-        Request { workload: args.workload, how: How::Failover, to: args.to, emergency: None };
+    let request = Request {
+        workload: args.workload,
+        how: How::Failover,
+        to: args.to,
+        emergency: None,
+        kept_files: false,
+    };
     carry_out(app, &*app.client()?, request, &args.agreed, &args.follow).await
 }
 
@@ -132,9 +143,24 @@ pub async fn carry_out(
         _ => (t!("confirm-move", workload = workload.to_string()), Goal::Moved),
     };
 
+    let first = preparation::preview(client, &request).await?;
+    if let Some(first) = &first {
+        let accepted = begin(app, client, first, agreed).await?;
+        let later = t!("prepare-later", command = command_line(&request, &first.target));
+        if follow.no_wait {
+            let exit = app.tell(&first.about(), &accepted, None)?;
+            say(&later);
+            return Ok(exit);
+        }
+        say(&t!("prepare-begun", about = first.about(), later = later));
+        wait(client, first).await?;
+    }
+
     let preview = moves::preview(client, request).await?;
     show(&preview);
-    let losses = agree(app, &preview, &question, agreed)?;
+    // The answer to the first question covers the move, unless there is more to know.
+    let yes = agreed.yes || (first.is_some() && preview.risks.is_empty());
+    let losses = agree(app, &preview, &question, &Agreed { yes, ..agreed.clone() })?;
     let accepted = submit(client, &preview, &losses).await?;
 
     if follow.no_wait {
@@ -147,7 +173,43 @@ pub async fn carry_out(
     }
     say(&t!("progress-begun", about = preview.about()));
     let version = version(client, &workload, &accepted).await?;
-    progress::follow(app, client, &workload, Some(version), goal).await
+    let origin = Origin::of(&preview.before).filter(|_| goal == Goal::Moved);
+    progress::follow(app, client, &workload, Some(version), goal, origin).await
+}
+
+/// Shows the first step of a move, asks, and makes the target the standby.
+async fn begin(
+    app: &App,
+    client: &Client,
+    first: &Preparation,
+    agreed: &Agreed,
+) -> Result<Accepted, Failure> {
+    say(&first.text());
+    let question =
+        t!("confirm-prepare", workload = first.workload.as_str(), target = first.target.as_str());
+    volumes::agree(app, &question, None, agreed)?;
+
+    Ok(preparation::submit(client, first, &[Loss::NoStandby]).await?)
+}
+
+/// Waits until the new standby has the data, and prints what it lacks whenever that changes.
+async fn wait(client: &Client, first: &Preparation) -> Result<(), Failure> {
+    let mut last = String::new();
+    preparation::wait(client, first, |progress| {
+        let line = progress.text();
+        if line != last {
+            say(&format!("{}  {line}", local(verbund_client::now())));
+            last = line;
+        }
+    })
+    .await
+}
+
+/// Returns the command that continues a move after its first step.
+fn command_line(request: &Request, target: &ClusterName) -> String {
+    let target = if request.to.is_some() { format!("--to {target}") } else { "--back".to_owned() };
+    let flag = if request.kept_files { " --kept-files" } else { "" };
+    format!("verbund move {} {target}{flag}", request.workload)
 }
 
 /// Prints the plan, the effects and the risks of a move.
@@ -157,6 +219,11 @@ pub fn show(preview: &Preview) {
     }
     preview.effects.iter().for_each(|effect| say(&effect.text()));
     preview.risks.iter().for_each(|risk| say(&risk.text()));
+
+    if let Some(Returning { cluster, volumes }) = preview.returning() {
+        let each = volumes.iter().map(|volume| files::listing(kept(cluster.as_str(), volume)));
+        each.for_each(|listing| say(listing.trim_end()));
+    }
 }
 
 /// Asks whether to move, and returns the losses that the user has accepted. Fails without asking if
@@ -193,6 +260,10 @@ fn not_accepted(risk: Risk) -> Failure {
         Risk::MissingRows(successor) => {
             Failure::new(t!("failover-rows", cluster = successor.cluster.to_string()))
                 .remedy(t!("failover-rows-remedy"))
+        }
+        Risk::MissingFiles(FileLoss { cluster, .. }) | Risk::MissingSecrets { cluster, .. } => {
+            Failure::new(t!("failover-files", cluster = cluster.as_str()))
+                .remedy(t!("failover-files-remedy"))
         }
         other => Failure::new(other.text())
             .remedy(t!("accept-remedy", loss = other.loss().map_or("", Loss::name))),

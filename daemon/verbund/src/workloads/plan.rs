@@ -20,7 +20,7 @@ use verbund_operations::workloads::volumes::MissingVolumes;
 use verbund_operations::workloads::{apply, placing};
 use verbund_texts::t;
 use verbund_view::placements::difference;
-use verbund_view::{Paint, Tone};
+use verbund_view::{Paint, Tone, clean_line};
 
 use super::apply::SecretsAmong;
 use super::workload::{Render, WorkloadCommand};
@@ -95,6 +95,9 @@ fn value(one: &Planned) -> Value {
     if let Some(tried) = &one.server {
         value["server"] = json!(tried);
     }
+    if !one.gaps.is_empty() {
+        value["gaps"] = one.gaps.iter().map(super::standby::check).collect();
+    }
     value
 }
 
@@ -138,6 +141,10 @@ fn screen(one: &Planned, plan: &Plan, paint: Paint) -> String {
     }
     if dry.plan.report.lacks.contains(&Lack::Standby) {
         text += &format!("  {}\n", paint.paint(Tone::Warning, &t!("plan-no-standby")));
+    }
+    for gap in &one.gaps {
+        let line = clean_line(&format!("{}: {}", gap.subject.label(), gap.text()));
+        text += &format!("  {}\n", paint.paint(Tone::Warning, &line));
     }
     let is_explained = !dry.plan.report.clusters.is_empty();
     if is_explained {

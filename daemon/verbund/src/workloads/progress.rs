@@ -6,7 +6,7 @@ use verbund_client::{Client, say};
 use verbund_model::WorkloadName;
 use verbund_model::resource::Placement;
 use verbund_operations::workloads::placing;
-use verbund_operations::workloads::progress::{Goal, each_state, hint, settled};
+use verbund_operations::workloads::progress::{Goal, Origin, each_state, hint, settled};
 use verbund_operations::workloads::silence::Silences;
 use verbund_texts::{local, t};
 use verbund_view::placements::copies;
@@ -14,13 +14,14 @@ use verbund_view::placements::copies;
 use crate::app::App;
 
 /// Shows the changes of a placement until the goal is reached. Ctrl-C ends only the display, and
-/// prints the command to continue it.
+/// prints the command to continue it. Fails if the move ends at its `origin`.
 pub async fn follow(
     app: &App,
     client: &Client,
     name: &WorkloadName,
     from: Option<u64>,
     goal: Goal,
+    origin: Option<Origin>,
 ) -> Result<Exit, Failure> {
     let mut last = String::new();
     let (mut end, mut result) = (None, None);
@@ -35,6 +36,10 @@ pub async fn follow(
             }
             last = line;
         }
+        if let Some(origin) = origin.as_ref().filter(|origin| origin.is_back(placement)) {
+            return Err(origin.failure());
+        }
+
         end = settled(placement, goal);
         result = Some(placement.clone());
         Ok(end.is_none())

@@ -10,11 +10,12 @@ use clap::Subcommand;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource, say};
-use verbund_model::resource::SealedSecret;
+use verbund_model::resource::{Data, SealedSecret};
 use verbund_model::view::Kind;
 use verbund_model::{SecretName, SiteName, WorkloadName};
 use verbund_operations::members::former::Former;
 use verbund_operations::resource::none;
+use verbund_operations::workloads::files::{copied_secret, explain_copies};
 use verbund_operations::workloads::secret::{delete, sites};
 use verbund_texts::{listed, t};
 use verbund_view::Table;
@@ -156,6 +157,7 @@ async fn list(
         });
     } else {
         print(&table(&rows).render())?;
+        explain_copies(rows.iter().map(|row| &row.secret)).iter().for_each(|text| say(text));
         to_do(&rows).iter().for_each(|text| say(text));
     }
     Ok(if to_rotate && rows.iter().any(Exposure::is_known) { Exit::CheckFailed } else { Exit::Ok })
@@ -163,7 +165,9 @@ async fn list(
 
 /// Returns advice about the secrets that excluded members know.
 fn to_do(rows: &[Exposure]) -> Vec<String> {
-    let count = rows.iter().filter(|exposure| exposure.is_known() && !exposure.orphaned).count();
+    let known = rows.iter().filter(|exposure| exposure.is_known() && !exposure.orphaned);
+    let copies: Vec<String> = known.clone().filter_map(|one| rotate_copy(&one.secret)).collect();
+    let count = known.count() - copies.len();
     let orphaned: BTreeSet<&WorkloadName> = rows
         .iter()
         .filter(|exposure| exposure.orphaned)
@@ -172,7 +176,16 @@ fn to_do(rows: &[Exposure]) -> Vec<String> {
     let rotate = (count > 0).then(|| t!("secret-to-rotate", count = count));
     let delete =
         (!orphaned.is_empty()).then(|| t!("secret-orphaned", workloads = listed(orphaned)));
-    rotate.into_iter().chain(delete).collect()
+    rotate.into_iter().chain(copies).chain(delete).collect()
+}
+
+/// Returns how to replace a secret that an agent has sealed. Returns `None` for other secrets.
+fn rotate_copy(secret: &SealedSecret) -> Option<String> {
+    let workload = secret.workload.as_str();
+    Some(match copied_secret(secret)? {
+        Data::FILES_KEY => t!("secret-rotate-key", workload = workload),
+        name => t!("secret-rotate-copy", workload = workload, secret = name),
+    })
 }
 
 fn table(rows: &[Exposure]) -> Table {
@@ -246,7 +259,8 @@ async fn show(
     text += &format!("\n{}", table.render());
     print(&text)?;
 
-    if exposure.orphaned {
+    explain_copies([secret]).iter().for_each(|text| say(text));
+    if exposure.orphaned || copied_secret(secret).is_some() {
         to_do(&[exposure]).iter().for_each(|text| say(text));
     } else if exposure.is_known() {
         say(&t!(

@@ -35,6 +35,7 @@ pub async fn run(app: &App, name: &WorkloadName) -> Result<Exit, Failure> {
         .map_err(|failure| failure.problem().to_owned());
     let mut details = Details::read(&*client, workload, report).await?;
     if let Some(standby) = facts.standby(name) {
+        details.ask_volumes(&client, &facts, &standby.cluster).await;
         let ((), replies) = tokio::join!(
             details.try_manifests(&client, &standby.cluster),
             ask_name_servers(&facts, &outline[0])
@@ -54,8 +55,12 @@ pub async fn run(app: &App, name: &WorkloadName) -> Result<Exit, Failure> {
     Ok(readiness.exit())
 }
 
+/// Returns a check for programs.
+pub fn check(check: &Check) -> Value {
+    json!({ "subject": check.subject, "state": check.state, "text": both(|| check.text()) })
+}
+
 fn value(readiness: &Readiness) -> Value {
-    let check = |check: &Check| json!({ "subject": check.subject, "state": check.state, "text": both(|| check.text()) });
     let active =
         readiness.active.iter().map(|copy| json!({ "cluster": copy.cluster, "epoch": copy.epoch }));
     json!({

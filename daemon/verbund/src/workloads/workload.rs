@@ -68,7 +68,7 @@ pub async fn run(app: &App, command: WorkloadCommand) -> Result<Exit, Failure> {
             if client.get(Kind::Placement, name.as_str()).await?.is_none() {
                 return Err(none(Kind::Placement, name.as_str()));
             }
-            progress::follow(app, &client, &name, None, Goal::Moved).await
+            progress::follow(app, &client, &name, None, Goal::Moved, None).await
         }
     }
 }
@@ -80,13 +80,15 @@ pub struct DeleteData {
     pub name: WorkloadName,
     #[arg(long, value_name = "CLUSTER")]
     pub cluster: ClusterName,
+    #[arg(long)]
+    pub kept_files: bool,
     #[command(flatten)]
     pub confirm: Confirm,
 }
 
 pub async fn delete_data(app: &App, args: DeleteData) -> Result<Exit, Failure> {
-    let DeleteData { name, cluster, confirm } = args;
-    data::clear(app, &name, &cluster, confirm.yes).await
+    let DeleteData { name, cluster, kept_files, confirm } = args;
+    data::clear(app, &name, &cluster, kept_files, confirm.yes).await
 }
 
 /// `describe standby`

@@ -248,7 +248,8 @@ fn workload(planned: &Planned, is_new: bool) -> Vec<Block> {
     let warnings = waiting
         .into_iter()
         .chain(closed)
-        .chain(moves::no_standby(&planned.workload, after).map(|risk| risk.text()));
+        .chain(moves::no_standby(&planned.workload, after).map(|risk| risk.text()))
+        .chain(planned.gaps.iter().map(|gap| gap.text()));
     let warnings = warnings.map(|title| Block::alert(Tone::Warning, title));
     let what = if is_new {
         terms::of_workload(&planned.workload, None)

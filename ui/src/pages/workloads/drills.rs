@@ -13,7 +13,7 @@ use verbund_view::drills;
 use crate::WebUi;
 use crate::html::{Block, Cell, Form, Page, Section, Table, Tone};
 use crate::pages::Done;
-use crate::parts::{facts, path, section, tenths, workloads};
+use crate::parts::{facts, heading, path, section, tenths, workloads};
 use crate::server::drills::Drill;
 
 /// How the log begins the description of the change under which a drill moves a workload.
@@ -47,6 +47,10 @@ fn begin(name: &str) -> Section {
 /// Returns the state of a drill in one sentence.
 fn state(drill: &Drill) -> Block {
     let report = &drill.report;
+    if let Some(failure) = report.failure() {
+        return Block::alert(Tone::Bad, heading(failure.problem()));
+    }
+
     match report.within_rto {
         _ if drill.runs => Block::alert(Tone::Info, t!("page-drill-runs")),
         _ if !report.finished => {

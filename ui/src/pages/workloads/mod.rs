@@ -3,6 +3,7 @@
 pub mod changes;
 pub mod drain;
 pub mod drills;
+pub mod files;
 pub mod list;
 pub mod logs;
 pub mod moves;

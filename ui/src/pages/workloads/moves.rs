@@ -3,18 +3,22 @@
 
 use verbund_client::failure::Failure;
 use verbund_client::{Move, now};
+use verbund_model::resource::Placement;
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, ClusterName};
 use verbund_operations::action::{Loss, Risk as _};
 use verbund_operations::workloads::drill;
-use verbund_operations::workloads::moves::{self, Preview, Request, Risk};
+use verbund_operations::workloads::files::FileLoss;
+use verbund_operations::workloads::moves::preparation::{self, Preparation, Progress};
+use verbund_operations::workloads::moves::{self, Preview, Request, Returning, Risk};
 use verbund_texts::{listed, t};
+use verbund_view::files;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, FormKind, Page, Section, Tone};
 use crate::pages::Done;
 use crate::parts::workloads::places;
-use crate::parts::{failed, path, section};
+use crate::parts::{failed, listing, path, section};
 use crate::server::input::Input;
 
 /// The box that accepts each loss.
@@ -46,16 +50,96 @@ pub async fn page(ui: &WebUi, name: &str, input: &Input) -> Result<Page, Failure
         return Ok(page);
     }
 
+    if let Some(first) = preparation::preview(&ui.client, &request).await? {
+        page.sections.push(first_step(&request, &first));
+        return Ok(page);
+    }
+
     match moves::preview(&ui.client, request.clone()).await {
         Ok(preview) => {
+            // Each update would ask the agent for the kept files again.
+            page.still = preview.returning().is_some();
+
             let mut blocks = consequences(request.how, &preview);
+            blocks.extend(kept_files(&request, &preview));
             blocks.push(Block::Form(form(&request, &preview)));
             page.sections.push(section("plan", t!("page-would-happen"), blocks));
         }
         // The choice of a target stays, so that the user can try another one.
-        Err(failure) => page.lead.extend(failed(&failure)),
+        Err(failure) => match progress(ui, &request).await {
+            Some(progress) => page.lead.push(Block::Alert {
+                tone: Tone::Info,
+                title: progress.text(),
+                lines: vec![Cell::link(t!("page-standby"), path("/workloads", name) + "#standby")],
+            }),
+            None => page.lead.extend(failed(&failure)),
+        },
     }
     Ok(page)
+}
+
+/// Returns the progress of the target, if it is a standby that still lacks data.
+async fn progress(ui: &WebUi, request: &Request) -> Option<Progress> {
+    let placement = ui.live.one_typed::<Placement>(Kind::Placement, request.workload.as_str())?;
+    let target = match request.how {
+        Move::Relocate => request.to.as_ref()?,
+        Move::Failback => placement.home.as_ref()?,
+        Move::Failover | Move::Drill => return None,
+    };
+    let progress = Progress::read(&ui.client, &request.workload, target).await.ok()??;
+    (!progress.lacks.is_empty()).then_some(progress)
+}
+
+/// Offers to make the target the standby.
+fn first_step(request: &Request, first: &Preparation) -> Section {
+    let mut fields = hidden(request);
+    fields.push(Field::Hidden("standby", first.target.to_string()));
+    fields.extend(
+        first
+            .loss()
+            .map(|_| Field::Tick { name: "no-standby", label: t!("page-accept-unprotected") }),
+    );
+
+    let button = t!("page-choose-standby", cluster = first.target.as_str());
+    let form = Form { action: address(request), fields, button, kind: FormKind::Change };
+    let blocks = vec![Block::alert(Tone::Warning, first.text()), Block::Form(form)];
+    section("plan", t!("page-would-happen"), blocks)
+}
+
+/// Makes the target the standby, and returns to the page of the move.
+async fn choose_standby(
+    ui: &WebUi,
+    request: &Request,
+    form: &Input,
+    losses: &[Loss],
+) -> Result<Done, Failure> {
+    let first = preparation::preview(&ui.client, request).await?;
+    if let Some(first) = first.filter(|first| first.target.as_str() == form.get("standby")) {
+        let not_accepted = |risk: Preparation| Failure::new(risk.text()).remedy(t!("page-tick"));
+        let sent = preparation::submit(&ui.client, &first, losses).await;
+        sent.map_err(|error| error.explain(not_accepted))?;
+
+        ui.live.hurry();
+        ui.results.tell(Tone::Info, t!("page-started", about = first.about()));
+    }
+    Ok(Done::Redirect(preview_address(request, request.kept_files)))
+}
+
+/// Lists the kept files that return, with a link to the move that treats them differently.
+fn kept_files(request: &Request, preview: &Preview) -> Vec<Block> {
+    let other =
+        |text| Block::Links(vec![Cell::link(text, preview_address(request, !request.kept_files))]);
+
+    if let Some(Returning { cluster, volumes }) = preview.returning() {
+        let tables = volumes.iter().map(|volume| files::kept(cluster.as_str(), volume));
+        let tables = tables.map(|(heading, table)| Block::Table(listing(heading, table)));
+        return tables.chain([other(t!("page-leave-kept"))]).collect();
+    }
+    let stay = preview.risks.iter().any(|risk| matches!(risk, Risk::KeptFilesStay { .. }));
+    (stay && request.how != Move::Drill)
+        .then(|| other(t!("page-return-kept")))
+        .into_iter()
+        .collect()
 }
 
 /// Starts the move that the page showed.
@@ -66,6 +150,10 @@ pub async fn submit(ui: &WebUi, name: &str, form: &Input) -> Result<Done, Failur
     let (how, workload) = (request.how, request.workload.clone());
     let losses: Vec<Loss> =
         BOXES.into_iter().filter(|(_, field)| form.has(field)).map(|(loss, _)| loss).collect();
+
+    if !form.get("standby").is_empty() {
+        return choose_standby(ui, &request, form, &losses).await;
+    }
 
     let preview = moves::preview(&ui.client, request).await?;
     let accepted = moves::submit(&ui.client, &preview, &losses)
@@ -99,16 +187,29 @@ pub fn verb(how: Move) -> String {
 
 fn request(name: &str, input: &Input) -> Result<Request, Failure> {
     let to = Some(input.get("to")).filter(|to| !to.is_empty()).map(str::parse).transpose()?;
-    Ok(Request {
-        workload: name.parse()?,
-        how: moves::kind(input.get("how"))?,
-        to,
-        emergency: None,
-    })
+    let how = moves::kind(input.get("how"))?;
+    let kept_files =
+        matches!(how, Move::Relocate | Move::Failback) && input.get("kept-files") == "yes";
+    Ok(Request { workload: name.parse()?, how, to, emergency: None, kept_files })
 }
 
 fn address(request: &Request) -> String {
     path("/workloads", request.workload.as_str()) + "/move"
+}
+
+fn preview_address(request: &Request, kept_files: bool) -> String {
+    let kept = if kept_files { "&kept-files=yes" } else { "" };
+    format!("{}?how={}&to={}{kept}", address(request), request.how.as_str(), target(request))
+}
+
+/// Returns the fields that repeat a request in a form.
+fn hidden(request: &Request) -> Vec<Field> {
+    let mut fields = vec![
+        Field::Hidden("how", request.how.as_str().to_owned()),
+        Field::Hidden("to", target(request)),
+    ];
+    fields.extend(request.kept_files.then(|| Field::Hidden("kept-files", "yes".to_owned())));
+    fields
 }
 
 fn target(request: &Request) -> String {
@@ -154,10 +255,9 @@ fn consequences(how: Move, preview: &Preview) -> Vec<Block> {
 
 fn form(request: &Request, preview: &Preview) -> Form {
     let risk_of = |loss| preview.risks.iter().find(|risk| risk.loss() == Some(loss));
-    let mut fields = vec![
-        Field::Hidden("how", request.how.as_str().to_owned()),
-        Field::Hidden("to", target(request)),
-    ];
+    // Only kept files that the page has listed may return.
+    let mut fields =
+        hidden(&Request { kept_files: preview.returning().is_some(), ..request.clone() });
     fields.extend(
         BOXES
             .into_iter()
@@ -189,6 +289,9 @@ fn label(risk: &Risk) -> String {
         Risk::MissingVolumes(volumes) => {
             t!("page-start-empty", workload = volumes.workload.as_str())
         }
+        Risk::MissingFiles(FileLoss { cluster, .. }) | Risk::MissingSecrets { cluster, .. } => {
+            t!("page-accept-files", cluster = cluster.as_str())
+        }
         Risk::NoStandby(_) => t!("page-accept-no-standby"),
         other => other.text(),
     }
@@ -199,6 +302,9 @@ fn not_accepted(risk: Risk) -> Failure {
         Risk::CopyMayRun(clusters) => t!("failover-alive", clusters = listed(clusters)),
         Risk::MissingRows(successor) => {
             t!("failover-rows", cluster = successor.cluster.to_string())
+        }
+        Risk::MissingFiles(FileLoss { cluster, .. }) | Risk::MissingSecrets { cluster, .. } => {
+            t!("failover-files", cluster = cluster.as_str())
         }
         Risk::MissingVolumes(volumes) => t!("page-not-agreed", workload = volumes.workload),
         other => other.text(),

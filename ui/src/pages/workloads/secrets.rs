@@ -9,6 +9,7 @@ use verbund_model::WorkloadName;
 use verbund_model::resource::{SealedSecret, Workload};
 use verbund_model::view::Kind;
 use verbund_operations::action::Risk as _;
+use verbund_operations::workloads::files::{copied_secret, explain_copies};
 use verbund_operations::workloads::secret::setting::{self, Request, Risk, Values};
 use verbund_operations::workloads::secret::{recipients, values};
 use verbund_texts::{listed, t};
@@ -78,9 +79,11 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Page, Failure> {
     ];
 
     let mut lead = vec![Block::Links(vec![Cell::link(name, path("/workloads", name))])];
+    lead.extend(explain_copies(all.iter().map(AsRef::as_ref)).map(Block::Text));
     if let Some(described) = ui.live.one_typed::<Workload>(Kind::Workload, name) {
         let unused = all
             .iter()
+            .filter(|secret| copied_secret(secret).is_none())
             .filter(|secret| !described.spec.sealed().any(|needed| *needed == secret.name));
         lead.extend(unused.map(|secret| Block::Alert {
             tone: Tone::Warning,

@@ -91,10 +91,13 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
             lines: vec![Cell::link(t!("page-review-due"), "/todo#reviews")],
         });
     }
-    lead.push(Block::Links(vec![Cell::link(
-        t!("page-output"),
-        path("/workloads", name) + "/output",
-    )]));
+    let here = path("/workloads", name);
+    let files = workload
+        .spec
+        .copies_files()
+        .then(|| Cell::link(t!("column-files"), format!("{here}/files")));
+    let output = Cell::link(t!("page-output"), format!("{here}/output"));
+    lead.push(Block::Links([output].into_iter().chain(files).collect()));
     Ok(Some(Page { title: name.to_owned(), lead, sections, ..Page::default() }))
 }
 

@@ -4,10 +4,13 @@
 use std::path::Path;
 
 use serde_json::{Map, Value};
-use verbund_agent_core::manifest::{self, Rules};
+use verbund_agent_core::manifest::{self, Manifest, Rules};
+use verbund_agent_core::names;
 use verbund_identity::envelope::MAX_PAYLOAD;
 use verbund_model::resource::Workload;
 use verbund_texts::t;
+
+use crate::workloads::files;
 
 /// Maximum size of a workload in bytes. A statement contains the workload and its author.
 const MAX_BYTES: usize = MAX_PAYLOAD - 1024;
@@ -66,11 +69,8 @@ pub fn is_plain_namespace(object: &Value, workload: &str) -> bool {
 
 /// Refuses what an agent would refuse, as far as that can be decided without a cluster.
 pub fn judge(workload: &Workload) -> Result<(), String> {
-    let all = workload.spec.manifests.iter().enumerate();
-    let all = all
-        .map(|(number, document)| (format!("spec.manifests[{number}]"), document.to_value()))
-        .collect();
-    judge_all(workload, all)?;
+    files::manifests::check(workload, &judged(workload)?)?;
+
     let bytes = serde_json::to_vec(workload).map_or(0, |bytes| bytes.len());
     if bytes > MAX_BYTES {
         return Err(t!("manifest-large", found = bytes >> 10, most = MAX_PAYLOAD >> 10));
@@ -78,9 +78,31 @@ pub fn judge(workload: &Workload) -> Result<(), String> {
     Ok(())
 }
 
+/// Returns the manifests of a workload as an agent reads them, for all clusters.
+pub(crate) fn judged(workload: &Workload) -> Result<Vec<Manifest>, String> {
+    let all = workload.spec.manifests.iter().enumerate();
+    let all = all.map(|(number, one)| (format!("spec.manifests[{number}]"), one.to_value()));
+    parse(workload, all.collect())
+}
+
 /// Checks some manifests, each with its place in the document.
 pub fn judge_all(workload: &Workload, all: Vec<(String, Value)>) -> Result<(), String> {
+    parse(workload, all).map(drop)
+}
+
+/// Returns the clusters that an object names. Without any, it is meant for all.
+pub(crate) fn clusters(object: &Value) -> impl Iterator<Item = &str> {
+    let named = object["metadata"]["annotations"][names::CLUSTERS].as_str().unwrap_or_default();
+    named.split(',').map(str::trim).filter(|name| !name.is_empty())
+}
+
+/// Returns true if an object is applied to a cluster. `None` stands for one that no object names.
+pub(crate) fn is_for(object: &Value, cluster: Option<&str>) -> bool {
+    clusters(object).next().is_none() || clusters(object).any(|name| Some(name) == cluster)
+}
+
+fn parse(workload: &Workload, all: Vec<(String, Value)>) -> Result<Vec<Manifest>, String> {
     let Workload { name, spec, .. } = workload;
     let rules = Rules { workload: name, mode: &spec.mode, secrets: &spec.secrets, cluster: None };
-    manifest::judge(all, &rules).map(drop).map_err(|unfit| verbund_errors::unfit(&unfit))
+    manifest::judge(all, &rules).map_err(|unfit| verbund_errors::unfit(&unfit))
 }

@@ -8,6 +8,7 @@ use crate::documents::document::amounts::{self, Requests};
 use crate::documents::document::{RequestedChange, units};
 use crate::services::catalogue;
 use crate::workloads::database;
+use crate::workloads::files::manifests::Advice;
 
 /// From here on, a bare `cpu` probably lacks its `m`.
 const MANY_CORES: u64 = 100;
@@ -48,6 +49,7 @@ pub(super) fn of(document: &FileDocument, name: &str, requested: &RequestedChang
             notes.extend(Requests::of(&workload.spec).texts(name));
         }
         notes.extend(database::Advice::of(workload).iter().map(|advice| advice.text(name)));
+        notes.extend(Advice::of(workload).iter().map(|advice| advice.text(name)));
     }
     notes
 }

@@ -1,18 +1,25 @@
-//! `delete data`: deletes the data that a workload left on a cluster, or the database of a standby
-//! that cannot follow. [`preview`] says what is lost, and [`submit`] has the agent delete it.
+//! `delete data`: deletes the data that a workload left on a cluster, the database or the files of a
+//! standby that cannot follow, or kept files. [`preview`] says what is lost, and [`submit`] has the
+//! agent delete it.
 
 use std::time::Duration;
 
 use verbund_agent_core::{Clearing, Question, WorkloadData};
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
-use verbund_model::resource::{CopyPhase, CopyRole, PlacedCopy, Replication};
+use verbund_model::resource::{
+    Cluster, CopyPhase, CopyRole, DataCopy, Discarded, Files, PlacedCopy, Replication,
+};
 use verbund_model::view::Kind;
-use verbund_model::{ClusterName, WorkloadName};
+use verbund_model::{ClusterName, Command, WorkloadName};
 use verbund_texts::t;
 
+use super::files::discarded;
 use super::{at, left, named, taken};
 use crate::action::{self, Loss, SubmitError};
+use crate::cache::lists::Lists as _;
+use crate::members::former::Former;
+use crate::workloads::files::data_copy;
 use crate::workloads::{database, placing, query};
 
 /// How often to check whether the data is gone.
@@ -22,20 +29,37 @@ const MAX_POLLS: u32 = 60;
 /// What would be deleted.
 pub struct Preview {
     clearing: Clearing,
-    pub data: WorkloadData,
-    /// True if the cluster has the standby, which copies the active database again afterwards.
-    pub is_standby: bool,
+    /// `None` if only files are deleted.
+    pub data: Option<WorkloadData>,
+    pub files: Option<Discarded>,
+    /// True if the cluster has a copy. A standby copies the deleted data again afterwards.
+    pub has_copy: bool,
     pub risks: Vec<Risk>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Risk {
     /// The namespace and the volumes that the workload left are deleted.
-    Leftover { workload: WorkloadName, cluster: ClusterName, data: WorkloadData },
+    Leftover {
+        workload: WorkloadName,
+        cluster: ClusterName,
+        data: WorkloadData,
+    },
     /// The database of the standby is deleted.
-    StandbyDatabase { workload: WorkloadName, cluster: ClusterName },
+    StandbyDatabase {
+        workload: WorkloadName,
+        cluster: ClusterName,
+    },
     /// The database was kept at a failover, and may have rows that the active one lacks.
     KeptRows,
+    /// The content of the standby's volumes, which cannot follow the active ones.
+    StandbyFiles(ClusterName),
+    /// The cluster ran the workload until a failover, and may have files that no other has.
+    LateFiles(ClusterName),
+    KeptFiles {
+        cluster: ClusterName,
+        count: u64,
+    },
 }
 
 impl action::Risk for Risk {
@@ -50,6 +74,11 @@ impl action::Risk for Risk {
                 t!("clear-standby", workload = workload.as_str(), cluster = cluster.as_str())
             }
             Self::KeptRows => t!("clear-kept"),
+            Self::StandbyFiles(cluster) => t!("clear-standby-files", cluster = cluster.as_str()),
+            Self::LateFiles(cluster) => t!("clear-late-files", cluster = cluster.as_str()),
+            Self::KeptFiles { cluster, count } => {
+                t!("clear-kept-files", cluster = cluster.as_str(), count = *count)
+            }
         }
     }
 }
@@ -62,41 +91,87 @@ pub enum Outcome {
     Begun,
 }
 
-/// Returns what would be deleted, or `None` if there is no data. Fails if a copy needs the data, or
-/// if the cluster's agent does not answer.
+/// Returns what would be deleted, or `None` if there is no such data. With `kept_files`, that includes
+/// late and kept files. Fails if a copy needs the data, or if the cluster's agent does not answer.
 pub async fn preview(
     client: &Client,
     workload: &WorkloadName,
     cluster: &ClusterName,
+    kept_files: bool,
 ) -> Result<Option<Preview>, Failure> {
     // A deleted workload may have left data, too.
-    let replication = match client.get(Kind::Workload, workload.as_str()).await? {
-        Some(read) => database::replication(client, &from_resource(&read.value)?).await?,
-        None => None,
+    let (replication, copy) = match client.get(Kind::Workload, workload.as_str()).await? {
+        Some(read) => {
+            let found = from_resource(&read.value)?;
+            (database::replication(client, &found).await?, data_copy(client, &found).await?)
+        }
+        None => (None, None),
     };
     let placement = placing::placement(client, workload).await?;
     let mut copies = placement.iter().flat_map(|placement| &placement.copies);
     let role = copies.find(|copy| copy.cluster == *cluster).map(|copy| copy.role);
 
-    if let Some(role) = role.filter(|role| needs_data(*role, replication.as_ref())) {
+    let known = copy.and_then(|copy| copy.clusters.get(cluster).copied());
+    let files = discarded(role, known.unwrap_or_default(), kept_files)
+        .map_err(|obstacle| obstacle.failure(workload, cluster))?;
+    let is_kept =
+        replication.as_ref().is_some_and(|all| all.copies.get(cluster).is_some_and(|one| one.kept));
+
+    let clears = match role {
+        // The agent of an excluded cluster never answers.
+        None => files.is_none() || !is_excluded(client, cluster).await?,
+        Some(role) => !needs_data(role, replication.as_ref()) && (is_kept || !kept_files),
+    };
+    if let Some(role) = role.filter(|_| !clears && files.is_none())
+        && (!kept_files || role == CopyRole::Stopping)
+    {
         let (workload, cluster, role) = (workload.as_str(), cluster.as_str(), placing::role(role));
         let problem = t!("clear-wanted", workload = workload, cluster = cluster, role = role);
         return Err(Failure::new(problem));
     }
-    let found = at(client, workload, cluster).await.map_err(|reason| unknown(cluster, reason))?;
-    let Some(data) = found else { return Ok(None) };
+
+    let data = if clears { at(client, workload, cluster).await } else { Ok(None) };
+    let data = data.map_err(|reason| unknown(cluster, reason))?;
+    if data.is_none() && files.is_none() {
+        return Ok(None);
+    }
 
     let epoch = placement.map_or(0, |placement| placement.epoch);
     let clearing = Clearing { workload: workload.clone(), cluster: cluster.clone(), epoch };
-    let is_kept =
-        replication.is_some_and(|all| all.copies.get(cluster).is_some_and(|one| one.kept));
-    let (workload, cluster) = (workload.clone(), cluster.clone());
-    let mut risks = vec![match role {
-        Some(_) => Risk::StandbyDatabase { workload, cluster },
-        None => Risk::Leftover { workload, cluster, data: data.clone() },
-    }];
-    risks.extend(is_kept.then_some(Risk::KeptRows));
-    Ok(Some(Preview { clearing, data, is_standby: role.is_some(), risks }))
+    // The log must also forget the age of a copy that is deleted.
+    let files = files.or(known.filter(|_| role.is_none()).map(|_| Discarded::Everything));
+
+    let mut preview =
+        Preview { clearing, data, files, has_copy: role.is_some(), risks: Vec::new() };
+    preview.risks = preview.find_risks(is_kept, known.unwrap_or_default());
+    Ok(Some(preview))
+}
+
+impl Preview {
+    fn find_risks(&self, has_kept_rows: bool, files: Files) -> Vec<Risk> {
+        let Clearing { workload, cluster, .. } = self.clearing.clone();
+        let mut risks = Vec::new();
+
+        if let Some(data) = self.data.clone() {
+            let (workload, cluster) = (workload, cluster.clone());
+            risks.push(if self.has_copy {
+                Risk::StandbyDatabase { workload, cluster }
+            } else {
+                Risk::Leftover { workload, cluster, data }
+            });
+            risks.extend(has_kept_rows.then_some(Risk::KeptRows));
+        }
+
+        let Some(what) = self.files else { return risks };
+        if what != Discarded::KeptFiles {
+            risks.extend(self.has_copy.then(|| Risk::StandbyFiles(cluster.clone())));
+            risks.extend(files.may_have_late_files.then(|| Risk::LateFiles(cluster.clone())));
+        }
+        if what != Discarded::Copy && files.kept > 0 {
+            risks.push(Risk::KeptFiles { cluster, count: files.kept });
+        }
+        risks
+    }
 }
 
 /// Has the agent delete the data, and waits up to a minute until it is gone. Fails if its loss is
@@ -107,19 +182,42 @@ pub async fn submit(
     accepted: &[Loss],
 ) -> Result<Outcome, SubmitError<Risk>> {
     action::check(&preview.risks, accepted)?;
+    let Clearing { workload, cluster, .. } = preview.clearing.clone();
 
-    let (question, cluster) =
-        (Question::Clear(preview.clearing.clone()), &preview.clearing.cluster);
-    let answers = query::ask(client, &question, Some(cluster)).await?;
-    taken(answers).map_err(|reason| unknown(cluster, reason))?;
+    if preview.data.is_some() {
+        let question = Question::Clear(preview.clearing.clone());
+        let answers = query::ask(client, &question, Some(&cluster)).await?;
+        taken(answers).map_err(|reason| unknown(&cluster, reason))?;
+    }
+    if let Some(what) = preview.files {
+        let about = t!("about-discard", workload = workload.as_str(), cluster = cluster.as_str());
+        client.write(about, Command::DiscardFiles { workload, cluster, what }).await?;
+    }
 
     for _ in 0..MAX_POLLS {
-        if is_gone(client, preview).await {
+        if is_gone(client, preview).await && are_files_gone(client, preview).await {
             return Ok(Outcome::Gone);
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
     Ok(Outcome::Begun)
+}
+
+async fn is_excluded(client: &Client, cluster: &ClusterName) -> Result<bool, Failure> {
+    let former = Former::read(client).await?;
+    let cluster = client.named::<Cluster>(Kind::Cluster, cluster.as_str()).await?;
+    Ok(cluster.is_some_and(|cluster| former.sites.contains(&cluster.site)))
+}
+
+/// Returns true if the agent has carried out the order to discard files.
+async fn are_files_gone(client: &Client, preview: &Preview) -> bool {
+    let Clearing { workload, cluster, .. } = &preview.clearing;
+    let is_done = |copy: DataCopy| copy.files_at(cluster).discard.is_none();
+
+    preview.files.is_none()
+        || crate::workloads::files::read(client, workload)
+            .await
+            .is_ok_and(|copy| copy.is_none_or(is_done))
 }
 
 /// Returns true for every copy but a standby that does not follow a serving database.
@@ -131,12 +229,16 @@ fn needs_data(role: CopyRole, replication: Option<&Replication>) -> bool {
 /// Returns true if the data is gone. A standby gets a new database at once, so there it is enough
 /// that the agent no longer reports a failure.
 async fn is_gone(client: &Client, preview: &Preview) -> bool {
+    if preview.data.is_none() {
+        return true;
+    }
+
     let Clearing { workload, cluster, .. } = &preview.clearing;
     let has_failed = |copy: &PlacedCopy| {
         copy.cluster == *cluster && matches!(copy.phase, CopyPhase::Failed { .. })
     };
 
-    if preview.is_standby
+    if preview.has_copy
         && let Ok(placement) = placing::placement(client, workload).await
         && placement.as_ref().is_none_or(|placement| !placement.copies.iter().any(has_failed))
     {

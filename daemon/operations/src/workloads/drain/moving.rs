@@ -18,7 +18,7 @@ use super::{
 };
 use crate::workloads::cluster::cordon;
 use crate::workloads::placing::PlacedWorkload;
-use crate::workloads::progress::{Goal, each_state, settled};
+use crate::workloads::progress::{Goal, Origin, each_state, settled};
 use crate::workloads::volumes::MissingVolumes;
 
 /// How often a copy is planned. It may be moving at first, and then still be there in another role.
@@ -129,7 +129,9 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
         let mut moved = None;
         for _ in 0..ATTEMPTS {
             let turn = self.turn.lock().await;
-            let Some(Planned { mut copy, step, .. }) = survey.plan(name, self.agreed).await? else {
+            let Some(Planned { mut copy, step, origin, .. }) =
+                survey.plan(name, self.agreed).await?
+            else {
                 return Ok(moved);
             };
             copy.stays = copy.stays.take().or_else(|| self.objection(&copy));
@@ -160,7 +162,7 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
                 }
                 left(placement, here, copy.role)
             };
-            copy.stays = self.follow(name, ended).await?;
+            copy.stays = self.follow(name, origin, ended).await?;
             if copy.stays.is_some() {
                 return Ok(Some(copy));
             }
@@ -204,7 +206,9 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
             let is_back =
                 |end: &End, placement: &Placement| end.is_err() || !is_away(placement, cluster);
             copy.stays = self
-                .follow(name, |placement| arrived(placement).filter(|end| is_back(end, placement)))
+                .follow(name, Origin::of(placed), |placement| {
+                    arrived(placement).filter(|end| is_back(end, placement))
+                })
                 .await?;
         }
         Ok(())
@@ -225,10 +229,12 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
         Obstacle::Failed { reason: failure.problem().to_owned() }
     }
 
-    /// Follows a workload until `ended` returns how its move ended.
+    /// Follows a workload until `ended` returns how its move ended, or until it is back at its
+    /// `origin`.
     async fn follow(
         &self,
         name: &WorkloadName,
+        origin: Option<Origin>,
         ended: impl Fn(&Placement) -> Option<End>,
     ) -> Result<Option<Obstacle>, Failure> {
         let Some(read) = self.client.get(Kind::Placement, name.as_str()).await? else {
@@ -238,7 +244,10 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
         let mut end = None;
         let mut each = |placement: &Placement| {
             (self.tell)(placement);
-            end = ended(placement);
+            end = match origin.as_ref().filter(|origin| origin.is_back(placement)) {
+                Some(origin) => Some(Err(self.failed(&origin.failure()))),
+                None => ended(placement),
+            };
             Ok(end.is_none())
         };
 

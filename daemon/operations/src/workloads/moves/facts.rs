@@ -1,17 +1,19 @@
 //! Reads the state on which a move depends.
 
+use verbund_agent_core::files::protocol::KeptFiles;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, Move, from_resource};
 use verbund_machine::DryRun;
 use verbund_machine::planner::{ClusterReport, Reason};
 use verbund_model::resource::{
-    Cluster, CopyRole, Lease, PlacedCopy, Placement, Presence, Replication,
+    Cluster, CopyRole, DataCopy, Lease, PlacedCopy, Placement, Presence, Replication,
 };
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, WorkloadName};
 
 use super::{Impossible, Request};
 use crate::workloads::database::{self, Successor};
+use crate::workloads::files::{self, Arrived, overview};
 use crate::workloads::placing::PlacedWorkload;
 use crate::workloads::volumes::MissingVolumes;
 use crate::workloads::why;
@@ -21,16 +23,23 @@ pub(super) struct Facts {
     /// The clusters with an active copy that may still be running.
     pub running: Vec<ClusterName>,
     pub replication: Option<Replication>,
+    pub copy: Option<DataCopy>,
+    pub arrived: Arrived,
     // `Facts::plan` sets the rest.
     pub plan: Option<DryRun>,
     pub after: Option<Placement>,
     pub volumes: Option<MissingVolumes>,
+    /// The kept files at the target, if the user wants them back.
+    pub kept: Vec<KeptFiles>,
 }
 
 impl Facts {
     pub async fn read(client: &Client, name: &WorkloadName) -> Result<Self, Failure> {
         let before = PlacedWorkload::read(client, name).await?;
         let replication = database::replication(client, &before.workload).await?;
+        let copy = files::data_copy(client, &before.workload).await?;
+        let arrived =
+            Arrived::read(client, before.workload.spec.copied().map(|data| (name, data))).await?;
 
         let mut running = Vec::new();
         for copy in before.active_copies() {
@@ -39,7 +48,8 @@ impl Facts {
             }
         }
 
-        Ok(Self { before, running, replication, plan: None, after: None, volumes: None })
+        let (plan, after, volumes, kept) = (None, None, None, Vec::new());
+        Ok(Self { before, running, replication, copy, arrived, plan, after, volumes, kept })
     }
 
     /// Fails if there is no point in planning the move.
@@ -65,7 +75,27 @@ impl Facts {
         self.after = client.end_of_move(name, request.how, to).await;
         self.volumes = MissingVolumes::read(client, &self.before, &plan.plan.placement).await;
         self.plan = Some(plan);
+
+        if let (true, Some(copy), Some(target)) = (request.kept_files, &self.copy, self.target())
+            && copy.files_at(target).kept > 0
+        {
+            self.kept = overview::kept_files(client, copy, target).await?;
+        }
         Ok(())
+    }
+
+    /// Returns the cluster on which the plan starts the workload.
+    pub fn target(&self) -> Option<&ClusterName> {
+        let planned = &self.plan.as_ref()?.plan.placement;
+        let active = planned.copies.iter().find(|copy| copy.role == CopyRole::Active);
+        planned.target.as_ref().or(active.map(|copy| &copy.cluster))
+    }
+
+    /// Returns the listed Secrets that a cluster lacks.
+    pub fn missing_secrets(&self, cluster: &ClusterName) -> Vec<String> {
+        let workload = &self.before.workload;
+        let data = workload.spec.copied();
+        data.map(|data| self.arrived.missing(&workload.name, data, cluster)).unwrap_or_default()
     }
 
     /// Returns the database on which the workload continues after a failover, if it has one.

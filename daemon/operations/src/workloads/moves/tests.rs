@@ -1,3 +1,5 @@
+mod files;
+
 use serde_json::{Value, from_value, json};
 use verbund_model::resource::Rows;
 
@@ -36,11 +38,20 @@ fn facts() -> Facts {
         plan: Some(from_value(plan).unwrap()),
         after: Some(after),
         volumes: None,
+        copy: None,
+        arrived: Default::default(),
+        kept: Vec::new(),
     }
 }
 
 fn request(how: Move) -> Request {
-    Request { workload: name("fach"), how, to: Some(name("sued-1")), emergency: None }
+    Request {
+        workload: name("fach"),
+        how,
+        to: Some(name("sued-1")),
+        emergency: None,
+        kept_files: false,
+    }
 }
 
 fn claim(annotations: &Value) -> Value {

@@ -30,7 +30,7 @@ enum Source {
     Sealed,
     /// A sealed secret that its site cannot open.
     SealedForOthers,
-    /// A Secret that everybody can read, with the end of its certificate.
+    /// A Secret whose certificate has a known end.
     Plain(Millis),
     /// A secret without a certificate.
     Unusable,
@@ -47,11 +47,23 @@ enum Source {
 pub(super) fn check(details: &Details, site: Option<&SiteName>, now: Millis) -> Vec<Check> {
     let objects: Vec<Value> =
         details.workload.spec.manifests.iter().map(|manifest| manifest.to_value()).collect();
-    let names: BTreeSet<&str> = objects.iter().flat_map(tls_secrets).collect();
+    let mut names: BTreeSet<&str> = objects.iter().flat_map(tls_secrets).collect();
+    // The log knows more about those that are copied.
+    names.retain(|name| {
+        details.workload.spec.copied().is_none_or(|data| !data.secrets.contains(*name))
+    });
     names
         .into_iter()
         .map(|name| told(name.to_owned(), source(name, &objects, details, site), now))
         .collect()
+}
+
+/// Returns the check of a certificate in `data.secrets`. `status` warns about its end, because a
+/// program should have renewed it.
+pub(super) fn of_copy(secret: &str, end: Millis, now: Millis) -> Check {
+    let check = told(secret.to_owned(), Source::Plain(end), now);
+    let ends_soon = check.state == State::Gap;
+    check.warning_if(ends_soon)
 }
 
 fn tls_secrets(object: &Value) -> impl Iterator<Item = &str> {

@@ -10,6 +10,11 @@ pub enum Subject {
     /// Whether there is a standby, and whether its cluster still fits.
     Standby,
     Data,
+    Files,
+    /// The Secrets in `data.secrets`.
+    Secret,
+    /// Ingress classes and storage classes.
+    Class,
     /// The report of the standby's agent, which covers images and secrets.
     Copy,
     Manifests,
@@ -24,6 +29,9 @@ impl Subject {
         match self {
             Self::Standby => t!("standby-subject-standby"),
             Self::Data => t!("standby-subject-data"),
+            Self::Files => t!("standby-subject-files"),
+            Self::Secret => t!("standby-subject-secret"),
+            Self::Class => t!("standby-subject-class"),
             Self::Copy => t!("standby-subject-copy"),
             Self::Manifests => t!("standby-subject-manifests"),
             Self::Certificate => t!("standby-subject-certificate"),

@@ -11,8 +11,8 @@ use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource, now};
 use verbund_machine::planner::Report;
 use verbund_model::resource::{
-    Cluster, ClusterAddresses, CopyRole, Data, DatabaseCheck, DnsZone, FailoverAuthority, Millis,
-    PlacedCopy, Placement, Postgres, Replication, SealedSecret, ServedName, Standby, Workload,
+    Cluster, ClusterAddresses, CopyRole, Data, DataCopy, DatabaseCheck, DnsZone, FailoverAuthority,
+    Millis, PlacedCopy, Placement, Replication, SealedSecret, ServedName, Standby, Workload,
 };
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{ClusterName, HostName, OrgName, TicketName, WorkloadName};
@@ -20,6 +20,8 @@ use verbund_texts::t;
 
 use super::NameReplies;
 use crate::cache::lists::Lists;
+use crate::workloads::files::Arrived;
+use crate::workloads::files::overview::{Volume, WITH_STATUS, volumes};
 use crate::workloads::plan;
 use crate::workloads::silence::Silences;
 
@@ -31,7 +33,7 @@ pub struct Outline {
     pub standby: Option<Standby>,
     pub rpo: u32,
     pub failover: FailoverAuthority,
-    pub data: Option<Postgres>,
+    pub data: Option<Data>,
     pub names: Vec<ServedName>,
 }
 
@@ -46,9 +48,23 @@ impl Outline {
             standby: spec.standby,
             rpo: spec.rpo,
             failover: spec.failover,
-            data: spec.database(),
+            data: spec.data.clone(),
             names: spec.names.clone(),
         }
+    }
+
+    pub(super) fn has_database(&self) -> bool {
+        self.data.as_ref().is_some_and(|data| data.postgres.is_some())
+    }
+
+    /// Returns `data` if it names volumes or Secrets.
+    pub(super) fn copied(&self) -> Option<&Data> {
+        self.data.as_ref().filter(|data| data.has_copies())
+    }
+
+    /// Returns the seconds of rows that a failover may lose. With volumes, `rpo` is for files only.
+    pub(super) fn database_rpo(&self) -> u32 {
+        if self.copied().is_some_and(|data| !data.volumes.is_empty()) { 0 } else { self.rpo }
     }
 
     /// Reads the workloads that demand a standby and are not being deleted.
@@ -70,7 +86,7 @@ impl Outline {
             standby: Deserialize::deserialize(&spec["standby"])?,
             rpo: Deserialize::deserialize(&spec["rpo"])?,
             failover: Deserialize::deserialize(&spec["failover"])?,
-            data: Option::<Data>::deserialize(&spec["data"])?.and_then(|data| data.database()),
+            data: Deserialize::deserialize(&spec["data"])?,
             names: Option::deserialize(&spec["names"])?.unwrap_or_default(),
         })
     }
@@ -85,6 +101,10 @@ pub struct Facts {
     pub placements: BTreeMap<WorkloadName, Arc<Placement>>,
     pub replications: BTreeMap<WorkloadName, Arc<Replication>>,
     pub checks: BTreeMap<WorkloadName, Arc<DatabaseCheck>>,
+    pub data_copies: BTreeMap<WorkloadName, Arc<DataCopy>>,
+    pub arrived: Arrived,
+    /// The workloads that were read with their manifests.
+    pub documents: BTreeMap<WorkloadName, Arc<Workload>>,
     pub zones: BTreeMap<HostName, Arc<DnsZone>>,
     pub addresses: BTreeMap<ClusterName, Arc<ClusterAddresses>>,
 }
@@ -102,7 +122,7 @@ impl Facts {
         let placements = placements.into_iter().map(|one| (one.workload.clone(), one)).collect();
         let mut facts = Self { now: now(), silences, clusters, placements, ..Self::default() };
 
-        if workloads.iter().any(|workload| workload.data.is_some()) {
+        if workloads.iter().any(Outline::has_database) {
             facts.replications =
                 by_key(lists, Kind::Replication, |one: &Replication| one.workload.clone()).await?;
             // Daemons of earlier releases do not know this kind.
@@ -110,6 +130,14 @@ impl Facts {
                 by_key(lists, Kind::DatabaseCheck, |one: &DatabaseCheck| one.workload.clone())
                     .await;
             facts.checks = checks.unwrap_or_default();
+        }
+
+        let copied: Vec<(&WorkloadName, &Data)> =
+            workloads.iter().filter_map(|one| Some((&one.name, one.copied()?))).collect();
+        if !copied.is_empty() {
+            facts.data_copies =
+                by_key(lists, Kind::DataCopy, |one: &DataCopy| one.workload.clone()).await?;
+            facts.arrived = Arrived::read(lists, copied).await?;
         }
 
         if workloads.iter().any(|workload| !workload.names.is_empty()) {
@@ -121,12 +149,32 @@ impl Facts {
         Ok(facts)
     }
 
-    /// Returns the standby of a workload. During a move there can be two, and the one with the
-    /// database counts.
+    /// Reads the manifests of the first workloads with `data`. Those of all workloads would make
+    /// `status` slow.
+    pub async fn read_documents(
+        &mut self,
+        lists: &impl Lists,
+        workloads: &[Outline],
+    ) -> Result<(), Failure> {
+        const MOST: usize = 50;
+
+        let wanted = workloads.iter().filter(|workload| workload.data.is_some()).take(MOST);
+        let reads: Vec<_> = wanted
+            .map(|one| lists.named_stale::<Workload>(Kind::Workload, one.name.as_str()))
+            .collect();
+        for workload in futures::future::try_join_all(reads).await?.into_iter().flatten() {
+            self.documents.insert(workload.name.clone(), workload);
+        }
+        Ok(())
+    }
+
+    /// Returns the standby of a workload. During a move there can be two, and the one with the data
+    /// counts.
     #[must_use]
     pub fn standby(&self, workload: &WorkloadName) -> Option<&PlacedCopy> {
         let replica =
             self.replications.get(workload).and_then(|replication| replication.standby.as_ref());
+        let replica = replica.or_else(|| self.data_copies.get(workload)?.standby.as_ref());
         let standbys = self
             .placements
             .get(workload)?
@@ -181,6 +229,8 @@ pub struct Details {
     pub tried: Option<Result<Vec<TriedObject>, String>>,
     /// `None` if the name servers were not asked.
     pub name_replies: Option<Vec<NameReplies>>,
+    /// The states of the standby's volumes. Empty if its pods were not asked, or did not answer.
+    pub volumes: Vec<Volume>,
 }
 
 impl Details {
@@ -213,7 +263,24 @@ impl Details {
         });
         let last_drill = drills.max_by_key(|drill| drill.began);
 
-        Ok(Self { workload, secrets, last_drill, report, tried: None, name_replies: None })
+        Ok(Self {
+            workload,
+            secrets,
+            last_drill,
+            report,
+            tried: None,
+            name_replies: None,
+            volumes: Vec::new(),
+        })
+    }
+
+    /// Asks the copying pods of the standby how old its files are. The log's answer is enough for
+    /// users who may not read logs.
+    pub async fn ask_volumes(&mut self, client: &Client, facts: &Facts, standby: &ClusterName) {
+        let copy = facts.data_copies.get(&self.workload.name);
+        if let Some(copy) = copy.filter(|copy| copy.files_at(standby).is_current) {
+            self.volumes = volumes(client, copy, standby, WITH_STATUS).await.unwrap_or_default();
+        }
     }
 
     /// Asks the API server of the standby whether it would accept the workload as an active copy.

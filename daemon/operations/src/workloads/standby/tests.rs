@@ -1,3 +1,5 @@
+mod copies;
+
 use std::sync::Arc;
 
 use serde_json::{Value, json};
@@ -29,6 +31,7 @@ impl Scene {
             report,
             tried: Some(Ok(Vec::new())),
             name_replies: None,
+            volumes: Vec::new(),
         };
         let mut scene = Self { facts: Facts { now: NOW, ..Facts::default() }, details };
         scene.standby(json!("ready"), NOW);

@@ -1,0 +1,61 @@
+//! Files that a failover has left behind.
+
+use std::sync::Arc;
+
+use verbund_client::failure::Failure;
+use verbund_model::ClusterName;
+use verbund_model::resource::{Cluster, DataCopy, Placement, Replication};
+use verbund_model::view::Kind;
+use verbund_texts::t;
+
+use super::StatusIssue;
+use super::causes::merged;
+use crate::cache::lists::Lists;
+use crate::workloads::files::late::{LateFiles, Reach, State};
+use crate::workloads::silence::Silences;
+
+/// Returns an issue for each cluster with files that the application lacks. `members` are the
+/// clusters that are not excluded.
+pub(super) async fn issues(
+    lists: &impl Lists,
+    placements: &[Arc<Placement>],
+    members: &[Arc<Cluster>],
+    silences: &Silences,
+) -> Result<Vec<StatusIssue>, Failure> {
+    let reach = |name: &ClusterName| match silences.of_cluster(name) {
+        _ if !members.iter().any(|cluster| cluster.name == *name) => Reach::Gone,
+        Some(_) => Reach::Silent,
+        None => Reach::Answers,
+    };
+    let of_copy = |copy: &Arc<DataCopy>| {
+        let placement = placements.iter().find(|one| one.workload == copy.workload)?;
+        Some(LateFiles::of(copy, Some(placement), reach))
+    };
+
+    // An older daemon does not know this kind.
+    let copies = lists.all_typed::<DataCopy>(Kind::DataCopy).await.unwrap_or_default();
+    let all: Vec<LateFiles> = copies.iter().filter_map(of_copy).flatten().collect();
+    if all.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    let databases = lists.all_typed::<Replication>(Kind::Replication).await?;
+    let issue = |late: &LateFiles| {
+        let is_missing = matches!(late.state, State::Away | State::Comparing | State::Uncompared);
+        let has_rows = |one: &Arc<Replication>| {
+            one.workload == late.workload && !one.copies.values().any(|copy| copy.kept)
+        };
+
+        let (workload, files) = (late.workload.as_str(), late.text());
+        let text = if is_missing && databases.iter().any(has_rows) {
+            t!("status-late-with-rows", workload = workload, files = files)
+        } else {
+            t!("status-late", workload = workload, files = files)
+        };
+        (
+            (late.cluster.clone(), late.state),
+            StatusIssue::warning(text).about(Kind::Workload, &workload),
+        )
+    };
+    Ok(merged(all.iter().map(issue)))
+}

@@ -1,0 +1,119 @@
+//! The files and Secrets that follow a workload to its standby (`data.volumes` and `data.secrets`).
+//!
+//! The log knows only whether a copy is current. [`overview`] asks the copying pods for the rest.
+
+pub mod late;
+mod loss;
+pub(crate) mod manifests;
+pub mod overview;
+mod secrets;
+
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource};
+use verbund_model::resource::{DataCopy, FileTrouble, Files, Workload};
+use verbund_model::view::Kind;
+use verbund_model::{ClusterName, WorkloadName};
+use verbund_texts::{local, t};
+
+pub use self::loss::{FileLoss, Since};
+pub use self::secrets::{Arrived, copied_secret, explain_copies};
+
+/// Returns what the log knows about a workload's files and Secrets. Returns `None` if it copies
+/// none, or has never run.
+pub async fn data_copy(client: &Client, workload: &Workload) -> Result<Option<DataCopy>, Failure> {
+    // Daemons of earlier releases do not know the kind, so it is read only if it can exist.
+    if workload.spec.copied().is_none() {
+        return Ok(None);
+    }
+    read(client, &workload.name).await
+}
+
+pub(crate) async fn read(
+    client: &Client,
+    workload: &WorkloadName,
+) -> Result<Option<DataCopy>, Failure> {
+    let found = client.get(Kind::DataCopy, workload.as_str()).await?;
+    found.map(|read| from_resource(&read.value)).transpose()
+}
+
+/// Describes a standby's copy of the files.
+#[must_use]
+pub fn state(files: Files) -> String {
+    match files.complete_until {
+        _ if files.is_current => t!("files-current"),
+        Some(time) => t!("files-behind", time = local(time)),
+        None => t!("files-incomplete"),
+    }
+}
+
+/// Describes why files are not copied.
+#[must_use]
+pub fn cause(trouble: FileTrouble) -> String {
+    match trouble {
+        FileTrouble::OtherVolume => t!("files-other-volume"),
+        FileTrouble::OlderSource => t!("files-older-source"),
+        FileTrouble::Full => t!("files-full"),
+        FileTrouble::Unreadable => t!("files-unreadable"),
+        FileTrouble::Unreachable => t!("files-unreachable"),
+        FileTrouble::NotRunning => t!("files-not-running"),
+        FileTrouble::Failed => t!("files-failed"),
+        FileTrouble::Slow => t!("files-slow"),
+    }
+}
+
+/// Describes what the owner can do about it.
+#[must_use]
+pub fn way_out(trouble: FileTrouble, workload: &WorkloadName, standby: &ClusterName) -> String {
+    let command = format!("verbund describe files {workload}");
+
+    match trouble {
+        FileTrouble::OtherVolume | FileTrouble::OlderSource => t!(
+            "files-decide",
+            failover = format!("verbund failover {workload} --to {standby} --accept data-loss"),
+            delete = format!("verbund delete data {workload} --cluster {standby}")
+        ),
+        FileTrouble::Full => t!("files-full-remedy"),
+        FileTrouble::Unreadable => t!("files-unreadable-remedy", command = command),
+        FileTrouble::Unreachable => t!("files-unreachable-remedy", command = command),
+        FileTrouble::NotRunning => {
+            t!("files-not-running-remedy", command = format!("verbund get events {workload}"))
+        }
+        FileTrouble::Failed => t!("files-failed-remedy", command = command),
+        FileTrouble::Slow => t!("files-slow-remedy", command = command),
+    }
+}
+
+#[cfg(test)]
+pub(crate) mod tests {
+    use verbund_model::resource::{Handover, HandoverKind};
+
+    use super::*;
+
+    pub(crate) fn name<T: std::str::FromStr<Err: std::fmt::Debug>>(text: &str) -> T {
+        text.parse().unwrap()
+    }
+
+    /// Returns the copy of the claim `files` from `nord-1` to `sued-1`, which has these files.
+    pub(crate) fn copy(at_standby: Files) -> DataCopy {
+        DataCopy {
+            standby: Some(name("sued-1")),
+            volumes: [("files".to_owned(), None)].into(),
+            clusters: [(name("sued-1"), at_standby)].into(),
+            ..DataCopy::first(name("fach"), name("nord-1"), 1)
+        }
+    }
+
+    pub(crate) fn current() -> Files {
+        Files { complete_until: Some(5), is_current: true, ..Files::default() }
+    }
+
+    pub(crate) const fn handover(kind: HandoverKind, is_done: Option<bool>) -> Option<Handover> {
+        Some(Handover { kind, began: 9, ends: 10, is_done })
+    }
+
+    /// Lets a workload copy the claim `files`.
+    pub(crate) fn list_claim(workload: &mut Workload) {
+        workload.spec.data.get_or_insert_default().volumes.insert("files".to_owned());
+        workload.spec.rpo = 60;
+    }
+}

@@ -1,0 +1,163 @@
+//! Compares `data.volumes` and `data.secrets` with the manifests, before anything is signed.
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeSet;
+
+use serde_json::Value;
+use verbund_agent_core::files::volumes::{self, Unusable};
+use verbund_agent_core::manifest::Manifest;
+use verbund_agent_core::pods;
+use verbund_model::resource::{Data, Workload};
+use verbund_texts::{listed, t};
+
+use crate::documents::document::manifests::{clusters, is_for, judged};
+use crate::workloads::volumes::unseen;
+
+/// Parts of names by which a database is recognised.
+const DATABASES: [&str; 8] =
+    ["postgres", "pgdata", "mariadb", "mysql", "mongo", "sqlite", "openldap", "slapd"];
+
+/// Fails with the first listed claim or Secret that cannot be copied.
+pub(crate) fn check(workload: &Workload, manifests: &[Manifest]) -> Result<(), String> {
+    let Some(data) = workload.spec.copied() else { return Ok(()) };
+    check_secrets(workload, data, manifests)?;
+
+    let named: BTreeSet<&str> = manifests.iter().flat_map(|one| clusters(&one.body)).collect();
+    let is_hidden = unseen(workload).is_some();
+
+    for cluster in [None].into_iter().chain(named.iter().copied().map(Some)) {
+        let there: Vec<Manifest> =
+            manifests.iter().filter(|one| is_for(&one.body, cluster)).cloned().collect();
+        // Manifests that name clusters need not be complete for the others.
+        let may_lack = is_hidden || (cluster.is_none() && !named.is_empty());
+
+        for claim in &data.volumes {
+            match volumes::find(claim, &there) {
+                Err(Unusable::Missing { .. } | Unusable::Unused) if may_lack => {}
+                Err(unusable) => return Err(refusal(claim, &unusable, cluster)),
+                Ok(_) => {}
+            }
+        }
+    }
+    Ok(())
+}
+
+fn check_secrets(workload: &Workload, data: &Data, manifests: &[Manifest]) -> Result<(), String> {
+    let is_declared = |name: &str| {
+        let is_secret =
+            |one: &&Manifest| one.key.kind.group.is_empty() && one.key.kind.kind == "Secret";
+        manifests.iter().filter(is_secret).any(|one| one.key.name == name)
+            || workload.spec.secrets.iter().any(|secret| secret.as_str() == name)
+    };
+
+    let key = Data::FILES_KEY;
+    if data.secrets.contains(key) || (!data.volumes.is_empty() && is_declared(key)) {
+        return Err(t!("listed-secret-reserved", secret = key));
+    }
+    let declared = data.secrets.iter().find(|name| is_declared(name));
+    declared.map_or(Ok(()), |name| Err(t!("listed-secret-declared", secret = name.as_str())))
+}
+
+fn refusal(claim: &str, unusable: &Unusable, cluster: Option<&str>) -> String {
+    let cause = match unusable {
+        Unusable::Missing { known } if known.is_empty() => t!("claim-none"),
+        Unusable::Missing { known } => t!("claim-missing", known = listed(known)),
+        Unusable::Block => t!("claim-block"),
+        Unusable::OnePod => t!("claim-one-pod"),
+        Unusable::OneCopy => t!("claim-one-copy"),
+        Unusable::Unused => t!("claim-unused"),
+        Unusable::UsedAtStandby { object } => t!("claim-at-standby", object = object.as_str()),
+    };
+    match cluster {
+        Some(cluster) => t!("claim-refused-on", claim = claim, cluster = cluster, cause = cause),
+        None => t!("claim-refused", claim = claim, cause = cause),
+    }
+}
+
+/// Something about a claim that the log accepts, but that its owner probably does not want.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Advice {
+    /// The pod that uses it has no `runAsUser`.
+    NoUser(String),
+    /// It seems to hold the files of a running database.
+    Database(String),
+    /// It leaves `data.volumes`.
+    Unlisted(String),
+}
+
+impl Advice {
+    pub(crate) fn of(workload: &Workload) -> Vec<Self> {
+        let Some(data) = workload.spec.copied() else { return Vec::new() };
+        let manifests = judged(workload).unwrap_or_default();
+
+        let mut all = Vec::new();
+        for claim in &data.volumes {
+            if volumes::find(claim, &manifests).is_ok_and(|volume| !volume.names_user()) {
+                all.push(Self::NoUser(claim.clone()));
+            }
+            if is_of_database(claim, &manifests) {
+                all.push(Self::Database(claim.clone()));
+            }
+        }
+        all
+    }
+
+    /// Returns the advice about replacing the workload `now` by `next`.
+    pub(crate) fn of_change(now: &Workload, next: &Workload) -> Vec<Self> {
+        let stays =
+            |claim: &str| next.spec.copied().is_some_and(|data| data.volumes.contains(claim));
+        let claims = now.spec.copied().into_iter().flat_map(|data| &data.volumes);
+        claims.filter(|claim| !stays(claim)).cloned().map(Self::Unlisted).collect()
+    }
+
+    pub(crate) fn text(&self, workload: &str) -> String {
+        match self {
+            Self::NoUser(claim) => t!("claim-no-user", workload = workload, claim = claim.as_str()),
+            Self::Database(claim) => {
+                t!("claim-database", workload = workload, claim = claim.as_str())
+            }
+            Self::Unlisted(claim) => {
+                t!("claim-unlisted", workload = workload, claim = claim.as_str())
+            }
+        }
+    }
+}
+
+/// Looks at the name of the claim, and at the containers that mount it.
+fn is_of_database(claim: &str, manifests: &[Manifest]) -> bool {
+    let names_one = |text: &str| DATABASES.iter().any(|name| text.to_lowercase().contains(name));
+    let runs_one = |(container, path): (&Value, &str)| {
+        // Tags of applications often name the database that they can connect to.
+        let image = container["image"].as_str().unwrap_or_default();
+        let program = image.rsplit('/').next().and_then(|name| name.split([':', '@']).next());
+
+        program.is_some_and(names_one)
+            || names_one(path)
+            || container["env"].to_string().to_lowercase().contains("sqlite")
+    };
+    names_one(claim) || manifests.iter().flat_map(|one| mounts(claim, one)).any(runs_one)
+}
+
+/// Returns the containers of an object that mount a claim, each with the path. Jobs only visit.
+fn mounts<'a>(claim: &str, manifest: &'a Manifest) -> Vec<(&'a Value, &'a str)> {
+    let template = pods::template(&manifest.key.kind, &manifest.body);
+    let Some(template) = template.filter(|_| manifest.key.kind.group != "batch") else {
+        return Vec::new();
+    };
+    let items = |list: &'a Value| list.as_array().into_iter().flatten();
+
+    let is_claim = |name: &str| {
+        let uses =
+            |one: &Value| one["name"] == name && one["persistentVolumeClaim"]["claimName"] == claim;
+        claim.starts_with(&format!("{name}-{}-", manifest.key.name))
+            || items(&template["spec"]["volumes"]).any(uses)
+    };
+    let mounted = |container: &'a Value| {
+        let mut all = items(&container["volumeMounts"]);
+        let mount = all.find(|mount| mount["name"].as_str().is_some_and(is_claim))?;
+        Some((container, mount["mountPath"].as_str()?))
+    };
+    items(&template["spec"]["containers"]).filter_map(mounted).collect()
+}

@@ -1,0 +1,134 @@
+use serde_json::json;
+
+use super::*;
+use crate::documents::document::manifests::judge;
+use crate::workloads::database::tests::workload;
+use crate::workloads::files::tests::{list_claim, name};
+
+fn claim() -> Value {
+    json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "files" },
+        "spec": { "accessModes": ["ReadWriteOnce"] } })
+}
+
+fn application() -> Value {
+    let container = json!({
+        "name": "web", "image": format!("r.example/web:postgres@sha256:{}", "0".repeat(64)),
+        "securityContext": { "allowPrivilegeEscalation": false, "capabilities": { "drop": ["ALL"] } },
+        "volumeMounts": [{ "name": "v", "mountPath": "/srv" }],
+    });
+    let context = json!({ "runAsNonRoot": true, "runAsUser": 33, "seccompProfile": { "type": "RuntimeDefault" } });
+    let volumes = json!([{ "name": "v", "persistentVolumeClaim": { "claimName": "files" } }]);
+    json!({ "apiVersion": "apps/v1", "kind": "Deployment", "metadata": { "name": "web" }, "spec": { "template": {
+        "spec": { "securityContext": context, "containers": [container], "volumes": volumes } } } })
+}
+
+/// Returns the object with another value in one field.
+fn with(mut object: Value, path: &str, value: Value) -> Value {
+    let field = path.split('/').fold(&mut object, |at, step| match step.parse::<usize>() {
+        Ok(index) => &mut at[index],
+        Err(_) => &mut at[step],
+    });
+    *field = value;
+    object
+}
+
+fn annotated(object: Value, name: &str, value: &str) -> Value {
+    with(object, "metadata/annotations", json!({ format!("verbund.de/{name}"): value }))
+}
+
+fn listing(manifests: &[Value]) -> Workload {
+    let mut workload = workload(manifests);
+    list_claim(&mut workload);
+    workload
+}
+
+#[test]
+fn unusable_claim_is_refused_with_its_cause() {
+    assert_eq!(judge(&listing(&[claim(), application()])), Ok(()));
+
+    let table = [
+        (vec![application()], "have no claims"),
+        (vec![with(claim(), "metadata/name", json!("media")), application()], "They have: media"),
+        (
+            vec![with(claim(), "spec/volumeMode", json!("Block")), application()],
+            "volumeMode: Filesystem",
+        ),
+        (
+            vec![with(claim(), "spec/accessModes/0", json!("ReadWriteOncePod")), application()],
+            "Use ReadWriteOnce",
+        ),
+        (vec![annotated(claim(), "role", "active"), application()], "both copies"),
+        (vec![claim()], "no pod"),
+        (vec![claim(), annotated(application(), "role", "both")], "Deployment web would"),
+    ];
+    for (manifests, cause) in table {
+        let refusal = judge(&listing(&manifests)).unwrap_err();
+        assert!(refusal.starts_with("spec.data.volumes") && refusal.contains(cause), "{refusal}");
+    }
+}
+
+#[test]
+fn sealed_manifests_may_hold_the_claim() {
+    let mut hidden = listing(&[application()]);
+    hidden.spec.sealed_manifests.insert(name("rest"));
+    assert_eq!(judge(&hidden), Ok(()));
+}
+
+#[test]
+fn each_named_cluster_needs_the_claim() {
+    let at = |cluster| annotated(claim(), "clusters", cluster);
+    assert_eq!(judge(&listing(&[at("nord-1"), at("sued-1"), application()])), Ok(()));
+
+    let application = annotated(application(), "clusters", "nord-1, sued-1");
+    let refusal = judge(&listing(&[at("nord-1"), application])).unwrap_err();
+    assert!(refusal.contains("on sued-1"), "{refusal}");
+}
+
+#[test]
+fn secret_of_the_manifests_cannot_be_listed() {
+    let judged = |declared: &str, listed: &str| {
+        let secret =
+            json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": declared } });
+        let mut workload = listing(&[claim(), application(), secret]);
+        workload.spec.data.as_mut().unwrap().secrets.insert(listed.to_owned());
+        judge(&workload)
+    };
+
+    assert_eq!(judged("own", "tls"), Ok(()));
+    assert!(judged("tls", "tls").unwrap_err().contains("reaches the standby anyway"));
+    assert!(judged("verbund-files", "tls").unwrap_err().contains("reserved"));
+    assert!(judged("own", "verbund-files").unwrap_err().contains("reserved"));
+}
+
+#[test]
+fn doubtful_claim_gets_its_advice() {
+    let advice = |path: &str, value: Value| {
+        let application = with(application(), &format!("spec/template/spec/{path}"), value);
+        Advice::of(&listing(&[claim(), application]))
+    };
+    let database = || [Advice::Database("files".to_owned())];
+    let image = format!("r.example/mariadb@sha256:{}", "0".repeat(64));
+
+    assert_eq!(advice("securityContext/runAsUser", json!(34)), []);
+    assert_eq!(
+        advice("securityContext/runAsUser", Value::Null),
+        [Advice::NoUser("files".to_owned())]
+    );
+    assert_eq!(advice("containers/0/image", json!(image)), database());
+    assert_eq!(
+        advice("containers/0/volumeMounts/0/mountPath", json!("/var/lib/mysql")),
+        database()
+    );
+    assert_eq!(
+        advice("containers/0/env", json!([{ "name": "DB", "value": "sqlite3" }])),
+        database()
+    );
+}
+
+#[test]
+fn only_a_removed_claim_loses_its_protection() {
+    let (listed, unlisted) = (listing(&[]), workload(&[]));
+    assert_eq!(Advice::of_change(&listed, &unlisted), [Advice::Unlisted("files".to_owned())]);
+    assert_eq!(Advice::of_change(&listed, &listed), []);
+    assert_eq!(Advice::of_change(&unlisted, &listed), []);
+}

@@ -1,0 +1,133 @@
+use verbund_agent_core::files::protocol::KeptFiles;
+use verbund_model::resource::{FileTrouble, Files, HandoverKind, Lag};
+
+use super::*;
+use crate::workloads::files::Since;
+use crate::workloads::files::tests::{copy, current, handover, list_claim};
+use crate::workloads::moves::preparation::{Lack, Progress, needed};
+
+/// Returns the facts of a workload that also copies a claim, of which the standby has these files.
+fn with_files(at_standby: Files) -> Facts {
+    let mut facts = facts();
+    list_claim(&mut facts.before.workload);
+    facts.copy = Some(copy(at_standby));
+    facts
+}
+
+fn list_secret(facts: &mut Facts) {
+    facts.before.workload.spec.data.as_mut().unwrap().secrets.insert("tls".to_owned());
+}
+
+fn failover(mut facts: Facts) -> Preview {
+    site_is_lost(&mut facts);
+    Preview::of(request(Move::Failover), facts)
+}
+
+#[test]
+fn failover_needs_consent_unless_the_standby_has_answered_within_rpo() {
+    let behind = Files { is_current: false, ..current() };
+    let table = [
+        (current(), handover(HandoverKind::Failover, Some(true)), Some((Since::Time(5), false))),
+        (current(), handover(HandoverKind::Failover, None), Some((Since::Time(5), true))),
+        (current(), None, Some((Since::Last(60), true))),
+        (behind, handover(HandoverKind::Failover, Some(false)), Some((Since::Time(5), true))),
+        (Files::default(), None, Some((Since::Ever, true))),
+        (current(), handover(HandoverKind::Planned, Some(true)), None),
+    ];
+
+    for (files, handover, expected) in table {
+        let mut facts = with_files(files);
+        facts.copy.as_mut().unwrap().handover = handover;
+        let preview = failover(facts);
+
+        let risk = expected.map(|(since, needs_consent)| {
+            Risk::MissingFiles(FileLoss { cluster: name("sued-1"), since, needs_consent })
+        });
+        assert_eq!(preview.risks, Vec::from_iter(risk), "{files:?} {handover:?}");
+        assert_eq!(preview.change(&[]).is_err(), expected.is_some_and(|(_, needs)| needs));
+    }
+}
+
+#[test]
+fn failover_needs_consent_for_a_missing_secret() {
+    let starts = |has_arrived: bool, accepted: &[Loss]| {
+        let mut facts = with_files(current());
+        list_secret(&mut facts);
+        facts.copy.as_mut().unwrap().handover = handover(HandoverKind::Failover, Some(true));
+        let cluster = if has_arrived { "sued-1" } else { "nord-1" };
+        facts.arrived.0.insert("fach.copy-of-tls".to_owned(), [name(cluster)].into());
+
+        failover(facts).change(accepted).is_ok()
+    };
+
+    assert!(starts(true, &[]) && starts(false, &[Loss::DataLoss]));
+    assert!(!starts(false, &[]));
+}
+
+#[test]
+fn kept_files_return_only_on_request() {
+    let preview = |kept_files: bool, count: u64| {
+        let mut facts = with_files(Files { kept: count, ..current() });
+        let listing = KeptFiles { count, returning: 5, replacing: 2, ..KeptFiles::default() };
+        facts.kept.extend((count > 0).then_some(listing));
+        Preview::of(Request { kept_files, ..request(Move::Failback) }, facts)
+    };
+    let command = |preview: &Preview| preview.change(&[]).unwrap().command;
+
+    let plain = preview(false, 6);
+    assert_eq!(plain.risks, [Risk::KeptFilesStay { cluster: name("sued-1"), count: 6 }]);
+    assert!(plain.effects.contains(&Effect::LastFiles(60)));
+    assert!(matches!(command(&plain), Command::Failback { .. }));
+
+    let asked = preview(true, 6);
+    let text = asked.risks[0].text();
+    assert!(
+        ["Return: 3", "kept: 2", "Stay kept: 1"].iter().all(|part| text.contains(part)),
+        "{text}"
+    );
+    assert!(
+        matches!(command(&asked), Command::RelocateWithKeptFiles { to, .. } if to.as_str() == "sued-1")
+    );
+
+    let none = preview(true, 0);
+    assert!(none.effects.contains(&Effect::NoKeptFiles));
+    assert!(matches!(command(&none), Command::Failback { .. }));
+}
+
+#[test]
+fn only_a_third_cluster_must_first_become_the_standby() {
+    let to = |cluster: &str| Request { to: Some(name(cluster)), ..request(Move::Relocate) };
+    let mut facts = facts();
+
+    let first = needed(&to("ost-1"), &facts).unwrap();
+    assert_eq!(
+        (first.standby.clone(), first.loss()),
+        (Some(name("sued-1")), Some(Loss::NoStandby))
+    );
+    assert!(first.text().contains("nothing protects fach"), "{}", first.text());
+    assert_eq!([needed(&to("sued-1"), &facts), needed(&to("nord-1"), &facts)], [None, None]);
+
+    facts.before.placement.as_mut().unwrap().home = Some(name("ost-1"));
+    assert_eq!(needed(&Request { to: None, ..request(Move::Failback) }, &facts), Some(first));
+
+    facts.replication = None;
+    assert_eq!(needed(&to("ost-1"), &facts), None, "without data, it can go anywhere");
+}
+
+#[test]
+fn new_standby_needs_rows_files_and_secrets() {
+    let lacks = |facts: &Facts, lag| Progress::of(facts, lag, &name("sued-1")).unwrap().lacks;
+    assert_eq!(lacks(&with_files(current()), Some(Lag::Small)), []);
+    assert_eq!(lacks(&with_files(current()), Some(Lag::Since(1))), [Lack::Rows]);
+
+    let trouble = Some(FileTrouble::Full);
+    let mut facts = with_files(Files { trouble, ..Files::default() });
+    facts.replication = Some(replication("streaming", Some(5)));
+    list_secret(&mut facts);
+
+    assert_eq!(
+        lacks(&facts, None),
+        [Lack::Rows, Lack::Files(trouble), Lack::Secrets(vec!["tls".to_owned()])]
+    );
+    assert_eq!(Progress::of(&facts, None, &name("ost-1")), None);
+}

@@ -1,0 +1,63 @@
+//! Remembers which values a user has sealed.
+
+use serde::{Deserialize, Serialize};
+use sha2::{Digest as _, Sha256};
+use verbund_client::Client;
+use verbund_client::failure::Failure;
+use verbund_config::files;
+use verbund_keys::SecretValues;
+use verbund_model::resource::SealedSecret;
+use verbund_model::{Hash, SecretName, WorkloadName};
+
+use super::FIXED;
+
+/// A note about the values that this user sealed last, so that the same values are not sealed
+/// again. They cannot be opened here for a comparison. The note has their digest, and the key for
+/// it, which is stored nowhere else.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Note {
+    revision: u64,
+    key: Hash,
+    digest: Hash,
+}
+
+impl Note {
+    fn path(client: &Client, workload: &WorkloadName, secret: &SecretName) -> std::path::PathBuf {
+        let name = if secret.as_str() == FIXED {
+            workload.to_string()
+        } else {
+            format!("{workload}.{secret}")
+        };
+        client.paths().sealed().join(format!("{}-{name}.json", client.context().federation))
+    }
+
+    pub(super) fn read(client: &Client, old: &SealedSecret) -> Option<Self> {
+        let text = files::read_text(&Self::path(client, &old.workload, &old.name), 4096).ok()??;
+        serde_json::from_str(&text).ok().filter(|note: &Self| note.revision == old.sealed.revision)
+    }
+
+    pub(super) fn write(
+        client: &Client,
+        workload: &WorkloadName,
+        secret: &SecretName,
+        revision: u64,
+        values: &SecretValues,
+    ) -> Result<(), Failure> {
+        let key = Hash(rand::random());
+        let note = Self { revision, digest: digest(&key, values), key };
+        Ok(files::replace(&Self::path(client, workload, secret), &serde_json::to_vec(&note)?)?)
+    }
+
+    pub(super) fn is_of(&self, values: &SecretValues) -> bool {
+        digest(&self.key, values) == self.digest
+    }
+}
+
+fn digest(key: &Hash, values: &SecretValues) -> Hash {
+    let mut digest = Sha256::new().chain_update(key.0);
+    for part in values.iter().flat_map(|(key, value)| [key.as_bytes(), value]) {
+        digest.update((part.len() as u64).to_be_bytes());
+        digest.update(part);
+    }
+    Hash(digest.finalize().into())
+}

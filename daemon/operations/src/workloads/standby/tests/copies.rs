@@ -1,0 +1,97 @@
+use verbund_agent_core::files::protocol::Status;
+use verbund_model::resource::{CopiedSecret, DataCopy, FileTrouble, Files};
+
+use super::*;
+use crate::workloads::files::overview::Volume;
+use crate::workloads::files::tests::{copy, current, list_claim, name};
+
+const DAY: Millis = 86_400_000;
+
+fn with_copy(copy: DataCopy) -> Scene {
+    let mut scene = Scene::new(&[]);
+    list_claim(&mut scene.details.workload);
+    scene.facts.data_copies.insert(name("fach"), Arc::new(copy));
+    scene
+}
+
+#[test]
+fn current_files_are_shown_with_their_age() {
+    let mut scene = with_copy(copy(current()));
+    assert_eq!((scene.assess().exit(), scene.warns()), (Exit::Ok, false));
+    assert!(scene.worst(Subject::Files).1.contains("at most the last 60 s"));
+
+    let status = Status { complete_until: Some(NOW - 14_000), ..Status::default() };
+    scene.details.volumes.push(Volume { status, kept_files: None });
+    assert_eq!(scene.worst(Subject::Files).1, "complete until 14 s ago (rpo 60 s)");
+}
+
+#[test]
+fn rpo_of_files_does_not_excuse_missing_rows() {
+    let mut scene = with_copy(copy(current()));
+    scene.replicate(replication("streaming", Some(1)));
+    assert!(scene.warns());
+}
+
+#[test]
+fn status_warns_about_a_first_copy_only_after_the_rpo() {
+    let mut scene = with_copy(copy(Files::default()));
+    assert_eq!((scene.assess().exit(), scene.warns()), (Exit::CheckFailed, false));
+
+    scene.standby(json!("ready"), NOW - 61_000);
+    assert!(scene.warns());
+}
+
+#[test]
+fn each_trouble_has_its_cause_and_way_out() {
+    let table = [
+        (
+            FileTrouble::OtherVolume,
+            "not from the active volume",
+            "delete data fach --cluster sued-1",
+        ),
+        (FileTrouble::OlderSource, "after a restore", "failover fach --to sued-1"),
+        (FileTrouble::Full, "is full", "more storage"),
+        (FileTrouble::Unreadable, "cannot be read", "describe files fach"),
+        (FileTrouble::Unreachable, "cannot reach", "firewall"),
+        (FileTrouble::NotRunning, "does not run", "get events fach"),
+        (FileTrouble::Failed, "has failed", "describe files fach"),
+        (FileTrouble::Slow, "too long", "Raise rpo"),
+    ];
+    for (trouble, cause, way_out) in table {
+        let files = Files { is_current: false, trouble: Some(trouble), ..current() };
+        let (state, text) = with_copy(copy(files)).worst(Subject::Files);
+        assert!(
+            state == State::DataLoss && text.contains(cause) && text.contains(way_out),
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn secret_is_a_gap_until_it_arrives_and_when_its_certificate_ends() {
+    let scene = |ends: Option<Millis>| {
+        let mut copy = copy(current());
+        let secret = CopiedSecret { from: name("nord-1"), certificate_ends: ends };
+        copy.secrets.extend(ends.map(|_| ("tls".to_owned(), secret)));
+
+        let mut scene = with_copy(copy);
+        scene.standby(json!("ready"), NOW - DAY);
+        scene.details.workload.spec.data.as_mut().unwrap().secrets.insert("tls".to_owned());
+        scene
+            .facts
+            .arrived
+            .0
+            .extend(ends.map(|_| ("fach.copy-of-tls".to_owned(), [name("sued-1")].into())));
+        scene
+    };
+
+    let missing = scene(None);
+    assert!(missing.warns() && missing.worst(Subject::Secret).1.contains("exists on nord-1"));
+
+    let valid = scene(Some(NOW + 15 * DAY));
+    assert_eq!((valid.assess().exit(), valid.warns()), (Exit::Ok, false));
+    assert!(valid.worst(Subject::Certificate).1.contains(&local(NOW + 15 * DAY)));
+
+    let ending = scene(Some(NOW + DAY));
+    assert!(ending.warns() && ending.worst(Subject::Certificate).1.contains("expires soon"));
+}
