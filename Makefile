@@ -6,12 +6,12 @@ export JEMALLOC_SYS_WITH_LG_PAGE ?= 16
 endif
 
 .PHONY: help prerequisites build release dist install demo demo-kubernetes clean-demo kubernetes postgres helm testbed testbed-down
-.PHONY: test check advisories chaos chaos-controls chaos-data soak screenshots deb image chart sbom
+.PHONY: test check advisories chaos chaos-controls chaos-data chaos-application soak screenshots deb image chart sbom
 
 define help
 Try
   make demo             run three sites on this machine, until Ctrl-C; make clean-demo deletes them
-  make demo-kubernetes  run the demo on real Kubernetes clusters (root), until Ctrl-C
+  make demo-kubernetes  upload a file to MediaWiki on real Kubernetes clusters, and cut its site off (root); ONCE=1 checks itself
   make testbed          start SITES=2 sites with real clusters (root); POSTGRES=1 adds CloudNativePG; make testbed-down stops them
 
 Test
@@ -21,6 +21,8 @@ Test
   make chaos            run federations under random faults, and check that they heal (root); RUNS='7 FILE' names seeds or schedules
   make chaos-controls   check that make chaos finds nine bugs that are put in on purpose (root)
   make chaos-data       run the random faults on real clusters with PostgreSQL under pgbench (root); SEEDS=1,2 INSTANCES=3
+  make chaos-application
+                        run them against a real application and its files (root); SEEDS=1,2 APP=dovecot|mediawiki
   make soak             run new seeds of make chaos for MINUTES=60, the fuzz targets, and ROUNDS=10 of randomised tests; PARTS=chaos
 
 Measure
@@ -44,17 +46,18 @@ Choose one with make e2e WHAT=...
   long           the tests that make test leaves out, and the links in the code's documentation (root)
   data           a workload with PostgreSQL survives the loss of its site with all rows (root); RUNS=10 ONLY=backup TIMINGS=standard OPERATORS=oldest
   data-controls  release 0.3 loses rows in the cases of data that protect them (root)
-  files          the manual's recipe for files, with a failover and the way back (root)
+  applications   Dovecot, MediaWiki, Synapse and Gitea survive the loss of a site with their files (root); APPS=dovecot ONLY=moves RUNS=1 KEEP=1
+  files          the rsync recipe of release 0.3 still works, with a failover and the way back (root)
   fencing        an exclusive workload never runs twice despite faults (root); RUNS=10
   restarts       restarts of daemons, agents and API servers do not affect workloads (root); TIMES=10
   update         a federation of each release in FROM='0.3 0.2' is updated site by site, with RATE=200 writes per second
-  charts         Nextcloud and Zammad run from their official charts, and move with their volumes (root)
+  charts         the charts of Nextcloud and Zammad, with stand-ins for both programs; Nextcloud's moves with its files (root); ONLY=cloud
   clients        API clients generated for Python, Java, Go and TypeScript (needs all four)
   portal         the portal with schemathesis, a generated client, the FOCUS validator, webhook libraries and ORAS; PARTS=focus
   tools          behind nginx and HAProxy, and with TLS scanners and certificate linters; PARTS=spire: with a SPIRE server
   packages       the package, the image, cargo install and the agent's chart outside this tree (root)
 endef
-e2e_names = long data data-controls files fencing restarts update charts clients portal tools packages
+e2e_names = long data data-controls applications files fencing restarts update charts clients portal tools packages
 
 # Each choice NAME is the target bench-NAME.
 define bench_choices
@@ -64,8 +67,9 @@ Choose one with make bench WHAT=...
   exclusion  how fast all sites close their connections to an excluded member; SITES=20 RUNS=10; SITES=5 takes 4 minutes
   page       each page of verbund ui with 1,000 workloads on 100 clusters, and 20,000 orders
   state      a daemon with a state of MIB=1024, and with 20,000 orders: memory, write latency, restarts
+  files      CPU time and bytes of the passes that copy a volume, beside plain rsync; FILES='10000 100000' SIZE=1000
 endef
-bench_names = etcd failover exclusion page state
+bench_names = etcd failover exclusion page state files
 
 .PHONY: e2e e2e-choices bench bench-choices $(e2e_names:%=test-%) $(bench_names:%=bench-%)
 
@@ -149,8 +153,8 @@ testbed-down:
 
 demo-kubernetes: prerequisites kubernetes postgres
 	@.ci/prerequisites psql
-	$(with_e2e) --bin verbund-testbed
-	$(e2e) demo
+	$(with_e2e) --bin verbund-testbed --bin verbund-files
+	$(e2e) demo $(if $(ONCE),--once) $(if $(PORT),--port $(PORT))
 
 .PHONY: data-programs
 data-programs: prerequisites kubernetes postgres
@@ -167,8 +171,23 @@ test-data: data-programs
 test-data-controls: data-programs
 	old=$$(.ci/old-release 0.3) && VERBUND_BIN=$$old $(test_data) --controls
 
+seeds = $(or $(SEEDS),$$(shuf -i 1-999999 -n 8 | paste -sd,))
+
 chaos-data: data-programs
-	$(test_data) --seeds $(or $(SEEDS),$$(shuf -i 1-999999 -n 8 | paste -sd,)) --instances $(or $(INSTANCES),1)
+	$(test_data) --seeds $(seeds) --instances $(or $(INSTANCES),1)
+
+.PHONY: application-programs
+application-programs: prerequisites kubernetes postgres
+	@.ci/databases >/dev/null
+	$(with_e2e) --bin verbund-testbed --bin verbund-files
+
+test_applications = $(e2e) applications --programs "$$(.ci/databases)" $(if $(KEEP),--keep)
+
+test-applications: application-programs
+	$(test_applications) $(if $(APPS),--apps $(APPS)) $(if $(ONLY),--only $(ONLY)) $(if $(RUNS),--runs $(RUNS))
+
+chaos-application: application-programs
+	$(test_applications) --apps $(or $(APP),dovecot) --seeds $(seeds)
 
 test-files: prerequisites kubernetes postgres
 	$(with_e2e) --bin verbund-testbed
@@ -189,10 +208,10 @@ test-update: prerequisites
 	  old=$$(.ci/old-release $$release) && $(e2e) update --from "$$old" --rate $(or $(RATE),200) || exit; \
 	done
 
-test-charts: prerequisites kubernetes helm
+test-charts: prerequisites kubernetes postgres helm
 	@.ci/charts
-	$(with_e2e)
-	$(e2e) charts --quiet $(or $(QUIET),300)
+	$(with_e2e) --bin verbund-files
+	$(e2e) charts --quiet $(or $(QUIET),300) $(ONLY:%=--only %)
 
 screenshots: prerequisites
 	$(with_e2e)
@@ -200,8 +219,8 @@ screenshots: prerequisites
 
 test-packages: prerequisites kubernetes helm
 	@.ci/prerequisites deb image packages
-	$(together) --bin verbund-e2e $(if $(VERBUND),,--bin verbund)
-	@VERBUND=$(or $(VERBUND),$(CARGO_TARGET_DIR)/debug/verbund) .ci/packages
+	$(together) --bin verbund-e2e --bin verbund-files $(if $(VERBUND),,--bin verbund)
+	@VERBUND=$(or $(VERBUND),$(CARGO_TARGET_DIR)/debug/verbund) VERBUND_FILES=$(CARGO_TARGET_DIR)/debug/verbund-files .ci/packages
 
 test: prerequisites kubernetes helm
 	@.ci/test
@@ -254,6 +273,11 @@ bench-exclusion: prerequisites
 	@VERBUND_BIN=$(CARGO_TARGET_DIR)/debug/verbund $(CARGO_TARGET_DIR)/debug/verbund-bench exclusion \
 	  --sites $(SITES) --delayed $$(($(SITES) / 4)) --runs $(or $(RUNS),10)
 
+# rsync and stunnel do most of the work, so the build of the tests is fast enough.
+bench-files: prerequisites
+	$(together) --bin verbund-files --example passes
+	@$(CARGO_TARGET_DIR)/debug/examples/passes $(CARGO_TARGET_DIR)/debug/verbund-files $(or $(SIZE),1000) $(or $(FILES),10000 100000)
+
 bench-state: options = --mib $(or $(MIB),1024)
 bench-page bench-state: bench-%: release
 	cargo build --locked --release --workspace --bin verbund-bench
@@ -275,7 +299,9 @@ deb:
 
 image:
 	@.ci/prerequisites image
-	@guard=$$(agents/guard/static) && $(packaged) GUARD=$$guard deploy/image/build $(packages)
+	@cargo build --quiet --locked --profile dist --package verbund-files
+	@guard=$$(agents/guard/static) && $(packaged) GUARD=$$guard \
+	  VERBUND_FILES=$(CARGO_TARGET_DIR)/dist/verbund-files deploy/image/build $(packages)
 
 chart: helm
 	@$$(.ci/helm where) package --destination $(packages) deploy/chart

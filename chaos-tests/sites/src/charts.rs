@@ -2,6 +2,7 @@
 //! their site, with their volumes.
 
 mod application;
+mod cloud;
 mod images;
 mod operator;
 mod quiet;
@@ -9,4 +10,5 @@ mod trial;
 mod volumes;
 
 pub use application::{Application, Setting};
+pub use cloud::{CLOUD, move_cloud};
 pub use trial::{Trial, applications};

@@ -349,6 +349,19 @@ impl Federation {
         Ok(lines)
     }
 
+    /// Copies the logs of daemons and agents to the logs of the sites, which outlive the testbed.
+    pub fn save_logs(&self) -> Result<()> {
+        for site in &self.kit.sites {
+            let logs = self.testbed.directory().join(&site.name).join("logs");
+            std::fs::create_dir_all(&logs)?;
+            std::fs::copy(site.log(), logs.join("daemon.log"))?;
+            if let Some(cluster) = site.clusters.first() {
+                std::fs::copy(cluster.log(), logs.join("agent.log"))?;
+            }
+        }
+        Ok(())
+    }
+
     /// Returns the current lease and margin, in milliseconds.
     pub fn timings(&self) -> Result<(u64, u64)> {
         let shown = self.cli().json(&["--context", COORDINATOR, "timings", "show"])?;

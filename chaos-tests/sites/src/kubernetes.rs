@@ -1,17 +1,20 @@
 //! Prepares a cluster for Verbund's agent, as its operator would.
 
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use verbund_kit::until_async;
 use verbund_testbed::{Image, ImageFile, Site, WAIT_TIMEOUT};
 
+use crate::tree::script;
+
 /// Image with the guard.
 pub(crate) const GUARD_IMAGE: &str = "verbund.de/testbed/guard:1";
 /// Path of the guard in that image.
 const GUARD_PATH: &str = "/usr/bin/verbund-guard";
+/// Path of the program that copies volumes.
+const FILES_PATH: &str = "/usr/bin/verbund-files";
 /// Manifests that are applied, the same files as in the manual.
 const DEPLOYED: [&str; 2] = [
     include_str!("../../../deploy/kubernetes/rbac.yaml"),
@@ -48,6 +51,26 @@ pub(crate) async fn prepare(site: &Site, guards: Guards) -> Result<()> {
         }
     };
     site.load(&image).await
+}
+
+/// Returns the image with the guard, rsync, stunnel, and `files`, a build of `verbund-files`.
+pub(crate) fn image_with_copier(files: &Path, more: Option<ImageFile>) -> Result<Image> {
+    let mut all = rsync_and_stunnel(&script(".ci/files", &[])?)?;
+    all.extend(ImageFile::program(files, FILES_PATH)?);
+    all.push(ImageFile::copy(&build_guard()?, GUARD_PATH, 0o755));
+    Image::with_files(GUARD_IMAGE, all.into_iter().chain(more))
+}
+
+/// Returns rsync and stunnel with their libraries. `programs` is the directory of `.ci/files`.
+pub fn rsync_and_stunnel(programs: &Path) -> Result<Vec<ImageFile>> {
+    let program = |name, path| ImageFile::unpacked_program(programs, &programs.join(name), path);
+    let mut files = program("usr/bin/rsync", "/usr/bin/rsync")?;
+    files.extend(program("usr/bin/stunnel4", "/usr/bin/stunnel")?);
+
+    // The C library loads this one only when a thread ends, so ldd does not list it.
+    let unwinder = format!("/lib/{}-linux-gnu/libgcc_s.so.1", std::env::consts::ARCH);
+    files.push(ImageFile::copy(Path::new(&unwinder), &unwinder, 0o755));
+    Ok(files)
 }
 
 /// A deployment that shows whether a cluster starts containers.
@@ -87,14 +110,7 @@ pub(crate) async fn recovered(site: &Site) -> Result<()> {
 
 /// Builds the guard without shared libraries. Returns its path.
 fn build_guard() -> Result<PathBuf> {
-    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../agents/guard/static");
-    let built = Command::new(script).output().with_context(|| format!("running {script}"))?;
-    ensure!(
-        built.status.success(),
-        "building the guard: {}",
-        String::from_utf8_lossy(&built.stderr)
-    );
-    Ok(PathBuf::from(String::from_utf8(built.stdout)?.trim()))
+    script("agents/guard/static", &[])
 }
 
 /// Writes a kubeconfig that has only the rights of the agent's ServiceAccount.

@@ -13,28 +13,35 @@
 //!
 //! Daemons, agents and command line come from the kit. [`Federation::up`] starts a federation.
 //! [`Sink`] accepts every write, and records who wrote for how long. [`overlaps`] finds copies of a
-//! workload that wrote at the same time. The tests of fencing, charts and [`data`], the failover
-//! benchmark and the demo on real clusters are programs of this crate.
+//! workload that wrote at the same time. The tests of fencing, charts, [`data`] and
+//! [`applications`], the failover benchmark and the demo on real clusters are programs of this
+//! crate.
 //!
 //! **Never in this crate**: anything that a daemon or an agent needs to run, or a sink that refuses
 //! a write. If something forbidden happens, the sink must see it.
 
+pub mod applications;
 pub mod charts;
 pub mod data;
 pub mod failover;
+mod faults;
 mod federation;
 pub mod fencing;
 mod interrupt;
 mod interval;
 mod kubernetes;
 pub mod operator;
+mod ordering;
+mod resolver;
 pub mod restarts;
 mod sink;
+mod tree;
 mod workload;
 
+pub use faults::Roles;
 pub use federation::{Federation, Plan, Where};
 pub use interrupt::or_interrupted;
 pub use interval::{Overlap, PAUSE, Writing, overlaps};
-pub use kubernetes::Guards;
+pub use kubernetes::{Guards, rsync_and_stunnel};
 pub use sink::Sink;
 pub use workload::{Mode, Sample};

@@ -90,23 +90,22 @@ pub fn introduce(federation: &Federation) -> Result<()> {
 }
 
 impl Application {
-    /// Writes `document` to the home directory of the command line, with the chart of the same name
-    /// from `charts`, if there is one.
+    /// Writes `document` to the home directory of the command line, with a copy of `chart` if that
+    /// exists.
     pub fn new(
         (name, document): (&'static str, &str),
         claims: usize,
         setting: Option<Setting>,
         cli: &UserCli,
-        charts: &Path,
+        chart: &Path,
     ) -> Result<Self> {
         let directory = cli.path(name);
         fs::create_dir_all(&directory)?;
         let file = directory.join(format!("{name}.yaml"));
         fs::write(&file, document)?;
-        let chart = charts.join(name);
         if chart.is_dir() {
             let copied =
-                Command::new("cp").arg("--recursive").arg(&chart).arg(&directory).status()?;
+                Command::new("cp").arg("--recursive").arg(chart).arg(&directory).status()?;
             ensure!(copied.success(), "copying {}", chart.display());
         }
         Ok(Self { name, claims, setting, file })

@@ -29,7 +29,9 @@ pub fn applications(cli: &UserCli) -> Result<Vec<Application>> {
         |deployment, variable, value, next| Some(Setting { deployment, variable, value, next });
     let limit = setting("nextcloud", "PHP_MEMORY_LIMIT", "512M", "1024M");
     let pool = setting("zammad-railsserver", "POSTGRESQL_OPTIONS", "pool=50", "pool=60");
-    let new = |document, claims, setting| Application::new(document, claims, setting, cli, charts);
+    let new = |document: (&'static str, &str), claims, setting| {
+        Application::new(document, claims, setting, cli, &charts.join(document.0))
+    };
     Ok(vec![
         new(("nextcloud", include_str!("../../charts/nextcloud.yaml")), 4, limit)?,
         new(("zammad", include_str!("../../charts/zammad.yaml")), 3, pool)?,
@@ -39,7 +41,7 @@ pub fn applications(cli: &UserCli) -> Result<Vec<Application>> {
 }
 
 /// Returns a directory of `.ci/charts`. Fails if the script was not run.
-fn where_is(what: &str) -> Result<String> {
+pub(super) fn where_is(what: &str) -> Result<String> {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../.ci/charts");
     let said =
         Command::new(script).arg(what).output().with_context(|| format!("starting {script}"))?;

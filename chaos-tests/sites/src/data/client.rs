@@ -14,7 +14,8 @@ use tokio::time::{MissedTickBehavior, interval, timeout};
 use verbund_kit::until_async;
 
 use super::history::Acknowledged;
-use super::resolver::{Resolver, resolve};
+use super::workload::HOST;
+use crate::resolver::{Resolver, resolve};
 
 /// Pause between two rows for the same site.
 const PAUSE: Duration = Duration::from_millis(100);
@@ -119,7 +120,7 @@ impl Writer {
         let find = |address| {
             self.sites.iter().find(|(_, site)| site.ip() == address).context("not a site's address")
         };
-        let found = resolve(self.resolver).await.and_then(|address| find(address).copied());
+        let found = resolve(self.resolver, HOST).await.and_then(|address| find(address).copied());
         lock(&self.seen).named = found.as_ref().ok().map(|(member, _)| *member);
         match found {
             Ok(site) => self.write(site, number, true).await,

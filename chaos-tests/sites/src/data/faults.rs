@@ -295,9 +295,3 @@ fn expect_no_rows(trial: &Trial, member: usize, since: Duration) -> Result<()> {
     );
     Ok(())
 }
-
-impl Roles {
-    const fn swapped(self) -> Self {
-        Self { active: self.standby, standby: self.active }
-    }
-}

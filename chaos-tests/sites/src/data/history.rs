@@ -50,7 +50,7 @@ pub(super) fn site_changes(rows: &[Acknowledged], since: Duration) -> u64 {
 
 /// Returns a user's longest time without an answer between `from` and `until`. A gap that began
 /// before `from` counts in full.
-pub(super) fn longest_gap(rows: &[Acknowledged], from: Duration, until: Duration) -> Duration {
+pub(crate) fn longest_gap(rows: &[Acknowledged], from: Duration, until: Duration) -> Duration {
     let answers = || rows.iter().filter(|row| row.by_name).map(|row| row.answered);
     let before = answers().filter(|answered| *answered <= from).max().unwrap_or(from);
     let mut times: Vec<_> =

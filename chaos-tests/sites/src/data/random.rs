@@ -8,16 +8,14 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
 use tokio::time::sleep;
-use verbund_chaos::schedule::{Act, Fault, Step, Target};
-use verbund_testbed::Component;
+use verbund_chaos::schedule::{Act, Fault, Step};
 
+use super::database::Database;
 use super::history;
 use super::trial::{Roles, Trial};
 use super::workload::{NAME, with_pgbench};
+use crate::Federation;
 use crate::operator::until;
-
-/// The share of a core that a starved site gets, in percent.
-const STARVED: u32 = 20;
 
 /// What happened in the runs so far.
 #[derive(Debug, Default)]
@@ -46,7 +44,7 @@ impl Trial {
         let (mut calm, mut epoch) = (self.client.now(), self.replication()?.epoch);
         for step in verbund_chaos::generate::schedule(seed).steps.into_iter().chain([Step::Heal]) {
             match step {
-                Step::Fault(fault) => match self.strike(fault, roles).await {
+                Step::Fault(fault) => match self.hit(fault, roles).await {
                     Ok(kind) => {
                         println!("  {:.0} s: {kind}, {step}", self.client.now().as_secs_f64());
                         *totals.faults.entry(kind).or_default() += 1;
@@ -56,9 +54,9 @@ impl Trial {
                     }
                 },
                 Step::Wait(millis) => sleep(Duration::from_millis(millis)).await,
-                Step::Repair => self.end_faults().await?,
+                Step::Repair => self.federation.end_faults().await?,
                 Step::Heal => {
-                    self.end_faults().await?;
+                    self.federation.end_faults().await?;
                     let repaired = Instant::now();
                     roles = self.settled().await?;
                     totals.longest_heal = totals.longest_heal.max(repaired.elapsed());
@@ -95,119 +93,43 @@ impl Trial {
     }
 
     /// Begins a fault, and returns its kind.
-    async fn strike(&mut self, fault: Fault, roles: Roles) -> Result<&'static str> {
-        let members = self.federation.kit.sites.len();
-        let leader = (0..members).find_map(|witness| self.federation.kit.leader(witness).ok());
-        let member = |target| match target {
-            Target::Leader => leader.unwrap_or_default(),
-            Target::Node(number) => number % members,
-        };
-        let cluster =
-            |number: usize| if number.is_multiple_of(3) { roles.standby } else { roles.active };
-        let names: Vec<String> =
-            (0..members).map(|member| self.federation.name(member).to_owned()).collect();
-        let others = |target| (1..members).map(move |step| (member(target) + step) % members);
-        let pair = |one, other| {
-            let other = if member(other) == member(one) {
-                (member(one) + 1) % members
-            } else {
-                member(other)
-            };
-            (&names[member(one)], &names[other])
-        };
-
-        let (testbed, sites) = (&self.federation.testbed, &mut self.federation.kit.sites);
-        Ok(match fault {
-            Fault::Kill(target) => sites[member(target)].kill().map(|()| "kill daemon")?,
-            Fault::Restart(target) => {
-                sites[member(target)].terminate().map(|()| "restart daemon")?
-            }
-            Fault::Pause(target) => sites[member(target)].freeze().map(|()| "pause daemon")?,
-            Fault::LoseQuorum => {
-                sites[1..].iter_mut().try_for_each(|site| site.kill()).map(|()| "lose quorum")?
-            }
-            Fault::KillAgent(site) => {
-                sites[cluster(site)].clusters[0].kill().map(|()| "kill agent")?
-            }
-            Fault::PauseAgent(site) => {
-                sites[cluster(site)].clusters[0].freeze().map(|()| "pause agent")?
-            }
-
-            Fault::Isolate(target) => {
-                testbed.cut_off(&names[member(target)]).map(|()| "isolate")?
-            }
-            Fault::Cut(one, other) => {
-                testbed.cut(pair(one, other).0, pair(one, other).1).map(|()| "cut")?
-            }
-            Fault::OneWay(one, other) => {
-                testbed.lose(pair(one, other).0, pair(one, other).1, 100.0).map(|()| "one-way")?
-            }
-            Fault::Deaf(target) => {
-                others(target).try_for_each(|other| {
-                    testbed.lose(&names[other], &names[member(target)], 100.0)
-                })?;
-                "deaf"
-            }
-            Fault::Loss(target, percent) => {
-                others(target).try_for_each(|other| {
-                    testbed.lose(&names[member(target)], &names[other], percent.into())
-                })?;
-                "packet loss"
-            }
-            Fault::Ambush(_, site) => {
-                testbed.cut_off(&names[cluster(site)])?;
-                sleep(Duration::from_secs(2)).await;
-                sites[member(Target::Leader)].kill().map(|()| "isolate, then kill leader")?
-            }
-
-            Fault::LoseSite(site) => {
-                self.power_off(&[cluster(site)]).await.map(|()| "power off")?
-            }
-            Fault::PowerOff(target) => {
-                self.power_off(&[cluster(member(target))]).await.map(|()| "power off")?
-            }
-            Fault::Blackout => self.power_off(&self.members()).await.map(|()| "blackout")?,
-            Fault::CutAgent(site) => self
-                .federation
-                .cluster(cluster(site))?
-                .kill(Component::ApiServer)
-                .map(|()| "kill API server")?,
-            Fault::Starve(target) => self
-                .federation
-                .cluster(cluster(member(target)))?
-                .limit_processor(Some(STARVED))
-                .map(|()| "starve")?,
-
-            Fault::FailingDisk(target) => self
-                .database(cluster(member(target)))?
-                .shell("kill -KILL $(head -1 $PGDATA/postmaster.pid)")
-                .await
-                .map(|_| "kill PostgreSQL")?,
-            Fault::FullDisk(target) => {
-                let database = self.database(cluster(member(target)))?;
-                database
-                    .delete_pods(&[database.primary_pod().await?])
-                    .await
-                    .map(|()| "delete primary's pod")?
-            }
-            Fault::OldDisk(target) | Fault::Clock(target, _) => {
-                let database = self.database(cluster(member(target)))?;
-                let last =
-                    database.instances().await?.pop().context("the database has no instance")?;
-                database.delete_pods(&[last]).await.map(|()| "delete last instance's pod")?
-            }
-            Fault::SlowDisk(..) => self
-                .federation
-                .cluster(roles.standby)?
-                .cut_off_pods()
-                .map(|()| "break replication")?,
-        })
-    }
-
-    async fn power_off(&self, members: &[usize]) -> Result<()> {
-        for member in members {
-            self.federation.cluster(*member)?.power_off().await?;
+    async fn hit(&mut self, fault: Fault, roles: Roles) -> Result<&'static str> {
+        match self.federation.strike(fault, roles).await? {
+            Some(kind) => Ok(kind),
+            None => strike_database(&self.federation, NAME, fault, roles).await,
         }
-        Ok(())
+    }
+}
+
+/// Lets a fault of a disk or a clock hit the database of a workload. Returns its kind.
+pub(crate) async fn strike_database(
+    federation: &Federation,
+    workload: &'static str,
+    fault: Fault,
+    roles: Roles,
+) -> Result<&'static str> {
+    let database = |target| {
+        let site = federation.cluster(federation.copy_of(target, roles))?;
+        anyhow::Ok(Database(site.clone(), workload))
+    };
+
+    match fault {
+        Fault::FailingDisk(target) => {
+            let kill = "kill -KILL $(head -1 $PGDATA/postmaster.pid)";
+            database(target)?.shell(kill).await.map(|_| "kill PostgreSQL")
+        }
+        Fault::FullDisk(target) => {
+            let database = database(target)?;
+            database
+                .delete_pods(&[database.primary_pod().await?])
+                .await
+                .map(|()| "delete primary's pod")
+        }
+        Fault::OldDisk(target) | Fault::Clock(target, _) => {
+            let database = database(target)?;
+            let last = database.instances().await?.pop().context("the database has no instance")?;
+            database.delete_pods(&[last]).await.map(|()| "delete last instance's pod")
+        }
+        _ => federation.cluster(roles.standby)?.cut_off_pods().map(|()| "break replication"),
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
+use std::ops::Deref;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
@@ -11,15 +12,16 @@ use serde_json::Value;
 use verbund_kit::Said;
 use verbund_kit::placements::Placed;
 use verbund_model::resource::{Postgres, ReplicaState};
-use verbund_testbed::{Component, DatabasePrograms, postgres_image};
+use verbund_testbed::{DatabasePrograms, postgres_image};
 
 use super::client::Client;
 use super::database::Database;
 use super::history::{self, Acknowledged};
-use super::resolver::Resolver;
 use super::workload::{self, NAME, PORT};
 use crate::Federation;
-use crate::operator::{self, OPERATOR, until};
+pub(super) use crate::faults::Roles;
+use crate::operator::{self, until};
+use crate::resolver::Resolver;
 
 /// How long a step may leave the client without an answer before the case fails. The goals are far
 /// below it.
@@ -35,13 +37,6 @@ pub(super) struct Replication {
     pub(super) state: ReplicaState,
     pub(super) serving: bool,
     pub(super) epoch: u64,
-}
-
-/// The members that have the two copies.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Roles {
-    pub(super) active: usize,
-    pub(super) standby: usize,
 }
 
 /// The versions of CloudNativePG at the two sites.
@@ -71,6 +66,14 @@ pub struct Trial {
     pub(super) image: String,
     programs: Option<DatabasePrograms>,
     pub(super) operators: Operators,
+}
+
+impl Deref for Trial {
+    type Target = Federation;
+
+    fn deref(&self) -> &Federation {
+        &self.federation
+    }
 }
 
 impl Trial {
@@ -184,27 +187,6 @@ impl Trial {
         self.deployed.is_some()
     }
 
-    /// Waits until the measurements of both clusters contain `word`.
-    pub(super) async fn measured(&self, word: &str) -> Result<()> {
-        for member in self.members() {
-            let name = self.federation.cluster_name(member)?;
-            until(&format!("{word} in the measurement of {name}"), async || {
-                let seen = self.get(&["clusters", &name])?["status"]["observation"].to_string();
-                ensure!(seen.contains(word), "{seen}");
-                Ok(())
-            })
-            .await?;
-        }
-        Ok(())
-    }
-
-    /// Returns the members with a cluster.
-    pub(super) fn members(&self) -> Vec<usize> {
-        (0..self.federation.kit.sites.len())
-            .filter(|member| self.federation.has_cluster(*member))
-            .collect()
-    }
-
     pub(super) fn database(&self, member: usize) -> Result<Database> {
         Ok(Database(self.federation.cluster(member)?.clone(), NAME))
     }
@@ -231,20 +213,6 @@ impl Trial {
         Ok(())
     }
 
-    /// Runs a command as the workload's operator, and accepts any exit code.
-    pub(super) fn say(&self, arguments: &[&str]) -> Result<Said> {
-        self.federation.cli().say(&[&["--context", OPERATOR], arguments].concat())
-    }
-
-    /// Runs a command as the workload's operator. Fails unless it succeeds.
-    pub fn run(&self, arguments: &[&str]) -> Result<String> {
-        self.federation.cli().run(&[&["--context", OPERATOR], arguments].concat())
-    }
-
-    pub(super) fn get(&self, what: &[&str]) -> Result<Value> {
-        self.federation.cli().json(&[&["--context", OPERATOR, "get"], what].concat())
-    }
-
     pub(super) fn placed(&self) -> Result<Placed> {
         Placed::read(&self.get(&["placements", NAME])?)
     }
@@ -263,18 +231,6 @@ impl Trial {
             Ok(())
         })
         .await
-    }
-
-    /// Returns the output of `verbund status`.
-    pub(super) fn status(&self) -> Result<String> {
-        let said = self.say(&["status"])?;
-        ensure!(
-            [0, 3, 4].contains(&said.code),
-            "verbund status: exit code {}\n{}",
-            said.code,
-            said.err
-        );
-        Ok(said.out)
     }
 
     /// Returns the output of `verbund describe standby`.
@@ -387,7 +343,7 @@ impl Trial {
     /// Ends all faults after a case has failed, and waits until the workload has settled. Later
     /// checks ignore the rows that are missing now.
     pub async fn repair(&mut self) -> Result<()> {
-        self.end_faults().await?;
+        self.federation.end_faults().await?;
         for member in self.members() {
             self.database(member)?.cordon(false).await?;
         }
@@ -421,30 +377,10 @@ impl Trial {
         Ok(())
     }
 
-    /// Repairs all links, and starts all processes that a fault has ended or paused.
-    pub(super) async fn end_faults(&mut self) -> Result<()> {
-        self.federation.testbed.heal()?;
-        for site in self.federation.testbed.started() {
-            site.reconnect_pods()?;
-            site.limit_processor(None)?;
-            if !site.is_alive(Component::ApiServer) {
-                site.power_on().await?;
-            }
-        }
-        (0..self.federation.kit.sites.len()).try_for_each(|member| self.federation.revive(member))
-    }
-
     /// Copies the logs of daemons, agents, operators and databases to the logs of the sites, which
     /// outlive the testbed.
     pub async fn save_logs(&self) -> Result<()> {
-        for site in &self.federation.kit.sites {
-            let logs = self.federation.testbed.directory().join(&site.name).join("logs");
-            std::fs::create_dir_all(&logs)?;
-            std::fs::copy(site.log(), logs.join("daemon.log"))?;
-            if let Some(cluster) = site.clusters.first() {
-                std::fs::copy(cluster.log(), logs.join("agent.log"))?;
-            }
-        }
+        self.federation.save_logs()?;
         for member in self.members() {
             self.database(member)?.save_logs().await?;
         }

@@ -5,10 +5,10 @@ use std::net::Ipv4Addr;
 use serde_json::{Value, json};
 use verbund_testbed::WEB_IMAGE;
 
-use super::resolver::HOST;
-
 /// Name of the workload and of its namespace.
 pub const NAME: &str = "fach";
+/// The workload's name in the DNS.
+pub(super) const HOST: &str = "fach.dvc.example";
 /// Port at which each site's node forwards to the application. Kubernetes does not choose ports
 /// this low by itself.
 pub(super) const PORT: u16 = 30_080;

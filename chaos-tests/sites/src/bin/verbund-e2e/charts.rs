@@ -1,12 +1,13 @@
 //! Tests applications as administrations run them, with their makers' charts, on two real clusters.
 //! They are applied, repaired, updated, moved when their site is lost, and moved back, with all
-//! volumes.
+//! volumes. Then Nextcloud's chart moves with a database, files and Secrets that are copied.
 
+use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use clap::Args;
-use verbund_sites::charts::{Trial, applications};
+use verbund_sites::charts::{CLOUD, Trial, applications, move_cloud};
 use verbund_sites::{Federation, Guards, Plan};
 
 use crate::setup::Location;
@@ -27,7 +28,17 @@ pub struct Options {
 
 pub async fn run(options: &Options) -> Result<()> {
     let (directory, _temporary) = options.location.create()?;
-    let federation = Federation::up(&directory, &Plan::of(3, Guards::Real)).await?;
+    if options.only != [CLOUD] {
+        run_without_copies(options, &directory.join("1")).await?;
+    }
+    if options.only.is_empty() || options.only.iter().any(|name| name == CLOUD) {
+        move_cloud(&directory.join("2")).await?;
+    }
+    Ok(())
+}
+
+async fn run_without_copies(options: &Options, directory: &Path) -> Result<()> {
+    let federation = Federation::up(directory, &Plan::of(3, Guards::Real)).await?;
 
     let mut chosen = applications(federation.cli())?;
     chosen

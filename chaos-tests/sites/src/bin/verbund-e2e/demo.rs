@@ -1,25 +1,23 @@
-//! A demo on real clusters: two sites with Kubernetes and a third that votes, two Fachverfahren
-//! with a fallback, and the commands to lose their site. One of them has a database, and a customer
-//! orders another. Shows where they run and whether rows are missing, until Ctrl-C.
+//! A demo on real clusters: two sites with Kubernetes and a third that votes. A person uploads a
+//! file to MediaWiki, cuts its site off, and finds the file at the other site. A second
+//! Fachverfahren never runs twice, and a customer orders a database.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
-use std::time::Duration;
 
-use anyhow::Result;
+use anyhow::{Context as _, Result};
 use clap::Args;
-use verbund_kit::Process;
-use verbund_sites::data::{self, Case, Trial};
-use verbund_sites::{Federation, Guards, Mode, Plan, Writing};
+use tokio::sync::mpsc;
+use verbund_sites::applications::{Application, Case, LocalWiki, Stage, Trial, WIKI_LOGIN};
+use verbund_sites::failover::Loss;
+use verbund_sites::operator::step;
+use verbund_sites::{Federation, Mode, Writing};
 
 use crate::setup::deploy_sample;
 
-/// Name of the Fachverfahren without a database.
+/// Name of the Fachverfahren without data.
 const NAME: &str = "melderegister";
-/// Pause between two updates of the output.
-const LOOK: Duration = Duration::from_millis(100);
-/// Shortest time without an answer that the output shows.
-const PAUSE: Duration = Duration::from_secs(1);
+const WIKI: Application = Application::Mediawiki;
 
 /// A federation with real Kubernetes clusters on this machine. Needs root.
 #[derive(Args)]
@@ -27,145 +25,154 @@ pub struct Options {
     /// Directory for the sites' data and logs. Its path must be short.
     #[arg(long, env = "VERBUND_DEMO_KUBERNETES_DIR", default_value = "/var/lib/verbund-demo")]
     directory: PathBuf,
-    /// Runs the whole demo once, including the loss of the site, and ends.
+    /// Local port for the wiki.
+    #[arg(long, default_value_t = 18_080)]
+    port: u16,
+    /// Runs the whole demo once, including the upload and the loss of the site, and ends.
     #[arg(long, env = "VERBUND_DEMO_EXIT", value_parser = clap::builder::BoolishValueParser::new(), num_args = 0..=1,
         require_equals = true, default_value = "false", default_missing_value = "true")]
     once: bool,
 }
 
 pub async fn run(options: &Options) -> Result<()> {
-    let (mut trial, _delivery) = tokio::select! {
-        trial = start(options) => trial?,
-        _ = tokio::signal::ctrl_c() => return Ok(()),
-    };
-    next(&trial.federation)?;
-    let shown = async { if options.once { lose(&mut trial).await } else { follow(&trial).await } };
-    let ended = tokio::select! {
-        ended = shown => ended,
-        _ = tokio::signal::ctrl_c() => Ok(()),
-    };
-    println!("\nstopping everything that was started here");
-    trial.federation.testbed.stop().await?;
-    ended
-}
+    println!("Getting the programs. The first time, this takes several minutes.");
+    WIKI.fetch()?;
 
-async fn start(options: &Options) -> Result<(Trial, Process)> {
     println!(
         "1. Two sites start, each with a Kubernetes cluster of its own, and a third that votes"
     );
     println!(
         "   The demo uses the quick timings: a silent site is lost after 2 s. A federation for real use waits 9 s."
     );
-    let federation = Federation::up(&options.directory, &Plan::of(3, Guards::Real)).await?;
-    let mut trial = Trial::prepare(federation).await?;
+    let mut stage = tokio::select! {
+        stage = Stage::start(&options.directory, false, None) => stage?,
+        _ = tokio::signal::ctrl_c() => return Ok(()),
+    };
 
+    let ended = tokio::select! {
+        ended = show(&mut stage, options) => ended,
+        _ = tokio::signal::ctrl_c() => Ok(()),
+    };
+    if ended.is_err() {
+        print!("{}", stage.workload(WIKI).diagnosis().await);
+    }
+    println!("\nstopping everything that was started here");
+    stage.federation.testbed.stop().await?;
+    ended
+}
+
+async fn show(stage: &mut Stage, options: &Options) -> Result<()> {
     println!(
         "2. A Fachverfahren that may never run twice is applied, with a fallback at least 200 km away"
     );
-    deploy_sample(&mut trial.federation, NAME, Mode::Exclusive("guard")).await?;
+    deploy_sample(&mut stage.federation, NAME, Mode::Exclusive("guard")).await?;
 
     println!(
-        "3. A second one has a PostgreSQL database, which the other site copies; this takes about two minutes"
+        "3. MediaWiki is applied. The other site copies its database, its uploads and its certificate"
     );
-    trial.deploy().await?;
-    print!("{}{}", trial.run(&["get", "placements"])?, trial.run(&["get", "replications"])?);
+    let mut trial = stage.deploy(WIKI, Case::Failovers).await?;
+    let wiki = LocalWiki::start(&trial, options.port)?;
+    trial.workload.settled().await?;
+    print!("{}", trial.workload.run(&["get", "placements"])?);
 
     println!("4. The customer Kiel orders PostgreSQL from the catalogue, and logs in");
-    let delivery = trial.order_database().await?;
-    Ok((trial, delivery))
+    let pause = trial.client.pause().await;
+    let _delivery = trial.workload.order_database().await?;
+    drop(pause);
+
+    suggest(&trial.workload)?;
+    let (user, password) = WIKI_LOGIN;
+    println!(
+        "Open {}/index.php?title=Special:Upload, log in as {user} with the password {password}, and upload a file.",
+        wiki.url
+    );
+    println!("This local port leads to the site that the name {} leads to.", WIKI.host());
+    if options.once {
+        wiki.upload()?;
+    }
+
+    let (mut keys, mut told) = ((!options.once).then(keys), BTreeSet::new());
+    loop {
+        wait_for_enter(&trial, keys.as_mut(), "cut the wiki's site off").await?;
+        println!(
+            "Files are copied every few seconds, so the demo first waits for your upload. It also uploads two files a second."
+        );
+        let roles = trial.ready().await?;
+
+        let [old, new] =
+            [roles.active, roles.standby].map(|member| trial.workload.name(member).to_owned());
+        println!("{old} is cut off from all other sites");
+        let outcome = trial.fail_over(roles, Loss::LinkCut).await?;
+        println!("The wiki runs at {new}, with every row and every older file: {outcome}.");
+        tell(&trial.workload.sink.writings(), &mut told);
+        println!("Reload the page: your file is there.");
+        if options.once {
+            step("the uploaded file is there", async || wiki.expect_upload()).await?;
+        }
+
+        wait_for_enter(&trial, keys.as_mut(), &format!("bring {old} back")).await?;
+        trial.workload.repair().await?;
+        trial.workload.settled().await?;
+        Federation::settled(&mut trial.workload, NAME).await?;
+        print!("{old} is the standby.\n$ verbund status\n{}", trial.workload.status()?);
+        if options.once {
+            return Ok(());
+        }
+    }
+}
+
+/// Returns a message for each press of Enter. A thread reads them, because tokio's own would delay
+/// the end of the program.
+fn keys() -> mpsc::UnboundedReceiver<()> {
+    let (sender, receiver) = mpsc::unbounded_channel();
+    std::thread::spawn(move || std::io::stdin().lines().try_for_each(|_| sender.send(())));
+    receiver
+}
+
+/// Waits for Enter, and uploads nothing meanwhile. Without `keys`, it returns at once.
+async fn wait_for_enter(
+    trial: &Trial<'_>,
+    keys: Option<&mut mpsc::UnboundedReceiver<()>>,
+    action: &str,
+) -> Result<()> {
+    let Some(keys) = keys else { return Ok(()) };
+    let _pause = trial.client.pause().await;
+    while keys.try_recv().is_ok() {}
+
+    println!("\nPress Enter to {action}. Ctrl-C stops everything.");
+    keys.recv()
+        .await
+        .context("standard input has ended; without a terminal, run: make demo-kubernetes ONCE=1")
 }
 
 /// Prints commands to try.
-fn next(federation: &Federation) -> Result<()> {
+fn suggest(federation: &Federation) -> Result<()> {
     println!(
         "\nAll of them run. In another terminal, as root:\n{}",
         federation.access()?.trim_end()
     );
-    println!("  verbund --context sued why {NAME}              # why it runs there");
-    println!(
-        "  verbund --context mitte drill {NAME}           # practise its failover, with a report"
-    );
-    println!(
-        "  verbund --context sued get replications                # whether the standby has every row"
-    );
-    println!(
-        "  verbund --context kiel describe order melde-db         # access data, costs and availability"
-    );
-
-    for site in federation.kit.sites.iter().filter(|site| !site.clusters.is_empty()) {
-        let name = &site.name;
-        println!(
-            "  testbed cut-off {name:<6} # cut {name} off from all others; the output below shows the effect"
-        );
+    for (command, purpose) in [
+        (format!("verbund --context sued why {NAME}"), "why it runs there"),
+        (format!("verbund --context mitte drill {NAME}"), "practise its failover, with a report"),
+        (format!("verbund --context operator describe standby {WIKI}"), "what the other site has"),
+        (
+            format!("verbund --context operator describe files {WIKI}"),
+            "the age of the copy, and kept files",
+        ),
+        (
+            "verbund --context kiel describe order melde-db".to_owned(),
+            "access data, costs and availability",
+        ),
+        ("testbed cut-off nord".to_owned(), "cut a site off by hand; `testbed heal` mends it"),
+        ("kubectl-mitte get pods -A".to_owned(), "what runs in a cluster"),
+    ] {
+        println!("  {command:<55} # {purpose}");
     }
-    println!("  testbed heal              # mend it");
-    println!("  kubectl-mitte get pods -A");
-    println!("Ctrl-C stops everything.\n");
-
-    println!(
-        "{NAME} writes to a sink that accepts everybody. A client sends {} ten rows a second.",
-        data::NAME
-    );
+    println!();
     Ok(())
 }
 
-/// Prints when containers start and stop writing, and when the database answers again after a
-/// pause.
-async fn follow(trial: &Trial) -> Result<()> {
-    let (mut told, mut last) = (BTreeSet::new(), trial.client.rows().len().saturating_sub(1));
-    loop {
-        tell(&trial.federation.sink.writings(), &mut told);
-
-        let rows = trial.client.rows();
-        for pair in rows[last..].windows(2) {
-            let gap = pair[1].answered - pair[0].answered;
-            if gap > PAUSE || pair[0].member != pair[1].member {
-                let (at, site) = (
-                    trial.federation.sink.now().as_secs_f64(),
-                    trial.federation.name(pair[1].member),
-                );
-                println!(
-                    "  {at:>7.1} s  {}: {site} answers after {:.1} s without an answer",
-                    data::NAME,
-                    gap.as_secs_f64()
-                );
-                let missing = trial.missing(pair[1].member).await?.len();
-                println!(
-                    "             its database lacks {missing} of {} acknowledged rows",
-                    rows.len()
-                );
-            }
-        }
-
-        last = rows.len().saturating_sub(1);
-        tokio::time::sleep(LOOK).await;
-    }
-}
-
-/// Cuts off the site of each Fachverfahren in turn, and waits until it runs at the other site.
-async fn lose(trial: &mut Trial) -> Result<()> {
-    println!("\nThe site of {} is cut off from all others, and then returns", data::NAME);
-    let outcome = Case::LinkCut.run(trial).await?;
-    let gap = outcome.gap.unwrap_or_default().as_secs_f64();
-    println!(
-        "The other site answered after {gap:.1} s. Both sites have all {} acknowledged rows.\n",
-        outcome.found
-    );
-
-    let federation = &mut trial.federation;
-    let victim = federation.settled(NAME).await?;
-    let (name, begin) = (federation.name(victim).to_owned(), federation.sink.now());
-    println!("{name} is cut off from all others");
-    federation.testbed.cut_off(&name)?;
-    let to = federation.cluster_name(federation.fallback_of(victim)?)?;
-    let first = federation.first_write(NAME, &to, begin).await?;
-    let mut told = BTreeSet::new();
-    tell(&federation.sink.writings(), &mut told);
-    println!("{NAME} runs on {to} after {:.1} s", (first - begin).as_secs_f64());
-    print!("{}", federation.cli().run(&["--context", "sued", "get", "placements", NAME])?);
-    Ok(())
-}
-
+/// Prints when the containers of the Fachverfahren began and ceased to write.
 fn tell(writings: &[Writing], told: &mut BTreeSet<(usize, bool)>) {
     for (number, writing) in writings.iter().enumerate() {
         let Writing { cluster, epoch, first, .. } = writing;

@@ -2,6 +2,7 @@
 //! real clusters, and the screenshots.
 
 mod agent_chart;
+mod applications;
 mod charts;
 mod data;
 mod demo;
@@ -29,6 +30,7 @@ const NAME: &str = "verbund-e2e";
 #[command(name = NAME)]
 enum Scenario {
     Data(data::Options),
+    Applications(applications::Options),
     Files(files::Options),
     Fencing(fencing::Options),
     Restarts(restarts::Options),
@@ -53,6 +55,7 @@ async fn run(scenario: &Scenario) -> Result<()> {
 
     let work = match scenario {
         Scenario::Data(options) => data::run(options).boxed_local(),
+        Scenario::Applications(options) => applications::run(options).boxed_local(),
         Scenario::Files(options) => files::run(options).boxed_local(),
         Scenario::Fencing(options) => fencing::run(options).boxed_local(),
         Scenario::Restarts(options) => restarts::run(options).boxed_local(),

@@ -1,5 +1,5 @@
-//! The workload's DNS name: a zone that the daemons answer for, and `unbound` as the resolver of
-//! its users.
+//! The DNS names of workloads: a zone that the daemons answer for, and `unbound` as the resolver of
+//! their users.
 
 use std::fs;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -18,28 +18,26 @@ use verbund_testbed::Process;
 
 use crate::Federation;
 
-/// The workload's name.
-pub(super) const HOST: &str = "fach.dvc.example";
 const ZONE: &str = "dvc.example";
 /// How long a client waits for the resolver. This is the default of the C library.
 const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// `unbound` with its default settings, in a network of its own. So it does not reach a site that
-/// is cut off. Stops on drop.
+/// is cut off. It answers the machine itself, and all sites. Stops on drop.
 #[derive(Debug)]
-pub(super) struct Resolver {
-    pub(super) address: SocketAddr,
+pub(crate) struct Resolver {
+    pub(crate) address: SocketAddr,
     _process: Process,
 }
 
 impl Resolver {
     /// Applies the zone and the addresses of the clusters, and starts the resolver.
-    pub(super) async fn start(federation: &Federation) -> Result<Self> {
+    pub(crate) async fn start(federation: &Federation) -> Result<Self> {
         delegate(federation)?;
         let space = federation.testbed.space("users").await?;
         let (address, file) = (space.address(), space.directory().join("unbound.conf"));
         let mut configuration = format!(
-            "server:\n interface: {address}\n access-control: {}/32 allow\n module-config: iterator\n do-ip6: no\n \
+            "server:\n interface: {address}\n access-control: {}/24 allow\n module-config: iterator\n do-ip6: no\n \
              username: \"\"\n chroot: \"\"\n pidfile: \"\"\n use-syslog: no\nstub-zone:\n name: {ZONE}\n",
             federation.testbed.host()
         );
@@ -77,11 +75,11 @@ fn delegate(federation: &Federation) -> Result<()> {
         .map(drop)
 }
 
-/// Asks the resolver for the address of [`HOST`].
-pub(super) async fn resolve(resolver: SocketAddr) -> Result<Ipv4Addr> {
+/// Asks the resolver for the address of `host`.
+pub(crate) async fn resolve(resolver: SocketAddr, host: &str) -> Result<Ipv4Addr> {
     let mut query = Message::query();
     query.metadata.recursion_desired = true;
-    query.queries.push(Query::query(Name::from_ascii(HOST)?, RecordType::A));
+    query.queries.push(Query::query(Name::from_ascii(host)?, RecordType::A));
     let (socket, mut buffer) = (UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)).await?, [0; 512]);
     socket.connect(resolver).await?;
     socket.send(&query.to_vec()?).await?;
@@ -93,5 +91,5 @@ pub(super) async fn resolve(resolver: SocketAddr) -> Result<Ipv4Addr> {
         RData::A(address) => Some(address.0),
         _ => None,
     });
-    address.with_context(|| format!("{HOST} has no address: {}", response.response_code))
+    address.with_context(|| format!("{host} has no address: {}", response.response_code))
 }

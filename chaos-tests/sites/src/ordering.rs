@@ -9,7 +9,7 @@ use verbund_kit::Process;
 use verbund_kit::market::{CUSTOMER, ENTRY, Market};
 use verbund_testbed::postgres_image;
 
-use super::Trial;
+use crate::Federation;
 use crate::operator::until;
 
 /// The testbed has no load balancer, so each order chooses the port at which its site forwards to
@@ -94,11 +94,11 @@ fn query(access: &Value, sql: &str) -> Result<String> {
     Ok(String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }
 
-impl Trial {
+impl Federation {
     /// Publishes the service, orders it, and logs in. Returns `order serve`, which delivers further
     /// orders while it runs.
     pub async fn order_database(&self) -> Result<Process> {
-        let market = Market(&self.federation.kit);
+        let market = Market(&self.kit);
         market.open()?;
         let entry =
             ENTRY.replace("          properties:\n", &format!("          properties:\n{PORT}"));
@@ -111,8 +111,7 @@ impl Trial {
             ),
         )?;
 
-        let (site, host) =
-            (self.federation.name(0), self.federation.cluster(0)?.address().to_string());
+        let (site, host) = (self.name(0), self.cluster(0)?.address().to_string());
         let serve = market
             .serve(&template(site, &postgres_image()?).to_string(), &delivery(&host).to_string())?;
 

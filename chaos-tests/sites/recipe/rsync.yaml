@@ -1,5 +1,5 @@
 # Copies the volume `files` of a workload to its standby, with rsync through stunnel.
-# Replace the images, the two addresses, the user, and the container `web`. The manual explains it in other-data.md.
+# These manifests are from the manual of release 0.3. They must keep working unchanged.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: files, annotations: {verbund.de/data: replicated}}

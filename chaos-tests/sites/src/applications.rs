@@ -1,0 +1,27 @@
+//! Real applications under faults, from the examples in `deploy`. Each application's own client
+//! writes numbered items all the time, and the checker looks for every acknowledged one.
+//!
+//! Each application runs in an image that is made from its packages, not in the official image.
+
+mod bad_input;
+mod browser;
+mod case;
+mod checker;
+mod client;
+mod example;
+mod failovers;
+mod hard;
+mod random;
+mod report;
+mod stage;
+mod trial;
+mod volume;
+mod workload;
+
+pub use browser::LocalWiki;
+pub use case::Case;
+pub use example::{Application, WIKI_LOGIN};
+pub use report::{Outcome, Report};
+pub use stage::Stage;
+pub use trial::Trial;
+pub use workload::Workload;

@@ -1,0 +1,136 @@
+//! The examples in `deploy`, with the names of the testbed.
+
+use std::path::{Path, PathBuf};
+use std::{fmt, fs};
+
+use anyhow::{Context as _, Result, bail};
+use clap::ValueEnum;
+use verbund_testbed::postgres_image;
+
+use crate::{Federation, tree};
+
+/// The user and the password that the client of MediaWiki expects.
+pub const WIKI_LOGIN: (&str, &str) = ("Admin", "replace-this-password");
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
+pub enum Application {
+    Dovecot,
+    Mediawiki,
+    Synapse,
+    /// With Garage, which needs three clusters.
+    Gitea,
+}
+
+impl fmt::Display for Application {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(self.name())
+    }
+}
+
+/// An image that stands in for an official one.
+#[derive(Debug)]
+pub(super) struct Archive {
+    official: String,
+    pub(super) reference: String,
+    pub(super) file: PathBuf,
+}
+
+impl Application {
+    /// Returns the name of its example, its workload, its namespace and its client.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Dovecot => "dovecot",
+            Self::Mediawiki => "mediawiki",
+            Self::Synapse => "synapse",
+            Self::Gitea => "gitea",
+        }
+    }
+
+    #[must_use]
+    pub const fn host(self) -> &'static str {
+        match self {
+            Self::Dovecot => "mail.dvc.example",
+            Self::Mediawiki => "wiki.dvc.example",
+            Self::Synapse => "matrix.dvc.example",
+            Self::Gitea => "git.dvc.example",
+        }
+    }
+
+    pub(super) fn has_database(self) -> bool {
+        self != Self::Dovecot
+    }
+
+    /// Returns true if a file has the content of an item as it is. Git compresses it.
+    pub(super) fn stores_plainly(self) -> bool {
+        self != Self::Gitea
+    }
+
+    /// Gets its images and programs unless they are in the cache. Call this before a federation
+    /// runs, because the first time takes all processors.
+    pub fn fetch(self) -> Result<()> {
+        if self == Self::Mediawiki {
+            programs("certificates")?;
+        }
+        self.archives().map(drop)
+    }
+
+    pub(super) fn archives(self) -> Result<Vec<Archive>> {
+        let folder = programs(self.name())?;
+        let archive = |line: &str| match line.split_whitespace().collect::<Vec<_>>()[..] {
+            [official, reference, file] => Ok(Archive {
+                official: official.to_owned(),
+                reference: reference.to_owned(),
+                file: folder.join(file),
+            }),
+            _ => bail!("cannot parse {line:?} in {}/images.txt", folder.display()),
+        };
+        fs::read_to_string(folder.join("images.txt"))?.lines().map(archive).collect()
+    }
+}
+
+pub(super) fn programs(name: &str) -> Result<PathBuf> {
+    tree::script(".ci/applications", &[name])
+}
+
+/// Copies an example to the user's home, and changes only its images, its organisation, and the
+/// addresses of Garage. Returns the file of its workload.
+pub(super) fn copy(federation: &Federation, name: &str, images: &[Archive]) -> Result<PathBuf> {
+    let organisation = format!("organisation: {}", federation.organisation());
+    let mut changes = vec![("organisation: dataport".to_owned(), organisation)];
+    changes.extend(images.iter().map(|image| (image.official.clone(), image.reference.clone())));
+    for site in federation.testbed.started() {
+        changes.push((format!("garage.{}.example", site.name()), site.address().to_string()));
+    }
+
+    let folder = federation.cli().path(name);
+    fs::create_dir_all(&folder)?;
+    for file in fs::read_dir(tree::path("deploy/examples").join(name))? {
+        let file = file?;
+        let mut text = fs::read_to_string(file.path())?;
+
+        let database =
+            text.split("imageName: ").nth(1).and_then(|rest| rest.split_whitespace().next());
+        if let Some(official) = database {
+            text = text.replace(official, &postgres_image()?);
+        }
+        let text = changes.iter().fold(text, |text, (old, new)| text.replace(old, new));
+        fs::write(folder.join(file.file_name()), text)?;
+    }
+    Ok(folder.join("workload.yaml"))
+}
+
+/// Writes a changed copy of a workload's file beside it, and returns its path. Fails if a text to
+/// replace is missing.
+pub(super) fn changed(file: &Path, changes: &[(&str, &str)]) -> Result<PathBuf> {
+    let mut text = fs::read_to_string(file)?;
+    for (old, new) in changes {
+        let (before, after) =
+            text.split_once(old).with_context(|| format!("{} lacks {old:?}", file.display()))?;
+        text = [before, new, after].concat();
+    }
+
+    let copy = file.with_file_name("changed.yaml");
+    fs::write(&copy, text)?;
+    Ok(copy)
+}

@@ -1,0 +1,51 @@
+//! A volume, as a folder of this machine.
+
+use std::fs;
+use std::os::unix::fs::{MetadataExt as _, chown};
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context as _, Result};
+
+/// Verbund's own folder in a volume, and the folder with the kept files.
+pub(super) const OWN: &str = ".verbund";
+pub(super) const KEPT: &str = ".verbund/kept";
+
+#[derive(Clone, Debug)]
+pub(crate) struct Volume(pub(crate) PathBuf);
+
+impl Volume {
+    /// Writes a file as the application's user. Fails until the sender has created its folder.
+    pub(super) fn plant(&self, path: &str, content: impl AsRef<[u8]>) -> Result<PathBuf> {
+        let own = self.0.join(OWN);
+        let owner = fs::metadata(&own).with_context(|| format!("reading {}", own.display()))?;
+
+        let file = self.0.join(path);
+        fs::create_dir_all(file.parent().unwrap_or(&self.0))?;
+        fs::write(&file, content)?;
+        for part in file.ancestors().take_while(|part| *part != self.0) {
+            chown(part, Some(owner.uid()), Some(owner.gid()))?;
+        }
+        Ok(file)
+    }
+
+    pub(super) fn has(&self, path: &str) -> bool {
+        self.0.join(path).exists()
+    }
+
+    /// Returns all files below a folder of the volume.
+    pub(super) fn files(&self, below: impl AsRef<Path>) -> Vec<PathBuf> {
+        let entries = fs::read_dir(self.0.join(below)).into_iter().flatten().flatten();
+        let files = entries.flat_map(|entry| match entry.file_type() {
+            Ok(kind) if kind.is_dir() => self.files(entry.path()),
+            Ok(kind) if kind.is_file() => vec![entry.path()],
+            _ => Vec::new(),
+        });
+        files.collect()
+    }
+
+    /// Returns the contents of all files below a folder of the volume.
+    pub(super) fn contents(&self, below: &str) -> Vec<String> {
+        let contents = self.files(below).into_iter().filter_map(|file| fs::read(file).ok());
+        contents.map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).collect()
+    }
+}
