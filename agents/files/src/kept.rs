@@ -38,14 +38,14 @@ impl Kept {
 
 /// Returns a folder for the volume's present content. A second attempt gets the same one, and later
 /// content gets one that sorts after it.
-fn folder_for(volume: &Volume, state: &State, suffix: &str) -> PathBuf {
+fn folder_for(volume: &Volume, state: &State, kind: &str) -> PathBuf {
     let (term, counter) = state.history.as_ref().map_or((0, 0), |own| (own.term, own.counter));
-    volume.own(KEPT).join(format!("{:06}-{term:016x}-{counter}{suffix}", state.epoch))
+    volume.own(KEPT).join(format!("{:06}-{kind}-{term:016x}-{counter}", state.epoch))
 }
 
 /// Keeps each file that differs from `base`, durably.
 pub(crate) fn keep_late_files(volume: &Volume, state: &State, base: &List) -> Result<()> {
-    let (base, folder) = (base.stamps(), folder_for(volume, state, ""));
+    let (base, folder) = (base.stamps(), folder_for(volume, state, "late"));
     let base_file = folder.with_extension("base");
 
     // An earlier attempt may have moved files, whose entries must stay.
@@ -169,7 +169,7 @@ pub(crate) fn put_back(volume: &Volume, state: &State, files: &[Kept]) -> Result
         return volume.remove(&volume.own(RETURNED));
     }
 
-    let replaced = folder_for(volume, state, "-replaced");
+    let replaced = folder_for(volume, state, "replaced");
     for file in returning().filter(|file| file.fate == Fate::Replaces) {
         keep(volume, &replaced, &file.path)?;
     }

@@ -44,11 +44,13 @@ fn main() -> ExitCode {
     let arguments: Vec<String> = env::args().skip(1).collect();
     let command = match arguments.iter().map(String::as_str).collect::<Vec<_>>()[..] {
         [] => work(&task),
-        [tunnel::CONNECT, ..] => Ok(tunnel::command(&task)),
+        [tunnel::TUNNEL, ..] => Ok(tunnel::command(&task)),
         [tunnel::SERVE, run] => sender::daemon(&task, run.parse().unwrap_or_default()),
         _ => Err(Trouble::new(FileTrouble::Failed, "this program takes no arguments")),
     };
 
+    // A child inherits the signals that its parent blocks.
+    SigSet::empty().thread_set_mask().ok();
     let become_it = |mut command: Command| {
         Err::<(), _>(command.exec()).cannot("start", Path::new(command.get_program()))
     };
@@ -64,6 +66,9 @@ fn work(task: &Task) -> ! {
     if signals.thread_block().is_ok() {
         thread::spawn(move || signals.wait().map(|_| std::process::exit(0)));
     }
+
+    // Outside a pod, too, this process collects the orphans of rsync.
+    nix::sys::prctl::set_child_subreaper(true).ok();
 
     let (volume, log) = (Volume::new(&task.volume), Reporter::new(task, io::stdout()));
     let program = env::current_exe().unwrap_or_else(|_| PROGRAM.into());
@@ -158,12 +163,13 @@ fn keep_serving(server: &mut Option<Child>, task: &Task, port: u16, program: &Pa
         tunnel::configure_server(task, port, program, state::random()?)?;
         let file = fs::File::options().create(true).append(true).open(&messages);
 
-        let mut stunnel = tunnel::command(task);
+        let mut stunnel = Command::new(program);
+        stunnel.arg(tunnel::TUNNEL);
         stunnel
             .stdin(Stdio::null())
             .stdout(Stdio::null())
             .stderr(file.cannot("create", &messages)?);
-        *server = Some(stunnel.spawn().cannot("start", Path::new(stunnel.get_program()))?);
+        *server = Some(stunnel.spawn().cannot("start", program)?);
         return Ok(());
     };
 
@@ -177,7 +183,7 @@ fn keep_serving(server: &mut Option<Child>, task: &Task, port: u16, program: &Pa
     if has_ended {
         *server = None;
         let causes: Vec<&str> =
-            text.lines().filter(|line| !line.starts_with("[ ]")).rev().take(5).collect();
+            text.lines().filter(|line| !line.starts_with("[ ]")).rev().take(3).collect();
         return Err(Trouble::new(
             FileTrouble::Failed,
             format!("stunnel has ended: {}", causes.join("; ")),

@@ -12,7 +12,7 @@ use crate::history::Offer;
 use crate::kept::{self, Kept};
 use crate::list::{self, List};
 use crate::output::{Change, Item, Mark, Outcome};
-use crate::trouble::{Cannot as _, Result};
+use crate::trouble::{Cannot as _, Result, Trouble};
 use crate::volume::{Entry, TEMPORARY, Volume};
 
 /// The longest chain of renames, as in a rotation of logs, that is copied in a safe order.
@@ -66,6 +66,8 @@ struct Differences {
     gone: HashSet<PathBuf>,
     announced: Vec<Item>,
     is_any: bool,
+    /// The reason why the differences are incomplete.
+    trouble: Option<Trouble>,
 }
 
 impl Pass<'_> {
@@ -109,14 +111,17 @@ impl Pass<'_> {
         match compared {
             Ok(outcome) => found.is_any |= outcome != Outcome::Done,
             Err(trouble) if trouble.kind == FileTrouble::Unreachable => return Err(trouble),
-            // One unreadable folder must not hold back the others. The copy meets it again.
-            Err(_) => (found.gone, found.is_any) = (HashSet::new(), true),
+            // One unreadable folder must not hold back the others.
+            Err(trouble) => {
+                found.gone.clear();
+                (found.is_any, found.trouble) = (true, Some(trouble));
+            }
         }
         Ok(found)
     }
 
     fn copy(&mut self, differences: Differences) -> Result<Outcome> {
-        let Differences { mut gone, announced, .. } = differences;
+        let Differences { mut gone, mut announced, trouble, .. } = differences;
         let kept: HashSet<PathBuf> =
             self.memory.kept.iter().map(|file| file.path.clone()).collect();
         let (mut kept_at_source, mut arrived) = (HashSet::new(), HashSet::new());
@@ -134,16 +139,15 @@ impl Pass<'_> {
 
         match copied {
             Ok(outcome) => {
-                // A file that has moved again was announced, but has not arrived.
-                let mut awaited = self.lacking(if gone.is_empty() { &[] } else { &announced });
-                awaited.retain(|mark| !arrived.contains(mark));
-                self.delete(&gone, &awaited)?;
+                // A file that has moved again may have arrived at a third path.
+                announced.retain(|item| item.mark.is_some_and(|mark| !arrived.contains(&mark)));
+                self.delete(&gone, &announced)?;
 
                 if outcome == Outcome::Done {
                     kept::drop_copied(self.volume, &kept_at_source)?;
                     self.memory.kept = kept::all(self.volume)?;
                 }
-                Ok(outcome)
+                trouble.map_or(Ok(outcome), Err)
             }
             Err(trouble) => {
                 // The trouble of the copy says more than a second one.
@@ -198,26 +202,34 @@ impl Pass<'_> {
             gone.remove(&item.path);
             announced.extend(item.mark.is_some().then_some(item));
         })?;
-        self.delete(&gone, &self.lacking(&announced))
-    }
-
-    /// Returns the marks of the announced files that are not at their paths. Leaves out a file with
-    /// a folder in its way, because it can arrive only after the deletions.
-    fn lacking(&self, announced: &[Item]) -> HashSet<Mark> {
-        let lacks = |item: &&Item| match self.volume.entry(&item.path) {
-            Ok(Some(entry)) => entry != Entry::Folder && mark(entry) != item.mark,
-            _ => true,
-        };
-        announced.iter().filter(lacks).filter_map(|item| item.mark).collect()
+        self.delete(&gone, &announced)
     }
 
     fn mark_at(&self, path: &Path) -> Option<Mark> {
         self.volume.entry(path).ok().flatten().and_then(mark)
     }
 
-    fn delete(&mut self, gone: &HashSet<PathBuf>, awaited: &HashSet<Mark>) -> Result<()> {
+    /// Deletes what is gone, except for each file that may have moved to an announced path at which
+    /// it has not arrived.
+    fn delete(&mut self, gone: &HashSet<PathBuf>, announced: &[Item]) -> Result<()> {
+        let (mut awaited, mut awaited_there) = (HashSet::new(), HashSet::new());
+        let mut blocked = HashSet::new();
+        for item in announced.iter().filter(|item| !gone.is_empty() && item.mark.is_some()) {
+            let entry = self.volume.entry(&item.path).ok().flatten();
+            if entry == Some(Entry::Folder) {
+                blocked.insert(item.path.as_path());
+                awaited_there.extend(item.mark);
+            } else if entry.and_then(mark) != item.mark {
+                awaited.extend(item.mark);
+            }
+        }
+
+        // A file that is in its own way, as after a move from `d/x` to `d`, cannot wait.
         self.list_and_delete(&|path, entry| {
-            gone.contains(path) && !mark(entry).is_some_and(|mark| awaited.contains(&mark))
+            let is_in =
+                |marks: &HashSet<Mark>| mark(entry).is_some_and(|mark| marks.contains(&mark));
+            let is_in_the_way = || path.ancestors().any(|parent| blocked.contains(parent));
+            gone.contains(path) && !is_in(&awaited) && (!is_in(&awaited_there) || is_in_the_way())
         })
     }
 

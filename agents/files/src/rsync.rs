@@ -80,7 +80,7 @@ impl Source for Rsync<'_> {
 impl Rsync<'_> {
     fn command(&self) -> Command {
         let mut rsync = Command::new(RSYNC);
-        rsync.arg(format!("--rsh='{}' {}", self.program.display(), tunnel::CONNECT));
+        rsync.arg(format!("--rsh='{}' {}", self.program.display(), tunnel::TUNNEL));
         rsync.arg(format!("--timeout={TIMEOUT}")).args(["--no-motd", "--outbuf=block"]);
         rsync.env("LC_ALL", "C").env("TZ", "UTC0").stdin(Stdio::null());
         rsync

@@ -14,8 +14,8 @@ use crate::trouble::{Cannot as _, Result, Trouble};
 const STUNNEL: &str = "/usr/bin/stunnel";
 /// The argument with which stunnel starts this program for a connection.
 pub const SERVE: &str = "serve";
-/// The argument with which rsync starts this program to get a connection.
-pub const CONNECT: &str = "connect";
+/// The argument with which this program becomes stunnel. rsync uses it to get a connection.
+pub const TUNNEL: &str = "tunnel";
 /// stunnel verifies certificates only if it has an authority. This one expired in 2000, so no
 /// certificate passes.
 const NO_AUTHORITY: &str = "\
