@@ -47,6 +47,7 @@ data:
     require '/data/LocalSettings.php';
 
     $wgServer = getenv('WIKI_URL');
+    $wgLogos = ['1x' => '/resources/assets/mediawiki.png'];
     $wgGroupPermissions['*']['edit'] = false;
     $wgGroupPermissions['*']['createaccount'] = false;
 
