@@ -15,7 +15,7 @@ use verbund_node::Alarm;
 use verbund_operations::documents::document::{Origin, manifests};
 use verbund_operations::documents::yaml;
 use verbund_operations::services::order::delivery::Delivery;
-use verbund_operations::workloads::apply::prepare_one;
+use verbund_operations::workloads::apply::{self, prepare_one};
 use verbund_portal::PortalConfig;
 use verbund_texts::Lang;
 
@@ -292,7 +292,9 @@ fn accepted_as(text: &str) -> Result<Option<&'static str>, String> {
         if let Some(Value::Object(spec)) = document.get_mut("spec") {
             for files in ["manifestFiles", "chart"] {
                 if spec.remove(files).is_some() {
+                    // Like sealed manifests, the files may hold claims that the document lists.
                     spec.insert("manifests".to_owned(), json!([]));
+                    spec.entry("sealedManifests").or_insert(json!(["files"]));
                 }
             }
         }
@@ -303,18 +305,13 @@ fn accepted_as(text: &str) -> Result<Option<&'static str>, String> {
 
 #[test]
 fn every_document_is_accepted() {
-    let examples =
-        fs::read_dir(root().join("deploy/examples")).unwrap().map(|entry| entry.unwrap().path());
-    let examples = examples.map(|path| (path.clone(), fs::read_to_string(path).unwrap()));
-    let all: Vec<_> = documents().into_iter().chain(examples).collect();
-
+    let all = documents();
     let results: Vec<_> = all.iter().map(|(path, text)| (path, text, accepted_as(text))).collect();
     let wrong = results.iter().filter_map(|(path, text, result)| {
         Some(format!("{}: {}\n{text}", path.display(), result.as_ref().err()?))
     });
     let wrong: Vec<String> = wrong.collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-    assert!(all.iter().any(|(path, _)| path.ends_with("rsync.yaml")));
 
     for kind in ["configuration", "document"] {
         assert!(
@@ -327,6 +324,26 @@ fn every_document_is_accepted() {
             .is_err()
     );
     assert!(accepted_as("lisen: {}\n").is_err());
+}
+
+#[test]
+fn applications_are_accepted_with_their_claims() {
+    let examples = fs::read_dir(root().join("deploy/examples")).unwrap();
+    let files: Vec<_> = examples.map(|entry| entry.unwrap().path().join("workload.yaml")).collect();
+    assert!(files.len() >= 4, "{files:?}");
+
+    let organisation = "dataport".parse().unwrap();
+    let origin =
+        Origin { directory: Path::new("."), organisation: Some(&organisation), clusters: &[] };
+    for file in files {
+        let mut notes = Vec::new();
+        let documents = apply::in_files(std::slice::from_ref(&file), false).unwrap();
+        apply::RequestedChanges::read(documents, origin, &mut |note| notes.push(note.to_owned()))
+            .unwrap();
+
+        notes.retain(|note| note.contains("claim") || note.contains("failover: ask"));
+        assert!(notes.is_empty(), "{}: {notes:?}", file.display());
+    }
 }
 
 #[test]

@@ -406,7 +406,7 @@ async fn resources_match_the_description() {
                 Kind::Statement,
                 Kind::NodeAbsence,
             ],
-            &[Kind::DatabaseCheck],
+            &[Kind::DatabaseCheck, Kind::DataCopy],
         ]
         .concat();
         assert_eq!(items.is_empty(), none.contains(kind), "{kind}");

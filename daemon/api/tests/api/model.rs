@@ -448,6 +448,35 @@ fn database_check() -> DatabaseCheck {
     }))
 }
 
+fn data_copy() -> DataCopy {
+    let files = json!({"completeUntil": 1, "isCurrent": false, "trouble": "full", "mayHaveLateFiles": true, "kept": 1,
+        "discard": {"index": 1, "what": "keptFiles"}});
+    read(json!({
+        "workload": "w", "source": "c", "epoch": 1, "standby": "d", "round": 1,
+        "handover": {"kind": "planned", "began": 1, "ends": 2, "isDone": null},
+        "volumes": {"a": "192.0.2.1:873", "b": null}, "clusters": {"c": Files::default(), "d": files},
+        "secrets": {"tls": {"from": "c", "certificateEnds": 1}}, "lossAccepted": null, "returnsKeptFiles": "d",
+        "gap": {"cluster": "d", "since": null, "until": 1},
+    }))
+}
+
+fn data_reports() -> Vec<DataReport> {
+    let sealed =
+        read(json!({"revision": 1, "keys": ["tls"], "recipients": {}, "ciphertext": "AQ=="}));
+    vec![
+        DataReport::Reachable { claim: "a".into(), address: name("192.0.2.1:873") },
+        DataReport::Files(FilesReport::default()),
+        DataReport::Stopped { epoch: 1 },
+        DataReport::Secret {
+            epoch: 1,
+            name: "tls".into(),
+            sealed,
+            same_values: false,
+            certificate_ends: None,
+        },
+    ]
+}
+
 fn task() -> Task {
     let (organisation, done) = (Some(name("o")), Some("d".into()));
     Task {
@@ -497,6 +526,18 @@ fn commands() -> Vec<Command> {
         Command::Apply { resource: WrittenResource::NodeAbsence(absence()) },
         Command::Order { name: name("w"), step: ordering::steps().remove(0) },
         Command::CloseMonth {},
+        Command::ReportData {
+            cluster: name("c"),
+            workload: name("w"),
+            report: data_reports().remove(0),
+        },
+        Command::ChooseStandby { workload: name("w"), cluster: name("c") },
+        Command::RelocateWithKeptFiles {
+            workload: name("w"),
+            to: name("c"),
+            emergency: Some("r".into()),
+        },
+        Command::DiscardFiles { workload: name("w"), cluster: name("c"), what: Discarded::Copy },
         Command::ReportDatabase {
             cluster: name("c"),
             workload: name("w"),
@@ -608,6 +649,7 @@ fn commands_and_actions_match_their_schemas() {
     each_variant("Command", &[commands(), placing_commands()].concat());
     each_variant("Action", &actions());
     each_variant("DatabaseReport", &database_reports());
+    each_variant("DataReport", &data_reports());
     each_variant("Voucher", &vouchers());
     each_variant("Order", &orders());
     each_variant("VotersFinding", &findings());
@@ -693,6 +735,7 @@ fn placement_resources_match_their_schemas() {
         json!("turn"),
         json!("window"),
         json!({"return": {"until": 1}}),
+        json!("files"),
     ];
     let phases = [
         json!("pending"),
@@ -709,6 +752,7 @@ fn placement_resources_match_their_schemas() {
         json!("clusterRemoved"),
         json!("misplaced"),
         json!("excluded"),
+        json!("relocate"),
     ]);
     let mut objects: Vec<Object> = placements
         .map(|((waiting, phase), cause)| {
@@ -955,6 +999,7 @@ fn resources_that_new_federations_lack_match_their_schemas() {
     objects.push(Object::CoordinatorName(held(coordinator_name())));
     objects.push(Object::Replication(held(replication())));
     objects.push(Object::DatabaseCheck(held(database_check())));
+    objects.push(Object::DataCopy(held(data_copy())));
     objects.push(Object::Zone(held(zone())));
     objects.push(Object::ClusterAddresses(held(cluster_addresses())));
     objects.push(Object::SealingKey(held(sealing_key())));

@@ -1,6 +1,7 @@
 //! Prepares a workload for planning and applying: its Secrets are sealed, and values that its chart
 //! would generate again are kept.
 
+mod format;
 mod note;
 
 use std::collections::BTreeSet;
@@ -34,8 +35,6 @@ use crate::workloads::{database, secret};
 const FIXED: &str = "manifest-secrets";
 /// Prefix of the sealed secrets with generated values from charts. Each of them is sealed once.
 const GENERATED: &str = "generated-";
-/// The log format from which on workloads can have `data` and `names`.
-const DATA_AND_NAMES: u32 = 6;
 
 /// Returns true if sealed manifests of this name are only Secrets, which `apply` has sealed itself.
 pub fn holds_only_secrets(name: &SecretName) -> bool {
@@ -87,22 +86,7 @@ pub async fn ready(
 
     let Parted { mut workload, volatile, names, fixed, generated, authority, bound } =
         part(described, how.plain_secrets);
-    if let Some(data) = workload.spec.copied()
-        && now.as_ref().is_none_or(|now: &Workload| now.spec.copied().is_none())
-    {
-        let field = if data.volumes.is_empty() { "spec.data.secrets" } else { "spec.data.volumes" };
-        check_format(client, &workload, field, verbund_machine::DATA_COPIES).await?;
-    }
-    if workload.spec.has_data_or_names()
-        && !now.as_ref().is_some_and(|now: &Workload| now.spec.has_data_or_names())
-    {
-        let field = if workload.spec.data.is_some() { "spec.data" } else { "spec.names" };
-        check_format(client, &workload, field, DATA_AND_NAMES).await?;
-    }
-    if workload.spec.failover == FailoverAuthority::WithinRpo {
-        check_format(client, &workload, "failover: within-rpo", verbund_machine::DATABASE_CHECKS)
-            .await?;
-    }
+    format::check(client, &workload, now.as_ref()).await?;
 
     if let Some(now) = now.as_ref().filter(|_| described.computes_amounts) {
         keep_stored(&mut workload.spec.requirements.amounts, &now.spec.requirements.amounts);
@@ -177,29 +161,6 @@ pub async fn ready(
     };
     keep(&mut workload, &volatile, now.as_ref(), scope);
     Ok(Ready { workload, now, secrets: names, bound, parts, kept })
-}
-
-/// Fails if the federation has not switched on the log format that a field needs.
-async fn check_format(
-    client: &Client,
-    workload: &Workload,
-    field: &str,
-    format: u32,
-) -> Result<(), Failure> {
-    let current = client.formats().await?.switched_on;
-    if current >= format {
-        return Ok(());
-    }
-
-    let name = workload.name.to_string();
-    Err(Failure::new(t!(
-        "database-format",
-        workload = name,
-        field = field,
-        format = format,
-        current = current
-    ))
-    .remedy(t!("client-format-remedy")))
 }
 
 /// The CA of a workload's database.
@@ -322,6 +283,14 @@ impl Ready {
                 let rest = workload.spec.data.take().map(|data| Data { postgres: None, ..data });
                 workload.spec.data = rest.filter(Data::has_copies);
             }
+        }
+
+        if workload.spec.failover == FailoverAuthority::WithinRpo
+            && workload.spec.data.is_none()
+            && self.workload.spec.data.is_some()
+        {
+            // The log refuses this authority without `data`.
+            workload.spec.failover = FailoverAuthority::Ask;
         }
         workload
     }

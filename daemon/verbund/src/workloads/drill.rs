@@ -16,6 +16,7 @@ use verbund_model::resource::Placement;
 use verbund_operations::action::Loss;
 use verbund_operations::web;
 use verbund_operations::workloads::drill::{Report, predicted};
+use verbund_operations::workloads::moves::preparation::Progress;
 use verbund_operations::workloads::moves::{Preview, Request, preview};
 use verbund_operations::workloads::outage::{LAST_WAIT, Service};
 use verbund_operations::workloads::placing;
@@ -141,12 +142,35 @@ async fn offer_failback(
     };
     let may_ask = !args.agreed.yes && std::io::stdin().is_terminal();
     let is_wanted = args.failback || (may_ask && app.confirm(&question, false).is_ok());
-    if !is_wanted {
-        say(&t!(
-            "drill-failback-later",
-            command = format!("verbund move {} --back", args.workload)
-        ));
-        return Ok(());
+
+    if is_wanted {
+        tokio::select! {
+            // While the move is followed, it answers Ctrl-C itself.
+            biased;
+            moved = move_back(app, client, drill, args) => return moved,
+            _ = tokio::signal::ctrl_c() => {}
+        }
+    }
+    say(&t!("drill-failback-later", command = format!("verbund move {} --back", args.workload)));
+    Ok(())
+}
+
+async fn move_back(
+    app: &App,
+    client: &Client,
+    drill: &Preview,
+    args: &Drill,
+) -> Result<(), Failure> {
+    // As the standby, the old cluster must first compare its files.
+    let old = drill
+        .before
+        .active_copies()
+        .next()
+        .filter(|_| drill.before.workload.spec.copied().is_some());
+    if let Some(old) = old
+        && Progress::read(client, &args.workload, &old.cluster).await?.is_some()
+    {
+        moves::wait(client, &args.workload, &old.cluster).await?;
     }
 
     // The way back needs no consent to empty volumes, because the workload returns to its data.

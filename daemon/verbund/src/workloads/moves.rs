@@ -153,7 +153,7 @@ pub async fn carry_out(
             return Ok(exit);
         }
         say(&t!("prepare-begun", about = first.about(), later = later));
-        wait(client, first).await?;
+        wait(client, &workload, &first.target).await?;
     }
 
     let preview = moves::preview(client, request).await?;
@@ -192,10 +192,14 @@ async fn begin(
     Ok(preparation::submit(client, first, &[Loss::NoStandby]).await?)
 }
 
-/// Waits until the new standby has the data, and prints what it lacks whenever that changes.
-async fn wait(client: &Client, first: &Preparation) -> Result<(), Failure> {
+/// Waits until a new standby has the data, and prints what it lacks whenever that changes.
+pub async fn wait(
+    client: &Client,
+    workload: &WorkloadName,
+    standby: &ClusterName,
+) -> Result<(), Failure> {
     let mut last = String::new();
-    preparation::wait(client, first, |progress| {
+    preparation::wait(client, workload, standby, |progress| {
         let line = progress.text();
         if line != last {
             say(&format!("{}  {line}", local(verbund_client::now())));

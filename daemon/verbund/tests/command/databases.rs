@@ -99,6 +99,18 @@ fn apply_creates_the_ca_once_and_names_the_missing_operator() {
 }
 
 #[test]
+fn new_database_can_fail_over_within_its_rpo() {
+    let scene = Scene::new();
+    let _nord = scene.agent("nord-1", &TestCluster::new("192.0.2.1", true));
+    let mut spec = with_database(&[]);
+    (spec["failover"], spec["rpo"]) = (json!("within-rpo"), json!(30));
+
+    scene.apply("anna", "Workload", "fach", &spec).expect(0);
+
+    assert_eq!(get(&scene, "workloads fach")["spec"]["failover"], "within-rpo");
+}
+
+#[test]
 fn failover_without_all_rows_needs_acceptance_and_keeps_the_old_database() {
     let scene = Scene::new();
     let (nord, sued) = (TestCluster::new("192.0.2.1", true), TestCluster::new("192.0.2.2", true));

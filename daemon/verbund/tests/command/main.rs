@@ -18,6 +18,7 @@ mod editing;
 mod excluding;
 mod exports;
 mod federation;
+mod files;
 mod guard;
 mod joining;
 mod logs;

@@ -16,7 +16,7 @@ use crate::cli::{Running, json};
 use crate::monitoring::promtool;
 
 /// Files that the manual tells its readers to copy.
-const COPIED: [&str; 2] = ["deploy/examples/rsync.yaml", "deploy/demo/postgresql/template.yaml"];
+const COPIED: [&str; 1] = ["deploy/demo/postgresql/template.yaml"];
 
 /// A block of YAML. Its first line names its file.
 #[derive(Debug)]

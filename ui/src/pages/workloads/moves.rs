@@ -188,8 +188,7 @@ pub fn verb(how: Move) -> String {
 fn request(name: &str, input: &Input) -> Result<Request, Failure> {
     let to = Some(input.get("to")).filter(|to| !to.is_empty()).map(str::parse).transpose()?;
     let how = moves::kind(input.get("how"))?;
-    let kept_files =
-        matches!(how, Move::Relocate | Move::Failback) && input.get("kept-files") == "yes";
+    let kept_files = matches!(how, Move::Relocate | Move::Failback) && input.has("kept-files");
     Ok(Request { workload: name.parse()?, how, to, emergency: None, kept_files })
 }
 

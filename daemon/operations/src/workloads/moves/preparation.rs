@@ -187,10 +187,10 @@ impl Progress {
 /// `tell`. Fails if it cannot get them without a person.
 pub async fn wait(
     client: &Client,
-    preparation: &Preparation,
+    workload: &WorkloadName,
+    target: &ClusterName,
     mut tell: impl FnMut(&Progress),
 ) -> Result<(), Failure> {
-    let Preparation { workload, target, .. } = preparation;
     let stuck =
         |cause: String| Failure::new(t!("prepare-stuck", cluster = target.as_str(), cause = cause));
     let see = || t!("move-ended-remedy", command = format!("verbund describe standby {workload}"));

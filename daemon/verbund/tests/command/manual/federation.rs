@@ -6,7 +6,6 @@ use verbund_agent_core::ObjectKey;
 use verbund_model::resource::Postgres;
 
 use crate::cli::{Running, Said, json};
-use crate::logs::Site;
 use crate::two_clusters::{RunningAgent, Scene, TestCluster};
 
 /// The kinds of CloudNativePG and its plugin for backups.
@@ -36,7 +35,7 @@ pub struct Federation {
 impl Federation {
     pub fn new() -> Self {
         let scene = Scene::new();
-        let mitte = add_mitte(&scene);
+        let mitte = scene.add_mitte();
         for (user, command) in SETUP {
             scene.run(user, command).expect(0);
         }
@@ -78,35 +77,4 @@ impl Federation {
         let is_active = |said: &Said| said.out.contains("\"role\": \"active\"");
         self.scene.until(&format!("get placements {workload} -o json"), is_active);
     }
-}
-
-/// Admits mitte as a second site of dataport, and registers its cluster. Returns the running
-/// daemon.
-fn add_mitte(scene: &Scene) -> Running {
-    let (cli, site) = (&scene.cli, Site::new(&scene.cli, "mitte"));
-    let (invitation, data) = (cli.text("mitte.invitation"), cli.text("mitte/data"));
-    scene.run("one", &format!("invite mitte --org dataport --out {invitation}")).expect(0);
-    cli.run(&["init", "--site", "mitte", "--federation", "dvc", "--data-dir", &data]).expect(0);
-
-    let peers = format!("127.0.0.1:{}", site.peers);
-    let join = ["join", &invitation, "--data-dir", &data, "--land", "DE-HE", "--address", &peers];
-    let mut joining = Running::start(cli.with_passphrase(&join), &cli.path("mitte-join.log"));
-    let admissions =
-        json(&scene.until("get admissions -o json", |said| said.out.contains("\"mitte\"")));
-    let admission = admissions["items"]
-        .as_array()
-        .unwrap()
-        .iter()
-        .find(|one| one["spec"]["request"]["site"] == "mitte");
-    let hash = admission.unwrap()["metadata"]["name"].as_str().unwrap();
-    for (coordinator, code) in [("one", 8), ("two", 0)] {
-        scene.run(coordinator, &format!("site approve mitte --hash {hash} --yes")).expect(code);
-    }
-    assert_eq!(joining.ended(), Some(0));
-
-    let daemon = site.serve(cli);
-    let place = "--site mitte --coordinates 50.1,8.7 --fallback --network landesnetz";
-    let agent = format!("--agent-dir {} --agents 127.0.0.1:{}", cli.text("mitte-1"), site.agents);
-    scene.run("anna", &format!("cluster add mitte-1 {place} {agent}")).expect(0);
-    daemon
 }

@@ -1,10 +1,12 @@
-//! A simulated cluster with a stand-in for CloudNativePG, and an API server that can reject a kind.
+//! A simulated cluster with stand-ins for CloudNativePG and for the pods that copy files, and an API
+//! server that can reject a kind.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use serde_json::{Value, json};
+use verbund_agent_core::files::protocol::CONTAINER;
 use verbund_agent_core::postgres::DatabaseReading;
 use verbund_agent_core::{
     ClusterEvent, Driver, ImageAnswers, ImageQuestion, LogLine, LogQuery, Measured, MirrorAnswers,
@@ -14,6 +16,8 @@ use verbund_agent_simulated::{ApiError, Shape, Simulated};
 use verbund_model::WorkloadName;
 use verbund_model::resource::{ApiKind, Postgres};
 
+use super::copiers::Volume;
+
 pub struct TestCluster {
     pub simulated: Simulated,
     /// The address of its load balancers.
@@ -22,6 +26,7 @@ pub struct TestCluster {
     database: Mutex<Option<Value>>,
     /// True while its primary replicates to the other site.
     replicates: AtomicBool,
+    volume: Mutex<Volume>,
     rejected: Mutex<Option<&'static str>>,
     /// The answer of its site's registry for each image. `None` if its agent copies no images.
     registry: Mutex<Option<Result<(), &'static str>>>,
@@ -48,6 +53,7 @@ impl TestCluster {
             address,
             database: Mutex::default(),
             replicates: false.into(),
+            volume: Mutex::default(),
             rejected: Mutex::default(),
             registry: Mutex::default(),
         })
@@ -57,6 +63,10 @@ impl TestCluster {
     /// a database.
     pub fn set_replicating(&self, replicates: bool) {
         self.replicates.store(replicates, Ordering::SeqCst);
+    }
+
+    pub fn volume(&self) -> MutexGuard<'_, Volume> {
+        self.volume.lock().unwrap()
     }
 
     /// Lets the API server reject all objects of a kind, or none.
@@ -107,7 +117,9 @@ impl Driver for TestCluster {
             return Err(ApiError::Refused(reason));
         }
         if object.key.kind.group != Postgres::GROUP {
-            return self.simulated.apply(workload, object).await;
+            self.simulated.apply(workload, object).await?;
+            self.volume().applied(object);
+            return Ok(());
         }
 
         let mut ready = object.clone();
@@ -130,6 +142,7 @@ impl Driver for TestCluster {
 
     async fn delete(&self, workload: &WorkloadName, key: &ObjectKey) -> Result<(), ApiError> {
         self.simulated.delete(workload, key).await?;
+        self.volume().deleted(key);
         if key.kind.group == Postgres::GROUP {
             *self.database.lock().unwrap() = None;
         }
@@ -166,7 +179,17 @@ impl Driver for TestCluster {
         &self,
         wanted: &BTreeMap<WorkloadName, BTreeSet<ObjectKey>>,
     ) -> Result<Observed, ApiError> {
-        self.simulated.observe(wanted).await
+        let mut observed = self.simulated.observe(wanted).await?;
+
+        // Simulated pods have neither a node nor volumes, and a sender needs both of its application.
+        for copy in observed.values_mut() {
+            let claims = copy.objects.keys().filter(|key| key.kind.kind == "PersistentVolumeClaim");
+            let claims: Vec<String> = claims.map(|key| key.name.clone()).collect();
+            for pod in &mut Arc::make_mut(copy).pods {
+                (pod.node, pod.claims) = (Some("node-1".to_owned()), claims.clone());
+            }
+        }
+        Ok(observed)
     }
 
     async fn changed(&self) -> BTreeSet<WorkloadName> {
@@ -207,6 +230,9 @@ impl Driver for TestCluster {
     }
 
     async fn logs(&self, query: &LogQuery) -> Result<Vec<LogLine>, ApiError> {
+        if query.container.as_deref() == Some(CONTAINER) {
+            return Ok(self.volume().logs(query));
+        }
         self.simulated.logs(query).await
     }
 

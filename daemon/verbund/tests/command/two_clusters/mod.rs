@@ -1,6 +1,7 @@
 //! A federation of the sites nord and sued, with a cluster at each. The agents run in the test's
 //! process, so that the test can change their clusters.
 
+mod copiers;
 mod driver;
 mod page;
 
@@ -19,7 +20,7 @@ use verbund_tls::Dialer;
 pub use self::driver::TestCluster;
 pub use self::page::Page;
 use crate::cli::{Running, Said, UserCli};
-use crate::logs::two_sites;
+use crate::logs::{Site, two_sites};
 
 pub struct Scene {
     _daemons: [Running; 2],
@@ -67,6 +68,40 @@ impl Scene {
                 .expect(0);
         }
         scene
+    }
+
+    /// Admits mitte as a second site of dataport, and registers its cluster. Returns the running
+    /// daemon.
+    pub fn add_mitte(&self) -> Running {
+        let (cli, site) = (&self.cli, Site::new(&self.cli, "mitte"));
+        let (invitation, data) = (cli.text("mitte.invitation"), cli.text("mitte/data"));
+        self.run("one", &format!("invite mitte --org dataport --out {invitation}")).expect(0);
+        cli.run(&["init", "--site", "mitte", "--federation", "dvc", "--data-dir", &data]).expect(0);
+
+        let peers = format!("127.0.0.1:{}", site.peers);
+        let join =
+            ["join", &invitation, "--data-dir", &data, "--land", "DE-HE", "--address", &peers];
+        let mut joining = Running::start(cli.with_passphrase(&join), &cli.path("mitte-join.log"));
+        let admissions = crate::cli::json(
+            &self.until("get admissions -o json", |said| said.out.contains("\"mitte\"")),
+        );
+        let admission = admissions["items"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .find(|one| one["spec"]["request"]["site"] == "mitte");
+        let hash = admission.unwrap()["metadata"]["name"].as_str().unwrap();
+        for (coordinator, code) in [("one", 8), ("two", 0)] {
+            self.run(coordinator, &format!("site approve mitte --hash {hash} --yes")).expect(code);
+        }
+        assert_eq!(joining.ended(), Some(0));
+
+        let daemon = site.serve(cli);
+        let place = "--site mitte --coordinates 50.1,8.7 --fallback --network landesnetz";
+        let agent =
+            format!("--agent-dir {} --agents 127.0.0.1:{}", cli.text("mitte-1"), site.agents);
+        self.run("anna", &format!("cluster add mitte-1 {place} {agent}")).expect(0);
+        daemon
     }
 
     /// Runs a command in English. Its words have no spaces.
