@@ -112,10 +112,13 @@ impl Pass<'_> {
             Ok(outcome) => found.is_any |= outcome != Outcome::Done,
             Err(trouble) if trouble.kind == FileTrouble::Unreachable => return Err(trouble),
             // One unreadable folder must not hold back the others.
-            Err(trouble) => {
+            Err(trouble) if trouble.kind == FileTrouble::Unreadable => {
                 found.gone.clear();
                 (found.is_any, found.trouble) = (true, Some(trouble));
             }
+            // Without all differences, a copy could overwrite a file that has moved. The walk opens
+            // the folders here that rsync cannot read.
+            Err(trouble) => return self.volume.walk(&mut |_, _| Ok(())).and(Err(trouble)),
         }
         Ok(found)
     }

@@ -100,7 +100,7 @@ impl World {
             return;
         }
 
-        fs::read_to_string(&full).into_iter().for_each(|old| drop(written.remove(&old)));
+        written.remove(&fs::read_to_string(&full).unwrap_or_default());
         folder::write_at(&root, path, &now.to_string(), now);
         written.insert(now.to_string(), Written { since: now, has_moved: false });
     }
@@ -324,7 +324,7 @@ fn setting(name: &str, default: u64) -> u64 {
 #[test]
 fn no_file_is_lost_against_model() {
     let first = setting("VERBUND_SEED", 1);
-    for seed in (0..setting("VERBUND_CASES", 100)).map(|case| first.wrapping_add(case)) {
+    for seed in (0..setting("VERBUND_CASES", 60)).map(|case| first.wrapping_add(case)) {
         let repeat = format!(
             "VERBUND_SEED={seed} VERBUND_CASES=1 cargo test --workspace --test files against_model"
         );

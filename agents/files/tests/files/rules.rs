@@ -196,6 +196,20 @@ fn rotation_keeps_old_files_whenever_the_source_dies() {
 }
 
 #[test]
+fn broken_comparison_ends_the_pass() {
+    let (_folder, [from, to]) = volumes();
+    write(&from, &["a"], 1);
+    pass(&from, &to).unwrap();
+    write(&from, &["a"], 2);
+
+    let first = std::cell::Cell::new(Some(Trouble::new(FileTrouble::Failed, "")));
+    let meanwhile = || first.take().map_or(Ok(()), Err);
+    let mut source = StandIn { from: &from, to: &to, without: None, meanwhile: &meanwhile };
+    Receiver::start(&to, &task(0), None).unwrap().pass(&mut source, 0).unwrap_err();
+    assert_eq!(content(&to), "a=1 ");
+}
+
+#[test]
 fn torn_write_leaves_the_state_before_it() {
     let (_folder, [volume]) = volumes();
     let mut state = State::default();
