@@ -46,7 +46,6 @@ data:
     replication_factor = 3
     # A request can ask a silent node first, and then waits this long (default: 5 minutes). Raise it if your links are slow.
     rpc_timeout_msec = 500
-    rpc_ping_timeout_msec = 1000
     rpc_bind_addr = "0.0.0.0:3901"
     rpc_public_addr = "$here"
     bootstrap_peers = [$(while read -r cluster address; do printf '"%s@%s",' "$(node_id "$cluster")" "$address"; done </config/nodes)]
