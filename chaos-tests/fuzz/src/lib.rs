@@ -14,6 +14,7 @@ mod exports;
 mod invitations;
 mod peers;
 mod portal;
+mod rsync;
 mod snapshots;
 
 #[path = "../../../raft/machine/tests/rules/federation.rs"]
@@ -52,6 +53,7 @@ pub const TARGETS: &[(&str, Create)] = &[
     ("portal-request", portal::target),
     ("audit-export", exports::audit),
     ("backup", exports::backup),
+    ("rsync-output", rsync::target),
 ];
 
 impl Target {
