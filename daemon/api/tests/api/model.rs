@@ -454,7 +454,7 @@ fn data_copy() -> DataCopy {
     read(json!({
         "workload": "w", "source": "c", "epoch": 1, "standby": "d", "round": 1,
         "handover": {"kind": "planned", "began": 1, "ends": 2, "isDone": null},
-        "volumes": {"a": "192.0.2.1:873", "b": null}, "clusters": {"c": Files::default(), "d": files},
+        "volumes": {"a": name::<Address>("192.0.2.1:873"), "b": null}, "clusters": {"c": Files::default(), "d": files},
         "secrets": {"tls": {"from": "c", "certificateEnds": 1}}, "lossAccepted": null, "returnsKeptFiles": "d",
         "gap": {"cluster": "d", "since": null, "until": 1},
     }))

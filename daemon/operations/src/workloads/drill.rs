@@ -37,9 +37,9 @@ pub struct Report {
     /// What visitors noticed; `None` if that was not measured.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub outage: Option<Outage>,
-    /// Whether the move has ended, and the workload runs at its old cluster again.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    came_back: bool,
+    /// The placement in which the log gave up the move.
+    #[serde(skip)]
+    ended: Option<Placement>,
     #[serde(skip)]
     origin: Option<Origin>,
 }
@@ -98,14 +98,14 @@ impl Report {
             within_rto: None,
             seen: Vec::new(),
             outage: None,
-            came_back: false,
+            ended: None,
             origin,
         }
     }
 
-    /// Returns the failure of a drill whose move has ended where it began.
+    /// Returns the failure of a drill whose move the log has given up.
     pub fn failure(&self) -> Option<Failure> {
-        self.origin.as_ref().filter(|_| self.came_back).map(Origin::failure)
+        self.origin.as_ref()?.failure(self.ended.as_ref()?)
     }
 
     /// Returns a file name that no other drill has.
@@ -131,8 +131,8 @@ impl Report {
             self.seen.push(PlacementSnapshot { after, copies, waiting });
         }
 
-        self.came_back = self.origin.as_ref().is_some_and(|origin| origin.is_back(placement));
-        if self.came_back {
+        if self.origin.as_ref().is_some_and(|origin| origin.failure(placement).is_some()) {
+            self.ended = Some(placement.clone());
             return false;
         }
 
@@ -216,7 +216,7 @@ mod tests {
             within_rto: None,
             seen: vec![],
             outage: None,
-            came_back: false,
+            ended: None,
             origin: None,
         }
     }

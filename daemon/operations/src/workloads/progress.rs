@@ -40,24 +40,32 @@ impl Origin {
         Some(Self { workload: name.clone(), cluster, epoch, has_files: spec.copies_files() })
     }
 
-    /// Returns true if the move has ended where it began.
+    /// Returns the failure of the move, if the log has given up its target.
     #[must_use]
-    pub fn is_back(&self, placement: &Placement) -> bool {
-        let mut active = placement.copies.iter().filter(|copy| copy.role == CopyRole::Active);
-        active.any(|copy| copy.cluster == self.cluster && copy.epoch > self.epoch)
-    }
-
-    /// Returns the failure of such a move.
-    #[must_use]
-    pub fn failure(&self) -> Failure {
+    pub fn failure(&self, placement: &Placement) -> Option<Failure> {
         let (workload, cluster) = (self.workload.as_str(), self.cluster.as_str());
-        let problem = if self.has_files {
-            t!("move-ended-files", workload = workload, cluster = cluster)
-        } else {
-            t!("move-ended", workload = workload, cluster = cluster)
+        let here = placement.copies.iter().find(|copy| copy.cluster == self.cluster)?;
+        let runs = placement.copies.iter().any(|copy| copy.role == CopyRole::Active);
+
+        let (outcome, remedy) = match here.role {
+            CopyRole::Active if here.epoch > self.epoch => {
+                let command = format!("verbund describe standby {workload}");
+                let back = t!("move-ended-back", workload = workload, cluster = cluster);
+                (back, t!("move-ended-remedy", command = command))
+            }
+            CopyRole::Stopping if self.has_files && placement.target.is_none() && !runs => {
+                let down = t!("move-ended-down", workload = workload, cluster = cluster);
+                (down, t!("move-ended-down-remedy", workload = workload))
+            }
+            _ => return None,
         };
-        let command = format!("verbund describe standby {workload}");
-        Failure::new(problem).remedy(t!("move-ended-remedy", command = command))
+
+        let problem = if self.has_files {
+            t!("move-ended-files", outcome = outcome)
+        } else {
+            t!("move-ended", outcome = outcome)
+        };
+        Some(Failure::new(problem).remedy(remedy))
     }
 }
 
@@ -133,6 +141,25 @@ mod tests {
             "home": null, "change": "chg-1",
         }))
         .unwrap()
+    }
+
+    #[test]
+    fn move_fails_when_the_log_gives_up_its_target() {
+        let (workload, cluster) = ("kfz".parse().unwrap(), "nord".parse().unwrap());
+        let origin = Origin { workload, cluster, epoch: 2, has_files: true };
+        let problem = |roles: [&str; 2], target: Value| {
+            let copies = [("nord", roles[0], json!("ready")), ("sued", roles[1], json!("ready"))];
+            origin
+                .failure(&placed(&copies, Value::Null, target))
+                .map(|one| one.problem().to_owned())
+        };
+
+        assert_eq!(problem(["stopping", "standby"], json!("sued")), None);
+        assert_eq!(problem(["stopping", "active"], Value::Null), None);
+        assert!(
+            problem(["active", "standby"], Value::Null).unwrap().contains("active on nord again")
+        );
+        assert!(problem(["stopping", "standby"], Value::Null).unwrap().contains("is down"));
     }
 
     #[test]

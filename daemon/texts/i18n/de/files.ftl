@@ -127,8 +127,11 @@ failover-secrets = Diese Secrets haben { $cluster } nicht erreicht: { $secrets }
 failover-files = nach einem Failover nach { $cluster } können Dateien oder Secrets fehlen, und Sie haben dem nicht zugestimmt
 failover-files-remedy = Warten Sie, bis der ausgefallene Standort zurück ist, oder nehmen Sie den Verlust mit --accept data-loss hin.
 move-last-files = Nach dem Stopp der alten Kopie holt der Standby die letzten Dateien. Dauert das länger als { $seconds } s (rpo), endet der Umzug, und das Fachverfahren startet wieder am alten Ort.
-move-ended = der Umzug ist beendet, weil das Ziel nicht übernehmen konnte; { $workload } ist wieder auf { $cluster } aktiv
-move-ended-files = der Umzug ist beendet, weil der Standby die letzten Dateien nicht rechtzeitig erhielt oder nicht übernehmen konnte; { $workload } ist wieder auf { $cluster } aktiv
+move-ended = der Umzug ist beendet, weil das Ziel nicht übernehmen konnte; { $outcome }
+move-ended-files = der Umzug ist beendet, weil der Standby die letzten Dateien nicht rechtzeitig erhielt oder nicht übernehmen konnte; { $outcome }
+move-ended-back = { $workload } ist wieder auf { $cluster } aktiv
+move-ended-down = { $workload } steht still, bis es wieder auf { $cluster } starten darf. Ist der Cluster gesperrt, hilft: verbund cluster uncordon { $cluster }
+move-ended-down-remedy = Warum es dort nicht starten kann, zeigt: verbund why { $workload }
 move-ended-remedy = Was dem Standby fehlt, zeigt: { $command }
 
 about-choose-standby = { $cluster } zum Standby des Fachverfahrens { $workload } machen

@@ -127,8 +127,11 @@ failover-secrets = These Secrets have not reached { $cluster }: { $secrets }. Th
 failover-files = after a failover to { $cluster }, files or Secrets may be missing, and you have not accepted that
 failover-files-remedy = Wait until the lost site returns, or accept the loss with --accept data-loss.
 move-last-files = After the old copy has stopped, the standby copies the last files. If that takes longer than { $seconds } s (rpo), the move ends, and the workload starts again where it was.
-move-ended = the move has ended, because the target could not take over; { $workload } is active on { $cluster } again
-move-ended-files = the move has ended, because the standby did not get the last files in time or could not take over; { $workload } is active on { $cluster } again
+move-ended = the move has ended, because the target could not take over; { $outcome }
+move-ended-files = the move has ended, because the standby did not get the last files in time or could not take over; { $outcome }
+move-ended-back = { $workload } is active on { $cluster } again
+move-ended-down = { $workload } is down until it may start on { $cluster } again. If that cluster is cordoned, run: verbund cluster uncordon { $cluster }
+move-ended-down-remedy = To see why it cannot start there, run: verbund why { $workload }
 move-ended-remedy = To see what the standby lacks, run: { $command }
 
 about-choose-standby = making { $cluster } the standby of the workload { $workload }

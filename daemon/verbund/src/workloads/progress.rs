@@ -14,7 +14,7 @@ use verbund_view::placements::copies;
 use crate::app::App;
 
 /// Shows the changes of a placement until the goal is reached. Ctrl-C ends only the display, and
-/// prints the command to continue it. Fails if the move ends at its `origin`.
+/// prints the command to continue it. Fails if the log gives up the move from `origin`.
 pub async fn follow(
     app: &App,
     client: &Client,
@@ -36,8 +36,8 @@ pub async fn follow(
             }
             last = line;
         }
-        if let Some(origin) = origin.as_ref().filter(|origin| origin.is_back(placement)) {
-            return Err(origin.failure());
+        if let Some(failure) = origin.as_ref().and_then(|origin| origin.failure(placement)) {
+            return Err(failure);
         }
 
         end = settled(placement, goal);

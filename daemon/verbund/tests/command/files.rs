@@ -243,8 +243,7 @@ fn move_without_the_last_files_fails() {
     run.says(&drill("ended.json"), 1, &ended);
     run.caught_up();
 
-    let said = run.says("cluster drain nord-1 --yes", 6, &["fach"]);
-    println!("{}", said.all());
+    run.says("cluster drain nord-1 --yes", 6, &ended[..1]);
     assert_eq!(run.log()["source"], "nord-1");
 }
 

@@ -229,8 +229,8 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
         Obstacle::Failed { reason: failure.problem().to_owned() }
     }
 
-    /// Follows a workload until `ended` returns how its move ended, or until it is back at its
-    /// `origin`.
+    /// Follows a workload until `ended` returns how its move ended, or until the log gives up the
+    /// move from `origin`.
     async fn follow(
         &self,
         name: &WorkloadName,
@@ -244,8 +244,8 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
         let mut end = None;
         let mut each = |placement: &Placement| {
             (self.tell)(placement);
-            end = match origin.as_ref().filter(|origin| origin.is_back(placement)) {
-                Some(origin) => Some(Err(self.failed(&origin.failure()))),
+            end = match origin.as_ref().and_then(|origin| origin.failure(placement)) {
+                Some(failure) => Some(Err(self.failed(&failure))),
                 None => ended(placement),
             };
             Ok(end.is_none())

@@ -7,6 +7,7 @@ mod page;
 
 use std::sync::Arc;
 use std::thread::JoinHandle;
+use std::time::Duration;
 
 use serde_json::{Value, json};
 use tokio::sync::oneshot;
@@ -161,18 +162,31 @@ impl Scene {
         let (stop, stopped) = oneshot::channel::<()>();
         let run = async move {
             let (enrolment, clock) = (Enrolment::read(&folder).unwrap(), Arc::new(SystemClock));
-            let (config, anchors) =
-                (AgentConfig::new(enrolment.cluster.clone()), AnchorStore::in_folder(&folder));
+            let config = AgentConfig::new(enrolment.cluster.clone());
             cluster.simulated.advance(clock.wall());
             tokio::spawn(cluster.simulated.clone().follow_clock());
-            let connection = Connection::open(
-                enrolment,
-                signer.clone(),
-                clock.clone(),
-                Dialer::default(),
-                anchors,
-            );
-            let uplink = connection.await.unwrap().link.clone();
+
+            // A site that has just joined may not know the agent's key yet.
+            let mut attempts = 0..50;
+            let uplink = loop {
+                let (enrolment, anchors) =
+                    (Enrolment::read(&folder).unwrap(), AnchorStore::in_folder(&folder));
+                match Connection::open(
+                    enrolment,
+                    signer.clone(),
+                    clock.clone(),
+                    Dialer::default(),
+                    anchors,
+                )
+                .await
+                {
+                    Err(_) if attempts.next().is_some() => {
+                        tokio::time::sleep(Duration::from_millis(200)).await
+                    }
+                    opened => break opened.unwrap().link.clone(),
+                }
+            };
+
             let sessions = SessionStore::in_folder(&folder);
             let agent = Agent::new(
                 config,
