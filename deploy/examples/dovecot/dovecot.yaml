@@ -94,12 +94,12 @@ spec:
   - metadata: {name: mail}
     spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
 ---
-# Clients use port 143 of the load balancer, or port 30143 of a node.
+# Clients use port 30143 of a node. With the type LoadBalancer, they use port 143 of that.
 apiVersion: v1
 kind: Service
 metadata: {name: dovecot}
 spec:
-  type: LoadBalancer
+  type: NodePort
   selector: {app: dovecot}
   ports: [{name: imap, port: 143, targetPort: 1143, nodePort: 30143}]
 ---

@@ -131,12 +131,12 @@ spec:
       - {name: settings, emptyDir: {medium: Memory}}
       - {name: tmp, emptyDir: {}}
 ---
-# Clients use port 80 of the load balancer, or port 30300 of a node. For real users, put an Ingress with TLS in front instead.
+# Clients use port 30300 of a node. For real users, put an Ingress with TLS in front instead.
 apiVersion: v1
 kind: Service
 metadata: {name: gitea}
 spec:
-  type: LoadBalancer
+  type: NodePort
   selector: {app: gitea}
   publishNotReadyAddresses: true       # the only pod gets requests without waiting for its probe
   ports: [{name: http, port: 80, targetPort: 3000, nodePort: 30300}]

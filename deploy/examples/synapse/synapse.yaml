@@ -82,12 +82,12 @@ spec:
       - {name: secrets, secret: {secretName: synapse}}
       - {name: tmp, emptyDir: {}}
 ---
-# Clients use port 80 of the load balancer, or port 30008 of a node. For real users, put an Ingress with TLS in front instead.
+# Clients use port 30008 of a node. For real users, put an Ingress with TLS in front instead.
 apiVersion: v1
 kind: Service
 metadata: {name: synapse}
 spec:
-  type: LoadBalancer
+  type: NodePort
   selector: {app: synapse}
   publishNotReadyAddresses: true       # the only pod gets requests without waiting for its probe
   ports: [{name: http, port: 80, targetPort: 8008, nodePort: 30008}]
