@@ -41,6 +41,9 @@ pub enum Why {
     NoLease,
     /// The pods had no lease when they started, and the kubelet delays their restart (back-off).
     HadNoLease,
+    /// A StatefulSet has no pod. Its controller backs off for up to 16 minutes after a closed
+    /// namespace has rejected its pods, but tries again at once after any change.
+    NoPods,
     /// The database of a standby cannot follow the primary.
     CannotFollow,
     /// While these instances of a database run, the operator does not start its primary.

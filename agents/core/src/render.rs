@@ -17,6 +17,9 @@ use crate::role::{self, Role};
 use crate::settings::Settings;
 use crate::{base, files, guard, names, pods, secret};
 
+/// In milliseconds.
+const DAY: u64 = 86_400_000;
+
 /// Inputs of rendering besides the copy.
 #[derive(Clone, Copy, Debug)]
 pub struct Context<'a> {
@@ -235,11 +238,13 @@ fn activate(
         guard::inject(template, copy, context.settings);
     }
 
+    // Without a complete copy, the time is in 1970, but differs for each failover.
     let gap = files::log(copy).and_then(|log| log.gap.as_ref()).filter(|_| replica_label.is_none());
+    let files_until = gap.map(|gap| rfc3339(gap.since.unwrap_or(gap.until % DAY)));
     for list in ["initContainers", "containers"] {
         for container in template["spec"][list].as_array_mut().into_iter().flatten() {
-            if let Some(gap) = gap {
-                guard::set_env(container, names::ENV_FILES_UNTIL, &rfc3339(gap.since.unwrap_or(0)));
+            if let Some(time) = &files_until {
+                guard::set_env(container, names::ENV_FILES_UNTIL, time);
             }
             guard::set_env(container, names::ENV_CLUSTER, context.cluster.name.as_str());
             if replica_label.is_none() {

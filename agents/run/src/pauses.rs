@@ -22,7 +22,10 @@ pub(crate) enum MayWrite {
     /// The cluster has just rejected the object, for this reason.
     Refused(String),
     /// The object has just been repaired, and was changed again.
-    Later,
+    Later {
+        /// True during the first few pauses.
+        is_soon: bool,
+    },
 }
 
 struct Pause {
@@ -42,7 +45,7 @@ impl Pauses {
             Some(pause) if pause.digest == object.digest && Instant::now() < pause.until => {
                 match &pause.refused {
                     Some(reason) => MayWrite::Refused(reason.clone()),
-                    None => MayWrite::Later,
+                    None => MayWrite::Later { is_soon: pause.long <= 4 * FIRST_PAUSE },
                 }
             }
             _ => MayWrite::Yes,

@@ -314,6 +314,7 @@ impl<D: Driver> Reconciler<D> {
 
             match self.carry_out(action, target).await {
                 Ok(Done::Unchanged) => {}
+                Ok(Done::Waiting) => rests = false,
                 Ok(Done::Changed) => {
                     self.shared.counts.changes.add_one();
                     rests = false;
@@ -462,7 +463,8 @@ impl<D: Driver> Reconciler<D> {
         match self.pauses.may_write(workload, object) {
             MayWrite::Yes => {}
             MayWrite::Refused(reason) => return Err(reason),
-            MayWrite::Later => return Ok(Done::Unchanged),
+            MayWrite::Later { is_soon: true } if *why == Why::NoPods => return Ok(Done::Waiting),
+            MayWrite::Later { .. } => return Ok(Done::Unchanged),
         }
         if pods::template_path(&object.key.kind).is_some() {
             self.note_epoch(workload, target);
@@ -475,6 +477,8 @@ impl<D: Driver> Reconciler<D> {
                     tracing::warn!(%workload, object = %object.key, %field, seconds,
                         "another program keeps changing this field; pausing repairs");
                 }
+            } else if *why == Why::NoPods {
+                self.pauses.repaired(workload, object);
             } else {
                 self.pauses.done(workload, object);
             }
@@ -568,6 +572,8 @@ fn tellable(reason: &str, target: &ReconcileTarget) -> String {
 enum Done {
     Changed,
     Unchanged,
+    /// Nothing has changed, but the action is due again soon.
+    Waiting,
 }
 
 const fn act_name(act: &Act) -> &'static str {

@@ -89,7 +89,7 @@ impl Copier<'_> {
         pods.filter(uses).filter(|pod| pod.confirmed && !pod.ended && !pod.terminating)
     }
 
-    fn source(&self) -> Option<&Address> {
+    pub(crate) fn source(&self) -> Option<&Address> {
         self.log.volumes.get(self.volume.claim)?.as_ref()
     }
 
@@ -120,10 +120,12 @@ impl Copier<'_> {
     }
 
     /// Both sides have the same name and never overlap. Returns `None` while the pod would keep a
-    /// claim from being deleted, or could bind its volume to another node than the application's.
+    /// claim from being deleted, could bind its volume to another node than the application's, or
+    /// has no source.
     fn deployment(&self) -> Option<Object> {
         let claim = self.observed.live(&Self::claim_key(self.copy, self.volume.claim))?;
-        if !claim["metadata"]["deletionTimestamp"].is_null() {
+        let has_work = self.is_sender() || self.source().is_some();
+        if !has_work || !claim["metadata"]["deletionTimestamp"].is_null() {
             return None;
         }
 

@@ -433,6 +433,9 @@ impl Work<'_> {
             }
 
             self.apply_one(&one.object, own.get(key), progress);
+            if let Some(object) = nudged(&one.object, own.get(key)).filter(|_| open >= needed) {
+                self.push(Act::Apply { object: Arc::new(object) }, Why::NoPods);
+            }
         }
 
         // The Secrets stay as they are if their new values cannot be opened now.
@@ -509,6 +512,21 @@ fn lacking(copy: &DesiredCopy, own: &OwnObjects<'_>, progress: &mut Progress) ->
         }
     }
     lacking
+}
+
+/// Returns a StatefulSet with a new annotation, if it is up to date but has no pod ([`Why::NoPods`]).
+fn nudged(object: &Object, there: Option<&ObservedObject>) -> Option<Object> {
+    let live = &there.filter(|_| object.key.kind.kind == "StatefulSet")?.live;
+    let is_stalled = live["status"]["replicas"] == 0
+        && live["spec"]["replicas"] != 0
+        && live["metadata"]["deletionTimestamp"].is_null();
+
+    (is_stalled && differs(object, there).is_none()).then(|| {
+        let mut object = object.clone();
+        object.body["metadata"]["annotations"][names::NUDGE] =
+            live["metadata"]["resourceVersion"].clone();
+        object
+    })
 }
 
 /// Returns true if the type of a Secret differs, because it cannot be changed in place.

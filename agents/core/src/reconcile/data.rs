@@ -100,6 +100,9 @@ impl Work<'_> {
                 state = if state == Readiness::Ready { found } else { state };
             }
             self.report_address(copier);
+            if state == Readiness::Ready && copier.source().is_none() {
+                state = Readiness::Waiting("waiting for the address of the sender".to_owned());
+            }
         }
 
         let objects = own.in_order_of_removal(|key| {
@@ -131,9 +134,7 @@ impl Work<'_> {
 
     fn report_address(&mut self, copier: &Copier<'_>) {
         let claim = copier.volume.claim;
-        let known = copier.log.volumes.get(claim).and_then(Option::as_ref);
-
-        if let Some(address) = copier.address().filter(|address| known != Some(address)) {
+        if let Some(address) = copier.address().filter(|address| copier.source() != Some(address)) {
             let report = DataReport::Reachable { claim: claim.to_owned(), address };
             self.push(Act::ReportData { report }, Why::Observed);
         }

@@ -361,3 +361,17 @@ fn only_entering_or_leaving_the_rpo_is_reported() {
     let answer = observer.see(&standby, &here, &status(395_000), 400_000).unwrap();
     assert_eq!((answer.round, answer.complete_until), (9, Some(395_000)));
 }
+
+#[test]
+fn stateful_set_without_pods_is_changed_once_they_may_start() {
+    let (mut toy, active) =
+        (Toy::default(), copy(EXCLUSIVE, DesiredRole::Active, 1, &[stateful_set()]));
+    settle(&mut toy, &active, HELD);
+
+    for (pods, given, is_changed) in [(0, HELD, true), (1, HELD, false), (0, LOST, false)] {
+        let (_, set) = toy.objects.iter_mut().find(|(key, _)| key.name == "web").unwrap();
+        set["status"]["replicas"] = pods.into();
+        let actions = round(&mut toy, &active, given);
+        assert_eq!(actions.iter().any(|action| action.why == Why::NoPods), is_changed);
+    }
+}
