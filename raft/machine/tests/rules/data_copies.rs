@@ -247,6 +247,22 @@ fn move_without_the_last_files_ends_in_place() {
 }
 
 #[test]
+fn move_also_ends_at_a_cluster_that_takes_no_new_copies() {
+    let mut scene = Scene::following(with_files());
+    let old = scene.primary.clone();
+    let chef = scene.scenario.chefs[CLUSTERS.iter().position(|one| *one == old).unwrap()].clone();
+    scene
+        .scenario
+        .federation
+        .act(&chef, Command::CordonCluster { name: name(&old), cordoned: true });
+
+    scene.act(drill());
+    scene.stop_application();
+    scene.wait(2 * RPO);
+    assert_eq!(scene.active(), Some(old));
+}
+
+#[test]
 fn move_without_a_current_copy_is_refused() {
     let mut scene = Scene::copying(with_files());
     assert!(scene.refused(drill()).contains("does not have a current copy"));

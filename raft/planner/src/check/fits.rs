@@ -2,8 +2,8 @@
 
 use verbund_model::SecretName;
 use verbund_model::resource::{
-    Cluster, ClusterStanding, CopyRole, DistanceClass, EvidenceKind, Mode, Observation, Operator,
-    PlacedCopy, Standing,
+    Cluster, ClusterStanding, CopyRole, DistanceClass, EvidenceKind, HandoverKind, Mode,
+    Observation, Operator, PlacedCopy, Standing,
 };
 
 use super::{Case, Violation};
@@ -19,7 +19,7 @@ impl Case<'_> {
             let cluster = cluster.ok_or_else(|| Violation::UnknownCluster(copy.cluster.clone()))?;
             self.binding(cluster)?;
             let fresh = self.is_activated(copy) || self.old(&copy.cluster).is_none();
-            if fresh {
+            if fresh && !self.ends_move(copy) {
                 self.site(cluster)?;
                 self.cluster(cluster)?;
                 self.room(cluster)?;
@@ -29,6 +29,15 @@ impl Case<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Returns true if a copy starts again where it was stopped for a planned move (files.md 6).
+    fn ends_move(&self, copy: &PlacedCopy) -> bool {
+        self.inventory.data_copy(&self.placement.workload).is_some_and(|data| {
+            copy.role == CopyRole::Active
+                && data.source == copy.cluster
+                && data.handover_of(HandoverKind::Planned).is_some()
+        })
     }
 
     /// Returns true if a standby is the fallback of an active copy. Without an active copy, the

@@ -205,7 +205,7 @@ fn next_place(draft: &mut Draft<'_, '_>) -> Option<ClusterName> {
         }
         draft.placement.target = None;
     }
-    draft.find(&[], &[])
+    draft.find(&[], &[]).or_else(|| draft.source_of_move())
 }
 
 /// Returns the first old copy that may still run. A copy at `place` does not count: the same agent

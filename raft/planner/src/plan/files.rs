@@ -47,6 +47,15 @@ impl Draft<'_, '_> {
             && self.workspace.inventory.has_copied_secrets(&self.demand.name, cluster)
     }
 
+    /// Returns the cluster where a planned move began, if the copy could have kept running there.
+    /// Rules that only keep new copies away do not count, such as a cordon.
+    pub(super) fn source_of_move(&self) -> Option<ClusterName> {
+        let copy =
+            self.data_copy.filter(|copy| copy.handover_of(HandoverKind::Planned).is_some())?;
+        let is_up = !self.is_lost(&copy.source) && self.open_generation(&copy.source).is_some();
+        (is_up && !self.must_leave(&copy.source)).then(|| copy.source.clone())
+    }
+
     /// Keeps the way back open if a move ends at the cluster where it began.
     pub(super) fn keep_way_back(&mut self, place: &ClusterName) {
         if let Some(copy) = self.data_copy.filter(|_| self.placement.home.as_ref() == Some(place)) {
