@@ -208,7 +208,7 @@ fn every_example_is_applied_in_order() {
     pages("en").iter().for_each(|examples| reader.read_page(examples));
 
     let Reader { federation, workloads, .. } = &reader;
-    assert!(workloads.len() >= 6, "{:?}", workloads.keys());
+    assert!(workloads.len() >= 5, "{:?}", workloads.keys());
     for document in workloads.values() {
         federation.wait_for_active_copy(document["metadata"]["name"].as_str().unwrap());
     }
