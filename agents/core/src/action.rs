@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use verbund_model::WorkloadName;
 use verbund_model::resource::{CopyPhase, DataReport, DatabaseReport};
 
-use crate::copied::Content;
+use crate::content::Content;
 use crate::object::{Object, ObjectKey};
 
 /// The reason for an action.

@@ -1,74 +1,20 @@
 //! The Secrets in `data.secrets`, and the key for files: the source seals them, and the standby
 //! creates them (architecture/files.md).
 //!
-//! A program in the cluster owns such a Secret. So it gets no owner's label, and the agent never
-//! deletes it.
+//! A program in the cluster owns such a Secret. So it gets no owner's label, and the agent deletes it
+//! only to replace it.
 
-use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use data_encoding::{BASE64, HEXLOWER};
-use serde::{Deserialize, Serialize};
+use data_encoding::BASE64;
 use serde_json::{Value, json};
 use verbund_model::resource::Data;
 
-use crate::desired::{DesiredCopy, DesiredData, SecretContent, SecretText};
+use crate::action::{Act, Why};
+use crate::content::Content;
+use crate::desired::{DesiredCopy, DesiredData, SecretContent};
 use crate::names;
-use crate::object::{Object, ObjectKey, Origin};
-
-/// The annotation in which kubectl repeats a whole object.
-const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
-
-/// The part of a Secret that is copied.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Content {
-    r#type: String,
-    labels: BTreeMap<String, String>,
-    annotations: BTreeMap<String, String>,
-    data: BTreeMap<String, SecretText>,
-}
-
-impl Content {
-    /// Returns the Secret with the key for files.
-    #[must_use]
-    pub fn of_key(random: &[u8; 32]) -> Self {
-        let key = SecretText::new(HEXLOWER.encode(random).as_bytes());
-        let data = [(names::FILES_KEY.to_owned(), key)].into();
-        Self { r#type: "Opaque".to_owned(), data, ..Self::default() }
-    }
-
-    pub(crate) fn of(live: &Value) -> Self {
-        let texts = |object: &Value| -> BTreeMap<String, String> {
-            let all = object.as_object().into_iter().flatten();
-            all.filter_map(|(name, text)| Some((name.clone(), text.as_str()?.to_owned()))).collect()
-        };
-        let metadata = |field: &str| {
-            let mut all = texts(&live["metadata"][field]);
-            all.retain(|name, _| !name.starts_with(names::PREFIX) && name != LAST_APPLIED);
-            all
-        };
-
-        Self {
-            r#type: live["type"].as_str().unwrap_or("Opaque").to_owned(),
-            labels: metadata("labels"),
-            annotations: metadata("annotations"),
-            data: texts(&live["data"])
-                .into_iter()
-                .map(|(key, text)| (key, SecretText(text)))
-                .collect(),
-        }
-    }
-
-    /// Returns one of its values.
-    #[must_use]
-    pub fn value(&self, key: &str) -> Option<Vec<u8>> {
-        BASE64.decode(self.data.get(key)?.0.as_bytes()).ok()
-    }
-
-    pub(crate) fn has_values_of(&self, other: &Self) -> bool {
-        other.data.iter().all(|(key, value)| self.data.get(key) == Some(value))
-    }
-}
+use crate::object::{Object, ObjectKey, Origin, owner};
 
 /// A Secret as the log has it.
 pub(crate) struct Copied<'a> {
@@ -92,18 +38,34 @@ impl<'a> Copied<'a> {
         Some(Self { name, stamp: &opened.stamp, revision, content })
     }
 
-    /// Returns the Secret, unless it was created from this revision and still has its values. Other
-    /// programs may change its labels and annotations.
-    pub(crate) fn to_write(&self, copy: &DesiredCopy, live: Option<&Value>) -> Option<Object> {
+    /// Returns the actions that give the Secret these values. Other programs may change its labels
+    /// and annotations.
+    pub(crate) fn writes(&self, copy: &DesiredCopy, live: Option<&Value>) -> Vec<(Act, Why)> {
         let mark = format!("{}-{}", self.stamp, self.revision);
-        let is_there = |live: &Value| {
-            live["metadata"]["annotations"][names::SECRETS] == *mark
-                && Content::of(live).has_values_of(&self.content)
+        let is_marked =
+            live.is_some_and(|live| live["metadata"]["annotations"][names::SECRETS] == *mark);
+        let there = live.map(Content::of);
+        let has_values = there.as_ref().is_some_and(|there| there.has_values_of(&self.content));
+        let Some(object) = self.object(copy, mark).filter(|_| !is_marked || !has_values) else {
+            return Vec::new();
         };
-        if live.is_some_and(is_there) {
-            return None;
+
+        let is_fixed = there.is_some_and(|there| there.r#type != self.content.r#type)
+            || live.is_some_and(|live| live["immutable"] == true && !has_values);
+        if is_fixed {
+            // The agent can delete only objects with the owner's label.
+            let metadata = json!({ "name": self.name, "labels": owner(copy.workload.as_str()) });
+            let body = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata });
+            let labelled = Arc::new(Object::seal(object.key.clone(), Origin::Manifest, body));
+            let acts = [Act::Apply { object: labelled }, Act::Prune { objects: vec![object.key] }];
+            return acts.map(|act| (act, Why::Immutable)).into();
         }
 
+        let why = if is_marked { Why::Drifted { field: "data".to_owned() } } else { Why::Changed };
+        vec![(Act::Apply { object: Arc::new(object) }, why)]
+    }
+
+    fn object(&self, copy: &DesiredCopy, mark: String) -> Option<Object> {
         // The other site could name anything here.
         let Content { r#type, labels, mut annotations, data } = Content::of(&json!({
             "type": self.content.r#type,
@@ -125,4 +87,12 @@ impl<'a> Copied<'a> {
 
 pub(crate) fn key(copy: &DesiredCopy, name: &str) -> ObjectKey {
     ObjectKey::new("v1", "Secret", Some(copy.workload.as_str()), name)
+}
+
+/// Returns all values that this site can open, as base64.
+pub(crate) fn values(copy: &DesiredCopy) -> Vec<String> {
+    let copied = copy.data.iter().flat_map(|wanted| {
+        wanted.data.copied_secrets().filter_map(move |name| Copied::find(wanted, name))
+    });
+    copied.flat_map(|copied| copied.content.data.into_values()).map(|text| text.0).collect()
 }

@@ -47,6 +47,15 @@ pub struct LogQuery {
     pub previous: bool,
 }
 
+impl LogQuery {
+    /// Selects the last line of each container with this name.
+    #[must_use]
+    pub fn last_line(workload: &WorkloadName, container: &str) -> Self {
+        let (workload, container) = (workload.clone(), Some(container.to_owned()));
+        Self { workload, pod: None, container, tail: 1, since: None, previous: false }
+    }
+}
+
 /// A line from a container's log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -219,6 +228,17 @@ pub trait Driver: Send + Sync + 'static {
         &self,
         query: &LogQuery,
     ) -> impl Future<Output = Result<Vec<LogLine>, Self::Error>> + Send;
+
+    /// Returns the last log line of each container with this name, in pods that have not begun to
+    /// end.
+    fn last_lines(
+        &self,
+        workload: &WorkloadName,
+        container: &str,
+    ) -> impl Future<Output = Result<Vec<LogLine>, Self::Error>> + Send {
+        let query = LogQuery::last_line(workload, container);
+        async move { self.logs(&query).await }
+    }
 
     /// Returns the cluster's events about a workload's objects, oldest first.
     fn events(

@@ -32,9 +32,12 @@ pub mod facts;
 pub mod guard;
 pub mod object;
 
-pub mod copied;
+pub mod content;
 
 pub mod action;
+
+mod copied;
+
 pub mod observed;
 pub mod pods;
 pub mod role;

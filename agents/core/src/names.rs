@@ -83,6 +83,8 @@ pub const NUDGE: &str = "verbund.de/nudge";
 /// Label of the objects and pods that copy a volume: their name. An admission policy admits these
 /// pods without a guard.
 pub const FILES: &str = "verbund.de/files";
+/// Label of a pod that copies a volume: a hash of the application's pod that uses the volume.
+pub const FILES_OF: &str = "verbund.de/files-of";
 /// The key in the Secret that protects files on their way between sites.
 pub const FILES_KEY: &str = "key";
 /// The annotations with [`PREFIX`] that a manifest may have.

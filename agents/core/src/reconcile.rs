@@ -25,6 +25,10 @@ pub(crate) use activate::conflict;
 pub use fence::{SETTLE, has_stopped, is_quiet};
 pub(crate) use own_objects::OwnObjects;
 
+/// How long a copy that has stopped waits until the log has its last Secrets, in milliseconds. The log
+/// drops a Secret for which it has no room, and then lets no move go on.
+const SEALING: u64 = 15_000;
+
 /// The right to run an exclusive copy, which follows from the lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Right {
@@ -296,7 +300,9 @@ impl Work<'_> {
             return;
         }
 
-        self.copy_secrets(copy, facts, observed, context);
+        if self.copy_secrets(copy, facts, observed, context).is_some() && given.quiet < SEALING {
+            return;
+        }
         let has_replicas = fence::spares_replicas(facts, copy, context.database);
         if has_replicas && files::await_final_pass(copy) {
             return self.hand_over_files(copy, facts, observed, given.quiet, context);

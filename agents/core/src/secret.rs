@@ -10,8 +10,8 @@ use verbund_model::Document;
 use verbund_model::resource::ApiKind;
 
 use crate::desired::{DesiredCopy, DesiredSecret, SecretContent, SecretText};
-use crate::names;
 use crate::object::{Object, ObjectKey, Origin, owner};
+use crate::{copied, names};
 
 /// The text that replaces a secret value.
 const HIDDEN: &str = "<not shown>";
@@ -205,7 +205,8 @@ pub fn tellable(text: &str, copy: &DesiredCopy) -> String {
         .flat_map(|one| one["data"].as_object())
         .flat_map(Map::values)
         .filter_map(Value::as_str);
-    without(redact(text, &copy.secrets), values)
+    let copied = copied::values(copy);
+    without(redact(text, &copy.secrets), values.chain(copied.iter().map(String::as_str)))
 }
 
 /// Removes all values of the secrets from a text, in plain text and as base64.

@@ -131,10 +131,17 @@ fn receive(
 }
 
 fn send(task: &Task, volume: &Volume, port: u16, program: &Path, mut log: Log<'_>) -> ! {
-    let (mut server, mut reported) = (None, None);
+    let (mut server, mut reported, mut key) = (None::<Child>, None, fs::read(&task.key).ok());
     let (mut kept, mut surveyed) = (Vec::new(), None::<Instant>);
 
     loop {
+        // stunnel reads the key once, and the kubelet may have mounted an earlier one.
+        if std::mem::replace(&mut key, fs::read(&task.key).ok()) != key
+            && let Some(mut stunnel) = server.take()
+        {
+            stunnel.kill().and_then(|()| stunnel.wait()).ok();
+        }
+
         let state = sender::lock(task).and_then(|_lock| sender::prepare(volume, task));
         let status = Status {
             discarded: state.as_ref().map_or(0, |state| state.discarded),

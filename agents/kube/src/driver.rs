@@ -298,7 +298,16 @@ impl Driver for KubeDriver {
     }
 
     async fn logs(&self, query: &LogQuery) -> Result<Vec<LogLine>, KubeError> {
-        logs::read(&self.objects, query).await
+        logs::read(&self.objects, query, |_| true).await
+    }
+
+    async fn last_lines(
+        &self,
+        workload: &WorkloadName,
+        container: &str,
+    ) -> Result<Vec<LogLine>, KubeError> {
+        let runs = |pod: &Value| pod["status"]["phase"] != "Failed" && !pods::is_terminating(pod);
+        logs::read(&self.objects, &LogQuery::last_line(workload, container), runs).await
     }
 
     async fn events(&self, workload: &WorkloadName) -> Result<Vec<ClusterEvent>, KubeError> {

@@ -15,14 +15,18 @@ const MAX_BYTES: usize = 1 << 20;
 /// Maximum number of lines of one container.
 const MAX_LINES: u32 = 10_000;
 
-/// Returns the last lines of each container that matches the query, pod by pod.
-pub async fn read(objects: &Objects, query: &LogQuery) -> Result<Vec<LogLine>, KubeError> {
+/// Returns the last lines of each container that matches the query, in the pods that `which` selects.
+pub async fn read(
+    objects: &Objects,
+    query: &LogQuery,
+    which: fn(&Value) -> bool,
+) -> Result<Vec<LogLine>, KubeError> {
     let workload = &query.workload;
     let path = format!("/api/v1/namespaces/{workload}/pods");
     let pods = objects.server.list(As::Agent, &path, None).await?;
 
     let mut lines = Vec::new();
-    for pod in &pods {
+    for pod in pods.iter().filter(|pod| which(pod)) {
         let Some(name) = pod["metadata"]["name"].as_str() else { continue };
         if query.pod.as_deref().is_some_and(|wanted| wanted != name) {
             continue;

@@ -8,7 +8,7 @@ use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use verbund_agent_core::files::protocol::{CONTAINER, Line, Status};
 use verbund_agent_core::files::{self, Observer};
-use verbund_agent_core::{DesiredCopy, DesiredRole, Driver, LogQuery};
+use verbund_agent_core::{DesiredCopy, DesiredRole, Driver};
 use verbund_lease::Tick;
 use verbund_model::WorkloadName;
 use verbund_model::resource::DataReport;
@@ -99,9 +99,7 @@ fn due(
 /// Returns the last status of each volume. During a handover, it leaves out claims that are being
 /// deleted, because they vanish as soon as their receiver stops.
 async fn look<D: Driver>(driver: &D, copy: &DesiredCopy) -> Result<Vec<Status>, D::Error> {
-    let (workload, container) = (copy.workload.clone(), Some(CONTAINER.to_owned()));
-    let query = LogQuery { workload, pod: None, container, tail: 1, since: None, previous: false };
-    let lines = driver.logs(&query).await?;
+    let lines = driver.last_lines(&copy.workload, CONTAINER).await?;
 
     let status = |text: &str| match serde_json::from_str(text) {
         Ok(Line::Status(status)) => Some(status),

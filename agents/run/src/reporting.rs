@@ -186,16 +186,17 @@ impl Outbox {
         self.shared.news.notify_one();
     }
 
-    /// Returns the next report. Receipts and data come first, because others wait for them.
+    /// Returns the next report. Data and receipts come first, because others wait for them. A receipt
+    /// never overtakes the last Secrets of its copy.
     fn next(&self) -> Option<Report> {
         let inner = self.inner();
-        if let Some((workload, epoch)) = inner.receipts.iter().next() {
-            return Some(Report::Receipt(workload.clone(), *epoch));
-        }
         if let Some((workload, report, _)) =
             inner.data.iter().find(|(_, _, submitted)| submitted.is_none())
         {
             return Some(Report::Data(workload.clone(), report.clone()));
+        }
+        if let Some((workload, epoch)) = inner.receipts.iter().next() {
+            return Some(Report::Receipt(workload.clone(), *epoch));
         }
         if !inner.phases.is_empty() {
             let phases = inner.phases.iter().take(MAX_COPIES);

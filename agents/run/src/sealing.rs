@@ -1,7 +1,7 @@
 //! Seals the Secrets that are copied to the standby.
 
 use verbund_agent_core::DesiredCopy;
-use verbund_agent_core::copied::Content;
+use verbund_agent_core::content::Content;
 use verbund_keys::secret::{SealingContext, What};
 use verbund_keys::{Certificate, SecretValues, seal_secret};
 use verbund_model::resource::{Data, DataReport, Millis};

@@ -4,6 +4,7 @@
 pub mod apply;
 pub mod classes;
 pub mod cluster;
+pub mod connections;
 pub mod consent;
 pub mod data;
 pub mod database;

@@ -15,7 +15,7 @@ use verbund_model::resource::{
 };
 use verbund_model::view::Kind;
 use verbund_model::{NodeId, SiteName};
-use verbund_operations::workloads::database::{DatabaseConnection, connections};
+use verbund_operations::workloads::connections::{self, DataConnection};
 use verbund_texts::{Lang, t};
 use verbund_tls::{Alpn, Dialer, Pin, Pinned, Proxy, ProxyAuth};
 
@@ -37,8 +37,8 @@ pub struct Peers {
     /// The site of this machine's node.
     pub own_site: Option<SiteName>,
     pub all: Vec<PeerNode>,
-    /// The connections between the databases of all sites.
-    pub databases: Vec<DatabaseConnection>,
+    /// The connections that databases and files need between the clusters of all sites.
+    pub data: Vec<DataConnection>,
     /// The DNS zones, some of which have a name server that gets updates.
     pub zones: Vec<DnsZone>,
 }
@@ -123,7 +123,7 @@ impl Peers {
         let federation = client.list_stale(Kind::Federation).await?;
         let federation =
             federation.first().map(from_resource::<Federation>).transpose()?.map(|one| one.name);
-        let databases = connections::read(client).await;
+        let data = connections::read(client).await;
         let zones = client.list_stale(Kind::Zone).await?;
         let zones = zones.iter().map(from_resource).collect::<Result<_, _>>()?;
 
@@ -132,7 +132,7 @@ impl Peers {
             federation,
             own_site: None,
             all,
-            databases,
+            data,
             zones,
         })
     }

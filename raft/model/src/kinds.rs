@@ -333,8 +333,8 @@ macro_rules! kinds {
                 "data-copies", "the copy of the data of workload", 73;
                 data_copies, data_copy: $crate::WorkloadName = |copy| copy.workload.clone();
                 status [
-                    "source", "epoch", "standby", "round", "handover", "volumes", "clusters", "secrets", "lossAccepted",
-                    "returnsKeptFiles", "gap"
+                    "source", "epoch", "standby", "round", "handover", "volumes", "standbyAddresses", "clusters",
+                    "secrets", "lossAccepted", "returnsKeptFiles", "gap"
                 ] times []
             }
         }

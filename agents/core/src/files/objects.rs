@@ -1,4 +1,4 @@
-//! The objects that copy one volume: a Deployment at each copy, and a Service at the source.
+//! The objects that copy one volume: a Deployment, a Service and a NetworkPolicy at each copy.
 
 use data_encoding::HEXLOWER;
 use serde_json::{Value, json};
@@ -22,14 +22,8 @@ const SCRATCH: &str = "/tmp";
 /// The fields of the application's pod that decide on which nodes its volumes must be usable.
 const SCHEDULING: [&str; 3] = ["nodeSelector", "tolerations", "priorityClassName"];
 /// The fields of its security context that decide which files it can use.
-const IDENTITY: [&str; 6] = [
-    "runAsUser",
-    "runAsGroup",
-    "fsGroup",
-    "fsGroupChangePolicy",
-    "supplementalGroups",
-    "seLinuxOptions",
-];
+const IDENTITY: [&str; 5] =
+    ["runAsUser", "runAsGroup", "fsGroup", "supplementalGroups", "seLinuxOptions"];
 
 /// Returns true for an object that copies files.
 pub(crate) fn is_copier(body: &Value) -> bool {
@@ -65,17 +59,21 @@ impl Copier<'_> {
         ObjectKey::new("v1", "PersistentVolumeClaim", Some(copy.workload.as_str()), claim)
     }
 
+    /// The standby has the Service, too, so that its port in the firewalls stays the same.
     pub(crate) fn objects(&self) -> Vec<Object> {
-        let service = self.is_sender().then(|| self.service());
-        [Some(self.policy()), service, self.deployment()].into_iter().flatten().collect()
+        [self.policy(), self.service()].into_iter().chain(self.deployment()).collect()
     }
 
-    /// Returns the address at which other sites reach the sender.
-    pub(crate) fn address(&self) -> Option<Address> {
-        let service =
-            self.observed.live(&self.key("v1", "Service")).filter(|_| self.is_sender())?;
-        let mut senders = self.users().filter(|pod| pod.is_replica);
-        address::of_service(service, senders.find_map(|pod| pod.node_address.as_deref()))
+    /// Returns the address at which other sites reach a sender here, if the log has another one.
+    pub(crate) fn new_address(&self) -> Option<Address> {
+        let service = self.observed.live(&self.key("v1", "Service"))?;
+        let mut copiers = self.users().filter(|pod| pod.is_replica);
+        let address =
+            address::of_service(service, copiers.find_map(|pod| pod.node_address.as_deref()));
+
+        let of_standby = self.log.standby_addresses.get(self.volume.claim);
+        let known = if self.is_sender() { self.source() } else { of_standby };
+        address.filter(|address| known != Some(address))
     }
 
     fn is_sender(&self) -> bool {
@@ -136,13 +134,13 @@ impl Copier<'_> {
                 None if self.copy.role == DesiredRole::Active => return None,
                 None => {}
             }
-        } else if let Some(nodes) = self.volume.pod["affinity"].get("nodeAffinity") {
-            pod["affinity"] = json!({ "nodeAffinity": nodes });
+        } else {
+            pod["affinity"] = self.beside_other_receivers();
         }
 
         let role = if self.is_sender() { role::BOTH } else { role::STANDBY };
         let metadata = json!({
-            "labels": { names::FILES: self.name(), names::ROLE: role },
+            "labels": { names::FILES: self.name(), names::ROLE: role, names::FILES_OF: short_hash(&self.volume.pod_name) },
             "annotations": { names::SECRETS: self.key_stamp },
         });
         let body = json!({
@@ -156,6 +154,19 @@ impl Copier<'_> {
             },
         });
         Some(self.seal("apps/v1", "Deployment", body))
+    }
+
+    /// The first pod that uses a claim may bind it to its node. So the claims of one pod of the
+    /// application must meet on a node that the application may use.
+    fn beside_other_receivers(&self) -> Value {
+        let labels = json!({ names::FILES_OF: short_hash(&self.volume.pod_name) });
+        let term = json!({ "labelSelector": { "matchLabels": labels }, "topologyKey": "kubernetes.io/hostname" });
+
+        let mut affinity = json!({ "podAffinity": { REQUIRED: [term] } });
+        if let Some(nodes) = self.volume.pod["affinity"].get("nodeAffinity") {
+            affinity["nodeAffinity"] = nodes.clone();
+        }
+        affinity
     }
 
     /// Returns the node of the application, or else the one that the sender has now.
@@ -192,7 +203,12 @@ impl Copier<'_> {
             "automountServiceAccountToken": false,
             "enableServiceLinks": false,
             "terminationGracePeriodSeconds": 1,
-            "securityContext": { "runAsNonRoot": true, "seccompProfile": { "type": "RuntimeDefault" } },
+            "securityContext": {
+                "runAsNonRoot": true,
+                "seccompProfile": { "type": "RuntimeDefault" },
+                // Otherwise each mount changes the mode of all files, beside the application.
+                "fsGroupChangePolicy": "OnRootMismatch",
+            },
             "containers": [container],
             "volumes": [
                 { "name": "volume", "persistentVolumeClaim": { "claimName": self.volume.claim } },
@@ -242,7 +258,7 @@ impl Copier<'_> {
         if claim.len() <= 40 && !claim.contains('.') && claim.starts_with(char::is_alphabetic) {
             return format!("{claim}-files");
         }
-        format!("volume-{}-files", &HEXLOWER.encode(&Sha256::digest(claim))[..12])
+        format!("volume-{}-files", short_hash(claim))
     }
 
     fn selector(&self) -> Value {
@@ -265,6 +281,10 @@ impl Copier<'_> {
 }
 
 const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
+
+fn short_hash(text: &str) -> String {
+    HEXLOWER.encode(&Sha256::digest(text)[..6])
+}
 
 fn on_node(node: &str) -> Value {
     let field = json!({ "key": "metadata.name", "operator": "In", "values": [node] });

@@ -14,6 +14,8 @@ pub struct Volume<'a> {
     pub claim: &'a str,
     /// The `spec` of the application's pod that uses it.
     pub(super) pod: &'a Value,
+    /// Identifies that pod, also among those of a StatefulSet.
+    pub(super) pod_name: String,
     /// The container of that pod that mounts it. `null` if none does.
     pub(super) container: &'a Value,
     /// The claim as its StatefulSet would create it. `None` if it is an object of the manifests.
@@ -106,7 +108,9 @@ pub fn find<'a>(claim: &'a str, manifests: &'a [Manifest]) -> Result<Volume<'a>,
 
     let template = made.filter(|_| declared.is_none());
     let template = template.map(|(set, template)| claim_of(claim, &set.body, template));
-    Ok(Volume { claim, pod, container, template })
+    let number = made.and(claim.rsplit('-').next()).unwrap_or("0");
+    let pod_name = format!("{}/{}-{number}", user.key.kind.kind, user.key.name);
+    Ok(Volume { claim, pod, pod_name, container, template })
 }
 
 /// Returns the names of the claims that a StatefulSet creates, each with its template. Returns

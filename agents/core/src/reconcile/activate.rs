@@ -117,9 +117,8 @@ impl Work<'_> {
                         .wait(format!("waiting until the namespace of an earlier copy is removed{colon}{waits_for}"));
                     return self.report(copy.epoch, progress.phase(observed));
                 }
-                if let Some(facts) = facts {
-                    self.copy_secrets(copy, facts, observed, context);
-                }
+                let secret =
+                    facts.and_then(|facts| self.copy_secrets(copy, facts, observed, context));
                 if copy.role == DesiredRole::Active
                     && let Some(left) = self.remove_standby(copy, observed)
                 {
@@ -139,6 +138,8 @@ impl Work<'_> {
                     .database
                     .filter(|_| copy.role == DesiredRole::Active)
                     .and_then(Database::awaited);
+                let secret = secret.filter(|_| copy.role == DesiredRole::Active && is_closed);
+                let awaited = awaited.or(secret.map(|name| format!("creating the Secret {name}")));
                 if let Some(reason) = awaited.clone().filter(|_| is_closed) {
                     progress.wait(reason);
                 }

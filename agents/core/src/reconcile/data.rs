@@ -8,7 +8,8 @@ use super::activate::differs;
 use super::own_objects::OwnObjects;
 use super::{SETTLE, Work};
 use crate::action::{Act, Why};
-use crate::copied::{self, Content, Copied};
+use crate::content::Content;
+use crate::copied::{self, Copied};
 use crate::desired::{DesiredCopy, DesiredData, DesiredRole};
 use crate::facts::Facts;
 use crate::files::{self, Copier, volumes};
@@ -28,18 +29,23 @@ pub(super) fn keys(copy: &DesiredCopy) -> impl Iterator<Item = ObjectKey> {
 
 impl Work<'_> {
     /// Seals the Secrets at the source, and creates them elsewhere. A new source creates them, too,
-    /// until its application may start.
-    pub(super) fn copy_secrets(
+    /// until its application may start. Returns a listed Secret that must still be sealed before the
+    /// copy has stopped, or be created before it starts.
+    pub(super) fn copy_secrets<'a>(
         &mut self,
-        copy: &DesiredCopy,
+        copy: &'a DesiredCopy,
         facts: &Facts,
         observed: &ObservedCopy,
         context: &Context<'_>,
-    ) {
-        let Some((wanted, log)) = with_log(copy) else { return };
+    ) -> Option<&'a str> {
+        let (wanted, log) = with_log(copy)?;
         let here = context.cluster.name;
         let is_source = copy.role != DesiredRole::Standby && log.epoch == copy.epoch;
+        if !is_source && copy.role != DesiredRole::Standby {
+            return None;
+        }
 
+        let (mut pending, is_stopping) = (None, copy.role == DesiredRole::Stopping);
         for name in wanted.data.copied_secrets() {
             let (copied, live) =
                 (Copied::find(wanted, name), observed.live(&copied::key(copy, name)));
@@ -49,29 +55,27 @@ impl Work<'_> {
             let (is_key, is_foreign) =
                 (name == Data::FILES_KEY, from.is_some_and(|from| from != here));
 
-            if is_key && is_source && !is_sealed {
+            let acts = if is_key && is_source && !is_sealed {
                 // Each pair of sites gets its own key.
                 let act =
                     Act::SealSecret { name: name.to_owned(), content: None, same_values: false };
-                self.push(act, Why::Changed);
+                vec![(act, Why::Changed)]
             } else if is_key || !is_source || (facts.fenced && is_foreign) {
-                let object = copied.and_then(|copied| copied.to_write(copy, live));
-                if let Some(object) =
-                    object.filter(|_| is_source || copy.role == DesiredRole::Standby)
-                {
-                    self.push(Act::Apply { object: Arc::new(object) }, Why::Changed);
-                }
-            } else if let Some(content) = live.map(Content::of) {
+                copied.map(|copied| copied.writes(copy, live)).unwrap_or_default()
+            } else {
                 let old = copied.map(|copied| copied.content);
-                if !is_sealed || old.as_ref().is_some_and(|old| *old != content) {
-                    // In doubt, the sites that could open the last revision know these values.
-                    let same_values = wanted.sealed.contains_key(name)
-                        && old.is_none_or(|old| content.has_values_of(&old));
-                    let (name, content) = (name.to_owned(), Some(content));
-                    self.push(Act::SealSecret { name, content, same_values }, Why::Changed);
-                }
-            }
+                let changed = live
+                    .map(Content::of)
+                    .filter(|content| !is_sealed || old.as_ref().is_some_and(|old| old != content));
+                let act = changed.and_then(|content| seal(copy, wanted, name, content, old));
+                act.map(|act| (act, Why::Changed)).into_iter().collect()
+            };
+
+            let is_awaited = |(act, _): &(Act, Why)| act.is_report() == is_stopping;
+            pending = pending.or((!is_key && acts.iter().any(is_awaited)).then_some(name));
+            acts.into_iter().for_each(|(act, why)| self.push(act, why));
         }
+        pending
     }
 
     /// Runs a sender or a receiver for each volume, and removes all others. Returns the state of
@@ -99,7 +103,11 @@ impl Work<'_> {
                 let found = self.apply_copier(object, &own, facts);
                 state = if state == Readiness::Ready { found } else { state };
             }
-            self.report_address(copier);
+            if let Some(address) = copier.new_address() {
+                let report =
+                    DataReport::Reachable { claim: copier.volume.claim.to_owned(), address };
+                self.push(Act::ReportData { report }, Why::Observed);
+            }
             if state == Readiness::Ready && copier.source().is_none() {
                 state = Readiness::Waiting("waiting for the address of the sender".to_owned());
             }
@@ -132,14 +140,6 @@ impl Work<'_> {
         Readiness::Waiting(format!("{key} is not ready"))
     }
 
-    fn report_address(&mut self, copier: &Copier<'_>) {
-        let claim = copier.volume.claim;
-        if let Some(address) = copier.address().filter(|address| copier.source() != Some(address)) {
-            let report = DataReport::Reachable { claim: claim.to_owned(), address };
-            self.push(Act::ReportData { report }, Why::Observed);
-        }
-    }
-
     /// Offers the files of an application that has stopped for `quiet` milliseconds, until the
     /// standby has them (files.md 6).
     pub(super) fn hand_over_files(
@@ -159,6 +159,25 @@ impl Work<'_> {
         let reason = "waiting until the standby has the last files".to_owned();
         self.report(copy.epoch, CopyPhase::Starting { reason });
     }
+}
+
+/// Returns the action that brings a changed Secret into the log, or takes an outdated one out of it.
+fn seal(
+    copy: &DesiredCopy,
+    wanted: &DesiredData,
+    name: &str,
+    content: Content,
+    old: Option<Content>,
+) -> Option<Act> {
+    let (is_in_log, name) = (wanted.sealed.contains_key(name), name.to_owned());
+    if content.is_too_large() {
+        let report = DataReport::SecretTooLarge { epoch: copy.epoch, name };
+        return is_in_log.then_some(Act::ReportData { report });
+    }
+
+    // In doubt, the sites that could open the last revision know these values.
+    let same_values = is_in_log && old.is_none_or(|old| content.is_known_from(&old));
+    Some(Act::SealSecret { name, content: Some(content), same_values })
 }
 
 fn with_log(copy: &DesiredCopy) -> Option<(&DesiredData, &DataCopy)> {

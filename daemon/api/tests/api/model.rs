@@ -455,7 +455,7 @@ fn data_copy() -> DataCopy {
         "workload": "w", "source": "c", "epoch": 1, "standby": "d", "round": 1,
         "handover": {"kind": "planned", "began": 1, "ends": 2, "isDone": null},
         "volumes": {"a": name::<Address>("192.0.2.1:873"), "b": null}, "clusters": {"c": Files::default(), "d": files},
-        "secrets": {"tls": {"from": "c", "certificateEnds": 1}}, "lossAccepted": null, "returnsKeptFiles": "d",
+        "secrets": {"tls": {"from": "c", "certificateEnds": 1}}, "lossAccepted": null, "returnsKeptFiles": "d", "standbyAddresses": {},
         "gap": {"cluster": "d", "since": null, "until": 1},
     }))
 }
@@ -474,6 +474,7 @@ fn data_reports() -> Vec<DataReport> {
             same_values: false,
             certificate_ends: None,
         },
+        DataReport::SecretTooLarge { epoch: 1, name: "tls".into() },
     ]
 }
 

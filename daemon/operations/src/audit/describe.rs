@@ -365,6 +365,9 @@ fn data_told(cluster: &ClusterName, workload: &WorkloadName, report: &DataReport
         DataReport::Secret { name, .. } => {
             t!("did-copy-secret", workload = workload, cluster = cluster, secret = name.as_str())
         }
+        DataReport::SecretTooLarge { name, .. } => {
+            t!("did-drop-secret", workload = workload, cluster = cluster, secret = name.as_str())
+        }
     }
 }
 

@@ -3,7 +3,6 @@
 
 mod advice;
 pub(crate) mod authority;
-pub mod connections;
 mod rows;
 
 use serde_json::Value;
@@ -19,7 +18,6 @@ use verbund_model::view::Kind;
 use verbund_texts::{age, listed, local, t};
 
 pub(crate) use self::advice::Advice;
-pub use self::connections::DatabaseConnection;
 pub use self::rows::Successor;
 use crate::workloads::why;
 

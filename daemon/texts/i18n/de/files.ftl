@@ -6,6 +6,7 @@ column-volumes = Volumes
 workload-volumes = Volumes
 workload-copied-secrets = Secrets
 workload-copied-value = { $names } (mit Kopie beim Standby)
+network-files = Kopie des Volumes { $claim } von { $workload }, zwischen Clustern
 waiting-files = wartet, bis der Standby das Alter seiner Dateien meldet
 
 did-relocate-kept = hat { $workload } auf { $to } verlegt und die dort aufbewahrten Dateien zurücklegen lassen
@@ -17,6 +18,7 @@ did-files-reachable = hat die Adresse { $address } für das Volume { $claim } vo
 did-files-measured = hat den Zustand der Dateien von { $workload } auf { $cluster } gemeldet
 did-files-stopped = hat gemeldet, dass { $workload } auf { $cluster } für einen geplanten Umzug keine Dateien mehr schreibt
 did-copy-secret = hat das Secret { $secret } von { $workload } auf { $cluster } für den Standby versiegelt
+did-drop-secret = hat gemeldet, dass das Secret { $secret } von { $workload } auf { $cluster } zu groß zum Kopieren ist
 
 help-describe-files = Zeigen, wie alt die Kopie der Dateien eines Fachverfahrens beim Standby ist, und die aufbewahrten Dateien auflisten
 help-describe-files_name = Name des Fachverfahrens.
@@ -53,7 +55,7 @@ standby-files-copying = { $state } (rpo { $rpo } s). Bis der Standby aufgeholt h
 standby-files-trouble = { $state } (rpo { $rpo } s): { $cause }. { $remedy }
 standby-files-nowhere = die Dateien werden nicht kopiert, weil das Fachverfahren keinen Standby hat oder noch nicht lief
 standby-secrets-arrived = für den Standort des Standbys versiegelt: { $secrets }
-standby-secret-missing = { $secret } ist nicht angekommen, darum muss ein Mensch über einen Failover entscheiden. Prüfen, ob es auf { $source } ein Secret dieses Namens gibt
+standby-secret-missing = { $secret } ist nicht angekommen, darum muss ein Mensch über einen Failover entscheiden. Prüfen, ob es auf { $source } ein Secret dieses Namens gibt und ob alle Geheimnisse des Fachverfahrens zusammen in 128 KiB passen
 standby-secret-not-sealed = { $secret } ist noch nicht für den Standort des Standbys versiegelt, darum muss ein Mensch über einen Failover entscheiden. Prüfen, ob der Agent von { $source } läuft
 
 files-current = innerhalb der rpo

@@ -6,6 +6,7 @@ column-volumes = Volumes
 workload-volumes = Volumes
 workload-copied-secrets = Secrets
 workload-copied-value = { $names } (copied to the standby)
+network-files = copy of the volume { $claim } of { $workload }, between clusters
 waiting-files = waits for the standby to report the age of its files
 
 did-relocate-kept = moved { $workload } to { $to }, and had the kept files there put back
@@ -17,6 +18,7 @@ did-files-reachable = reported the address { $address } for the volume { $claim 
 did-files-measured = reported the state of the files of { $workload } on { $cluster }
 did-files-stopped = reported that { $workload } on { $cluster } has stopped writing files for a planned move
 did-copy-secret = sealed the Secret { $secret } of { $workload } on { $cluster } for the standby
+did-drop-secret = reported that the Secret { $secret } of { $workload } on { $cluster } is too large to be copied
 
 help-describe-files = Show how old the standby's copy of a workload's files is, and list the kept files
 help-describe-files_name = Name of the workload.
@@ -53,7 +55,7 @@ standby-files-copying = { $state } (rpo { $rpo } s). Until the standby has caugh
 standby-files-trouble = { $state } (rpo { $rpo } s): { $cause }. { $remedy }
 standby-files-nowhere = the files are not copied, because the workload has no standby or has not run yet
 standby-secrets-arrived = sealed for the standby's site: { $secrets }
-standby-secret-missing = { $secret } has not arrived, so a person must decide about a failover. Check that a Secret of this name exists on { $source }
+standby-secret-missing = { $secret } has not arrived, so a person must decide about a failover. Check that a Secret of this name exists on { $source }, and that all secrets of the workload together fit into 128 KiB
 standby-secret-not-sealed = { $secret } is not sealed for the standby's site yet, so a person must decide about a failover. Check that the agent of { $source } runs
 
 files-current = within rpo

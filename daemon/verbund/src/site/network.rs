@@ -9,7 +9,7 @@ use verbund_client::say;
 use verbund_config::Config;
 use verbund_model::SiteName;
 use verbund_model::resource::Address;
-use verbund_operations::workloads::database::DatabaseConnection;
+use verbund_operations::workloads::connections::DataConnection;
 use verbund_site::network::{PeerNode, Peers};
 use verbund_texts::{Lang, age, t};
 use verbund_view::{Cell, Table, Tone};
@@ -173,14 +173,15 @@ fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
     }
 
     let site = peers.own_site.as_ref().or(config.site.as_ref());
-    all.extend(peers.databases.iter().filter_map(|database| replication(database, site?, lang)));
+    all.extend(peers.data.iter().filter_map(|data| replication(data, site?, lang)));
     all
 }
 
-/// Returns the connection to a database, if it begins or ends in a cluster of `site`. It does not
-/// pass this node.
-fn replication(database: &DatabaseConnection, site: &SiteName, lang: Lang) -> Option<Connection> {
-    let DatabaseConnection { workload, from, to, address } = database;
+/// Returns the connection to a database or to files, if it begins or ends in a cluster of `site`. It
+/// does not pass this node.
+fn replication(data: &DataConnection, site: &SiteName, lang: Lang) -> Option<Connection> {
+    let DataConnection { workload, from, to, address, claim } = data;
+    let workload = workload.to_string();
     let (direction, _) =
         [("in", &to.0), ("out", &from.0)].into_iter().find(|(_, end)| *end == site)?;
     Some(Connection {
@@ -188,9 +189,13 @@ fn replication(database: &DatabaseConnection, site: &SiteName, lang: Lang) -> Op
         from: format!("{} ({})", from.0, from.1),
         to: format!("{} ({}, {})", to.0, to.1, address.host),
         port: address.port,
-        protocol: "TCP, TLS (PostgreSQL, mutual)",
-        purpose: verbund_texts::within(lang, || {
-            t!("network-database", workload = workload.to_string())
+        protocol: match claim {
+            Some(_) => "TCP, TLS (rsync, shared key)",
+            None => "TCP, TLS (PostgreSQL, mutual)",
+        },
+        purpose: verbund_texts::within(lang, || match claim {
+            Some(claim) => t!("network-files", workload = workload, claim = claim.as_str()),
+            None => t!("network-database", workload = workload),
         }),
     })
 }
@@ -276,8 +281,13 @@ mod tests {
     fn replication_is_listed_at_both_of_its_sites() {
         let place = |site: &str| (site.parse().unwrap(), format!("{site}-1").parse().unwrap());
         let (workload, address) = ("fach".parse().unwrap(), "192.0.2.1:31432".parse().unwrap());
-        let database =
-            DatabaseConnection { workload, from: place("sued"), to: place("nord"), address };
+        let database = DataConnection {
+            workload,
+            from: place("sued"),
+            to: place("nord"),
+            address,
+            claim: None,
+        };
         let at = |site: &str| replication(&database, &site.parse().unwrap(), Lang::En);
         let inbound = at("nord").unwrap();
         assert_eq!(

@@ -4,7 +4,7 @@
 mod orders;
 mod reports;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use verbund_model::resource::{
     CopyRole, Data, DataCopy, FileGap, Files, Handover, HandoverKind, Lease, Millis, PlacedCopy,
@@ -229,13 +229,17 @@ fn follow_document(copy: &mut DataCopy, data: &Data) {
 
     let address = |claim: &String| (claim.clone(), copy.volumes.get(claim).cloned().flatten());
     copy.volumes = data.volumes.iter().map(address).collect();
+    copy.standby_addresses.retain(|claim, _| data.volumes.contains(claim));
     copy.secrets.retain(|secret, _| data.copied_secrets().any(|listed| listed == secret));
 }
 
 fn follow_placement(copy: &mut DataCopy, placement: &Placement) {
     let standbys = placement.copies.iter().filter(|one| one.role == CopyRole::Standby);
     let standbys = standbys.map(|one| &one.cluster).filter(|cluster| **cluster != copy.source);
-    copy.standby = standbys.min_by_key(|cluster| Some(*cluster) != copy.standby.as_ref()).cloned();
+    let standby = standbys.min_by_key(|cluster| Some(*cluster) != copy.standby.as_ref()).cloned();
+    if standby != copy.standby {
+        (copy.standby, copy.standby_addresses) = (standby, BTreeMap::new());
+    }
 
     for (_, files) in copy.clusters.iter_mut().filter(|(at, _)| Some(*at) != copy.standby.as_ref())
     {

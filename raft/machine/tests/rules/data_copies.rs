@@ -320,6 +320,45 @@ fn only_the_source_seals_and_only_for_the_standby() {
 }
 
 #[test]
+fn secret_without_room_no_longer_counts_as_copied() {
+    for is_sent in [false, true] {
+        let mut scene = Scene::copying(with_secret());
+        let (old, new) = (scene.primary.clone(), scene.standby.clone());
+        let both = [site_of(&old), site_of(&new)];
+        scene.seal(&old, 1, &both);
+
+        let (epoch, name) = (1, "cloud.example-tls".to_owned());
+        let mut sealed = sealed(&scene.scenario, 2, &both);
+        sealed.ciphertext.0 = vec![0; 128 << 10];
+        let report = match is_sent {
+            true => DataReport::Secret {
+                epoch,
+                name,
+                sealed,
+                same_values: false,
+                certificate_ends: None,
+            },
+            false => DataReport::SecretTooLarge { epoch, name },
+        };
+        scene.report_data(&old, report);
+        assert!(scene.refused(drill()).contains("does not have a current copy"));
+    }
+}
+
+#[test]
+fn final_pass_ends_with_its_volume() {
+    let mut scene = Scene::following(with_files());
+    let old = scene.primary.clone();
+    scene.act(drill());
+    scene.stop_application();
+    scene.measure(0, |report| report.has_final_pass = true);
+
+    scene.measure(0, |report| report.complete_until = None);
+    scene.scenario.receipt("w", &old, 1);
+    assert_eq!(scene.active(), Some(old));
+}
+
+#[test]
 fn copied_secret_ends_with_its_entry() {
     for next in [with_files(), WorkloadSpec { data: None, ..with_files() }] {
         let mut scene = Scene::copying(with_secret());

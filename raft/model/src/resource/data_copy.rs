@@ -29,6 +29,8 @@ pub struct DataCopy {
     pub handover: Option<Handover>,
     /// The volume claims, each with the address at which the source offers its files.
     pub volumes: BTreeMap<String, Option<Address>>,
+    /// The addresses at which the standby will offer these files after a move, by claim.
+    pub standby_addresses: BTreeMap<String, Address>,
     /// The files in each cluster.
     pub clusters: BTreeMap<ClusterName, Files>,
     /// The Secrets that are in the log, by name.
@@ -55,6 +57,7 @@ impl DataCopy {
             round: 0,
             handover: None,
             volumes: BTreeMap::new(),
+            standby_addresses: BTreeMap::new(),
             clusters: BTreeMap::new(),
             secrets: BTreeMap::new(),
             loss_accepted: None,
@@ -233,7 +236,7 @@ pub struct FilesReport {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase", deny_unknown_fields)]
 pub enum DataReport {
-    /// The source offers the files of a claim at this address.
+    /// Other sites reach the files of a claim at this address, while the cluster is the source.
     Reachable {
         /// Name of the claim.
         claim: String,
@@ -259,5 +262,12 @@ pub enum DataReport {
         same_values: bool,
         /// End of its certificate, in milliseconds since 1970. `null` if it has none.
         certificate_ends: Option<Millis>,
+    },
+    /// A Secret of the source has become too large for the log, so its copy is outdated.
+    SecretTooLarge {
+        /// Epoch of the copy.
+        epoch: u64,
+        /// Name of the Secret.
+        name: String,
     },
 }

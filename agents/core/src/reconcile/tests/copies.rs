@@ -7,7 +7,8 @@ use verbund_model::resource::{
 use verbund_model::{ClusterName, FederationId, Hash};
 
 use super::*;
-use crate::copied::{self, Content};
+use crate::content::Content;
+use crate::copied;
 use crate::desired::{DesiredData, DesiredSecret, SealedCopy, SecretContent, SecretText};
 use crate::files::Observer;
 use crate::files::protocol::{Side, Status, Task};
@@ -374,4 +375,81 @@ fn stateful_set_without_pods_is_changed_once_they_may_start() {
         let actions = round(&mut toy, &active, given);
         assert_eq!(actions.iter().any(|action| action.why == Why::NoPods), is_changed);
     }
+}
+
+#[test]
+fn application_waits_for_the_secret_of_the_last_source() {
+    let mut toy = Toy::default();
+    settle(&mut toy, &with_claim(DesiredRole::Standby, 0), LOST);
+    let mut active = with_claim(DesiredRole::Active, 2);
+    seal(&mut active, "db-app", "beta", &Content::of(&secret("source")));
+
+    for _ in 0..8 {
+        round(&mut toy, &active, HELD);
+        toy.objects.remove(&copied::key(&active, "db-app"));
+    }
+    assert!(!toy.pods.contains_key("web-0"));
+    settle(&mut toy, &active, HELD);
+    assert!(toy.pods.contains_key("web-0"));
+}
+
+#[test]
+fn secret_that_cannot_be_changed_is_replaced() {
+    let (mut toy, mut standby) = (Toy::default(), with_claim(DesiredRole::Standby, 0));
+    settle(&mut toy, &standby, LOST);
+    let (key, mut local) = (copied::key(&standby, "db-app"), secret("local"));
+    local["immutable"] = true.into();
+    toy.objects.insert(key.clone(), local);
+    seal(&mut standby, "db-app", "beta", &Content::of(&secret("source")));
+
+    assert!(acts(&round(&mut toy, &standby, LOST)).contains(&"prune"));
+    settle(&mut toy, &standby, LOST);
+    assert_eq!(toy.objects[&key]["data"], secret("source")["data"]);
+}
+
+#[test]
+fn move_waits_until_the_log_has_the_last_secret() {
+    let (mut toy, mut stopping) = (Toy::default(), with_claim(DesiredRole::Stopping, 1));
+    settle(&mut toy, &with_claim(DesiredRole::Active, 1), HELD);
+    toy.objects.insert(copied::key(&stopping, "db-app"), secret("new"));
+    assert_eq!(acts(&settle(&mut toy, &stopping, HELD)), ["seal"]);
+
+    seal(&mut stopping, "db-app", "alpha", &Content::of(&secret("new")));
+    assert_eq!(acts(&settle(&mut toy, &stopping, HELD)), ["report", "report"]);
+}
+
+#[test]
+fn secret_that_outgrows_the_log_leaves_it() {
+    let (mut toy, mut active) = (Toy::default(), with_claim(DesiredRole::Active, 1));
+    settle(&mut toy, &active, HELD);
+    seal(&mut active, "db-app", "alpha", &Content::of(&secret("small")));
+    toy.objects.insert(copied::key(&active, "db-app"), secret(&"x".repeat(100_000)));
+
+    let report = DataReport::SecretTooLarge { epoch: 1, name: "db-app".into() };
+    assert_eq!(round(&mut toy, &active, HELD)[0].act, Act::ReportData { report });
+}
+
+#[test]
+fn renewed_certificate_with_the_same_key_stays_known() {
+    let tls = |certificate: &str, key: &str| {
+        Content::of(&json!({ "data": { "tls.crt": certificate, "tls.key": key } }))
+    };
+    assert!(tls("Mg==", "YQ==").is_known_from(&tls("MQ==", "YQ==")));
+    assert!(!tls("Mg==", "Yg==").is_known_from(&tls("MQ==", "YQ==")));
+}
+
+#[test]
+fn receivers_of_one_pod_share_a_node() {
+    let affinity = |claim: &str| {
+        let mut set = stateful_set();
+        let second = json!({ "metadata": { "name": "more" }, "spec": {} });
+        set["spec"]["volumeClaimTemplates"].as_array_mut().unwrap().push(second);
+
+        let mut toy = Toy::default();
+        settle(&mut toy, &copying(DesiredRole::Standby, 0, claim, &[set]), LOST);
+        let receiver = object(&toy, "Deployment", &format!("{claim}-files")).unwrap();
+        receiver["spec"]["template"]["spec"]["affinity"]["podAffinity"].clone()
+    };
+    assert_eq!(affinity("files-web-0"), affinity("more-web-0"));
+    assert_ne!(affinity("files-web-0"), affinity("files-web-1"));
 }

@@ -35,6 +35,11 @@ impl CommandContext<'_> {
             DataReport::Reachable { claim, address } if is_source => {
                 copy.volumes.entry(claim.clone()).and_modify(|old| *old = Some(address.clone()));
             }
+            DataReport::Reachable { claim, address }
+                if copy.standby.as_ref() == Some(cluster) && copy.volumes.contains_key(claim) =>
+            {
+                copy.standby_addresses.insert(claim.clone(), address.clone());
+            }
             DataReport::Files(files) if files.round == copy.round => {
                 note_files(&mut copy, cluster, files, rpo, self.now);
             }
@@ -48,10 +53,17 @@ impl CommandContext<'_> {
             DataReport::Secret { epoch, name, sealed, same_values, certificate_ends }
                 if is_source && *epoch == copy.epoch =>
             {
-                let is_stored = self.store_secret(&copy, name, sealed, *same_values)?;
                 let (from, certificate_ends) = (cluster.clone(), *certificate_ends);
-                let secret = (name.clone(), CopiedSecret { from, certificate_ends });
-                copy.secrets.extend(is_stored.then_some(secret));
+                let secret = CopiedSecret { from, certificate_ends };
+                match self.store_secret(&copy, name, sealed, *same_values) {
+                    Ok(is_stored) => copy.secrets.extend(is_stored.then(|| (name.clone(), secret))),
+                    // An outdated revision must not count as a copy.
+                    Err(Refusal::TooLarge { .. }) => drop(copy.secrets.remove(name)),
+                    Err(refusal) => return Err(refusal),
+                }
+            }
+            DataReport::SecretTooLarge { epoch, name } if is_source && *epoch == copy.epoch => {
+                copy.secrets.remove(name);
             }
             _ => {}
         }
@@ -126,6 +138,7 @@ fn note_files(
 
     let Some(handover) = &mut copy.handover else { return };
     handover.is_done = match handover.kind {
+        HandoverKind::Planned if !follows || files.complete_until.is_none() => None,
         HandoverKind::Planned => handover.is_done.or(report.has_final_pass.then_some(true)),
         HandoverKind::Failover => {
             let is_within_rpo = |until: Millis| until.saturating_add(rpo) >= handover.began;
