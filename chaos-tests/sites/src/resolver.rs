@@ -23,7 +23,8 @@ const ZONE: &str = "dvc.example";
 const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// `unbound` with its default settings, in a network of its own. So it does not reach a site that
-/// is cut off. It answers the machine itself, and all sites. Stops on drop.
+/// is cut off. It answers the machine itself, and all sites. Names outside the zone do not exist,
+/// because a pod first asks for a name with its search domains. Stops on drop.
 #[derive(Debug)]
 pub(crate) struct Resolver {
     pub(crate) address: SocketAddr,
@@ -38,7 +39,8 @@ impl Resolver {
         let (address, file) = (space.address(), space.directory().join("unbound.conf"));
         let mut configuration = format!(
             "server:\n interface: {address}\n access-control: {}/24 allow\n module-config: iterator\n do-ip6: no\n \
-             username: \"\"\n chroot: \"\"\n pidfile: \"\"\n use-syslog: no\nstub-zone:\n name: {ZONE}\n",
+             username: \"\"\n chroot: \"\"\n pidfile: \"\"\n use-syslog: no\n \
+             local-zone: . static\n local-zone: {ZONE} transparent\nstub-zone:\n name: {ZONE}\n",
             federation.testbed.host()
         );
         for site in &federation.kit.sites {

@@ -61,6 +61,11 @@ impl Application {
         self != Self::Dovecot
     }
 
+    /// Returns how many items its client can read before a request times out.
+    pub(super) fn items_per_read(self) -> usize {
+        if self == Self::Gitea { 25 } else { 250 }
+    }
+
     /// Returns true if a file has the content of an item as it is. Git compresses it.
     pub(super) fn stores_plainly(self) -> bool {
         self != Self::Gitea

@@ -20,8 +20,6 @@ use crate::operator::{step, timed, until};
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(120);
 /// The same for the first answer, which waits for the installation and the certificate.
 const START_TIMEOUT: Duration = Duration::from_secs(300);
-/// The most items in one request to the client.
-const BATCH: usize = 250;
 
 #[derive(Debug)]
 pub struct Trial<'a> {
@@ -106,7 +104,8 @@ impl<'a> Trial<'a> {
             let address = self.workload.cluster(active)?.address();
 
             let (items, mut missing) = (self.client.items(), Missing::default());
-            for batch in self.checker.wanted(&items, self.checked).chunks(BATCH) {
+            let wanted = self.checker.wanted(&items, self.checked);
+            for batch in wanted.chunks(self.application.items_per_read()) {
                 let found = self.client.read(address, batch).await?;
                 missing.rows.extend(found.rows);
                 missing.objects.extend(found.objects);
