@@ -78,8 +78,12 @@ impl Trial<'_> {
         }
 
         if has_third {
-            let standby = self.workload.settled().await?.standby;
-            ensure!(standby == THIRD, "the third cluster has not become the standby");
+            let has_files = async || {
+                let files = self.workload.files_at(THIRD)?;
+                ensure!(files.is_current, "{files:?}");
+                Ok(())
+            };
+            step("the third cluster has the files", has_files).await?;
         }
         timed("the old site starts again", self.workload.repair()).await?;
         self.workload.kit.returned(roles.active).await?;
