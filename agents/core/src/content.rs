@@ -12,8 +12,8 @@ use crate::names;
 /// The annotation in which kubectl repeats a whole object.
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 
-/// The most bytes of a Secret as JSON. The log has room for little more, for all secrets together.
-const MAX_BYTES: usize = 120 << 10;
+/// The bytes that a Secret leaves free, for its sealing and for the key for files.
+const RESERVE: u64 = 4 << 10;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -61,8 +61,8 @@ impl Content {
         BASE64.decode(self.data.get(key)?.0.as_bytes()).ok()
     }
 
-    pub(crate) fn is_too_large(&self) -> bool {
-        json!(self).to_string().len() > MAX_BYTES
+    pub(crate) fn fits(&self, room: u64) -> bool {
+        json!(self).to_string().len() as u64 + RESERVE <= room
     }
 
     /// Returns true if a site that knows `old` knows the secret in this one. A renewed certificate

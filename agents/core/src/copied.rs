@@ -12,7 +12,7 @@ use verbund_model::resource::Data;
 
 use crate::action::{Act, Why};
 use crate::content::Content;
-use crate::desired::{DesiredCopy, DesiredData, SecretContent};
+use crate::desired::{DesiredCopy, DesiredData, DesiredSecret, SecretContent};
 use crate::names;
 use crate::object::{Object, ObjectKey, Origin, owner};
 
@@ -28,8 +28,7 @@ pub(crate) struct Copied<'a> {
 impl<'a> Copied<'a> {
     /// Returns `None` if the log lacks the Secret, or this site cannot open it.
     pub(crate) fn find(wanted: &'a DesiredData, name: &'a str) -> Option<Self> {
-        let sealed = Data::sealed_name(name)?;
-        let opened = wanted.opened.iter().find(|secret| secret.name == sealed)?;
+        let opened = opened(wanted, name)?;
         let SecretContent::Opened { data } = &opened.content else { return None };
 
         let bytes = BASE64.decode(data.get(name)?.0.as_bytes()).ok()?;
@@ -50,12 +49,14 @@ impl<'a> Copied<'a> {
             return Vec::new();
         };
 
-        let is_fixed = there.is_some_and(|there| there.r#type != self.content.r#type)
-            || live.is_some_and(|live| live["immutable"] == true && !has_values);
-        if is_fixed {
-            // The agent can delete only objects with the owner's label.
+        let is_immutable = live.is_some_and(|live| live["immutable"] == true);
+        let is_fixed =
+            |there: &Content| there.r#type != self.content.r#type || (is_immutable && !has_values);
+        if let Some(Content { r#type, data, .. }) = there.filter(is_fixed) {
+            // The agent can delete only objects with the owner's label. Without the type and the
+            // values, this would try to remove them.
             let metadata = json!({ "name": self.name, "labels": owner(copy.workload.as_str()) });
-            let body = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata });
+            let body = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata, "type": r#type, "data": data });
             let labelled = Arc::new(Object::seal(object.key.clone(), Origin::Manifest, body));
             let acts = [Act::Apply { object: labelled }, Act::Prune { objects: vec![object.key] }];
             return acts.map(|act| (act, Why::Immutable)).into();
@@ -83,6 +84,28 @@ impl<'a> Copied<'a> {
         let body = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata, "type": r#type, "data": data });
         Some(Object::seal(key(copy, self.name), Origin::Manifest, body))
     }
+}
+
+fn opened<'a>(wanted: &'a DesiredData, name: &str) -> Option<&'a DesiredSecret> {
+    let sealed = Data::sealed_name(name)?;
+    wanted.opened.iter().find(|secret| secret.name == sealed)
+}
+
+/// Returns the reason if a Secret is sealed for this site, but its daemon cannot open it.
+pub(crate) fn closed<'a>(wanted: &'a DesiredData, name: &str) -> Option<&'a str> {
+    match &opened(wanted, name)?.content {
+        SecretContent::Closed { reason } => Some(reason),
+        SecretContent::Opened { .. } => None,
+    }
+}
+
+/// Returns true for a `Certificate` of cert-manager whose Secret is copied. At a standby, it would
+/// issue again whenever the active copy's certificate arrives.
+pub(crate) fn is_issuing(copy: &DesiredCopy, live: &Value) -> bool {
+    let is_listed = |name: &str| copy.data.iter().any(|wanted| wanted.data.secrets.contains(name));
+    live["apiVersion"].as_str().is_some_and(|api| api.starts_with("cert-manager.io/"))
+        && live["kind"] == "Certificate"
+        && live["spec"]["secretName"].as_str().is_some_and(is_listed)
 }
 
 pub(crate) fn key(copy: &DesiredCopy, name: &str) -> ObjectKey {

@@ -76,6 +76,8 @@ pub struct DesiredData {
     pub sealed: BTreeMap<String, SealedCopy>,
     /// Those of them that are sealed for this site, unencrypted.
     pub opened: Arc<[DesiredSecret]>,
+    /// The most bytes that the log accepts for each Secret, by name.
+    pub room: BTreeMap<String, u64>,
     pub federation: FederationId,
     /// The sealing keys of the sites of the source and of the standby.
     pub recipients: BTreeMap<SiteName, PublicKey>,

@@ -75,8 +75,6 @@ pub fn may_hold_data(kind: &ApiKind) -> bool {
     match kind.group.as_str() {
         "" => matches!(kind.kind.as_str(), "PersistentVolumeClaim" | "PersistentVolume"),
         "apps" => kind.kind == "StatefulSet",
-        // At a standby, it would issue again whenever the active copy's certificate arrives.
-        "cert-manager.io" => kind.kind != "Certificate",
         "batch"
         | "autoscaling"
         | "policy"

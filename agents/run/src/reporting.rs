@@ -50,6 +50,10 @@ enum AboutData {
 }
 
 impl AboutData {
+    const fn is_secret(&self) -> bool {
+        matches!(self, Self::Copy(DataReport::Secret { .. } | DataReport::SecretTooLarge { .. }))
+    }
+
     /// Returns true if a later report replaces the earlier one.
     fn is_same_variant(&self, other: &Self) -> bool {
         use {DataReport as C, DatabaseReport as D};
@@ -186,16 +190,20 @@ impl Outbox {
         self.shared.news.notify_one();
     }
 
-    /// Returns the next report. Data and receipts come first, because others wait for them. A receipt
+    /// Returns the next report. Receipts and data come first, because others wait for them. A receipt
     /// never overtakes the last Secrets of its copy.
     fn next(&self) -> Option<Report> {
         let inner = self.inner();
-        if let Some((workload, report, _)) =
-            inner.data.iter().find(|(_, _, submitted)| submitted.is_none())
-        {
+        let receipt = inner.receipts.iter().next();
+        let is_next = |(name, report, submitted): &&(WorkloadName, AboutData, Option<Instant>)| {
+            submitted.is_none()
+                && receipt.is_none_or(|(workload, _)| workload == name && report.is_secret())
+        };
+
+        if let Some((workload, report, _)) = inner.data.iter().find(is_next) {
             return Some(Report::Data(workload.clone(), report.clone()));
         }
-        if let Some((workload, epoch)) = inner.receipts.iter().next() {
+        if let Some((workload, epoch)) = receipt {
             return Some(Report::Receipt(workload.clone(), *epoch));
         }
         if !inner.phases.is_empty() {

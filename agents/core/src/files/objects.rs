@@ -59,6 +59,10 @@ impl Copier<'_> {
         ObjectKey::new("v1", "PersistentVolumeClaim", Some(copy.workload.as_str()), claim)
     }
 
+    pub(crate) fn service_key(copy: &DesiredCopy, claim: &str) -> ObjectKey {
+        ObjectKey::new("v1", "Service", Some(copy.workload.as_str()), &name_for(claim))
+    }
+
     /// The standby has the Service, too, so that its port in the firewalls stays the same.
     pub(crate) fn objects(&self) -> Vec<Object> {
         [self.policy(), self.service()].into_iter().chain(self.deployment()).collect()
@@ -252,13 +256,8 @@ impl Copier<'_> {
         self.seal("networking.k8s.io/v1", "NetworkPolicy", json!({ "spec": spec }))
     }
 
-    /// Returns `CLAIM-files`. Other names than those that a Service may have get a hash.
     fn name(&self) -> String {
-        let claim = self.volume.claim;
-        if claim.len() <= 40 && !claim.contains('.') && claim.starts_with(char::is_alphabetic) {
-            return format!("{claim}-files");
-        }
-        format!("volume-{}-files", short_hash(claim))
+        name_for(self.volume.claim)
     }
 
     fn selector(&self) -> Value {
@@ -281,6 +280,14 @@ impl Copier<'_> {
 }
 
 const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
+
+/// Returns `CLAIM-files`. Other names than those that a Service may have get a hash.
+fn name_for(claim: &str) -> String {
+    if claim.len() <= 40 && !claim.contains('.') && claim.starts_with(char::is_alphabetic) {
+        return format!("{claim}-files");
+    }
+    format!("volume-{}-files", short_hash(claim))
+}
 
 fn short_hash(text: &str) -> String {
     HEXLOWER.encode(&Sha256::digest(text)[..6])

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use verbund_model::resource::{CopyPhase, FenceLevel};
 
+use super::data::unopened;
 use super::own_objects::{self, OwnObjects};
 use super::{Work, fence};
 use crate::action::{Act, Why};
@@ -20,7 +21,7 @@ use crate::postgres::{self, Database, Verdict};
 use crate::readiness::{self, Readiness};
 use crate::render::{Context, DesiredObject, render};
 use crate::role::Role;
-use crate::{base, files, pods};
+use crate::{base, copied, files, pods};
 
 const COMPARING: &str = "the database here cannot catch up; waiting until the primary's agent confirms that it has every row";
 
@@ -95,6 +96,7 @@ impl Work<'_> {
         let rendered = render(copy, context);
         if rendered.is_err() {
             self.keep_replicating(copy, observed, context);
+            facts.and_then(|facts| self.copy_secrets(copy, facts, observed, context));
         }
         match rendered {
             Err(passing @ (Unfit::UnknownKinds(_) | Unfit::Closed { .. })) => {
@@ -138,8 +140,10 @@ impl Work<'_> {
                     .database
                     .filter(|_| copy.role == DesiredRole::Active)
                     .and_then(Database::awaited);
-                let secret = secret.filter(|_| copy.role == DesiredRole::Active && is_closed);
-                let awaited = awaited.or(secret.map(|name| format!("creating the Secret {name}")));
+                let creating = secret.map(|name| format!("creating the Secret {name}"));
+                let secret = unopened(copy, context)
+                    .or(creating.filter(|_| copy.role == DesiredRole::Active));
+                let awaited = awaited.or(secret.filter(|_| is_closed));
                 if let Some(reason) = awaited.clone().filter(|_| is_closed) {
                     progress.wait(reason);
                 }
@@ -452,9 +456,12 @@ impl Work<'_> {
         };
         // A standby must not lose data that an earlier copy left.
         let runs = copy.role == DesiredRole::Active;
+        let is_expendable = |there: &ObservedObject| {
+            is_standby_only(there) || copied::is_issuing(copy, &there.live)
+        };
         let leaves = |key: &ObjectKey| {
             !keeps(key)
-                && (runs || !own.may_hold_data(key) || own.get(key).is_some_and(is_standby_only))
+                && (runs || !own.may_hold_data(key) || own.get(key).is_some_and(is_expendable))
         };
 
         let objects =

@@ -27,6 +27,21 @@ pub(super) fn keys(copy: &DesiredCopy) -> impl Iterator<Item = ObjectKey> {
     })
 }
 
+/// Returns why this site lacks a listed Secret that the other one has sealed for it.
+pub(super) fn unopened(copy: &DesiredCopy, context: &Context<'_>) -> Option<String> {
+    let (wanted, log) = with_log(copy)?;
+    let is_foreign = |name: &&String| {
+        log.secrets.get(*name).is_some_and(|one| one.from != *context.cluster.name)
+    };
+
+    wanted.data.secrets.iter().filter(is_foreign).find_map(|name| {
+        let reason = copied::closed(wanted, name)?;
+        Some(format!(
+            "cannot open the copy of the Secret {name}: {reason}. Repair the site's key, or remove it from data.secrets"
+        ))
+    })
+}
+
 impl Work<'_> {
     /// Seals the Secrets at the source, and creates them elsewhere. A new source creates them, too,
     /// until its application may start. Returns a listed Secret that must still be sealed before the
@@ -63,10 +78,12 @@ impl Work<'_> {
             } else if is_key || !is_source || (facts.fenced && is_foreign) {
                 copied.map(|copied| copied.writes(copy, live)).unwrap_or_default()
             } else {
+                // A revision that cannot be opened may be outdated, which a move must not pass on.
                 let old = copied.map(|copied| copied.content);
-                let changed = live
-                    .map(Content::of)
-                    .filter(|content| !is_sealed || old.as_ref().is_some_and(|old| old != content));
+                let differs =
+                    |content: &Content| old.as_ref().map_or(is_stopping, |old| old != content);
+                let changed =
+                    live.map(Content::of).filter(|content| !is_sealed || differs(content));
                 let act = changed.and_then(|content| seal(copy, wanted, name, content, old));
                 act.map(|act| (act, Why::Changed)).into_iter().collect()
             };
@@ -93,7 +110,9 @@ impl Work<'_> {
         let (copiers, mut state) = copiers(copy, facts, &manifests, observed, context);
 
         let own = OwnObjects::of(copy.workload.as_str(), observed);
-        let mut wanted: Vec<ObjectKey> = Vec::new();
+        // A new Service would get another port than the one that the firewalls know.
+        let claims = files::log(copy).into_iter().flat_map(|log| log.volumes.keys());
+        let mut wanted: Vec<_> = claims.map(|claim| Copier::service_key(copy, claim)).collect();
         for copier in &copiers {
             if let Some(claim) = copier.missing_claim() {
                 self.push(Act::Apply { object: Arc::new(claim) }, Why::Missing);
@@ -169,8 +188,9 @@ fn seal(
     content: Content,
     old: Option<Content>,
 ) -> Option<Act> {
+    let has_room = wanted.room.get(name).is_some_and(|room| content.fits(*room));
     let (is_in_log, name) = (wanted.sealed.contains_key(name), name.to_owned());
-    if content.is_too_large() {
+    if !has_room {
         let report = DataReport::SecretTooLarge { epoch: copy.epoch, name };
         return is_in_log.then_some(Act::ReportData { report });
     }

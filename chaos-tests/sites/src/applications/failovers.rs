@@ -213,10 +213,9 @@ impl Trial<'_> {
         let roles = self.ready().await?;
         let password =
             async |member| self.workload.field(member, "secret/db-app", ".data.password").await;
-        ensure!(
-            password(roles.active).await? != password(roles.standby).await?,
-            "the passwords are equal"
-        );
+        // CloudNativePG creates the standby's own Secret only with the promotion.
+        let (active, standby) = (password(roles.active).await?, password(roles.standby).await);
+        ensure!(standby.ok() != Some(active), "the passwords are equal");
 
         Loss::LinkCut.strike(&mut self.workload, roles.active).await?;
         let cluster = self.workload.cluster_name(roles.standby)?;

@@ -92,9 +92,13 @@ impl Copies {
             .filter_map(|site| Some((site.clone(), state.site(&site)?.value.sealing_key.clone())))
             .collect();
 
-        let (mut sealed, mut readable) = (BTreeMap::new(), BTreeSet::new());
+        let (mut sealed, mut room, mut readable) =
+            (BTreeMap::new(), BTreeMap::new(), BTreeSet::new());
         for secret in data.copied_secrets() {
-            let held = Data::sealed_name(secret).and_then(|key| state.secret(&(name.clone(), key)));
+            let Some(key) = Data::sealed_name(secret) else { continue };
+            room.insert(secret.to_owned(), state.room_for_secret(name, &key));
+
+            let held = state.secret(&(name.clone(), key));
             let Some(found) = held.map(|held| &held.value) else { continue };
             let keys = found.sealed.recipients.iter().map(|(site, to)| (site, &to.key));
             let copy = SealedCopy {
@@ -113,6 +117,7 @@ impl Copies {
             rpo: workload.spec.rpo,
             log,
             sealed,
+            room,
             opened: self.copied.open(state, name, &readable, opening),
             federation: state.federation().value.id,
             recipients,

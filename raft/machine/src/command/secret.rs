@@ -205,9 +205,26 @@ impl State {
         name: &SecretName,
         sealed: &Sealed,
     ) -> Result<(), Refusal> {
-        let others = self.secrets_of(workload).filter(|other| other.value.name != *name);
-        let others: usize = others.map(|other| size(&other.value.sealed)).sum();
-        within(phrase::secret_bytes_of_workload, (others + size(sealed)) as u64, MAX_SECRET_BYTES)
+        let bytes = self.sizes_of_others(workload, name).sum::<u64>() + size(sealed) as u64;
+        within(phrase::secret_bytes_of_workload, bytes, MAX_SECRET_BYTES)
+    }
+
+    /// Returns the most bytes that this secret can have beside the workload's other secrets.
+    #[must_use]
+    pub fn room_for_secret(&self, workload: &WorkloadName, name: &SecretName) -> u64 {
+        if self.sizes_of_others(workload, name).count() as u64 >= MAX_SECRETS {
+            return 0;
+        }
+        MAX_SECRET_BYTES.saturating_sub(self.sizes_of_others(workload, name).sum())
+    }
+
+    fn sizes_of_others(
+        &self,
+        workload: &WorkloadName,
+        name: &SecretName,
+    ) -> impl Iterator<Item = u64> {
+        let others = self.secrets_of(workload).filter(move |other| other.value.name != *name);
+        others.map(|other| size(&other.value.sealed) as u64)
     }
 
     /// Returns the secrets of a workload, by name, including those that its document does not name.

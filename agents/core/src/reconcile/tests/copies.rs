@@ -14,6 +14,7 @@ use crate::files::Observer;
 use crate::files::protocol::{Side, Status, Task};
 use crate::files::volumes::{self, Unusable};
 use crate::manifest;
+use crate::object::{Object, Origin, owner};
 
 fn cluster(name: &str) -> ClusterName {
     name.parse().unwrap()
@@ -70,6 +71,7 @@ fn copying(role: DesiredRole, epoch: u64, claim: &str, bodies: &[Value]) -> Desi
         log: Some(log),
         sealed: [].into(),
         opened: [].into(),
+        room: [("db-app".into(), 100_000)].into(),
         federation: FederationId(Hash([0; 32])),
         recipients: [].into(),
     };
@@ -402,7 +404,10 @@ fn secret_that_cannot_be_changed_is_replaced() {
     toy.objects.insert(key.clone(), local);
     seal(&mut standby, "db-app", "beta", &Content::of(&secret("source")));
 
-    assert!(acts(&round(&mut toy, &standby, LOST)).contains(&"prune"));
+    let actions = round(&mut toy, &standby, LOST);
+    let Act::Apply { object: labelled } = &actions[0].act else { panic!("{actions:?}") };
+    assert_eq!(labelled.body["data"], secret("local")["data"]);
+    assert!(acts(&actions).contains(&"prune"));
     settle(&mut toy, &standby, LOST);
     assert_eq!(toy.objects[&key]["data"], secret("source")["data"]);
 }
@@ -427,6 +432,82 @@ fn secret_that_outgrows_the_log_leaves_it() {
 
     let report = DataReport::SecretTooLarge { epoch: 1, name: "db-app".into() };
     assert_eq!(round(&mut toy, &active, HELD)[0].act, Act::ReportData { report });
+
+    active.data.as_mut().unwrap().sealed.remove("db-app");
+    assert_eq!(sealed(&round(&mut toy, &active, HELD)), []);
+}
+
+/// Makes a sealed Secret one that the site's daemon cannot open.
+fn close(copy: &mut DesiredCopy, name: &str) {
+    let wanted = copy.data.as_mut().unwrap();
+    let mut opened = wanted.opened.to_vec();
+    let secret = opened.iter_mut().find(|one| Some(&one.name) == Data::sealed_name(name).as_ref());
+    secret.unwrap().content = SecretContent::Closed { reason: "no key".to_owned() };
+    wanted.opened = opened.into();
+}
+
+#[test]
+fn secret_that_cannot_be_opened_is_not_replaced_by_the_local_one() {
+    let mut toy = Toy::default();
+    for (role, epoch) in [(DesiredRole::Standby, 0), (DesiredRole::Active, 2)] {
+        let mut copy = with_claim(role, epoch);
+        toy.objects.insert(copied::key(&copy, "db-app"), secret("local"));
+        seal(&mut copy, "db-app", "beta", &Content::of(&secret("source")));
+        close(&mut copy, "db-app");
+
+        let actions = settle(&mut toy, &copy, HELD);
+        assert!(format!("{:?}", phase(&actions)).contains("db-app: no key"), "{actions:?}");
+        assert!(sealed(&actions).is_empty() && !toy.pods.contains_key("web-0"));
+    }
+}
+
+#[test]
+fn move_seals_a_secret_again_that_it_cannot_compare() {
+    let (mut toy, mut stopping) = (Toy::default(), with_claim(DesiredRole::Stopping, 1));
+    settle(&mut toy, &with_claim(DesiredRole::Active, 1), HELD);
+    toy.objects.insert(copied::key(&stopping, "db-app"), secret("new"));
+    seal(&mut stopping, "db-app", "alpha", &Content::of(&secret("old")));
+    close(&mut stopping, "db-app");
+
+    assert_eq!(acts(&settle(&mut toy, &stopping, HELD)), ["seal"]);
+}
+
+#[test]
+fn service_stays_while_the_roles_change() {
+    let mut toy = Toy::default();
+    settle(&mut toy, &with_claim(DesiredRole::Standby, 0), LOST);
+
+    for (role, epoch, last_source) in [
+        (DesiredRole::Active, 2, "beta"),
+        (DesiredRole::Stopping, 2, "alpha"),
+        (DesiredRole::Standby, 0, "alpha"),
+    ] {
+        let mut copy = with_claim(role, epoch);
+        log(&mut copy).secrets.get_mut(Data::FILES_KEY).unwrap().from = cluster(last_source);
+        for _ in 0..10 {
+            round(&mut toy, &copy, HELD);
+            assert!(object(&toy, "Service", "data-files").is_some(), "{role:?}");
+        }
+    }
+}
+
+#[test]
+fn standby_removes_only_the_certificate_whose_secret_is_copied() {
+    let (mut toy, standby) = (Toy::default(), with_claim(DesiredRole::Standby, 0));
+    settle(&mut toy, &standby, LOST);
+    let workload = standby.workload.as_str();
+    for name in ["db-app", "other"] {
+        let metadata = json!({ "name": name, "labels": owner(workload) });
+        let (api, spec) = ("cert-manager.io/v1", json!({ "secretName": name }));
+        let body =
+            json!({ "apiVersion": api, "kind": "Certificate", "metadata": metadata, "spec": spec });
+        let key = ObjectKey::new(api, "Certificate", Some(workload), name);
+        toy.objects.insert(key.clone(), Object::seal(key, Origin::Manifest, body).body);
+    }
+
+    settle(&mut toy, &standby, LOST);
+    assert!(object(&toy, "Certificate", "db-app").is_none());
+    assert!(object(&toy, "Certificate", "other").is_some());
 }
 
 #[test]
