@@ -293,9 +293,14 @@ impl World {
     }
 
     /// Checks that a single newly chosen place is the best of all places that `why` scores. The
-    /// planner skips places whose upper bound is too low, and `why` does not.
-    fn assert_best_choice(&mut self, plan: &Plan, before: Option<&Placement>) {
+    /// planner skips places whose upper bound is too low, and `why` does not. A standby that a
+    /// person has chosen need not be the best.
+    fn assert_best_choice(&mut self, plan: &Plan, before: Option<&Placement>, request: &Request) {
         let [choice] = plan.report.choices.as_slice() else { return };
+        if choice.role == CopyRole::Standby && request.target.as_ref() == Some(&choice.cluster) {
+            return;
+        }
+
         let copies = before.map_or(&[][..], |placement| &placement.copies);
         let kept = copies.iter().all(|copy| plan.placement.copies.contains(copy));
         let alone = match choice.role {
@@ -334,7 +339,7 @@ impl World {
         let checked = check(&self.inventory, &plan.placement, NOW);
         assert_eq!(checked, Ok(()), "{cause:?}: {before:#?} becomes {:#?}", plan.placement);
         self.assert_fenced(&plan.placement);
-        self.assert_best_choice(&plan, before.as_ref());
+        self.assert_best_choice(&plan, before.as_ref(), request);
         self.inventory.put_placement(&plan.placement);
         let once_more = Request { cause: Cause::Room, target: None, ..request.clone() };
         let again = verbund_planner::plan(&self.inventory, &once_more);
