@@ -84,6 +84,10 @@ impl TestCluster {
             .then(|| "denied by policy".to_owned())
     }
 
+    fn service_status(&self) -> Value {
+        json!({ "loadBalancer": { "ingress": [{ "ip": self.address }] } })
+    }
+
     /// Returns the metrics of a database in which nobody writes.
     fn metrics(&self, spec: &Value) -> String {
         let (postgres, writable) =
@@ -115,6 +119,11 @@ impl Driver for TestCluster {
     async fn apply(&self, workload: &WorkloadName, object: &Object) -> Result<(), ApiError> {
         if let Some(reason) = self.rejection(object) {
             return Err(ApiError::Refused(reason));
+        }
+        if object.body["spec"]["type"] == "LoadBalancer" {
+            let mut reachable = object.clone();
+            reachable.body["status"] = self.service_status();
+            return self.simulated.apply(workload, &reachable).await;
         }
         if object.key.kind.group != Postgres::GROUP {
             self.simulated.apply(workload, object).await?;
@@ -158,7 +167,7 @@ impl Driver for TestCluster {
         let Some(cluster) = self.database.lock().unwrap().clone() else {
             return Ok(DatabaseReading::default());
         };
-        let status = json!({ "loadBalancer": { "ingress": [{ "ip": self.address }] } });
+        let status = self.service_status();
         let service = json!({ "spec": { "ports": [{ "port": 5432 }] }, "status": status });
         Ok(DatabaseReading {
             pod: None,
