@@ -5,6 +5,7 @@
 Each line of standard input is the address to which HOST leads from then on. Ends with standard input.
 """
 
+import contextlib
 import http.client
 import re
 import socket
@@ -50,6 +51,11 @@ class Proxy(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
     do_GET = do_POST = forward
+
+    def handle(self) -> None:
+        # A browser that reloads no longer waits for its answer.
+        with contextlib.suppress(ConnectionError):
+            super().handle()
 
     def log_message(self, format: str, *args: object) -> None:
         pass

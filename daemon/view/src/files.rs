@@ -81,7 +81,9 @@ fn unknown(one: &InCluster) -> [String; 4] {
 pub fn notes(overview: &Overview) -> Vec<String> {
     let mut all = Vec::new();
     for one in &overview.clusters {
-        all.extend(one.failed.as_deref().map(clean_line));
+        all.extend(one.failed.as_deref().map(|reason| {
+            t!("files-no-answer", cluster = one.cluster.as_str(), reason = clean_line(reason))
+        }));
         all.extend(one.log.trouble.map(|trouble| {
             let remedy = files::way_out(trouble, &overview.workload, &one.cluster);
             format!("{}: {}. {remedy}", one.cluster, files::cause(trouble))

@@ -39,19 +39,21 @@ claim-no-user = { $workload }: Der Pod, der den Claim { $claim } verwendet, setz
 claim-database = { $workload }: Der Claim { $claim } scheint eine laufende Datenbank zu enthalten. Ihre Kopie wäre beschädigt, weil Dateien zu verschiedenen Zeitpunkten kopiert werden. data.postgres oder die Replikation der Datenbank verwenden.
 claim-unlisted = { $workload }: Der Claim { $claim } entfällt in data.volumes. Damit endet sein Schutz: Seine Dateien werden nicht mehr kopiert, und die Kopie des Standbys veraltet.
 listed-secret-declared = spec.data.secrets: Das Fachverfahren bringt das Secret { $secret } selbst mit, darum erreicht es den Standby ohnehin. Nur Secrets nennen, die ein Programm im Cluster anlegt
+listed-secret-unknown = { $workload }: Kein Manifest nennt das Secret { $secret } aus data.secrets. Die Schreibweise prüfen: Solange es kein Secret dieses Namens gibt, erfolgt kein automatischer Failover.
+unlisted-password = { $workload }: Die Datenbank des Standbys erhält ein eigenes Passwort. Schreibt die Anwendung das Passwort in eine Datei, { $secret } in data.secrets ergänzen.
 listed-secret-reserved = spec.data: Der Name { $secret } ist für den Schlüssel reserviert, der Dateien zwischen Standorten schützt. Dem Secret einen anderen Namen geben
 
-class-ingress = { $cluster } hat die Ingress-Klasse { $name } nicht (vorhanden: { $found }). Die Klasse der Vorgabe jedes Clusters überlassen, oder jedem Cluster mit verbund.de/clusters einen eigenen Ingress geben
-class-storage = { $cluster } hat die Speicherklasse { $name } nicht (vorhanden: { $found }). Die Klasse der Vorgabe jedes Clusters überlassen, oder sie in requirements.storageClasses verlangen
+class-ingress = auf { $cluster } fehlt die Ingress-Klasse „{ $name }“ (vorhanden: { $found }). Keine Klasse angeben, damit die Standardklasse des Clusters gilt, oder jedem Cluster mit verbund.de/clusters einen eigenen Ingress geben
+class-storage = auf { $cluster } fehlt die Speicherklasse „{ $name }“ (vorhanden: { $found }). Keine Klasse angeben, damit die Standardklasse des Clusters gilt, oder sie in requirements.storageClasses verlangen
 class-no-ingress = ein Ingress braucht die vorgegebene Ingress-Klasse, aber { $cluster } hat keine Ingress-Klasse. Den Plattformbetreiber um eine bitten
 class-no-storage = ein Volume braucht die vorgegebene Speicherklasse, aber { $cluster } hat keine Speicherklasse. Den Plattformbetreiber um eine bitten
 
 standby-subject-files = Dateien
 standby-subject-secret = Secrets
 standby-subject-class = Klassen
-standby-files-age = vollständig bis vor { $ago } (rpo { $rpo } s)
+standby-files-age = vollständig, Stand vor { $ago } (rpo { $rpo } s)
 standby-files-current = vollständig bis auf höchstens die letzten { $rpo } s (rpo)
-standby-files-copying = { $state } (rpo { $rpo } s). Bis der Standby aufgeholt hat, muss ein Mensch über einen Failover entscheiden
+standby-files-copying = { $state } (rpo { $rpo } s). Bis der Standby aufgeholt hat, erfolgt kein automatischer Failover
 standby-files-trouble = { $state } (rpo { $rpo } s): { $cause }. { $remedy }
 standby-files-nowhere = die Dateien werden nicht kopiert, weil das Fachverfahren keinen Standby hat oder noch nicht lief
 standby-secrets-arrived = für den Standort des Standbys versiegelt: { $secrets }
@@ -64,6 +66,7 @@ files-incomplete = noch keine vollständige Kopie
 files-source = Quelle der Kopie
 files-not-copied = wird nicht kopiert, weil der Cluster nicht der Standby ist
 files-no-status = der kopierende Pod hat noch nichts gemeldet
+files-no-answer = { $cluster } hat nicht geantwortet: { $reason }
 files-none-listed = { $workload } kopiert keine Dateien. Sollen sie zum Standby kopiert werden, ihre Claims in data.volumes nennen.
 files-none-here = Dort ist keine Kopie der Dateien von { $workload } bekannt. Wo es läuft, zeigt: verbund describe workload { $workload }
 files-other-volume = das Volume des Standbys hat Dateien, die nicht vom aktiven Volume stammen, darum bleibt es unverändert
@@ -86,14 +89,14 @@ column-claim = Claim
 column-files = Dateien
 column-pass = Durchlauf
 column-kept = Aufbewahrt
-column-fate = Mit --kept-files
+column-fate = Beim Rückweg
 column-bytes = Bytes
 column-kept-in = Aufbewahrt in
 column-path = Pfad
 fate-returns = kehrt zurück
 fate-replaces = ersetzt eine Datei
 fate-stays = bleibt aufbewahrt
-kept-heading = Aufbewahrte Dateien in { $claim } auf { $cluster } ({ $shown } von { $count }):
+kept-heading = Aufbewahrte Dateien im Claim { $claim } auf { $cluster } ({ $shown } von { $count }):
 kept-stay = { $cluster } bewahrt seit einem Failover { $count ->
     [one] 1 Datei
     *[other] { $count } Dateien
@@ -104,22 +107,22 @@ kept-unknown = die aufbewahrten Dateien auf { $cluster } lassen sich nicht aufli
 kept-unknown-remedy = Versuchen Sie es gleich noch einmal. Sie brauchen das Recht, die Logs des Fachverfahrens zu lesen.
 
 status-late = { $workload }: { $files }
-status-late-with-rows = { $workload } hat jede Zeile. { $files }
+status-late-with-rows = In der Datenbank von { $workload } fehlt nichts. { $files }
 late-between = Dateien, die von { $since } bis { $until } geschrieben wurden, können fehlen.
 late-before = Jede Datei, die vor { $until } geschrieben wurde, kann fehlen.
 late-earlier = Dateien aus der Zeit vor einem früheren Failover können fehlen.
-late-away = Lassen Sie es seine Dateien weder aufräumen noch neu einlesen, bis { $cluster } zurück ist.
+late-away = Sie liegen auf { $cluster }. Bis sie zurück sind, darf die Anwendung ihre Dateien weder aufräumen noch neu einlesen.
 late-comparing = { $cluster } ist zurück und sucht sie.
 late-uncompared = { $cluster } hat sie vielleicht, ist aber nicht der Standby. Ausführen: { $command }
 late-kept = { $cluster } hat { $count ->
     [one] 1 Datei aufbewahrt, die { $source } fehlt
     *[other] { $count } Dateien aufbewahrt, die { $source } fehlen
-    }. Ausführen: { $command }
+    }. Zum Zurücklegen ausführen, sobald der Standby bereit ist: { $command }
 late-beside = { $cluster } hat { $count ->
     [one] 1 aufbewahrte Datei
     *[other] { $count } aufbewahrte Dateien
     }, die die Anwendung nicht verwendet. Mit „{ $list }“ auflisten, das Nötige sichern, dann ausführen: { $delete }
-late-lost = Die Dateien, die nur { $cluster } hatte, sind verloren, weil der Cluster ausgeschlossen ist. Diese Warnung beendet: { $delete }
+late-lost = Die Dateien, die nur { $cluster } hatte, sind verloren, weil der Cluster ausgeschlossen oder entfernt ist. Diese Warnung beendet: { $delete }
 
 files-loss-last = Auf { $cluster } können die Dateien der letzten { $seconds } s fehlen.
 files-loss-since = Auf { $cluster } können die Dateien fehlen, die seit { $since } geschrieben wurden.
@@ -151,6 +154,9 @@ prepare-stuck = { $cluster } kann die Daten nicht erhalten, darum ist das Fachve
 prepare-replaced = der Cluster ist nicht mehr der Standby
 
 about-discard = Dateien des Fachverfahrens { $workload } auf { $cluster } verwerfen
+confirm-clear-files = Diese Dateien auf { $cluster } aufgeben?
+clear-stopping = { $workload } hat auf { $cluster } eine Kopie, die ihren Stopp nicht gemeldet hat, darum wurde nichts gelöscht
+clear-stopping-remedy = Warten Sie darauf. Ist der Cluster endgültig verloren, führen Sie „{ $command }“ aus, und entfernen Sie den Cluster oder schließen Sie seinen Standort aus.
 clear-has-files = { $cluster } hat vielleicht Dateien von { $workload }, die kein anderer Cluster hat, darum wurde nichts gelöscht
 clear-has-files-remedy = Um auch sie zu löschen, ergänzen Sie --kept-files. Zurück bringt sie: { $command }
 clear-not-compared = { $cluster } hat noch nicht ermittelt, welche Dateien nur dort liegen, darum wurde nichts gelöscht

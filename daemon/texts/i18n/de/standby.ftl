@@ -31,7 +31,7 @@ standby-parallel = das Fachverfahren verlangt keinen Standby; { $count } Kopien 
 
 standby-data-not-begun = die Replikation hat nicht begonnen, weil die Datenbank noch keine Schreibzugriffe angenommen hat
 standby-data-nowhere = die Datenbank wird nicht repliziert, weil es keinen Standby gibt
-standby-data-behind = { $state }. { $rows } Über einen Failover muss ein Mensch entscheiden
+standby-data-behind = { $state }. { $rows } Bis sich das ändert, erfolgt kein automatischer Failover
 standby-data-asynchronous = asynchron (rpo: { $rpo }); { $lag }. Ein Failover kann die letzten Zeilen verlieren, darum entscheidet ein Mensch
 standby-data-within-rpo = asynchron; { $lag }. Der Failover geschieht von selbst, wenn er die Zeilen von höchstens { $rpo } s verliert
 standby-data-skips = eine Einstellung bestätigt Commits, bevor der Standby sie hat; ein Failover kann darum Zeilen verlieren. Prüfen Sie fsync, und suchen Sie synchronous_commit von Rollen und Datenbanken mit \drds in psql

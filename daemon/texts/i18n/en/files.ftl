@@ -39,6 +39,8 @@ claim-no-user = { $workload }: the pod that uses the claim { $claim } does not s
 claim-database = { $workload }: the claim { $claim } seems to hold a running database. Its copy would be damaged, because files are copied at different moments. Use data.postgres, or the database's own replication.
 claim-unlisted = { $workload }: the claim { $claim } leaves data.volumes. That ends its protection: its files are no longer copied, and the standby's copy gets older.
 listed-secret-declared = spec.data.secrets: the workload brings the Secret { $secret } itself, so it reaches the standby anyway. List only Secrets that a program creates in the cluster
+listed-secret-unknown = { $workload }: no manifest names the Secret { $secret } of data.secrets. Check its spelling: there is no automatic failover until a Secret of this name exists.
+unlisted-password = { $workload }: the standby's database gets a password of its own. If the application writes the password into a file, add { $secret } to data.secrets.
 listed-secret-reserved = spec.data: the name { $secret } is reserved for the key that protects files between sites. Give your Secret another name
 
 class-ingress = { $cluster } lacks the ingress class { $name } (it has: { $found }). Leave the class to each cluster's default, or give each cluster its own Ingress with verbund.de/clusters
@@ -49,9 +51,9 @@ class-no-storage = a volume needs the default storage class, but { $cluster } ha
 standby-subject-files = files
 standby-subject-secret = Secrets
 standby-subject-class = classes
-standby-files-age = complete until { $ago } ago (rpo { $rpo } s)
+standby-files-age = complete as of { $ago } ago (rpo { $rpo } s)
 standby-files-current = complete, except for at most the last { $rpo } s (rpo)
-standby-files-copying = { $state } (rpo { $rpo } s). Until the standby has caught up, a person must decide about a failover
+standby-files-copying = { $state } (rpo { $rpo } s). Until the standby has caught up, a failover is not automatic
 standby-files-trouble = { $state } (rpo { $rpo } s): { $cause }. { $remedy }
 standby-files-nowhere = the files are not copied, because the workload has no standby or has not run yet
 standby-secrets-arrived = sealed for the standby's site: { $secrets }
@@ -64,6 +66,7 @@ files-incomplete = no complete copy yet
 files-source = source of the copy
 files-not-copied = not copied, because it is not the standby
 files-no-status = the copying pod has not reported yet
+files-no-answer = { $cluster } has not answered: { $reason }
 files-none-listed = { $workload } copies no files. To have them copied to its standby, list their claims in data.volumes.
 files-none-here = No copy of the files of { $workload } is known there. To see where it runs: verbund describe workload { $workload }
 files-other-volume = the standby's volume has files that are not from the active volume, so it stays unchanged
@@ -86,14 +89,14 @@ column-claim = Claim
 column-files = Files
 column-pass = Pass
 column-kept = Kept
-column-fate = With --kept-files
+column-fate = On the way back
 column-bytes = Bytes
 column-kept-in = Kept in
 column-path = Path
 fate-returns = returns
 fate-replaces = replaces a file
 fate-stays = stays kept
-kept-heading = Kept files in { $claim } on { $cluster } ({ $shown } of { $count }):
+kept-heading = Kept files in the claim { $claim } on { $cluster } ({ $shown } of { $count }):
 kept-stay = { $cluster } has kept { $count ->
     [one] 1 file
     *[other] { $count } files
@@ -108,18 +111,18 @@ status-late-with-rows = { $workload } has every row. { $files }
 late-between = Files written from { $since } to { $until } may be missing.
 late-before = Any file written before { $until } may be missing.
 late-earlier = Files from before an earlier failover may be missing.
-late-away = Do not let it clean up or rescan its files until { $cluster } is back.
+late-away = { $cluster } has them. Do not let the application clean up or rescan its files until they are back.
 late-comparing = { $cluster } is back, and is looking for them.
 late-uncompared = { $cluster } may have them, but is not the standby. Run: { $command }
 late-kept = { $cluster } has kept { $count ->
     [one] 1 file
     *[other] { $count } files
-    } that { $source } lacks. Run: { $command }
+    } that { $source } lacks. To put them back once the standby is ready, run: { $command }
 late-beside = { $cluster } has { $count ->
     [one] 1 kept file
     *[other] { $count } kept files
     } that the application does not use. List them with "{ $list }", save what you need, then run: { $delete }
-late-lost = The files that only { $cluster } had are lost, because it is excluded. To end this warning, run: { $delete }
+late-lost = The files that only { $cluster } had are lost, because it is excluded or removed. To end this warning, run: { $delete }
 
 files-loss-last = { $cluster } may lack the files of the last { $seconds } s.
 files-loss-since = { $cluster } may lack the files written since { $since }.
@@ -151,6 +154,9 @@ prepare-stuck = { $cluster } cannot get the data, so the workload has not moved:
 prepare-replaced = it is no longer the standby
 
 about-discard = discarding files of the workload { $workload } on { $cluster }
+confirm-clear-files = Give up these files on { $cluster }?
+clear-stopping = { $workload } has a copy on { $cluster } that has not reported its stop, so nothing was deleted
+clear-stopping-remedy = Wait for it. If the cluster is gone for good, run "{ $command }", and remove the cluster or exclude its site.
 clear-has-files = { $cluster } may have files of { $workload } that no other cluster has, so nothing was deleted
 clear-has-files-remedy = To delete them too, add --kept-files. To get them back, run: { $command }
 clear-not-compared = { $cluster } has not yet found out which files only it has, so nothing was deleted

@@ -31,7 +31,7 @@ standby-parallel = no standby is demanded; { $count } copies are active
 
 standby-data-not-begun = the replication has not begun, because the database has not accepted writes yet
 standby-data-nowhere = the database is not replicated, because there is no standby
-standby-data-behind = { $state }. { $rows } A person must decide about a failover
+standby-data-behind = { $state }. { $rows } Until that changes, a failover is not automatic
 standby-data-asynchronous = asynchronous (rpo: { $rpo }); { $lag }. A failover may lose the last rows, so a person decides
 standby-data-within-rpo = asynchronous; { $lag }. It fails over by itself if that loses the rows of at most { $rpo } s
 standby-data-skips = a setting lets commits return before the standby has them, so a failover can lose rows. Check fsync, and find the synchronous_commit of roles and databases with \drds in psql

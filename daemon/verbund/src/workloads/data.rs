@@ -106,7 +106,11 @@ pub async fn clear(
     };
 
     preview.risks.iter().for_each(|risk| say(&risk.text()));
-    app.confirm(&t!("confirm-clear", workload = name, cluster = place), yes)?;
+    let question = match preview.data {
+        Some(_) => t!("confirm-clear", workload = name, cluster = place),
+        None => t!("confirm-clear-files", cluster = place),
+    };
+    app.confirm(&question, yes)?;
     let gone = clearing::submit(&client, &preview, &[Loss::DataLoss]).await? == Outcome::Gone;
 
     let text = if gone && preview.has_copy {

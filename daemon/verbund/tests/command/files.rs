@@ -178,7 +178,7 @@ fn standby_that_cannot_follow_is_released_by_its_owner() {
 fn kept_files_return_only_with_the_flag() {
     let mut run = Copying::new();
     run.at_nord = None;
-    run.soon("status", "Do not let it clean up or rescan its files until nord-1 is back.");
+    run.soon("status", "nord-1 has them. Do not let the application clean up or rescan");
     run.soon("status", "fach: Files written from");
 
     for (path, fate) in [
@@ -189,10 +189,8 @@ fn kept_files_return_only_with_the_flag() {
         run.nord.volume().keep(path, fate);
     }
     run.at_nord = Some(run.scene.agent("nord-1", &run.nord));
-    run.soon(
-        "status",
-        "nord-1 has kept 3 files that sued-1 lacks. Run: verbund move fach --back --kept-files",
-    );
+    run.soon("status", "nord-1 has kept 3 files that sued-1 lacks.");
+    run.soon("status", "run: verbund move fach --back --kept-files");
     run.caught_up();
 
     let said = run.says(
@@ -223,6 +221,22 @@ fn kept_files_return_only_with_the_flag() {
     run.says("delete data fach --cluster nord-1 --kept-files --yes", 0, &["are deleted"]);
     assert!(run.nord.volume().kept.is_empty());
     assert_eq!(run.log()["clusters"]["nord-1"]["kept"], 0);
+}
+
+#[test]
+fn warning_about_a_destroyed_cluster_can_be_ended() {
+    let mut run = Copying::new();
+    run.at_nord = None;
+    run.soon("status", "may be missing");
+
+    let confirm = "cluster confirm-stopped fach --cluster nord-1 --epoch 1";
+    let delete = "delete data fach --cluster nord-1 --kept-files --yes";
+    run.says(delete, 1, &["nothing was deleted", confirm, "remove the cluster"]);
+    run.says(&format!("{confirm} --yes"), 0, &[]);
+    run.says("cluster remove nord-1 --yes", 0, &[]);
+
+    run.says(delete, 0, &[]);
+    run.scene.until("status", |said| !said.all().contains("nord-1"));
 }
 
 #[test]

@@ -20,7 +20,7 @@ use crate::action::{self, Loss, SubmitError};
 use crate::cache::lists::Lists as _;
 use crate::members::former::Former;
 use crate::workloads::files::data_copy;
-use crate::workloads::{database, placing, query};
+use crate::workloads::{database, placing, query, unconfirmed};
 
 /// How often to check whether the data is gone.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -109,7 +109,11 @@ pub async fn preview(
     };
     let placement = placing::placement(client, workload).await?;
     let mut copies = placement.iter().flat_map(|placement| &placement.copies);
-    let role = copies.find(|copy| copy.cluster == *cluster).map(|copy| copy.role);
+    let placed = copies.find(|copy| copy.cluster == *cluster);
+    if let Some(stopping) = placed.filter(|copy| copy.role == CopyRole::Stopping) {
+        return Err(still_stopping(workload, stopping));
+    }
+    let role = placed.map(|copy| copy.role);
 
     let known = copy.and_then(|copy| copy.clusters.get(cluster).copied());
     let files = discarded(role, known.unwrap_or_default(), kept_files)
@@ -118,13 +122,10 @@ pub async fn preview(
         replication.as_ref().is_some_and(|all| all.copies.get(cluster).is_some_and(|one| one.kept));
 
     let clears = match role {
-        // The agent of an excluded cluster never answers.
-        None => files.is_none() || !is_excluded(client, cluster).await?,
+        None => files.is_none() || !has_left(client, cluster).await?,
         Some(role) => !needs_data(role, replication.as_ref()) && (is_kept || !kept_files),
     };
-    if let Some(role) = role.filter(|_| !clears && files.is_none())
-        && (!kept_files || role == CopyRole::Stopping)
-    {
+    if let Some(role) = role.filter(|_| !clears && files.is_none() && !kept_files) {
         let (workload, cluster, role) = (workload.as_str(), cluster.as_str(), placing::role(role));
         let problem = t!("clear-wanted", workload = workload, cluster = cluster, role = role);
         return Err(Failure::new(problem));
@@ -203,10 +204,11 @@ pub async fn submit(
     Ok(Outcome::Begun)
 }
 
-async fn is_excluded(client: &Client, cluster: &ClusterName) -> Result<bool, Failure> {
+/// Returns true if the cluster is removed or excluded, so that its agent never answers.
+async fn has_left(client: &Client, cluster: &ClusterName) -> Result<bool, Failure> {
     let former = Former::read(client).await?;
     let cluster = client.named::<Cluster>(Kind::Cluster, cluster.as_str()).await?;
-    Ok(cluster.is_some_and(|cluster| former.sites.contains(&cluster.site)))
+    Ok(cluster.is_none_or(|cluster| former.sites.contains(&cluster.site)))
 }
 
 /// Returns true if the agent has carried out the order to discard files.
@@ -245,6 +247,13 @@ async fn is_gone(client: &Client, preview: &Preview) -> bool {
         return true;
     }
     at(client, workload, cluster).await == Ok(None)
+}
+
+fn still_stopping(workload: &WorkloadName, copy: &PlacedCopy) -> Failure {
+    let command = unconfirmed::confirmation(workload, &copy.cluster, copy.epoch);
+    let (workload, cluster) = (workload.as_str(), copy.cluster.as_str());
+    Failure::new(t!("clear-stopping", workload = workload, cluster = cluster))
+        .remedy(t!("clear-stopping-remedy", command = command))
 }
 
 fn unknown(cluster: &ClusterName, reason: String) -> Failure {

@@ -46,7 +46,6 @@ pub(super) fn discarded(
         None if !has_late && !has_kept => Ok(None),
         None if kept_files => Ok(Some(Discarded::Everything)),
         None => Err(Obstacle::NotAsked),
-        Some(CopyRole::Stopping) => Ok(None),
         // Its late files are still among the others.
         Some(_) if is_held && has_late && !kept_files => Err(Obstacle::NotAsked),
         Some(_) if is_held && has_kept && kept_files => Ok(Some(Discarded::Everything)),
@@ -81,7 +80,6 @@ mod tests {
             (standby, held(kept), [Ok(Some(Copy)), Ok(Some(Everything))]),
             (standby, held(late), [refused, Ok(Some(Copy))]),
             (Some(CopyRole::Active), kept, [Ok(None), Ok(Some(KeptFiles))]),
-            (Some(CopyRole::Stopping), kept, [Ok(None), Ok(None)]),
         ];
         for (role, files, expected) in table {
             assert_eq!(

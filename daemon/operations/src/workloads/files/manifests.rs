@@ -76,7 +76,8 @@ fn refusal(claim: &str, unusable: &Unusable, cluster: Option<&str>) -> String {
     }
 }
 
-/// Something about a claim that the log accepts, but that its owner probably does not want.
+/// Something about a claim or a Secret that the log accepts, but that its owner probably does not
+/// want.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Advice {
     /// The pod that uses it has no `runAsUser`.
@@ -85,6 +86,10 @@ pub(crate) enum Advice {
     Database(String),
     /// It leaves `data.volumes`.
     Unlisted(String),
+    /// No manifest names this Secret of `data.secrets`.
+    UnknownSecret(String),
+    /// The manifests use this password of the database, but it is not copied.
+    UnlistedPassword(String),
 }
 
 impl Advice {
@@ -101,7 +106,23 @@ impl Advice {
                 all.push(Self::Database(claim.clone()));
             }
         }
+        if unseen(workload).is_none() {
+            all.extend(Self::of_secrets(data, &manifests));
+        }
         all
+    }
+
+    fn of_secrets(data: &Data, manifests: &[Manifest]) -> Vec<Self> {
+        let is_named = |name: &str| manifests.iter().any(|one| has_text(&one.body, name));
+        let password = data.postgres.as_ref().map(|database| format!("{database}-app"));
+
+        let unknown = (data.secrets.iter())
+            .filter(|name| !is_named(name) && Some(*name) != password.as_ref())
+            .map(|name| Self::UnknownSecret(name.clone()));
+        let unlisted = password.iter().filter(|name| {
+            !data.volumes.is_empty() && !data.secrets.contains(*name) && is_named(name)
+        });
+        unknown.chain(unlisted.cloned().map(Self::UnlistedPassword)).collect()
     }
 
     /// Returns the advice about replacing the workload `now` by `next`.
@@ -121,7 +142,22 @@ impl Advice {
             Self::Unlisted(claim) => {
                 t!("claim-unlisted", workload = workload, claim = claim.as_str())
             }
+            Self::UnknownSecret(secret) => {
+                t!("listed-secret-unknown", workload = workload, secret = secret.as_str())
+            }
+            Self::UnlistedPassword(secret) => {
+                t!("unlisted-password", workload = workload, secret = secret.as_str())
+            }
         }
+    }
+}
+
+/// Returns true if any value in an object is this text. Every kind names Secrets in its own fields.
+fn has_text(value: &Value, text: &str) -> bool {
+    match value {
+        Value::Array(items) => items.iter().any(|item| has_text(item, text)),
+        Value::Object(fields) => fields.values().any(|field| has_text(field, text)),
+        other => other == text,
     }
 }
 

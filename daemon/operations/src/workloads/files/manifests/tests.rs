@@ -126,6 +126,23 @@ fn doubtful_claim_gets_its_advice() {
 }
 
 #[test]
+fn misspelt_secret_and_unlisted_password_get_advice() {
+    let advice = |listed: &[&str]| {
+        let used =
+            json!([{ "secretRef": { "name": "db-app" } }, { "secretRef": { "name": "tls" } }]);
+        let application = with(application(), "spec/template/spec/containers/0/envFrom", used);
+        let mut workload = listing(&[claim(), application]);
+        workload.spec.data.as_mut().unwrap().secrets =
+            listed.iter().map(|name| (*name).to_owned()).collect();
+        Advice::of(&workload)
+    };
+
+    assert_eq!(advice(&["db-app", "tls"]), []);
+    assert_eq!(advice(&["db-app", "tsl"]), [Advice::UnknownSecret("tsl".to_owned())]);
+    assert_eq!(advice(&["tls"]), [Advice::UnlistedPassword("db-app".to_owned())]);
+}
+
+#[test]
 fn only_a_removed_claim_loses_its_protection() {
     let (listed, unlisted) = (listing(&[]), workload(&[]));
     assert_eq!(Advice::of_change(&listed, &unlisted), [Advice::Unlisted("files".to_owned())]);

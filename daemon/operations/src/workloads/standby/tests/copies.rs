@@ -22,7 +22,7 @@ fn current_files_are_shown_with_their_age() {
 
     let status = Status { complete_until: Some(NOW - 14_000), ..Status::default() };
     scene.details.volumes.push(Volume { status, kept_files: None });
-    assert_eq!(scene.worst(Subject::Files).1, "complete until 14 s ago (rpo 60 s)");
+    assert_eq!(scene.worst(Subject::Files).1, "complete as of 14 s ago (rpo 60 s)");
 }
 
 #[test]
