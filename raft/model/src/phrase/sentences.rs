@@ -485,7 +485,7 @@ sentences! {
     volumes_need_rpo(least) "files are copied with a delay; set rpo to at least {least} seconds";
     name_of_object() "the name of a Kubernetes object: a-z, 0-9, hyphens and dots";
     copied_secret_clashes(secret) "the name {secret} is too similar to that of another secret of this workload; a sealed secret reaches the standby anyway";
-    lacks_copy(cluster, workload) "cluster {cluster} does not have a current copy of the files and Secrets of workload {workload}; \"verbund describe standby {workload}\" shows what is missing";
+    lacks_copy(cluster, workload) "cluster {cluster} does not have a current copy of the files and Secrets of workload {workload}; \"verbund describe standby\" shows what is missing";
     files_missing_since(cluster, since) "cluster {cluster} may lack the files written since {since}; accept the loss, or wait for the old copy";
     files_missing(cluster) "cluster {cluster} does not have a complete copy of the files; accept the loss, or wait for the old copy";
     secrets_missing(cluster) "not every Secret in data.secrets has reached cluster {cluster}; accept the loss, or wait for the old copy";
