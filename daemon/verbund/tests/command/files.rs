@@ -178,7 +178,7 @@ fn standby_that_cannot_follow_is_released_by_its_owner() {
 fn kept_files_return_only_with_the_flag() {
     let mut run = Copying::new();
     run.at_nord = None;
-    run.soon("status", "nord-1 has them. Do not let the application clean up or rescan");
+    run.soon("status", "Only nord-1 has them. Until they are back, do not let the application clean up or rescan files.");
     run.soon("status", "fach: Files written from");
 
     for (path, fate) in [
@@ -189,8 +189,11 @@ fn kept_files_return_only_with_the_flag() {
         run.nord.volume().keep(path, fate);
     }
     run.at_nord = Some(run.scene.agent("nord-1", &run.nord));
-    run.soon("status", "nord-1 has kept 3 files that sued-1 lacks.");
-    run.soon("status", "run: verbund move fach --back --kept-files");
+    run.soon(
+        "status",
+        "nord-1 has kept 3 files that sued-1 lacks. To put them back once the standby is ready, \
+         run: verbund move fach --back --kept-files",
+    );
     run.caught_up();
 
     let said = run.says(

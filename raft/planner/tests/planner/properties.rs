@@ -297,10 +297,6 @@ impl World {
     /// person has chosen need not be the best.
     fn assert_best_choice(&mut self, plan: &Plan, before: Option<&Placement>, request: &Request) {
         let [choice] = plan.report.choices.as_slice() else { return };
-        if choice.role == CopyRole::Standby && request.target.as_ref() == Some(&choice.cluster) {
-            return;
-        }
-
         let copies = before.map_or(&[][..], |placement| &placement.copies);
         let kept = copies.iter().all(|copy| plan.placement.copies.contains(copy));
         let alone = match choice.role {
@@ -312,6 +308,11 @@ impl World {
         if wished || !kept || !alone || report.sought != choice.role {
             return;
         }
+        if let (CopyRole::Standby, Some(chosen)) = (choice.role, &request.target) {
+            assert_eq!(choice.cluster, *chosen, "the plan must follow the person's choice");
+            return;
+        }
+
         let free = report.clusters.iter().filter(|cluster| cluster.holds.is_none());
         let fits = free.filter_map(|cluster| Some((cluster.score?, &cluster.cluster)));
         let best = fits.max_by_key(|(score, cluster)| (score.total, std::cmp::Reverse(*cluster)));

@@ -138,7 +138,7 @@ mod tests {
         let (state, text) = told(&copy, Reach::Silent).remove(0);
         assert_eq!(state, State::Away);
         assert!(text.contains(&format!("from {} to {}", local(1_000), local(90_000))), "{text}");
-        assert!(text.contains("sued-1 has them"), "{text}");
+        assert!(text.contains("Only sued-1 has them. Until they are back"), "{text}");
 
         assert_eq!(told(&copy, Reach::Answers)[0].0, State::Comparing);
         assert_eq!(told(&copy, Reach::Gone)[0].0, State::Lost);

@@ -152,7 +152,8 @@ impl Advice {
     }
 }
 
-/// Returns true if any value in an object is this text. Every kind names Secrets in its own fields.
+/// Returns true if any value in an object is this text. The field that names a Secret differs from
+/// kind to kind.
 fn has_text(value: &Value, text: &str) -> bool {
     match value {
         Value::Array(items) => items.iter().any(|item| has_text(item, text)),
