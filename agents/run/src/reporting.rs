@@ -379,3 +379,48 @@ fn impaired(reported: Option<&(Observation, Instant)>, reason: &str) -> Option<O
     let impairment = reason.chars().take(500).collect();
     reported.map(|(last, _)| Observation { ready: false, impairment, ..last.clone() })
 }
+
+#[cfg(test)]
+mod tests {
+    use verbund_model::ClusterName;
+    use verbund_model::resource::{Der, Sealed};
+
+    use super::*;
+    use crate::{AgentConfig, SystemClock};
+
+    #[test]
+    fn receipt_waits_only_for_the_secrets_of_its_copy() {
+        let config = AgentConfig::new(ClusterName::new("alpha").unwrap());
+        let outbox = Outbox::new(Shared::new(config, Arc::new(SystemClock)));
+        let [moving, other] = ["moving", "other"].map(|name| WorkloadName::new(name).unwrap());
+
+        let (keys, recipients) = Default::default();
+        let changed = DataReport::Secret {
+            epoch: 1,
+            name: "password".into(),
+            sealed: Sealed { revision: 2, keys, ciphertext: Der(Vec::new()), recipients },
+            same_values: false,
+            certificate_ends: None,
+        };
+
+        outbox.receipt(&moving, 1);
+        outbox.data(&other, changed.clone());
+        outbox.data(&moving, DataReport::Stopped { epoch: 1 });
+        outbox.data(&moving, changed);
+        outbox.data(&moving, DataReport::SecretTooLarge { epoch: 1, name: "tls".into() });
+
+        let mut order = Vec::new();
+        while let Some(report) = outbox.next() {
+            order.push(match &report {
+                Report::Data(workload, data) if data.is_secret() => format!("secret of {workload}"),
+                Report::Receipt(..) => "receipt".to_owned(),
+                _ => "more".to_owned(),
+            });
+            outbox.reported(report);
+        }
+        assert_eq!(
+            order,
+            ["secret of moving", "secret of moving", "receipt", "secret of other", "more"]
+        );
+    }
+}

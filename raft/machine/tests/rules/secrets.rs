@@ -272,6 +272,33 @@ fn refusal_names_the_invalid_part_of_a_secret() {
 }
 
 #[test]
+fn agents_are_told_exactly_the_room_that_is_left() {
+    let mut scenario = Scenario::new();
+    let ada = scenario.ada();
+    scenario.federation.act(&ada, apply("w", needing(&["db", "large"])));
+    seal_one(&mut scenario);
+
+    let room = |scenario: &Scenario, secret| {
+        scenario.federation.state.room_for_secret(&name("w"), &name(secret))
+    };
+    let with_size = |scenario: &Scenario, bytes: u64| {
+        let mut command = set(scenario, "large", 1, &["nord"]);
+        let Command::ApplySecret { sealed, .. } = &mut command else { unreachable!() };
+        let key = sealed.recipients.values().next().unwrap().sealed.0.len();
+        sealed.ciphertext.0.resize(usize::try_from(bytes).unwrap() - key, 6);
+        command
+    };
+
+    let left = room(&scenario, "large");
+    let (too_large, fitting) = (with_size(&scenario, left + 1), with_size(&scenario, left));
+    assert!(matches!(refused(&mut scenario, &ada, too_large), Refusal::TooLarge { .. }));
+    scenario.federation.act(&ada, fitting);
+
+    // A new revision takes the place of the old one.
+    assert_eq!((room(&scenario, "large"), room(&scenario, "third")), (left, 0));
+}
+
+#[test]
 fn sealed_manifests_restrict_placement_as_secrets_do() {
     let mut scenario = Scenario::new();
     let ada = scenario.ada();
