@@ -87,7 +87,10 @@ impl Trial<'_> {
         }
         timed("the old site starts again", self.workload.repair()).await?;
         self.workload.kit.returned(roles.active).await?;
-        if !has_third {
+        if has_third {
+            let is_possible = async || self.workload.run(&["move", name, "--back", "--dry-run"]);
+            step("the old cluster is ready for the way back", is_possible).await?;
+        } else {
             self.expect_only_kept(roles, &late).await?;
         }
 

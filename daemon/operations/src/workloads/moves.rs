@@ -204,7 +204,10 @@ pub async fn preview(client: &Client, request: Request) -> Result<Preview, Failu
     let mut facts = Facts::read(client, &request.workload).await?;
     facts.check(&request)?;
 
-    facts.plan(client, &request).await?;
+    if let Err(failure) = facts.plan(client, &request).await {
+        let Some(cluster) = facts.stopping_at_target(&request) else { return Err(failure) };
+        return Err(failure.and_remedy(&t!("move-still-stopping", cluster = cluster.as_str())));
+    }
     Ok(Preview::of(request, facts))
 }
 

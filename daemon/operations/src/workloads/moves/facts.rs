@@ -91,6 +91,24 @@ impl Facts {
         planned.target.as_ref().or(active.map(|copy| &copy.cluster))
     }
 
+    /// Returns the target of a planned move, if it cannot receive the data before its old copy has
+    /// stopped.
+    pub fn stopping_at_target(&self, request: &Request) -> Option<&ClusterName> {
+        let target = self.new_place_for_data(request)?;
+        let mut copies = self.before.placement.as_ref()?.copies.iter();
+        let old = copies.find(|copy| copy.cluster == *target && copy.role == CopyRole::Stopping)?;
+        Some(&old.cluster)
+    }
+
+    /// Returns where a user wants to move a running workload whose data is copied.
+    pub fn new_place_for_data<'a>(&'a self, request: &'a Request) -> Option<&'a ClusterName> {
+        let is_planned = matches!(request.how, Move::Relocate | Move::Failback);
+        let follows_data = self.replication.is_some() || self.copy.is_some();
+
+        let target = request.to.as_ref().or(self.before.placement.as_ref()?.home.as_ref());
+        target.filter(|_| is_planned && follows_data && !self.running.is_empty())
+    }
+
     /// Returns the listed Secrets that a cluster lacks.
     pub fn missing_secrets(&self, cluster: &ClusterName) -> Vec<String> {
         let workload = &self.before.workload;

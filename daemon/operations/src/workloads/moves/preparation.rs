@@ -77,13 +77,12 @@ pub async fn preview(client: &Client, request: &Request) -> Result<Option<Prepar
 
 pub(super) fn needed(request: &Request, facts: &Facts) -> Option<Preparation> {
     let placement = facts.before.placement.as_ref()?;
-    let target = request.to.as_ref().or(placement.home.as_ref())?;
+    let target = facts.new_place_for_data(request)?;
 
-    let follows_data = facts.replication.is_some() || facts.copy.is_some();
     let is_placed = placement.copies.iter().any(|copy| copy.cluster == *target);
     let standby = placement.copies.iter().find(|copy| copy.role == CopyRole::Standby);
 
-    (follows_data && !is_placed && !facts.running.is_empty()).then(|| Preparation {
+    (!is_placed).then(|| Preparation {
         workload: request.workload.clone(),
         target: target.clone(),
         standby: standby.map(|copy| copy.cluster.clone()),
