@@ -59,7 +59,7 @@ move-stops-first = Die alte Kopie stoppt, bevor die neue startet.
 move-unchecked = { $order } Verbund prüft nicht, ob diese Daten dort angekommen sind: { $objects }.
 move-lost = { $workload } lässt sich nicht verlegen, weil jeder Standort ausgefallen ist, an dem es läuft.
 move-lost-remedy = Anderswo starten: { $command }
-move-still-stopping = { $cluster } kann die Daten erst empfangen, wenn seine alte Kopie gestoppt ist. Sein Agent meldet das, kurz nachdem er wieder verbunden ist. Wiederholen Sie dann den Umzug.
+move-still-stopping = Die alte Kopie auf { $cluster } hat ihren Stopp noch nicht gemeldet. Warten Sie, bis der Cluster verbunden ist und den Stopp meldet, und wiederholen Sie dann den Umzug.
 
 page-move-title = { $workload }: { $what }
 page-failover = Auf den Standby umschalten

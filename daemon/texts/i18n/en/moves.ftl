@@ -59,7 +59,7 @@ move-stops-first = The old copy stops before the new one starts.
 move-unchecked = { $order } Verbund does not check whether this data has arrived there: { $objects }.
 move-lost = { $workload } cannot be moved, because every site where it runs is lost.
 move-lost-remedy = Start it elsewhere: { $command }
-move-still-stopping = { $cluster } can receive the data only after its old copy has stopped. Its agent reports that soon after it is connected again. Then repeat the move.
+move-still-stopping = The old copy on { $cluster } has not reported its stop yet. Wait until the cluster is connected and reports the stop, then repeat the move.
 
 page-move-title = { $workload }: { $what }
 page-failover = Fail over

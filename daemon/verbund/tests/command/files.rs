@@ -180,7 +180,7 @@ fn kept_files_return_only_with_the_flag() {
     run.at_nord = None;
     run.soon("status", "Only nord-1 has them. Until they are back, do not let the application clean up or rescan files.");
     run.soon("status", "fach: Files written from");
-    run.says("move fach --back --kept-files --yes", 6, &["only after its old copy has stopped"]);
+    run.says("move fach --back --kept-files --yes", 6, &["nord-1 has not reported its stop"]);
 
     for (path, fate) in [
         ("late\u{1b}[2J.txt", Fate::Returns),

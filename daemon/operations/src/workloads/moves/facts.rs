@@ -91,8 +91,8 @@ impl Facts {
         planned.target.as_ref().or(active.map(|copy| &copy.cluster))
     }
 
-    /// Returns the target of a planned move, if it cannot receive the data before its old copy has
-    /// stopped.
+    /// Returns the target of a planned move if an old copy is still stopping there. The target
+    /// can receive the data only afterwards.
     pub fn stopping_at_target(&self, request: &Request) -> Option<&ClusterName> {
         let target = self.new_place_for_data(request)?;
         let mut copies = self.before.placement.as_ref()?.copies.iter();
@@ -100,7 +100,7 @@ impl Facts {
         Some(&old.cluster)
     }
 
-    /// Returns where a user wants to move a running workload whose data is copied.
+    /// Returns the target of a planned move, if the workload runs and its data is copied.
     pub fn new_place_for_data<'a>(&'a self, request: &'a Request) -> Option<&'a ClusterName> {
         let is_planned = matches!(request.how, Move::Relocate | Move::Failback);
         let follows_data = self.replication.is_some() || self.copy.is_some();
