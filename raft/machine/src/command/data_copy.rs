@@ -76,7 +76,11 @@ impl CommandContext<'_> {
         }
         follow_placement(&mut copy, placement);
         copy.handover = self.handover(&copy, &workload.value, placement);
-        copy.clusters.retain(|cluster, _| self.state.cluster(cluster).is_some());
+
+        // An operator removes a cluster, but only the workload's owner gives up its files.
+        copy.clusters.retain(|cluster, files| {
+            files.may_have_late_files || files.kept > 0 || self.state.cluster(cluster).is_some()
+        });
 
         self.put_data_copy(copy);
     }

@@ -7,7 +7,7 @@ use verbund_model::resource::{
     FailoverAuthority, FenceLevel, FileTrouble, FilesReport, Millis, Mode, Postgres, ReplicaState,
     Standby, Waiting, WorkloadSpec,
 };
-use verbund_model::{Accepted, Command, Document, Outcome, Refusal};
+use verbund_model::{Accepted, ClusterName, Command, Document, Outcome, Refusal, WorkloadName};
 
 use crate::databases::{self, CLUSTERS, Scene, drill, site_of};
 use crate::scenario::{Scenario, apply, restored, spec};
@@ -417,6 +417,28 @@ fn order_to_discard_ends_when_it_is_carried_out() {
     let index = order(&scene).unwrap().index;
     scene.measure(0, |report| report.discarded = index);
     assert_eq!(order(&scene), None);
+}
+
+#[test]
+fn late_files_of_a_removed_cluster_stay_until_the_owner_gives_them_up() {
+    let mut scene = Scene::following(with_files());
+    let (workload, old) = (name::<WorkloadName>("w"), name::<ClusterName>(&scene.primary));
+    scene.lose_primary_for_good();
+    scene.measure(1_000, |_| ());
+
+    let site = CLUSTERS.iter().position(|one| *one == scene.primary).unwrap();
+    let (operator, federation) = (&scene.scenario.chefs[site], &mut scene.scenario.federation);
+    let fence =
+        Command::ConfirmFence { workload: workload.clone(), cluster: old.clone(), epoch: 1 };
+    federation.act(operator, fence);
+    federation.act(operator, Command::RemoveCluster { name: old.clone() });
+
+    scene.act(apply("w", WorkloadSpec { rpo: 90, ..with_files() }));
+    assert!(scene.data().files_at(&old).may_have_late_files);
+
+    let what = Discarded::Everything;
+    scene.act(Command::DiscardFiles { workload, cluster: old.clone(), what });
+    assert!(!scene.data().clusters.contains_key(&old));
 }
 
 #[test]
