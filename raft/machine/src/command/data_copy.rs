@@ -77,9 +77,9 @@ impl CommandContext<'_> {
         follow_placement(&mut copy, placement);
         copy.handover = self.handover(&copy, &workload.value, placement);
 
-        // An operator removes a cluster, but only the workload's owner gives up its files.
+        // The late and kept files of a removed cluster stay listed until their owner gives them up.
         copy.clusters.retain(|cluster, files| {
-            files.may_have_late_files || files.kept > 0 || self.state.cluster(cluster).is_some()
+            files.has_late_or_kept() || self.state.cluster(cluster).is_some()
         });
 
         self.put_data_copy(copy);

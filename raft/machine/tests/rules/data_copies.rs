@@ -420,7 +420,7 @@ fn order_to_discard_ends_when_it_is_carried_out() {
 }
 
 #[test]
-fn late_files_of_a_removed_cluster_stay_until_the_owner_gives_them_up() {
+fn removed_cluster_keeps_its_late_files_listed() {
     let mut scene = Scene::following(with_files());
     let (workload, old) = (name::<WorkloadName>("w"), name::<ClusterName>(&scene.primary));
     scene.lose_primary_for_good();

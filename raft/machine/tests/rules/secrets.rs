@@ -272,7 +272,7 @@ fn refusal_names_the_invalid_part_of_a_secret() {
 }
 
 #[test]
-fn agents_are_told_exactly_the_room_that_is_left() {
+fn room_for_a_secret_is_exact() {
     let mut scenario = Scenario::new();
     let ada = scenario.ada();
     scenario.federation.act(&ada, apply("w", needing(&["db", "large"])));

@@ -131,6 +131,14 @@ pub struct Files {
     pub discard: Option<Discard>,
 }
 
+impl Files {
+    /// Returns true if the cluster may have files that no other cluster has.
+    #[must_use]
+    pub fn has_late_or_kept(&self) -> bool {
+        self.may_have_late_files || self.kept > 0
+    }
+}
+
 /// The reason why files are not copied. The log of the copying pod has the details, because names
 /// of files must not leave the two sites.
 #[derive(

@@ -43,7 +43,7 @@ pub(super) fn discarded(
     let (has_late, has_kept) = (files.may_have_late_files, files.kept > 0);
 
     match role {
-        None if !has_late && !has_kept => Ok(None),
+        None if !files.has_late_or_kept() => Ok(None),
         None if kept_files => Ok(Some(Discarded::Everything)),
         None => Err(Obstacle::NotAsked),
         // Its late files are still among the others.

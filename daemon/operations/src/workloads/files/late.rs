@@ -49,8 +49,7 @@ impl LateFiles {
         reach: impl Fn(&ClusterName) -> Reach,
     ) -> Vec<Self> {
         let home = placement.and_then(|placement| placement.home.as_ref());
-        let all =
-            copy.clusters.iter().filter(|(_, files)| files.may_have_late_files || files.kept > 0);
+        let all = copy.clusters.iter().filter(|(_, files)| files.has_late_or_kept());
 
         let all = all.map(|(cluster, files)| {
             let state = match reach(cluster) {
