@@ -51,13 +51,14 @@ Choose one with make e2e WHAT=...
   fencing        an exclusive workload never runs twice despite faults (root); RUNS=10
   restarts       restarts of daemons, agents and API servers do not affect workloads (root); TIMES=10
   update         a federation of each release in FROM='0.3 0.2' is updated site by site, with RATE=200 writes per second
+  rules          the federation's rules beside Pod Security, cel-go, cosign, Trivy, Grype, trestle and release 0.3 (root); ONLY=clusters,images
   charts         the charts of Nextcloud and Zammad, with stand-ins for both programs; Nextcloud's moves with its files (root); ONLY=cloud
   clients        API clients generated for Python, Java, Go and TypeScript (needs all four)
   portal         the portal with schemathesis, a generated client, the FOCUS validator, webhook libraries and ORAS; PARTS=focus
   tools          behind nginx and HAProxy, and with TLS scanners and certificate linters; PARTS=spire: with a SPIRE server
   packages       the package, the image, cargo install and the agent's chart outside this tree (root)
 endef
-e2e_names = long data data-controls applications files fencing restarts update charts clients portal tools packages
+e2e_names = long data data-controls applications files fencing restarts update rules charts clients portal tools packages
 
 # Each choice NAME is the target bench-NAME.
 define bench_choices
@@ -68,8 +69,9 @@ Choose one with make bench WHAT=...
   page       each page of verbund ui with 1,000 workloads on 100 clusters, and 20,000 orders
   state      a daemon with a state of MIB=1024, and with 20,000 orders: memory, write latency, restarts
   files      CPU time and bytes of the passes that copy a volume, beside plain rsync; FILES='10000 100000' SIZE=1000
+  rules      CPU time and memory of an agent that measures PODS=1000,10000 against the default rules, beside kubectl (root)
 endef
-bench_names = etcd failover exclusion page state files
+bench_names = etcd failover exclusion page state files rules
 
 .PHONY: e2e e2e-choices bench bench-choices $(e2e_names:%=test-%) $(bench_names:%=bench-%)
 
@@ -208,6 +210,13 @@ test-update: prerequisites
 	  old=$$(.ci/old-release $$release) && $(e2e) update --from "$$old" --rate $(or $(RATE),200) || exit; \
 	done
 
+rule_parts = $(or $(ONLY),clusters,images,mixed)
+
+test-rules: prerequisites kubernetes
+	CEL_GO=$$(.ci/rule-tools)/bin/cel-go cargo test --locked --workspace --test cel defaults -- --nocapture
+	$(with_e2e)
+	$(e2e) rules --only $(rule_parts) --tools "$$(.ci/rule-tools)" $(if $(findstring mixed,$(rule_parts)),--from "$$(.ci/old-release 0.3)")
+
 test-charts: prerequisites kubernetes postgres helm
 	@.ci/charts
 	$(with_e2e) --bin verbund-files
@@ -277,6 +286,11 @@ bench-exclusion: prerequisites
 bench-files: prerequisites
 	$(together) --bin verbund-files --example passes
 	@$(CARGO_TARGET_DIR)/debug/examples/passes $(CARGO_TARGET_DIR)/debug/verbund-files $(or $(SIZE),1000) $(or $(FILES),10000 100000)
+
+# With the build of the tests. VERBUND_BIN selects another one.
+bench-rules: prerequisites kubernetes
+	$(with_e2e)
+	$(e2e) rules --only cost $(if $(PODS),--pods $(PODS))
 
 bench-state: options = --mib $(or $(MIB),1024)
 bench-page bench-state: bench-%: release

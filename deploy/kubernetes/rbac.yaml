@@ -186,3 +186,45 @@ subjects:
 - apiGroup: rbac.authorization.k8s.io
   kind: Group
   name: verbund:agents
+---
+# To measure the cluster against the federation's rules. These are the kinds of the default rules, besides those above. For further
+# kinds, create a ClusterRole with the verb list and the same label. The agent never lists Secrets or ConfigMaps.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: verbund-agent-default-rules
+  labels:
+    verbund.de/aggregate-to-rules: "true"
+rules:
+- {apiGroups: [""], resources: [resourcequotas, services], verbs: [list]}
+- {apiGroups: [apps], resources: [daemonsets, deployments], verbs: [list]}
+- {apiGroups: [networking.k8s.io], resources: [ingresses, networkpolicies], verbs: [list]}
+- {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list]}
+- {apiGroups: [rbac.authorization.k8s.io], resources: [clusterrolebindings, rolebindings, roles], verbs: [list]}
+- {apiGroups: [cilium.io], resources: [ciliumnodes], verbs: [list]}
+- {apiGroups: [velero.io], resources: [schedules], verbs: [list]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: verbund-agent-rules
+aggregationRule:
+  clusterRoleSelectors:
+  - matchLabels:
+      verbund.de/aggregate-to-rules: "true"
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: verbund-agent-rules
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: verbund-agent-rules
+subjects:
+- kind: ServiceAccount
+  name: agent
+  namespace: verbund-system
+- apiGroup: rbac.authorization.k8s.io
+  kind: Group
+  name: verbund:agents

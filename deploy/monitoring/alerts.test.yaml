@@ -36,6 +36,15 @@ tests:
   - expr: count by (workload) (ALERTS{alertname="VerbundFilesOutsideRpo", alertstate="firing"})
     eval_time: 21m
     exp_samples: [{labels: '{workload="cloud"}', value: 1}]
+- name: one cluster breaks a rule for hours
+  interval: 1m
+  input_series:
+  - {series: 'verbund_rules_broken{instance="nord", subject="cluster/nord-1"}', values: '2x130'}
+  - {series: 'verbund_rules_broken{instance="sued", subject="cluster/sued-1"}', values: '1x60 0x70'}
+  promql_expr_test:
+  - expr: count by (subject) (ALERTS{alertname="VerbundRulesBroken", alertstate="firing"})
+    eval_time: 125m
+    exp_samples: [{labels: '{subject="cluster/nord-1"}', value: 1}]
 - name: a site is lost, and a workload waits for a person
   interval: 1m
   input_series:

@@ -199,6 +199,15 @@ groups:
       action: "Einen neuen registrieren, sonst ziehen die Fachverfahren um, die ihn brauchen: verbund apply -f DATEI."
       summary_en: "The evidence {{ $labels.evidence }} for {{ $labels.subject }} expires within 30 days, or has expired."
       action_en: "Register new evidence, otherwise the workloads that need it move away: verbund apply -f FILE."
+  - alert: VerbundRulesBroken
+    expr: max by (subject) (verbund_rules_broken) > 0
+    for: 2h
+    labels: {severity: ticket}
+    annotations:
+      summary: "{{ $labels.subject }} hält verbindliche Regeln des Verbunds nicht ein. Der Nachweis endet innerhalb einer Woche."
+      action: "verbund check --cluster oder --site nennt die Regeln und was zu tun ist."
+      summary_en: "{{ $labels.subject }} does not keep binding rules of the federation. Its evidence ends within a week."
+      action_en: "verbund check --cluster or --site names the rules, and what to do."
   - alert: VerbundApprovalsAwaited
     expr: max by (for) (verbund_awaited{for!="failover"}) > 0
     for: 1d

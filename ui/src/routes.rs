@@ -7,7 +7,7 @@ use crate::pages::members::{
     signing, suspensions, tasks,
 };
 use crate::pages::services::{catalogue, order_form, orders, statements};
-use crate::pages::sites::{clusters, site};
+use crate::pages::sites::{clusters, rules, site};
 use crate::pages::status::{overview, todo};
 use crate::pages::workloads::{
     changes, drain, drills, files, list, logs, moves, new_workload, secrets, workload,
@@ -46,6 +46,9 @@ pub fn pages() -> Pages {
         .at("/sites/{name}/add-cluster", async |ui, [name], _| clusters::adding(&ui, &name))
         .at("/clusters/{name}", async |ui, [name], _| clusters::one(&ui, &name))
         .at("/clusters/{name}/drain", async |ui, [name], _| drain::page(&ui, &name).await)
+        .at("/rules", async |ui, [], _| rules::all(&ui).await)
+        .at("/rules/{id}", async |ui, [id], _| rules::rule(&ui, &id).await)
+        .at("/rules/{kind}/{name}", async |ui, [kind, name], _| rules::one(&ui, &kind, &name).await)
 
         // Members
         .at("/coordinators", async |ui, [], _| coordinators::page(&ui).await)
@@ -103,6 +106,8 @@ pub fn forms() -> Forms {
         .at("/clusters/{name}/drain", async |ui, [name], form| drain::start(&ui, &name, &form).await)
         .at("/clusters/{name}/drain/stop", async |ui, [name], _| drain::stop(&ui, &name))
         .at("/clusters/{name}/remove", async |ui, [name], form| clusters::remove(&ui, &name, &form).await)
+        .at("/rules/{kind}/{name}/measure", async |ui, [kind, name], _| rules::measure(&ui, &kind, &name).await)
+        .at("/rules/{kind}/{name}/file", async |ui, [kind, name], form| rules::file(&ui, &kind, &name, &form).await)
 
         // Members
         .at("/coordinators/upgrade", async |ui, [], form| coordinators::upgrade(&ui, &form).await)

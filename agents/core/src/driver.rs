@@ -7,8 +7,10 @@ use std::sync::Arc;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use serde_json::value::RawValue;
 use verbund_model::WorkloadName;
-use verbund_model::resource::{Observation, Postgres};
+use verbund_model::resource::{ApiKind, Observation, Postgres};
+use verbund_rules::{Image, Problem, TrustedKey};
 
 use crate::answers::ImageQuestion;
 use crate::dry_run::TryOutcome;
@@ -88,6 +90,15 @@ pub struct ClusterEvent {
     pub message: String,
     /// Number of times that the event occurred.
     pub count: u32,
+}
+
+/// A part of the list of all objects of a kind.
+#[derive(Clone, Debug, Default)]
+pub struct ObjectPage {
+    /// The objects in JSON. Parsed together, 500 pods would need 50 MiB.
+    pub objects: Vec<Box<RawValue>>,
+    /// The position of the next page, if there is one.
+    pub next: Option<String>,
 }
 
 /// Access to a cluster. Every operation can be repeated without harm. An operation that fails may
@@ -221,6 +232,24 @@ pub trait Driver: Send + Sync + 'static {
     ) -> impl Future<Output = Result<(), Self::Error>> + Send {
         let _ = (workload, data, mark);
         std::future::ready(Ok(()))
+    }
+
+    /// Lists the objects of a kind in all namespaces, with the agent's own rights. A kind that the
+    /// cluster does not know has none.
+    fn page(
+        &self,
+        kind: &ApiKind,
+        from: Option<&str>,
+    ) -> impl Future<Output = Result<ObjectPage, Problem>> + Send;
+
+    /// Returns the names of the keys that have signed an image.
+    fn signers(
+        &self,
+        image: &Image,
+        keys: &[TrustedKey],
+    ) -> impl Future<Output = Result<Vec<String>, String>> + Send {
+        let _ = (image, keys);
+        std::future::ready(Ok(Vec::new()))
     }
 
     /// Returns the last log lines of a workload's containers.

@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use verbund_model::ClusterName;
 use verbund_model::resource::Workload;
 
-use crate::base;
 use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole};
 use crate::facts::Facts;
 use crate::manifest::Unfit;
@@ -16,7 +16,9 @@ use crate::object::{Object, ObjectKey};
 use crate::observed::{NamespaceState, ObservedCopy};
 use crate::reconcile::{OwnObjects, conflict};
 use crate::render::{Context, DesiredObject, render};
+use crate::requests::AgentRequest;
 use crate::settings::Settings;
+use crate::{base, pods};
 
 /// A workload that a cluster's API server is to check before it is applied. The caller signs both
 /// fields.
@@ -127,6 +129,44 @@ pub fn objects(
     let own = OwnObjects::of(copy.workload.as_str(), observed);
     let objects = render(copy, context)?.into_iter().map(|one| own.keep(one));
     Ok(objects.map(|one| (one.object.clone(), known(&one))).collect())
+}
+
+/// Returns the objects that an active copy with these manifests would have in a cluster, with one
+/// pod for each template. Pods that operators create are missing.
+#[must_use]
+pub fn expected_objects(asked: &ServerDryRun, manifests: Vec<Value>) -> Vec<Value> {
+    let copy = asked.copy(None);
+    let workload = copy.workload.as_str();
+    let own =
+        [base::namespace_of(&Facts::of(&copy), &copy), base::quota(workload, Some(&copy.amounts))];
+    let own = own.into_iter().chain(base::rest(&copy, &Settings::default()));
+    let mut all: Vec<Value> = own.map(|object| object.body).collect();
+
+    let mut pods = Vec::new();
+    for body in manifests {
+        let text = |field: &str| body[field].as_str().unwrap_or_default();
+        let kind = ObjectKey::new(text("apiVersion"), text("kind"), None, "").kind;
+        pods.extend(pods::sample(&kind, &body).map(with_default_requests));
+        if !matches!(kind.to_string().as_str(), "v1/Pod" | "v1/Namespace") {
+            all.push(body);
+        }
+    }
+    all.into_iter().chain(pods).collect()
+}
+
+/// Adds the requests that the API server takes from limits, and from the namespace's LimitRange.
+fn with_default_requests(mut pod: Value) -> Value {
+    let defaults = AgentRequest::DEFAULT.to_value();
+    for container in pods::containers_mut(&mut pod).filter(|container| container.is_object()) {
+        let mut resources = container["resources"].as_object().cloned().unwrap_or_default();
+        let given = ["limits", "requests"].into_iter().filter_map(|field| resources.get(field));
+        let all = [&defaults].into_iter().chain(given).filter_map(Value::as_object).flatten();
+        let requests = all.map(|(name, amount)| (name.clone(), amount.clone())).collect();
+        resources.insert("requests".to_owned(), Value::Object(requests));
+        container["resources"] = Value::Object(resources);
+    }
+    (pod["apiVersion"], pod["kind"]) = ("v1".into(), "Pod".into());
+    pod
 }
 
 /// Returns the base objects of a fenced namespace, in the order of application. Objects can be

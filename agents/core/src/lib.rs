@@ -78,7 +78,7 @@ pub use desired::{
     Desired, DesiredCopy, DesiredData, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret,
     Measuring, SealedCopy, SecretContent, SecretText,
 };
-pub use driver::{ClusterEvent, Driver, LogLine, LogQuery, Measured};
+pub use driver::{ClusterEvent, Driver, LogLine, LogQuery, Measured, ObjectPage};
 pub use dry_run::{ServerDryRun, TriedObject, TryOutcome};
 pub use facts::Facts;
 pub use images::{ImageAnswers, ImageConfig, ImageNeeds, Images};

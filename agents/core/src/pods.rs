@@ -27,6 +27,26 @@ pub fn template<'a>(kind: &ApiKind, body: &'a Value) -> Option<&'a Value> {
         .filter(|t| t.is_object())
 }
 
+/// Returns a pod as the controller of an object would create it, with the name of that object.
+#[must_use]
+pub fn sample(kind: &ApiKind, body: &Value) -> Option<Value> {
+    let (mut pod, name) = (template(kind, body)?.clone(), &body["metadata"]["name"]);
+    if !pod["metadata"].is_object() {
+        pod["metadata"] = json!({});
+    }
+
+    pod["metadata"]["name"] = name.clone();
+    pod["metadata"]["namespace"] = body["metadata"]["namespace"].clone();
+    let owner = match kind.kind.as_str() {
+        "Pod" => return Some(pod),
+        "Deployment" => "ReplicaSet",
+        "CronJob" => "Job",
+        other => other,
+    };
+    pod["metadata"]["ownerReferences"] = json!([{ "kind": owner, "name": name }]);
+    Some(pod)
+}
+
 pub fn template_mut<'a>(kind: &ApiKind, body: &'a mut Value) -> Option<&'a mut Value> {
     let path = template_path(kind)?;
     path.iter().try_fold(body, |value, field| value.get_mut(*field)).filter(|t| t.is_object())

@@ -7,12 +7,14 @@ use http::Request;
 use http::header::{HeaderName, HeaderValue};
 use http_body_util::BodyExt as _;
 use kube::Client;
-use kube::api::{GetParams, ListParams};
+use kube::api::{GetParams, ListMeta, ListParams};
 use kube::client::Body;
+use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
+use serde_json::value::RawValue;
 use tokio::sync::OnceCell;
-use verbund_agent_core::names;
+use verbund_agent_core::{ObjectPage, names};
 use verbund_model::WorkloadName;
 
 use crate::error::KubeError;
@@ -219,6 +221,28 @@ impl Server {
 
         Err(KubeError::Answer { what, why: "the list has too many pages".to_owned() })
     }
+}
+
+/// Returns one page of a list, with the agent's own rights.
+pub async fn page(
+    server: &Server,
+    path: &str,
+    from: Option<&str>,
+) -> Result<ObjectPage, KubeError> {
+    #[derive(Deserialize)]
+    struct List {
+        metadata: ListMeta,
+        items: Option<Vec<Box<RawValue>>>,
+    }
+
+    let what = format!("listing {path}");
+    let mut params = ListParams::default().limit(PAGE);
+    params.continue_token = from.map(str::to_owned);
+    let request = built(&what, kube::core::Request::new(path).list(&params))?;
+
+    let List { metadata, items } = server.own(&what, request).await?;
+    let next = metadata.continue_.filter(|token| !token.is_empty());
+    Ok(ObjectPage { objects: items.unwrap_or_default(), next })
 }
 
 /// Reads a body to its end, and returns its last `most` bytes.

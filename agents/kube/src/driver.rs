@@ -12,11 +12,12 @@ use tokio::task::JoinSet;
 use verbund_agent_core::postgres::DatabaseReading;
 use verbund_agent_core::{
     ClusterEvent, Driver, ImageAnswers, ImageQuestion, LogLine, LogQuery, Measured, MirrorAnswers,
-    NamespaceState, Object, ObjectKey, Observed, ObservedCopy, ObservedObject, ObservedPod,
-    TryOutcome, base, names,
+    NamespaceState, Object, ObjectKey, ObjectPage, Observed, ObservedCopy, ObservedObject,
+    ObservedPod, TryOutcome, base, names,
 };
 use verbund_model::WorkloadName;
-use verbund_model::resource::Postgres;
+use verbund_model::resource::{ApiKind, Postgres};
+use verbund_rules::{Image, Problem, TrustedKey};
 
 use crate::api::{As, Server};
 use crate::connect::with_warnings;
@@ -25,7 +26,7 @@ use crate::images::{Configurations, Copies, Images};
 use crate::objects::{Objects, ObservedObjects, owned_by};
 use crate::registry::{Registries, SiteRegistry};
 use crate::watches::{self, Watched};
-use crate::{database, events, logs, measure, pods, stop};
+use crate::{database, events, logs, measure, pods, rules, stop};
 
 #[derive(Clone, Debug)]
 pub struct Options {
@@ -62,6 +63,8 @@ pub struct KubeDriver {
     watched: Arc<Watched>,
     images: Images<Configurations>,
     mirror: Option<Images<Copies>>,
+    registries: Option<Arc<Registries>>,
+    site_registry: Option<SiteRegistry>,
     _tasks: JoinSet<()>,
 }
 
@@ -78,13 +81,22 @@ impl KubeDriver {
         tasks.spawn(watches::pods(client.clone(), Arc::clone(&watched)));
         tasks.spawn(resync(Arc::clone(&watched), options.resync));
         let server = Server::new(client, options.timeout, options.pause);
-        let Options { registries, images_to, .. } = options;
+        let Options { registries, images_to: site_registry, .. } = options;
         let images =
             Images::new(Configurations, server.clone(), Arc::clone(&watched), registries.clone());
-        let copies =
-            |to| Images::new(Copies { to }, server.clone(), Arc::clone(&watched), registries);
-        let mirror = images_to.map(copies);
-        Self { objects: Objects::new(server), watched, images, mirror, _tasks: tasks }
+        let copies = |to| {
+            Images::new(Copies { to }, server.clone(), Arc::clone(&watched), registries.clone())
+        };
+        let mirror = site_registry.clone().map(copies);
+        Self {
+            objects: Objects::new(server),
+            watched,
+            images,
+            mirror,
+            registries,
+            site_registry,
+            _tasks: tasks,
+        }
     }
 
     /// Returns the observed state of one workload.
@@ -295,6 +307,22 @@ impl Driver for KubeDriver {
         mark: u64,
     ) -> Result<(), KubeError> {
         database::nudge(&self.objects.server, workload, data, mark).await
+    }
+
+    async fn page(&self, kind: &ApiKind, from: Option<&str>) -> Result<ObjectPage, Problem> {
+        rules::page(&self.objects, kind, from).await
+    }
+
+    async fn signers(&self, image: &Image, keys: &[TrustedKey]) -> Result<Vec<String>, String> {
+        let registries = self.registries.as_ref().ok_or("this agent asks no registries")?;
+        let logins = rules::logins(&self.objects.server, image).await;
+        let mut logins = logins.map_err(|error| error.to_string())?;
+        if let Some(registry) = &self.site_registry {
+            logins.extend(registry.login().await.ok().flatten());
+        }
+
+        let name = image.pinned().unwrap_or_default();
+        registries.signers(&name, &logins, keys).await.map_err(|error| error.to_string())
     }
 
     async fn logs(&self, query: &LogQuery) -> Result<Vec<LogLine>, KubeError> {

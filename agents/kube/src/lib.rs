@@ -44,6 +44,7 @@ mod objects;
 mod operator;
 mod pods;
 mod registry;
+mod rules;
 mod stop;
 mod unread;
 mod watches;

@@ -17,6 +17,7 @@ mod location;
 mod manifests;
 mod platform;
 mod repository;
+mod signatures;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;

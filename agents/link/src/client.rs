@@ -14,8 +14,10 @@ use verbund_identity::LoginRequest;
 use verbund_lease::Renewal;
 use verbund_model::{ClusterName, Outcome, WorkloadName};
 
+use crate::AgentAnswer;
 use crate::MAX_MESSAGE;
 use crate::dial::Dialled;
+use crate::message::{AgentTask, MEASURE};
 use crate::message::{Certified, NOT_NOW, OpenSession, Sessions};
 use crate::proto::agent_client::AgentClient;
 use crate::proto::{
@@ -23,13 +25,14 @@ use crate::proto::{
     ask_reply, renew_reply, watch_message,
 };
 use crate::service::RenewalMessage;
-use crate::{AgentAnswer, Question};
+use serde::Serialize;
+use verbund_rules::Measurement;
 
 /// Limit for a call that returns no stream.
 const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The questions that this agent answers, besides those that every agent answers.
-const KNOWN: [&str; 3] = ["data", "clear", "dryRun"];
+const KNOWN: [&str; 4] = ["data", "clear", "dryRun", MEASURE];
 
 /// Why a call to the daemon failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -278,7 +281,7 @@ pub struct QuestionStream {
 impl QuestionStream {
     /// Waits for the next question, and returns it with its number. If this release does not
     /// support a question, answers it with an error. Fails if the call has ended.
-    pub async fn next(&mut self) -> Result<(u64, Question), LinkError> {
+    pub async fn next(&mut self) -> Result<(u64, AgentTask), LinkError> {
         loop {
             let message = self.questions.message().await?;
             let message = message
@@ -306,9 +309,20 @@ pub struct Answers(mpsc::Sender<AskReply>);
 impl Answers {
     /// Answers the question with that number. An answer to a call that has ended is dropped.
     pub async fn answer(&self, number: u64, found: Result<AgentAnswer, String>) {
+        self.send(number, found.map(|found| found.bounded(MAX_MESSAGE / 2))).await;
+    }
+
+    /// Answers an order with its measurement, or with `None` if that is not finished.
+    pub async fn measured(&self, number: u64, found: Result<Option<Measurement>, String>) {
+        self.send(number, found).await;
+    }
+
+    async fn send(&self, number: u64, found: Result<impl Serialize, String>) {
         let reply = match found {
-            Ok(found) => match serde_json::to_vec(&found.bounded(crate::MAX_MESSAGE / 2)) {
-                Ok(json) => ask_reply::Reply::Found(json),
+            Ok(found) => match serde_json::to_vec(&found) {
+                // A larger message would end the call, and so all other questions.
+                Ok(json) if json.len() < 4 * MAX_MESSAGE - 1024 => ask_reply::Reply::Found(json),
+                Ok(_) => ask_reply::Reply::Failed("the answer is too large".to_owned()),
                 Err(error) => ask_reply::Reply::Failed(error.to_string()),
             },
             Err(reason) => ask_reply::Reply::Failed(reason),

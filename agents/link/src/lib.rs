@@ -25,7 +25,7 @@ mod proto {
 
 pub use client::{Answers, Link, LinkError, QuestionStream, Update, Watch};
 pub use dial::{DialAs, DialTarget, Dialled};
-pub use message::{Certified, Membership, OpenSession, Refusal, Sessions};
+pub use message::{AgentTask, Certified, Membership, OpenSession, Refusal, Sessions};
 pub use server::{QueryError, Questions, serve};
 pub use service::{AgentService, AgentServiceError, RenewalMessage, RenewalMessages};
 pub use verbund_agent_core::{AgentAnswer, Question};

@@ -1,9 +1,11 @@
 //! Contents of messages for which no other crate has a type.
 
 use serde::{Deserialize, Serialize};
+use verbund_agent_core::Question;
 use verbund_lease::{MembershipId, Refused, Voters};
 use verbund_model::resource::Millis;
 use verbund_model::{FederationId, NodeId};
+use verbund_rules::MeasurementOrder;
 
 /// The metadata key that marks the status for [`crate::AgentServiceError::Unavailable`], so that a
 /// client can distinguish it from a broken connection.
@@ -58,4 +60,16 @@ pub struct Certified {
     /// All current trust anchors of the site, in DER. They replace those that the agent has. If the
     /// list is empty, the agent keeps its anchors.
     pub anchors: Vec<Vec<u8>>,
+}
+
+/// The name by which agents list their support for [`AgentTask::Measure`].
+pub(crate) const MEASURE: &str = "measure";
+
+/// What a daemon asks of an agent. Users can only send questions, never an order to measure.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum AgentTask {
+    Measure(Box<MeasurementOrder>),
+    #[serde(untagged)]
+    Question(Question),
 }

@@ -408,7 +408,9 @@ async fn daemon_gets_answers_from_the_agent() {
     let found = AgentAnswer::Logs(vec![line]);
     let reply = found.clone();
     tokio::spawn(async move {
-        while let Ok((number, question)) = questions.next().await {
+        while let Ok((number, verbund_agent_link::AgentTask::Question(question))) =
+            questions.next().await
+        {
             let answer = match question {
                 Question::Logs(_) => Ok(reply.clone()),
                 Question::Events(_) => Err("no events".to_owned()),

@@ -1,4 +1,5 @@
-//! Answers questions of the site's daemons: logs, events and data of a workload, and dry runs.
+//! Answers questions of the site's daemons: logs, events and data of a workload, dry runs, and
+//! measurements against rules.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -6,18 +7,20 @@ use std::time::Duration;
 
 use tokio::task::JoinSet;
 use verbund_agent_core::{Driver, NamespaceState, ObservedCopy, WorkloadData};
-use verbund_agent_link::{AgentAnswer, Link, LinkError, Question};
+use verbund_agent_link::{AgentAnswer, AgentTask, Link, LinkError, Question};
 use verbund_model::WorkloadName;
 
 use crate::answering::Answering;
+use crate::rules::Measurements;
 
 const MAX_PARALLEL: usize = 8;
 const RECONNECT_DELAY: Duration = Duration::from_secs(1);
 
 /// Answers questions, and reconnects when the connection breaks. Never returns.
 pub async fn answer_questions<D: Driver>(driver: Arc<D>, link: Link, answering: Answering) {
+    let mut measurements = Measurements::default();
     loop {
-        let Err(error) = once(&driver, &link, &answering).await;
+        let Err(error) = once(&driver, &link, &answering, &mut measurements).await;
         tracing::debug!(%error, "lost the connection for questions to this agent; reconnecting");
         tokio::time::sleep(RECONNECT_DELAY).await;
     }
@@ -27,13 +30,20 @@ async fn once<D: Driver>(
     driver: &Arc<D>,
     link: &Link,
     answering: &Answering,
+    measurements: &mut Measurements,
 ) -> Result<std::convert::Infallible, LinkError> {
     let mut questions = link.questions().await?;
     let answers = questions.answers();
     let mut running = JoinSet::new();
 
     loop {
-        let (number, question) = questions.next().await?;
+        let (number, question) = match questions.next().await? {
+            (number, AgentTask::Question(question)) => (number, question),
+            (number, AgentTask::Measure(order)) => {
+                answers.measured(number, measurements.result(driver, *order)).await;
+                continue;
+            }
+        };
         while running.len() >= MAX_PARALLEL {
             running.join_next().await;
         }

@@ -39,6 +39,7 @@ mod monitor;
 mod pauses;
 mod reconciling;
 mod reporting;
+mod rules;
 mod sealing;
 mod starting;
 mod state;

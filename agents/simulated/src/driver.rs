@@ -10,9 +10,11 @@ use tokio::time::Instant;
 use verbund_agent_core::driver::nothing;
 use verbund_agent_core::{
     ClusterEvent, Driver, ImageAnswers, ImageConfig, ImageQuestion, LogLine, LogQuery, Measured,
-    Object, ObjectKey, Observed, ObservedPod, TryOutcome,
+    Object, ObjectKey, ObjectPage, Observed, ObservedPod, TryOutcome,
 };
 use verbund_model::WorkloadName;
+use verbund_model::resource::ApiKind;
+use verbund_rules::Problem;
 
 use crate::pod::Stage;
 use crate::world::{Shape, World};
@@ -208,6 +210,13 @@ impl Driver for Simulated {
     async fn measure(&self) -> Result<Measured, ApiError> {
         let world = self.reached()?;
         Ok(Measured { observation: world.observation(), scopes: world.scopes() })
+    }
+
+    async fn page(&self, kind: &ApiKind, _: Option<&str>) -> Result<ObjectPage, Problem> {
+        let world = self.reached().map_err(|error| Problem::Failed(error.to_string()))?;
+        let objects = world.spaces.values().flat_map(|space| space.listed(kind));
+        let objects = objects.filter_map(|object| serde_json::value::to_raw_value(&object).ok());
+        Ok(ObjectPage { objects: objects.collect(), next: None })
     }
 
     async fn present(&self) -> Result<BTreeSet<WorkloadName>, ApiError> {

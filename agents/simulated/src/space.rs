@@ -5,8 +5,10 @@ use std::sync::Arc;
 
 use serde_json::Value;
 use verbund_agent_core::{
-    NamespaceState, ObjectKey, ObservedCopy, ObservedObject, Since, base, names,
+    NamespaceState, ObjectKey, ObservedCopy, ObservedObject, Since, base, names, pods,
 };
+use verbund_model::resource::ApiKind;
+use verbund_rules::{NAMESPACE, POD};
 
 use crate::pod::Pod;
 
@@ -32,6 +34,22 @@ impl Space {
     pub(crate) fn quota(&self, workload: &str) -> Option<u64> {
         let quota = self.objects.get(&base::quota_key(workload))?;
         quota["status"]["hard"]["pods"].as_str()?.parse().ok()
+    }
+
+    /// Returns the objects of a kind. Pods are made from the templates of their makers.
+    pub(crate) fn listed(&self, kind: &ApiKind) -> Vec<Value> {
+        let body = |pod: &Pod| {
+            let mut body = pods::sample(&pod.maker.kind, self.objects.get(&pod.maker)?)?;
+            body["metadata"]["name"] = pod.name.as_str().into();
+            Some(body)
+        };
+        let objects = self.objects.iter().filter(|(key, _)| key.kind == *kind);
+
+        match kind.to_string().as_str() {
+            POD => self.pods.values().filter(|pod| pod.is_placed()).filter_map(body).collect(),
+            NAMESPACE => self.namespace.iter().map(|body| Value::clone(body)).collect(),
+            _ => objects.map(|(_, body)| Value::clone(body)).collect(),
+        }
     }
 
     pub(crate) fn observe(&mut self, workload: &str) -> Arc<ObservedCopy> {

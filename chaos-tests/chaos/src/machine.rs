@@ -19,6 +19,8 @@ use shim::Shim;
 
 pub const PEERS: u16 = 7100;
 pub const API: u16 = 7101;
+/// With this validity, nodes measure every second, and renew their evidence every 24 s.
+pub const EVIDENCE_SECONDS: u64 = 168;
 pub const METRICS: u16 = 7102;
 pub const AGENTS: u16 = 7103;
 pub const NAMES: u16 = 53;
@@ -47,7 +49,7 @@ impl Machine {
         let [peers, api, metrics, agents, names] =
             [PEERS, API, METRICS, AGENTS, NAMES].map(|port| machine.address(port));
         let config = format!(
-            "dataDir: {}\nsite: s{site}\npassphraseSource: file:{}\nlowDiskBytes: 64MiB\n\
+            "dataDir: {}\nsite: s{site}\npassphraseSource: file:{}\nlowDiskBytes: 64MiB\nrules: {{validSeconds: {EVIDENCE_SECONDS}}}\n\
              listen: {{peers: ['{peers}'], admin: ['{api}'], metrics: ['{metrics}'], agents: ['{agents}'], names: ['{names}']}}\n\
              advertise: ['{peers}', 'api={api}']\n",
             machine.data().display(),

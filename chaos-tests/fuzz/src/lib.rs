@@ -15,6 +15,7 @@ mod invitations;
 mod peers;
 mod portal;
 mod rsync;
+mod rules;
 mod snapshots;
 
 #[path = "../../../raft/machine/tests/rules/federation.rs"]
@@ -54,6 +55,8 @@ pub const TARGETS: &[(&str, Create)] = &[
     ("audit-export", exports::audit),
     ("backup", exports::backup),
     ("rsync-output", rsync::target),
+    ("rule-expression", rules::expressions),
+    ("scanner-output", rules::scans),
 ];
 
 impl Target {

@@ -13,6 +13,7 @@ mod failovers;
 mod hard;
 mod random;
 mod report;
+mod rules;
 mod stage;
 mod trial;
 mod volume;

@@ -211,6 +211,14 @@ impl Federation {
         self.kit.sites[member].revive(&cli)
     }
 
+    /// Restarts a member's daemon with these further settings, and without its name server.
+    pub async fn reconfigure(&mut self, member: usize, settings: &str) -> Result<()> {
+        self.kit.configure(member, settings)?;
+        self.kit.sites[member].terminate()?;
+        self.revive(member)?;
+        self.kit.sites[member].ready().await.map(drop)
+    }
+
     /// Deploys a sample, and waits until it writes and its fallback is reserved.
     pub async fn deploy(&mut self, sample: &Sample) -> Result<()> {
         self.kit.apply(0, &sample.name, &sample.document())?;

@@ -34,6 +34,7 @@ pub mod operator;
 mod ordering;
 mod resolver;
 pub mod restarts;
+pub mod rules;
 mod sink;
 mod tree;
 mod workload;

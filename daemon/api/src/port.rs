@@ -16,15 +16,17 @@ use futures::stream::BoxStream;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
-use verbund_identity::SignatureVerifier;
+use verbund_identity::{AskedBy, SignatureVerifier};
 use verbund_model::resource::{Cause, CryptoProfile, KeyOwner, Millis, RegisteredKey, Workload};
 use verbund_model::view::{Event, Kind, Resource};
 use verbund_model::{
-    ClusterName, FederationId, Hash, KeyId, NodeId, Outcome, Refusal, UserId, WorkloadName,
+    ClusterName, FederationId, Hash, KeyId, NodeId, Outcome, Refusal, SiteName, UserId,
+    WorkloadName,
 };
 
 use crate::language::Localised;
 use crate::status::{Notice, Status};
+use crate::wire::{ReportAnswer, ReportQuery};
 
 pub use directives::{
     Awaited, DirectiveView, Drawn, LogEndView, SeenHead, TakeError, WantedExclusion,
@@ -89,6 +91,14 @@ pub trait Federation: Send + Sync + 'static {
         &self,
         signed: SignedQuestion,
     ) -> impl Future<Output = Result<Vec<CopyAnswer>, Refusal>> + Send;
+
+    /// Asks the nodes of the subject's site for a report. Returns the name of that site with their
+    /// answer. Fails if there is no such cluster or site.
+    fn ask_report(
+        &self,
+        query: ReportQuery,
+        by: AskedBy,
+    ) -> impl Future<Output = Result<(SiteName, Result<ReportAnswer, NoAnswer>), Refusal>> + Send;
 
     /// Returns which log formats are enabled, and which ones each node supports. Asks all nodes.
     fn formats(&self) -> impl Future<Output = Formats> + Send;

@@ -5,11 +5,14 @@ use http::HeaderName;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use serde_json::value::RawValue;
 use verbund_agent_core::Question;
 use verbund_identity::{AskedBy, LoginRequest};
-use verbund_model::resource::{CopyRole, Millis};
+use verbund_model::resource::{CopyRole, EvidenceSubject, Millis};
 use verbund_model::view::Kind;
-use verbund_model::{ClusterName, FederationId, KeyId, Outcome, Refusal, SiteName, WorkloadName};
+use verbund_model::{
+    ClusterName, Document, FederationId, KeyId, Outcome, Refusal, SiteName, WorkloadName,
+};
 
 use crate::port::SessionInfo;
 
@@ -48,6 +51,47 @@ pub fn read_asked(value: &[u8]) -> Option<AskedBy> {
 pub fn question_bytes(question: &Question) -> Vec<u8> {
     // Serialising strings and numbers cannot fail.
     serde_json::to_vec(question).unwrap_or_default()
+}
+
+/// A request for the report about a cluster or a site. The caller signs all fields.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct ReportQuery {
+    /// The cluster or site.
+    pub subject: EvidenceSubject,
+    /// Selects the last stored report until this time, in milliseconds since 1970.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub until: Option<Millis>,
+    /// A random number that starts a new measurement. Repeat the request until it has a report.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub run: Option<u32>,
+    /// A rule set that is measured instead of those in force. The result is not stored.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trial: Option<Document>,
+}
+
+impl ReportQuery {
+    /// Returns the bytes that the caller signs. No question about a workload has these bytes.
+    #[must_use]
+    pub fn bytes(&self) -> Vec<u8> {
+        // Serialising strings and numbers cannot fail.
+        serde_json::to_vec(self).unwrap_or_default()
+    }
+}
+
+/// The report about a cluster or a site.
+#[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ReportAnswer {
+    /// The report, with the bytes whose SHA-256 is in the evidence. Absent if there is none yet.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<verbund_rules::Report>")]
+    pub report: Option<Box<RawValue>>,
+    /// Whether the report only has the lines about the caller's own workloads.
+    pub partial: bool,
+    /// The reason why the site or the agent did not answer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failed: Option<CopyFailed>,
 }
 
 /// The results for each copy of a workload.

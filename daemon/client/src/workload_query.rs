@@ -9,7 +9,9 @@ use ::http::header::CONTENT_TYPE;
 use hyper::body::Bytes;
 use serde::de::DeserializeOwned;
 use verbund_agent_core::{LogQuery, Question};
-use verbund_api::wire::{Answers, VERBUND_ASKED, question_bytes, write_asked};
+use verbund_api::wire::{
+    Answers, ReportAnswer, ReportQuery, VERBUND_ASKED, question_bytes, write_asked,
+};
 use verbund_identity::{AskedBy, LoginRequest};
 use verbund_keys::{Signer as _, SoftwareKey};
 use verbund_model::ClusterName;
@@ -23,6 +25,14 @@ use crate::failure::Failure;
 /// agents.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(25);
 
+struct SignedRequest {
+    method: Method,
+    path: String,
+    body: Bytes,
+    /// The bytes of the question, which the proof covers.
+    signed: Vec<u8>,
+}
+
 impl Client {
     /// Returns the answer for each copy of the question's workload, or only for the one at
     /// `cluster`. `T` is the type of the answers. The inner result fails if no agent was asked, or
@@ -32,6 +42,31 @@ impl Client {
         question: &Question,
         cluster: Option<&ClusterName>,
     ) -> Result<Result<Answers<T>, ApiError>, Failure> {
+        let (method, body) = match question {
+            Question::Clear(_) => (Method::DELETE, Vec::new()),
+            Question::DryRun(asked) => (Method::POST, serde_json::to_vec(&asked.workload)?),
+            Question::Logs(_) | Question::Events(_) | Question::Data(_) => {
+                (Method::GET, Vec::new())
+            }
+        };
+        let (path, signed) = (path(question, cluster), question_bytes(question));
+        self.ask_signed(&SignedRequest { method, path, body: body.into(), signed }).await
+    }
+
+    /// Returns the report about a cluster or a site. The inner result fails if the site refused.
+    pub async fn report(
+        &self,
+        query: &ReportQuery,
+    ) -> Result<Result<ReportAnswer, ApiError>, Failure> {
+        let (path, signed) = ("/v1/reports".to_owned(), query.bytes());
+        let body = signed.clone().into();
+        self.ask_signed(&SignedRequest { method: Method::POST, path, body, signed }).await
+    }
+
+    async fn ask_signed<T: DeserializeOwned>(
+        &self,
+        request: &SignedRequest,
+    ) -> Result<Result<T, ApiError>, Failure> {
         let (mut refused, mut logged_in_again) = (None, false);
         loop {
             let http = self.reader().await?;
@@ -44,10 +79,9 @@ impl Client {
                 continue;
             };
 
-            let path = path(question, cluster);
             let answer = self
                 .until_deadline(|| async {
-                    let answer = once(&http, &path, question, (&key, &login)).await;
+                    let answer = once(&http, request, (&key, &login)).await;
                     if answer
                         .as_ref()
                         .is_err_and(|error| error.is_passing() && !is_refused_handshake(error))
@@ -70,31 +104,21 @@ impl Client {
 
 async fn once<T: DeserializeOwned>(
     http: &Http,
-    path: &str,
-    question: &Question,
+    SignedRequest { method, path, body, signed }: &SignedRequest,
     (key, login): (&SoftwareKey, &LoginRequest),
-) -> Result<Answers<T>, ApiError> {
+) -> Result<T, ApiError> {
     let odd = |error: String| ApiError::Odd(error);
     // Sign each attempt again, because a proof is valid only for minutes.
     let time = super::now();
-    let message = AskedBy::message(&login.federation, &login.key, time, &question_bytes(question));
+    let message = AskedBy::message(&login.federation, &login.key, time, signed);
     let signature = key.sign(&message).map_err(|error| odd(error.to_string()))?;
     let proof = write_asked(&AskedBy { login: login.clone(), time, signature });
 
     let mut headers = vec![(VERBUND_ASKED, &*proof)];
-    let (method, body) = match question {
-        Question::Clear(_) => (Method::DELETE, Bytes::new()),
-        Question::DryRun(asked) => {
-            headers.push((CONTENT_TYPE, "application/json"));
-            (
-                Method::POST,
-                serde_json::to_vec(&asked.workload).map_err(|error| odd(error.to_string()))?.into(),
-            )
-        }
-        Question::Logs(_) | Question::Events(_) | Question::Data(_) => (Method::GET, Bytes::new()),
-    };
+    headers.extend((!body.is_empty()).then_some((CONTENT_TYPE, "application/json")));
 
-    let response = http.send_within(method, path, &headers, body, ANSWER_TIMEOUT).await?;
+    let response =
+        http.send_within(method.clone(), path, &headers, body.clone(), ANSWER_TIMEOUT).await?;
     let body = http.body(response).await?;
     serde_json::from_slice(&body).map_err(|error| odd(error.to_string()))
 }

@@ -51,6 +51,9 @@ pub fn convert(settings: &Settings, errors: &mut Vec<ConfigError>) -> Option<Con
         c.text("archive.keepDays").and_then(|_| c.number("archive.keepDays", 1, 36_500));
     let syslog = c.syslog(data_dir.as_deref());
     let update_key_files = c.files("names.keyFiles");
+    let evidence_seconds = c.number("rules.validSeconds", 10, 604_800);
+    let image_key_files = c.files("images.keys");
+    let scanner = c.list("images.scanner", |text| Ok::<_, String>(text.to_owned()));
     let checkpoint = c.checkpoint();
 
     let groups: BTreeSet<Group> = c.list("tls.groups", Group::from_str).into_iter().collect();
@@ -83,6 +86,9 @@ pub fn convert(settings: &Settings, errors: &mut Vec<ConfigError>) -> Option<Con
         archive_days,
         syslog,
         update_key_files,
+        evidence_seconds: evidence_seconds?,
+        image_key_files,
+        scanner,
         checkpoint: checkpoint?,
         groups,
     })

@@ -49,6 +49,9 @@ pub fn probe(loaded: &Loaded) -> Result<(), ConfigErrors> {
     if let Err(error) = read_update_keys(&config.update_key_files) {
         wrong("names.keyFiles", error.problem(), error.remedy());
     }
+    if let Err(error) = crate::read_image_keys(&config.image_key_files) {
+        wrong("images.keys", error.problem(), crate::ImageKeyError::remedy());
+    }
 
     if errors.is_empty() { Ok(()) } else { Err(ConfigErrors(errors)) }
 }

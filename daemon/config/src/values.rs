@@ -43,6 +43,12 @@ pub struct Config {
     pub syslog: Option<Syslog>,
     /// Files with the TSIG keys that sign updates for other name servers.
     pub update_key_files: Vec<PathBuf>,
+    /// Validity of the evidence that a measurement against the federation's rules gives.
+    pub evidence_seconds: u64,
+    /// Files with the public keys whose signatures of images this site trusts.
+    pub image_key_files: Vec<PathBuf>,
+    /// The program that scans an image, and its arguments. Empty if there is none.
+    pub scanner: Vec<String>,
     pub checkpoint: Checkpoints,
     /// Key exchange groups that this node can use. These are all groups of its build, or fewer if a
     /// device on the network blocks one, such as a firewall that drops large handshake messages.

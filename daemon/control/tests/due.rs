@@ -338,7 +338,16 @@ async fn expired_exception_removes_its_standby() {
         let (workload, reason) = (workload("p"), "weil es so ist".to_owned());
         let name = name("naeher");
         let rule = "georedundancy".to_owned();
-        (scenario.ada(), Command::RequestException { name, rule, workload, reason, until: end })
+        (
+            scenario.ada(),
+            Command::RequestException {
+                name,
+                rule,
+                subject: verbund_model::resource::ExceptionSubject::Workload(workload),
+                reason,
+                until: end,
+            },
+        )
     });
     for number in [0, 1] {
         act(&node, |scenario| {

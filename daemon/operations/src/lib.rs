@@ -14,6 +14,7 @@ pub mod documents;
 pub mod key_cost;
 pub mod members;
 pub mod resource;
+pub mod rules;
 pub mod services;
 pub mod shell;
 pub mod status;

@@ -45,6 +45,8 @@ pub enum ServeError {
     Bind { setting: &'static str, address: SocketAddr, source: std::io::Error },
     #[error(transparent)]
     UpdateKeys(#[from] verbund_config::UpdateKeyError),
+    #[error(transparent)]
+    ImageKeys(#[from] verbund_config::ImageKeyError),
     #[error("cannot set up TLS: {0}")]
     Tls(std::io::Error),
     #[error(transparent)]

@@ -6,6 +6,7 @@
 //!                                                                              ├▶ agents of the site's clusters
 //!                                                                              ├▶ the controller, while it leads
 //!                                                                              ├▶ metrics, syslog sink
+//!                                                                              ├▶ measurements against rules, the scanner
 //!                                                                              ├▶ name server, DNS updates
 //!                                                                              └▶ renewal of the node's certificate
 //! ```
@@ -42,6 +43,7 @@ mod publish;
 mod records;
 mod retention;
 mod rotation;
+mod rules;
 mod siem;
 mod signals;
 mod standing;
@@ -78,6 +80,7 @@ use lists::Closing;
 use workload_query::Inquirer;
 
 use port::Port;
+use rules::Measurer;
 use start::Started;
 use verbund_config::Config;
 
@@ -148,6 +151,7 @@ async fn once(config: &Config, timeout: Duration) -> Result<Ended, ServeError> {
     let peers = bind(&config.listen.peers, "listen.peers", timeout).await?;
     let names = bind_with(&config.listen.names, "listen.names", timeout, tcp_and_udp).await?;
     let update_keys = verbund_config::read_update_keys(&config.update_key_files)?;
+    let image_keys = verbund_config::read_image_keys(&config.image_key_files)?;
 
     let started = start::start(config).await?;
     let signal = stop_signal();
@@ -169,11 +173,13 @@ async fn once(config: &Config, timeout: Duration) -> Result<Ended, ServeError> {
             "no answer about directives from enough sites; serving users and agents with the known directives");
     }
 
-    spawn_control(&started, &stop, &mut endless, &mut tasks);
+    let author = spawn_control(&started, &stop, &mut endless, &mut tasks);
     let questions = Questions::new();
     spawn_agents(config, &started, &questions, agents, &stop, &mut endless, &mut tasks)?;
+    let measurer = Measurer::new(&started, config, questions.clone(), author, image_keys);
+    endless.spawn(measurer.clone().run());
     let Enrolment { node, site, .. } = &started.enrolment;
-    let inquirer = Inquirer::start(&started.node, *node, site.clone(), questions);
+    let inquirer = Inquirer::start(&started.node, *node, site.clone(), questions, measurer);
     let shutdown = CancellationToken::new();
     spawn_services(config, &started, inquirer, admin, metrics, &stop, &shutdown, &mut tasks)?;
     spawn_publishing(config, &started, pki, bundle, &stop, &mut tasks)?;
@@ -330,13 +336,13 @@ fn spawn_publishing(
 }
 
 /// Starts the controller on every node, because each can become the leader, and the tasks by which
-/// a node reports about itself.
+/// a node reports about itself. Returns the author of these reports.
 fn spawn_control(
     started: &Started,
     stop: &watch::Receiver<bool>,
     endless: &mut JoinSet<()>,
     tasks: &mut JoinSet<()>,
-) {
+) -> Arc<NodeAuthor> {
     // A panic while the lock was held leaves the keys as they were.
     let signer = started.keys.lock().unwrap_or_else(PoisonError::into_inner).node_key();
     let author =
@@ -345,8 +351,9 @@ fn spawn_control(
     tasks.spawn(crypto::report(started.node.clone(), id, can, author.clone(), stop.clone()));
     let (node, trust) = (started.node.clone(), started.trust.clone());
     tasks.spawn(anchors::confirm(node, id, trust, author.clone(), stop.clone()));
-    let port = Arc::new(ControlPort { node: started.node.clone(), author });
+    let port = Arc::new(ControlPort { node: started.node.clone(), author: author.clone() });
     endless.spawn(verbund_control::Controller::new(port).run());
+    author
 }
 
 /// Starts the listeners for agents of this site's clusters, which share one service.

@@ -86,6 +86,7 @@ fn render(sources: &Sources, status: &Status) -> String {
     state::metrics(&mut page, &sources.node.read_stale().0, status);
     counts::metrics(&mut page, &sources.node);
     sources.names.metrics(&mut page);
+    sources.port.measurer().metrics(&mut page);
     page.text() + &sources.requests.text()
 }
 

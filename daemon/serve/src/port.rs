@@ -10,21 +10,24 @@ use time::OffsetDateTime;
 use verbund_api::Status;
 use verbund_api::port::{
     AuditError, CertificateOrder, Consistency, CopyAnswer, DirectiveView, ExportRange, Federation,
-    Formats, IssueError, IssuedCertificate, LogEndView, ReadError, SignedQuestion, StateReader,
-    SubmitError, Submitted, TakeError, View, WatchError, WatchInterrupted, WatchItem, WatchResult,
+    Formats, IssueError, IssuedCertificate, LogEndView, NoAnswer, ReadError, SignedQuestion,
+    StateReader, SubmitError, Submitted, TakeError, View, WatchError, WatchInterrupted, WatchItem,
+    WatchResult,
 };
+use verbund_api::wire::{ReportAnswer, ReportQuery};
 use verbund_config::Config;
 use verbund_identity::asked::ASKING_LIFETIME;
-use verbund_identity::{SignatureVerifier, SpiffeId, Subject};
+use verbund_identity::{AskedBy, SignatureVerifier, SpiffeId, Subject};
 use verbund_keys::{AwsVerifier, LeafRequest, ProvenKey, SiteKeys};
 use verbund_machine::State;
 use verbund_model::resource::Millis;
 use verbund_model::view::Kind;
-use verbund_model::{KeyId, Refusal};
+use verbund_model::{KeyId, Refusal, SiteName};
 use verbund_node::{Clock as _, NodeHandle, SystemClock};
 
 use super::directives;
 use super::records;
+use super::rules::Measurer;
 use super::start::Started;
 use super::status;
 use super::volumes::Volumes;
@@ -44,6 +47,7 @@ pub struct Port {
 
 impl Port {
     pub fn new(started: &Started, config: &Config, inquirer: Inquirer) -> Self {
+        let measurer = inquirer.measurer().clone();
         Self {
             inquirer,
             node: started.node.clone(),
@@ -61,8 +65,13 @@ impl Port {
                 names: started.names.clone(),
                 trust: started.trust.clone(),
                 volumes: Volumes::default(),
+                measurer,
             },
         }
+    }
+
+    pub const fn measurer(&self) -> &Measurer {
+        &self.about.measurer
     }
 }
 
@@ -190,6 +199,14 @@ impl Federation for Port {
 
     async fn ask_agents(&self, signed: SignedQuestion) -> Result<Vec<CopyAnswer>, Refusal> {
         self.inquirer.ask(signed).await
+    }
+
+    async fn ask_report(
+        &self,
+        query: ReportQuery,
+        by: AskedBy,
+    ) -> Result<(SiteName, Result<ReportAnswer, NoAnswer>), Refusal> {
+        self.inquirer.report(query, by).await
     }
 
     async fn formats(&self) -> Formats {

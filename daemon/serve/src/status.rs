@@ -28,6 +28,7 @@ use super::clocks::Clocks;
 use super::lists::refusal;
 use super::names::Names;
 use super::notice::notice;
+use super::rules::Measurer;
 use super::siem::Delivery;
 use super::standing::GivenUp;
 use super::start::waiting;
@@ -51,6 +52,7 @@ pub struct About {
     /// Contains the revocation lists in force.
     pub trust: Arc<Trust>,
     pub volumes: Volumes,
+    pub measurer: Measurer,
 }
 
 /// A site that was found lost within this time after its admission, in milliseconds, had not been
@@ -142,6 +144,7 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
                     .filter_map(|delivery| delivery.warning(newest_record(node), now)),
             )
             .chain(about.names.warnings())
+            .chain(about.measurer.warnings())
             .chain(of_coordinators.warnings)
             .chain(of_administrators.warnings)
             .chain(of_volumes.warning)

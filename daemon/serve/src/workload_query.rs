@@ -7,6 +7,7 @@
 //! them.
 
 mod authorise;
+mod reports;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,9 +16,11 @@ use bytes::Bytes;
 use futures::StreamExt as _;
 use futures::future::{BoxFuture, join_all};
 use futures::stream::FuturesUnordered;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use verbund_agent_link::{AgentAnswer, QueryError, Question, Questions};
 use verbund_api::port::{CopyAnswer, Formats, NoAnswer, NodeFormat, SignedQuestion};
+use verbund_api::wire::ReportQuery;
 use verbund_identity::AskedBy;
 use verbund_machine::{FORMAT, State};
 use verbund_model::phrase::{self, Phrase};
@@ -25,6 +28,8 @@ use verbund_model::resource::CopyRole;
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, NodeId, Refusal, SiteName};
 use verbund_node::{Clock as _, Inquiries, MAX_ANSWER, NodeHandle, SystemClock};
+
+use crate::rules::Measurer;
 
 /// Time limit for each cluster if all of them are asked what a workload left there.
 const REMAINS_TIMEOUT: Duration = Duration::from_secs(5);
@@ -47,13 +52,15 @@ struct Carried {
 enum OfNode {
     /// Asks for the latest log format that the node knows.
     KnownFormat {},
+    /// Asks for a report on behalf of a user.
+    Report { query: ReportQuery, by: Box<AskedBy> },
 }
 
 /// A node's answer.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase", deny_unknown_fields)]
-enum Said {
-    Found(AgentAnswer),
+enum Said<T = AgentAnswer> {
+    Found(T),
     Refused(#[serde(with = "verbund_model::outcome::with_phrases")] Refusal),
     NotConnected,
     Silent,
@@ -61,8 +68,19 @@ enum Said {
     Failed { reason: String },
 }
 
-impl From<Said> for Result<AgentAnswer, NoAnswer> {
-    fn from(said: Said) -> Self {
+impl<T> From<QueryError> for Said<T> {
+    fn from(error: QueryError) -> Self {
+        match error {
+            QueryError::NotHere(_) => Self::NotConnected,
+            QueryError::Silent(_) => Self::Silent,
+            QueryError::Older(_) => Self::Older,
+            QueryError::Failed { reason, .. } => Self::Failed { reason },
+        }
+    }
+}
+
+impl<T> From<Said<T>> for Result<T, NoAnswer> {
+    fn from(said: Said<T>) -> Self {
         match said {
             Said::Found(found) => Ok(found),
             Said::Refused(refusal) => Err(NoAnswer::Refused(refusal)),
@@ -83,13 +101,20 @@ struct Inner {
     me: NodeId,
     site: SiteName,
     questions: Questions,
+    measurer: Measurer,
 }
 
 impl Inquirer {
     /// Starts answering questions of other nodes. The agents of `site` are connected to
     /// `questions`.
-    pub fn start(node: &NodeHandle, me: NodeId, site: SiteName, questions: Questions) -> Self {
-        let inquirer = Self(Arc::new(Inner { node: node.clone(), me, site, questions }));
+    pub fn start(
+        node: &NodeHandle,
+        me: NodeId,
+        site: SiteName,
+        questions: Questions,
+        measurer: Measurer,
+    ) -> Self {
+        let inquirer = Self(Arc::new(Inner { node: node.clone(), me, site, questions, measurer }));
         node.answer_inquiries(Arc::new(inquirer.clone()));
         inquirer
     }
@@ -115,6 +140,10 @@ impl Inquirer {
         let answers =
             join_all(places.into_iter().map(|place| self.copy(&state, &signed, place))).await;
         Ok(answers.into_iter().flatten().collect())
+    }
+
+    pub fn measurer(&self) -> &Measurer {
+        &self.0.measurer
     }
 
     /// Asks every node which log formats it knows.
@@ -209,13 +238,17 @@ impl Inquirer {
         Err(last)
     }
 
-    async fn ask_node(&self, node: NodeId, question: Bytes) -> Result<AgentAnswer, NoAnswer> {
+    async fn ask_node<T: DeserializeOwned>(
+        &self,
+        node: NodeId,
+        question: Bytes,
+    ) -> Result<T, NoAnswer> {
         let unreachable = |reason: String| NoAnswer::Unreachable { reason };
         let answer = self.0.node.inquire(node, question).await.map_err(|error| {
             // Only an older release cannot read the question.
             if error.is_unreadable { NoAnswer::Older } else { unreachable(error.to_string()) }
         })?;
-        let said: Result<Said, _> = serde_json::from_slice(&answer);
+        let said: Result<Said<T>, _> = serde_json::from_slice(&answer);
         said.map_err(|error| {
             unreachable(format!("cannot read the answer of node {node}: {error}"))
         })?
@@ -249,13 +282,7 @@ impl Inquirer {
                 "user requested removal of the data that a copy left on a cluster");
         }
 
-        match self.0.questions.ask(cluster, question).await {
-            Ok(found) => Said::Found(found),
-            Err(QueryError::NotHere(_)) => Said::NotConnected,
-            Err(QueryError::Silent(_)) => Said::Silent,
-            Err(QueryError::Older(_)) => Said::Older,
-            Err(QueryError::Failed { reason, .. }) => Said::Failed { reason },
-        }
+        self.0.questions.ask(cluster, question).await.map_or_else(Said::from, Said::Found)
     }
 }
 
@@ -281,10 +308,12 @@ impl Inquiries for Inquirer {
     fn answer(&self, from: NodeId, question: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
         let inquirer = self.clone();
         Box::pin(async move {
-            if let Ok(OfNode::KnownFormat {}) = serde_json::from_slice(&question) {
-                return serde_json::to_vec(&FORMAT)
-                    .map(Bytes::from)
-                    .map_err(|error| error.to_string());
+            match serde_json::from_slice(&question) {
+                Ok(OfNode::KnownFormat {}) => return json(&FORMAT),
+                Ok(OfNode::Report { query, by }) => {
+                    return json(&inquirer.own_report(&query, &by).await);
+                }
+                Err(_) => {}
             }
             let carried: Carried = serde_json::from_slice(&question)
                 .map_err(|error| format!("{NO_QUESTION}: {error}"))?;
@@ -294,7 +323,11 @@ impl Inquiries for Inquirer {
                 Said::Found(found) => Said::Found(found.bounded(MAX_ANSWER - 1024)),
                 said => said,
             };
-            serde_json::to_vec(&said).map(Bytes::from).map_err(|error| error.to_string())
+            json(&said)
         })
     }
+}
+
+fn json(answer: &impl Serialize) -> Result<Bytes, String> {
+    serde_json::to_vec(answer).map(Bytes::from).map_err(|error| error.to_string())
 }

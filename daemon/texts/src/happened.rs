@@ -63,6 +63,11 @@ const INCIDENTS: &[(&str, &str, &str)] = &[
         "the move has ended, because the standby did not get the last files; the workload runs on the cluster {0} again",
         "der Umzug ist beendet, weil der Standby die letzten Dateien nicht erhalten hat; das Fachverfahren läuft wieder auf dem Cluster {0}",
     ),
+    (
+        "an image has a new critical vulnerability; see: verbund check --cluster {}",
+        "an image has a new critical vulnerability; the report about the cluster names it: verbund check --cluster {0}",
+        "ein Image hat eine neue kritische Schwachstelle; der Bericht über den Cluster nennt sie: verbund check --cluster {0}",
+    ),
 ];
 
 /// The words in the log for a drill, and for an incident whose standby may lack rows.

@@ -76,6 +76,7 @@ files!(
     "report.ftl",
     "review.ftl",
     "root.ftl",
+    "rules.ftl",
     "secret.ftl",
     "standby.ftl",
     "status.ftl",

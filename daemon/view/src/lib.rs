@@ -17,6 +17,7 @@ mod paint;
 pub mod placements;
 pub mod proposals;
 pub mod report;
+pub mod rules;
 pub mod secrets;
 pub mod sheet;
 pub mod sites;

@@ -32,6 +32,26 @@ pub fn html(exclusion: &Exclusion, view: Option<&DirectiveView>) -> String {
     let checked: Vec<Checked<'_>> =
         received.map(|signed| (&signed.receipt, exclusion.proves(signed, &AwsVerifier))).collect();
 
+    let subtitle = t!(
+        "report-subtitle",
+        federation = exclusion.record.name.to_string(),
+        number = exclusion.directive.number,
+        time = local(exclusion.record.time)
+    );
+    let main = html! {
+        (summary(exclusion, &checked))
+        (remaining(exclusion, view))
+        (course(exclusion, &checked))
+        (consequences(exclusion))
+        (receipts(view, &checked))
+        (afterwards(exclusion))
+        (checking(exclusion))
+    };
+    page(&title, &subtitle, &main)
+}
+
+/// Returns a whole page for printing.
+pub(crate) fn page(title: &str, subtitle: &str, main: &Markup) -> String {
     let page = html! {
         (DOCTYPE)
         html lang=(verbund_texts::lang().tag()) {
@@ -45,22 +65,9 @@ pub fn html(exclusion: &Exclusion, view: Option<&DirectiveView>) -> String {
             body {
                 header {
                     h1 { (title) }
-                    p { (t!(
-                        "report-subtitle",
-                        federation = exclusion.record.name.to_string(),
-                        number = exclusion.directive.number,
-                        time = local(exclusion.record.time)
-                    )) }
+                    p { (subtitle) }
                 }
-                main {
-                    (summary(exclusion, &checked))
-                    (remaining(exclusion, view))
-                    (course(exclusion, &checked))
-                    (consequences(exclusion))
-                    (receipts(view, &checked))
-                    (afterwards(exclusion))
-                    (checking(exclusion))
-                }
+                main { (main) }
             }
         }
     };
@@ -360,11 +367,11 @@ fn entry(index: u64) -> String {
     t!("report-entry", index = index)
 }
 
-fn fact(label: &str, text: &str) -> Markup {
+pub(crate) fn fact(label: &str, text: &str) -> Markup {
     html! { tr { th scope="row" { (label) } td { (text) } } }
 }
 
-fn heading(cells: &[impl Render]) -> Markup {
+pub(crate) fn heading(cells: &[impl Render]) -> Markup {
     html! { thead { tr { @for cell in cells { th scope="col" { (cell) } } } } }
 }
 

@@ -5,12 +5,12 @@
 //! | m coordinators | propose and approve: admissions; handovers of an excluded organisation's workloads; policies, timings, the crypto profile, formats and directives; replacing a voter by hand; the set of coordinators; an organisation's new administrator; a site's next trust anchor |
 //! | one coordinator | invite, revoke an invitation, refuse a request for admission; prove that its own key is in use; declare other coordinators' keys lost; create an organisation with its first administrator, set its roles, suspend and resume members; set its own name; delete catalogue entries; give one of two approvals of an exception, end an exception; accept and reject evidence; manage tasks and DNS zones; `ConfirmFence` at clusters of an excluded site; delete workloads of an excluded organisation |
 //! | organisation's administrator | its name and contact, users, keys, role bindings, its key for orders, sub-organisations with their roles, windows and freezes; reporting its tasks as done; leaving |
-//! | Plattformbetreiber | its own sites: facts, windows and freezes, issuing CAs, sealing key, nodes and their absences, clusters and their addresses, evidence, findings, licence vetoes, `ConfirmFence` at its clusters; sealing delegated secrets to further sites; withdrawing a site's signature for an appointment; declaring coordinators' keys lost |
+//! | Plattformbetreiber | its own sites: facts, windows and freezes, issuing CAs, sealing key, nodes and their absences, clusters and their addresses, evidence, requesting exceptions, findings, licence vetoes, `ConfirmFence` at its clusters; sealing delegated secrets to further sites; withdrawing a site's signature for an appointment; declaring coordinators' keys lost |
 //! | Softwarebetreiber | its own workloads: apply, delete, secrets, failover, relocate, failback, drill, changes, incidents, requesting exceptions; taking over workloads that are handed to its organisation |
 //! | Cloud-Service-Anbieter | its own offerings; the provider's steps and the incidents of their orders |
 //! | Cloud-Service-Kunde | its own orders and consents; reporting incidents of workloads that hold its data |
 //! | user | write its own sealing key |
-//! | node | verdicts, leases and due work, including that of the coordinators, the end of suspensions and of months, each with a proof that apply checks; ending absences; its crypto abilities; confirming that it trusts a new anchor |
+//! | node | verdicts, leases and due work, including that of the coordinators, the end of suspensions and of months, each with a proof that apply checks; ending absences; its crypto abilities; confirming that it trusts a new anchor; measured evidence about its site and that site's clusters; vulnerabilities in these clusters |
 //! | node, coordinator | submit a directive, which proves itself |
 //! | coordinator, also with a lapsed key | submit a directive, sign a proposed one; write its own sealing key and sealed signatures; one of m objections to an appointment |
 //! | agent | its starts; observations, reports and receipts of its cluster |
@@ -22,7 +22,8 @@
 use verbund_model::catalogue::{Order, OrderStep};
 use verbund_model::phrase::{self, Phrase, ToPhrase};
 use verbund_model::resource::{
-    Action, EvidenceSubject, KeyOwner, Millis, Node, Proposal, Site, User, UserRole,
+    Action, Evidence, EvidenceSubject, ExceptionSubject, KeyOwner, Millis, Node, Proposal, Site,
+    User, UserRole,
 };
 use verbund_model::{ClusterName, Command, KeyId, OrgName, Refusal, SiteName, WorkloadName};
 
@@ -52,6 +53,8 @@ pub enum Needed<'a> {
     Person,
     /// Any node. The command contains its own proof.
     Node,
+    /// A node of this site.
+    NodeOf(&'a SiteName),
     /// A node or a coordinator. The command contains its own proof.
     NodeOrCoordinator,
     Agent(&'a ClusterName),
@@ -166,8 +169,13 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         | C::ConfirmFence { cluster, .. } => {
             Needed::Role(Plattformbetreiber, cluster_of(state, cluster))
         }
-        C::ApplyEvidence { evidence } => {
-            Needed::Role(Plattformbetreiber, subject_of(state, &evidence.subject))
+        C::ApplyEvidence { evidence } if evidence.kind.is_measured() => {
+            node_of(subject_of(state, &evidence.subject))
+        }
+        C::ReportVulnerability { cluster, .. } => node_of(cluster_of(state, cluster)),
+        C::ApplyEvidence { evidence: Evidence { subject, .. } }
+        | C::RequestException { subject: ExceptionSubject::Place(subject), .. } => {
+            Needed::Role(Plattformbetreiber, subject_of(state, subject))
         }
         C::DeleteEvidence { name } => {
             let subject = state.evidence_named(name).map(|evidence| &evidence.value.subject);
@@ -207,7 +215,7 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         | C::RelocateWithKeptFiles { workload, .. }
         | C::DiscardFiles { workload, .. }
         | C::StartDrill { workload, .. }
-        | C::RequestException { workload, .. }
+        | C::RequestException { subject: ExceptionSubject::Workload(workload), .. }
         | C::OpenChange { workload, .. } => {
             Needed::Role(Softwarebetreiber, workload_of(state, workload))
         }
@@ -313,6 +321,14 @@ fn subject_of<'a>(state: &'a State, subject: &EvidenceSubject) -> Scope<'a> {
     }
 }
 
+/// Any node may learn that a site or cluster does not exist.
+const fn node_of(scope: Scope<'_>) -> Needed<'_> {
+    match scope {
+        Scope::Site(_, site) => Needed::NodeOf(site),
+        Scope::Organisation(_) | Scope::Nothing => Needed::Node,
+    }
+}
+
 fn workload_of<'a>(state: &'a State, workload: &WorkloadName) -> Scope<'a> {
     let owner = state.workload(workload).map(|workload| &workload.value.organisation);
     owner.map_or(Scope::Nothing, Scope::Organisation)
@@ -363,11 +379,17 @@ pub(crate) fn may(
             .any(|role| may(state, Needed::Role(*role, *scope), key, owner, now).is_ok()),
         (Needed::Person, owner) => matches!(owner, KeyOwner::User { .. } | KeyOwner::Coordinator),
         (Needed::Node, owner) => matches!(owner, KeyOwner::Node { .. }),
+        (Needed::NodeOf(site), KeyOwner::Node { node }) => {
+            state.node(node).is_some_and(|node| node.value.site == **site)
+        }
         (Needed::NodeOrCoordinator, owner) => {
             matches!(owner, KeyOwner::Node { .. } | KeyOwner::Coordinator)
         }
         (Needed::Agent(wanted), KeyOwner::Agent { cluster }) => cluster == *wanted,
-        (Needed::Role(..) | Needed::CoordinatorOr(..) | Needed::Agent(_), _) => false,
+        (
+            Needed::Role(..) | Needed::CoordinatorOr(..) | Needed::NodeOf(_) | Needed::Agent(_),
+            _,
+        ) => false,
     };
 
     if allowed {
@@ -427,6 +449,7 @@ impl ToPhrase for Needed<'_> {
             Self::Coordinator | Self::AnyCoordinator => phrase::a_coordinator(),
             Self::Invitation => phrase::invited_site(),
             Self::Node => phrase::a_node(),
+            Self::NodeOf(site) => phrase::any_node_of_site(site),
             Self::Person => phrase::coordinator_or(phrase::a_user()),
             Self::EitherRole([one, other], scope) => {
                 phrase::either(Self::Role(*one, *scope), Self::Role(*other, *scope))

@@ -181,8 +181,8 @@ impl CommandContext<'_> {
             C::DeleteFinding { name } => self.delete_finding(name),
             C::SetLicenceVeto { veto } => self.set_licence_veto(veto),
             C::LiftLicenceVeto { site, workload } => self.lift_licence_veto(site, workload),
-            C::RequestException { name, rule, workload, reason, until } => {
-                self.request_exception(name, rule, workload, reason, *until)
+            C::RequestException { name, rule, subject, reason, until } => {
+                self.request_exception(name, rule, subject, reason, *until)
             }
             C::ApproveException { name } => self.approve_exception(name),
             C::EndException { name, reason } => self.end_exception(name, reason),
@@ -193,6 +193,9 @@ impl CommandContext<'_> {
             C::CloseIncident { name } => self.close_incident(name),
             C::OpenIncident { name, workload, reason, customer } => {
                 self.report_incident(name, workload, reason, customer.as_ref())
+            }
+            C::ReportVulnerability { cluster, workload } => {
+                self.report_vulnerability(cluster, workload)
             }
             C::Apply { resource } => self.apply(resource),
             C::Delete { kind, name } => self.delete_named(*kind, name),

@@ -92,7 +92,7 @@ impl State {
             .take_while(|(end, _)| *end > after)
             .filter_map(|(_, name)| self.find::<Exception>(name));
         let mut found: BTreeSet<WorkloadName> =
-            exceptions.map(|held| held.value.workload.clone()).collect();
+            exceptions.filter_map(|held| held.value.subject.workload().cloned()).collect();
         evidence.for_each(|held| self.copies_under(&held.value.subject, &mut found));
         found
     }
@@ -121,7 +121,7 @@ impl State {
             now.exceptions
                 .differences(&before.exceptions)
                 .filter_map(either)
-                .map(|e| e.value.workload.clone()),
+                .filter_map(|e| e.value.subject.workload().cloned()),
         );
         found.extend(
             now.secrets
@@ -218,7 +218,9 @@ impl State {
                 Some((found.kind, if self.is_rejected(&name) { 0 } else { found.valid_until }))
             })
             .collect();
-        workload.spec.requirements.evidence.iter().any(|wanted| {
+        // Measured evidence moves no copy.
+        let demanded = workload.spec.requirements.evidence.iter();
+        demanded.filter(|kind| !kind.is_measured()).any(|wanted| {
             let mut ends =
                 held.iter().filter(|(kind, _)| kind == wanted).map(|(_, until)| *until).peekable();
             ends.peek().is_some() && ends.all(|until| until <= now)

@@ -6,7 +6,7 @@
 //! exactly the same answer.
 
 use verbund_identity::{Statement, StatementError};
-use verbund_model::resource::{Action, DatabaseReport, FailoverAuthority};
+use verbund_model::resource::{Action, DatabaseReport, ExceptionSubject, FailoverAuthority};
 use verbund_model::view::Kind;
 use verbund_model::{Command, WrittenResource};
 
@@ -24,12 +24,14 @@ use crate::state::State;
 /// | 4 | coordinators accept and reject evidence, and end exceptions; exceptions exist only for rules that allow them; there are tasks |
 /// | 5 | the reasons for changes and incidents that the federation opens are stored as values; several members are suspended at once, with a reason and an end, and lose their votes to others; coordinators have names; people report incidents; coordinators delete catalogue entries; a change that only adds a standby needs no emergency change |
 /// | 6 | coordinators appoint another administrator for an organisation; one approval switches on any later format; workloads have `data` and `names`; there are zones and addresses of clusters; coordinators have sealing keys, and seal exclusions for each other; there are offers, orders and statements, and keys of organisations; the name of a deleted workload stays with its owner |
-/// | 7 | operators announce absences of nodes; statements list time that was not measured; a recovery raises all epochs; zones have ACME aliases, and underscores in the names of keys; agents measure databases, and a database can fail over within its `rpo`; files and Secrets are copied to the standby |
+/// | 7 | operators announce absences of nodes; statements list time that was not measured; a recovery raises all epochs; zones have ACME aliases, and underscores in the names of keys; agents measure databases, and a database can fail over within its `rpo`; files and Secrets are copied to the standby; nodes write evidence about rules and report vulnerabilities, clusters and sites have exceptions, and the policy `minimum` counts |
 pub const FORMAT: u32 = 7;
 /// From this format on, agents report measurements of databases.
 pub const DATABASE_CHECKS: u32 = 7;
 /// From this format on, workloads have `data.volumes` and `data.secrets`.
 pub const DATA_COPIES: u32 = 7;
+/// From this format on, the state contains evidence about rules, and exceptions from them.
+pub const RULES: u32 = 7;
 /// From this format on, statements do not count time without a quorum as available.
 pub(crate) const GAPS_ARE_UNMEASURED: u32 = 7;
 /// From this format on, catalogue entries can be offers that customers order.
@@ -95,6 +97,14 @@ pub fn format_of(command: &Command) -> u32 {
         {
             DATA_COPIES
         }
+        Command::ApplyWorkload { spec, .. }
+            if spec.requirements.evidence.iter().any(|kind| kind.is_of_rules()) =>
+        {
+            RULES
+        }
+        Command::ApplyEvidence { evidence } if evidence.kind.is_of_rules() => RULES,
+        Command::RequestException { subject: ExceptionSubject::Place(_), .. }
+        | Command::ReportVulnerability { .. } => RULES,
         Command::ReportData { .. }
         | Command::ChooseStandby { .. }
         | Command::RelocateWithKeptFiles { .. }

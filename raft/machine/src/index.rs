@@ -5,8 +5,9 @@ mod orders;
 
 use imbl::{OrdMap, OrdSet};
 use verbund_model::resource::{
-    Evidence, EvidenceSubject, Exception, Incident, KeyOwner, LicenceVeto, Millis, Organisation,
-    Placement, RegisteredKey, RoleBinding, UserRole, Verdict, Workload,
+    Evidence, EvidenceSubject, Exception, ExceptionSubject, Incident, KeyOwner, LicenceVeto,
+    Millis, Organisation, Placement, Policy, RegisteredKey, RoleBinding, UserRole, Verdict,
+    Workload,
 };
 use verbund_model::{
     ClusterName, EvidenceName, ExceptionName, FindingName, HostName, KeyId, OrgName, SecretName,
@@ -20,6 +21,8 @@ use crate::object::Object;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Index {
+    /// True if the log format has rules. Before that, `minimum` is a policy like any other.
+    pub(crate) has_rules: bool,
     pub(crate) live_keys: OrdMap<(OrgName, UserId), OrdSet<KeyId>>,
     pub(crate) administrators: OrdMap<OrgName, OrdSet<UserId>>,
     pub(crate) counts: OrdMap<OrgName, Counts>,
@@ -37,7 +40,7 @@ pub(crate) struct Index {
     pub(crate) changes: Sets<WorkloadName, TicketName>,
     pub(crate) incidents: Sets<WorkloadName, TicketName>,
     pub(crate) open_incidents: Sets<ClusterName, TicketName>,
-    pub(crate) exceptions: Sets<WorkloadName, ExceptionName>,
+    pub(crate) exceptions: Sets<ExceptionSubject, ExceptionName>,
     pub(crate) exception_ends: OrdSet<(Millis, ExceptionName)>,
     pub(crate) vetoes: Sets<WorkloadName, SiteName>,
     pub(crate) veto_counts: OrdMap<SiteName, u64>,
@@ -130,6 +133,7 @@ impl Index {
                 self.changes.set(&held.value.workload, held.value.name.clone(), present)
             }
             Object::Incident(held) => self.incident(&held.value, present),
+            Object::Policy(held) => self.policy(&held.value, present),
             Object::Exception(held) => self.exception(&held.value, present),
             Object::Secret(held) => {
                 self.secrets.set(&held.value.workload, held.value.name.clone(), present)
@@ -234,8 +238,14 @@ impl Index {
         );
     }
 
+    pub(crate) fn policy(&mut self, policy: &Policy, present: bool) {
+        if self.has_rules && policy.name.as_str() == Policy::MINIMUM {
+            self.inventory.set_minimum(if present { policy.demanded() } else { [].into() });
+        }
+    }
+
     fn exception(&mut self, exception: &Exception, present: bool) {
-        self.exceptions.set(&exception.workload, exception.name.clone(), present);
+        self.exceptions.set(&exception.subject, exception.name.clone(), present);
         let end = (exception.until, exception.name.clone());
         if present {
             self.exception_ends.insert(end);

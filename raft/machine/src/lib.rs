@@ -58,7 +58,7 @@ pub use command::{check_manifest, offer_of};
 pub use coordinators::DeclaredLost;
 pub use entry::{Entry, EntryError, MAX_ENTRY};
 pub use event::StateEvent;
-pub use format::{DATA_COPIES, DATABASE_CHECKS, FORMAT};
+pub use format::{DATA_COPIES, DATABASE_CHECKS, FORMAT, RULES};
 pub use impact::{Impact, Moved, Quorum};
 pub use log::{LogEntry, LogId, Membership};
 pub use object::{Held, Object, schemas};

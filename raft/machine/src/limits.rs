@@ -81,6 +81,8 @@ pub const MAX_TARGETS: usize = 64;
 pub const MAX_CLUSTERS: u64 = 256;
 /// Evidence of a site or a cluster.
 pub const MAX_EVIDENCE: u64 = 64;
+/// The longest validity of measured evidence: seven days, and a margin for the node's clock.
+pub const MAX_MEASURED: Millis = 8 * 24 * 60 * 60 * 1000;
 /// Findings about a site.
 pub const MAX_FINDINGS: u64 = 256;
 /// Sealed bytes in all findings about a site.
@@ -92,6 +94,8 @@ pub const MAX_VETOES: u64 = 10_000;
 pub const MAX_WORKLOADS: u64 = 100_000;
 /// Exceptions of a workload.
 pub const MAX_EXCEPTIONS: u64 = 32;
+/// Exceptions of a cluster or a site that have not ended.
+pub const MAX_PLACE_EXCEPTIONS: u64 = 256;
 /// Open changes of a workload that people opened.
 pub const MAX_OPEN_CHANGES: u64 = 16;
 /// Closed changes, and resolved incidents, that are kept for a workload: the most recent ones.

@@ -111,6 +111,10 @@ pub(crate) enum IncidentReason {
     MoveEnded {
         cluster: ClusterName,
     },
+    /// The site's scanner has found a new critical vulnerability in an image.
+    Vulnerable {
+        cluster: ClusterName,
+    },
     /// A person reported it.
     Reported {
         /// In that person's words.
@@ -203,6 +207,10 @@ impl fmt::Display for IncidentReason {
             Self::MoveEnded { cluster } => write!(
                 f,
                 "the move has ended, because the standby did not get the last files; the workload runs at cluster {cluster} again"
+            ),
+            Self::Vulnerable { cluster } => write!(
+                f,
+                "an image has a new critical vulnerability; see: verbund check --cluster {cluster}"
             ),
             Self::NoCopy { cluster } => write!(f, "no copy may go on at cluster {cluster}"),
         }

@@ -9,6 +9,7 @@ use verbund_model::{Hash, KeyId, NodeId, OrgName, SiteName, WorkloadName};
 
 use crate::command::AwayPeriod;
 use crate::coordinators::{Loss, Proof};
+use crate::format::RULES;
 use crate::index::Index;
 use crate::log::{LogId, Membership};
 use crate::object::{Held, Object};
@@ -207,7 +208,8 @@ fn put_back<R: Row>(table: &mut Table<R>, bytes: &[u8]) -> Result<(), String> {
 impl Tables {
     /// Builds the indexes from the tables.
     pub(crate) fn index(&self) -> Index {
-        let mut index = Index::default();
+        let has_rules = self.single.get(&()).is_some_and(|single| single.format >= RULES);
+        let mut index = Index { has_rules, ..Index::default() };
         self.enter_resources(&mut index);
         for ((key, number), session) in self.sessions.iter() {
             index.session_ends.insert((session.until, session.id), (*key, *number));

@@ -15,10 +15,10 @@ use crate::id::{
 use crate::key::PublicKey;
 use crate::resource::{
     Action, Address, AdmissionRequest, AuthorityStep, ClusterSpec, Consent, CoordinatorSet,
-    CopyReport, DataReport, DatabaseReport, Der, Discarded, Evidence, Group, Land, LeaveStep,
-    LicenceVeto, Maintenance, Millis, Observation, OrgRole, Proofs, Recipient, ReportedFinding,
-    Sealed, SignedDirective, SignedFinding, SiteFacts, SiteSignature, Suite, UserRole,
-    VoterFinding, WorkloadSpec,
+    CopyReport, DataReport, DatabaseReport, Der, Discarded, Evidence, ExceptionSubject, Group,
+    Land, LeaveStep, LicenceVeto, Maintenance, Millis, Observation, OrgRole, Proofs, Recipient,
+    ReportedFinding, Sealed, SignedDirective, SignedFinding, SiteFacts, SiteSignature, Suite,
+    UserRole, VoterFinding, WorkloadSpec,
 };
 use crate::view::Kind;
 use crate::written::WrittenResource;
@@ -453,14 +453,16 @@ pub enum Command {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         emergency: Option<String>,
     },
-    /// A Softwarebetreiber requests an exception from a rule for its workload.
+    /// A Softwarebetreiber requests an exception from a rule for its workload, or a
+    /// Plattformbetreiber for its cluster or site.
     RequestException {
         /// Name of the exception.
         name: ExceptionName,
         /// The rule, such as `georedundancy`.
         rule: String,
-        /// Name of the workload.
-        workload: WorkloadName,
+        /// Name of the workload, or `cluster/NAME`, or `site/NAME`.
+        #[serde(rename = "workload")]
+        subject: ExceptionSubject,
         /// Reason for the exception.
         reason: String,
         /// End of the exception, in milliseconds since 1970.
@@ -784,5 +786,13 @@ pub enum Command {
         cluster: ClusterName,
         /// The files.
         what: Discarded,
+    },
+    /// A node reports that its site's scanner has found a new critical vulnerability in an image of
+    /// a workload. That opens an incident. The details are in the site's report.
+    ReportVulnerability {
+        /// Name of the cluster.
+        cluster: ClusterName,
+        /// Name of the workload.
+        workload: WorkloadName,
     },
 }

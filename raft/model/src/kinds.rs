@@ -153,7 +153,7 @@ macro_rules! kinds {
                 incidents, incident: $crate::TicketName = |incident| incident.name.clone();
                 status ["awaits", "resolved"] times []
             }
-            /// An exception from a rule for one workload.
+            /// An exception from a rule for a workload, a cluster or a site.
             Exception: $crate::resource::Exception {
                 "exceptions", "exception", 22;
                 exceptions, exception: $crate::ExceptionName = |exception| exception.name.clone();

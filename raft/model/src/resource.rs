@@ -16,6 +16,7 @@ mod data;
 mod data_copy;
 mod database_check;
 mod directive;
+mod exception;
 mod federation;
 mod finding;
 mod land;
@@ -62,6 +63,7 @@ pub use database_check::{DatabaseCheck, Lag, Measurement, Stuck, WalEnd};
 pub use directive::{
     DirectiveSignature, ExcludedSite, Order as DirectiveAction, RecordedDirective, SignedDirective,
 };
+pub use exception::{Exception, ExceptionSubject};
 pub use federation::{
     Action, CoordinatorSet, Federation, Proposal, Timings, TimingsInForce, TimingsProfile,
 };
@@ -89,9 +91,7 @@ pub use suspension::Suspension;
 pub use task::Task;
 pub use user::{KeyOwner, RegisteredKey, RoleBinding, User, UserRole};
 pub(crate) use words::words;
-pub use workload::{
-    Consent, Exception, FailoverAuthority, FenceLevel, Mode, Standby, Workload, WorkloadSpec,
-};
+pub use workload::{Consent, FailoverAuthority, FenceLevel, Mode, Standby, Workload, WorkloadSpec};
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

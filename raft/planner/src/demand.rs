@@ -246,7 +246,9 @@ const CLUSTER_SCOPED: &[(&str, &[&str])] = &[
     ),
 ];
 
-fn is_cluster_scoped(kind: &ApiKind) -> bool {
+/// Returns true for the cluster-scoped kinds of Kubernetes itself.
+#[must_use]
+pub fn is_cluster_scoped(kind: &ApiKind) -> bool {
     CLUSTER_SCOPED
         .iter()
         .any(|(group, kinds)| *group == kind.group && kinds.contains(&kind.kind.as_str()))

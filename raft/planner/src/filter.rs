@@ -250,6 +250,8 @@ pub(crate) struct Subject<'a> {
     pub(crate) fits: Rc<[usize]>,
     /// True if an exception allows its standby to be 100 to 200 km away.
     pub(crate) excepted: bool,
+    /// The inventory and the time, if measured evidence is demanded.
+    pub(crate) measured: Option<(&'a Inventory, Millis)>,
     pub(crate) consent: Option<&'a Consent>,
     pub(crate) vetoes: Option<&'a imbl::OrdMap<SiteName, LicenceVeto>>,
     pub(crate) secrets: Option<&'a imbl::OrdMap<SecretName, Arc<Recipients>>>,
@@ -280,6 +282,8 @@ type Search = fn(&Seek<'_>, &ClusterView<'_>) -> Option<Reason>;
 
 /// The filters that depend on the workload itself and on its other copies.
 const SEARCHES: &[(Rule, Search)] = &[
+    (Rule::DvsCluster, |seek, view| measured(seek, view, EvidenceKind::DvsCluster)),
+    (Rule::DvsSite, |seek, view| measured(seek, view, EvidenceKind::DvsSite)),
     (Rule::LicenceVeto, licence_veto),
     (Rule::Consent, consent),
     (Rule::Secrets, secrets),
@@ -307,6 +311,20 @@ pub(crate) fn objections(seek: &Seek<'_>, view: &ClusterView<'_>) -> Vec<Reason>
     };
     let searched = SEARCHES.iter().filter_map(|(_, search)| search(seek, view));
     searched.chain(distance(seek, away)).collect()
+}
+
+/// Measured evidence only keeps new copies away. If it moved copies, a workload that breaks a rule
+/// would end the evidence of one cluster after the other. A standby can still take over, and a
+/// workload can return to its data.
+fn measured(seek: &Seek<'_>, view: &ClusterView<'_>, kind: EvidenceKind) -> Option<Reason> {
+    let ((inventory, now), demand) = (seek.subject.measured?, seek.subject.demand);
+    let is_there = seek.has_at(view) || inventory.has_data_at(&demand.name, &view.cluster.name);
+    if is_there || !inventory.demands(demand, kind) {
+        return None;
+    }
+
+    let expired = inventory.attested_until(view.cluster, kind);
+    expired.is_none_or(|until| until <= now).then_some(Reason::Evidence { kind, expired })
 }
 
 fn licence_veto(seek: &Seek<'_>, view: &ClusterView<'_>) -> Option<Reason> {

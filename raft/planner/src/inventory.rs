@@ -1,6 +1,6 @@
 //! An index of the state for planning. The holder of the state updates it with each change.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use imbl::{OrdMap, OrdSet};
@@ -39,6 +39,8 @@ pub struct Inventory {
     attested: OrdMap<(EvidenceSubject, EvidenceKind), OrdSet<(Millis, EvidenceName)>>,
     /// Rejected evidence, and the time from which it no longer counts.
     rejected: OrdMap<EvidenceName, Millis>,
+    /// The evidence that the federation demands for every new copy.
+    minimum: BTreeSet<EvidenceKind>,
     pub(crate) consents: OrdMap<WorkloadName, Consent>,
     exceptions: OrdMap<ExceptionName, Exception>,
     excepted: OrdMap<WorkloadName, OrdSet<ExceptionName>>,
@@ -204,6 +206,21 @@ impl Inventory {
         self.rejected.remove(evidence);
     }
 
+    pub fn set_minimum(&mut self, minimum: BTreeSet<EvidenceKind>) {
+        self.minimum = minimum;
+    }
+
+    /// Returns true if the workload or the federation demands this evidence.
+    pub(crate) fn demands(&self, demand: &Demand, kind: EvidenceKind) -> bool {
+        self.minimum.contains(&kind) || demand.shape.evidence.contains(&kind)
+    }
+
+    /// Returns true if the data that counts for a workload is at this cluster.
+    pub(crate) fn has_data_at(&self, workload: &WorkloadName, cluster: &ClusterName) -> bool {
+        self.replication(workload).is_some_and(|database| database.primary == *cluster)
+            || self.data_copy(workload).is_some_and(|files| files.source == *cluster)
+    }
+
     pub fn put_consent(&mut self, consent: &Consent) {
         self.consents.insert(consent.workload.clone(), consent.clone());
     }
@@ -212,16 +229,19 @@ impl Inventory {
         self.consents.remove(workload);
     }
 
-    /// Stores an exception, approved or not. Approvals and dates are checked when it is used.
+    /// Stores an exception of a workload, approved or not. Approvals and dates are checked when it is used.
     pub fn put_exception(&mut self, exception: &Exception) {
         self.remove_exception(&exception.name);
-        enter(&mut self.excepted, exception.workload.clone(), exception.name.clone());
+        let Some(workload) = exception.subject.workload() else { return };
+        enter(&mut self.excepted, workload.clone(), exception.name.clone());
         self.exceptions.insert(exception.name.clone(), exception.clone());
     }
 
     pub fn remove_exception(&mut self, name: &ExceptionName) {
-        if let Some(old) = self.exceptions.remove(name) {
-            leave(&mut self.excepted, &old.workload, name);
+        if let Some(old) = self.exceptions.remove(name)
+            && let Some(workload) = old.subject.workload()
+        {
+            leave(&mut self.excepted, workload, name);
         }
     }
 

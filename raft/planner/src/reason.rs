@@ -263,6 +263,9 @@ impl Reason {
                 EvidenceKind::C5 => Rule::C5,
                 EvidenceKind::CncfConformance => Rule::CncfConformance,
                 EvidenceKind::ScsKaas => Rule::ScsKaas,
+                EvidenceKind::DvsCluster => Rule::DvsCluster,
+                // Workloads cannot demand documents.
+                EvidenceKind::DvsSite | EvidenceKind::Document => Rule::DvsSite,
             },
             Self::Networks { .. } => Rule::Networks,
             Self::Kubernetes { .. } => Rule::Kubernetes,

@@ -61,6 +61,10 @@ rules! {
     CncfConformance => "DVS-004-R01",
     /// The cluster meets the SCS standard for Kubernetes as a service, if the workload requires it.
     ScsKaas => "SCS-KaaS",
+    /// The cluster keeps the federation's rules, if the workload or the federation requires it.
+    DvsCluster => "Rahmenwerk U7",
+    /// The site keeps the federation's rules, if the workload or the federation requires it.
+    DvsSite => "Rahmenwerk U7",
     /// The cluster can be reached from all required networks.
     Networks => "DVS-011-R02",
     /// The workload supports the cluster's Kubernetes version.
@@ -119,6 +123,8 @@ impl Rule {
         matches!(
             self,
             Self::SitePresent
+                | Self::DvsCluster
+                | Self::DvsSite
                 | Self::ClusterStanding
                 | Self::Observation
                 | Self::ExtendedResources

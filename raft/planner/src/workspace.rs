@@ -7,7 +7,7 @@ mod memo;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use verbund_model::resource::{CopyRole, Millis, PlacedCopy};
+use verbund_model::resource::{CopyRole, EvidenceKind, Millis, PlacedCopy};
 use verbund_model::{ClusterName, SiteName};
 
 use crate::demand::{Demand, Group, group};
@@ -132,6 +132,8 @@ impl<'a> Workspace<'a> {
                 .unwrap_or_default(),
             excepted: demand.standby.is_some()
                 && exception::allows_nearer(inventory, name, self.now),
+            measured: (EvidenceKind::MEASURED.iter().any(|kind| inventory.demands(demand, *kind)))
+                .then_some((inventory, self.now)),
             consent: inventory.consents.get(name),
             vetoes: inventory.vetoes.get(name),
             secrets: inventory.secrets.get(name),

@@ -8,6 +8,7 @@ pub fn page() -> Page {
     let areas = [
         ("/people", t!("page-people"), t!("page-about-people")),
         ("/evidence", t!("page-proofs"), t!("page-about-proofs")),
+        ("/rules", t!("page-rules"), t!("page-about-rules")),
         ("/coordinators", t!("page-coordinators"), t!("page-about-coordinators")),
         ("/exclusion", t!("page-exclusion"), t!("page-about-exclusion")),
         ("/record", t!("page-record"), t!("page-about-record")),

@@ -13,10 +13,18 @@ use crate::parts::{SOON_MS, path, reviews};
 
 /// Formats an expiry date. It is marked if it is past or less than [`SOON_MS`] away.
 pub fn end(at: Millis) -> Cell {
+    marked_end(at, SOON_MS)
+}
+
+pub fn evidence_end(evidence: &Evidence) -> Cell {
+    marked_end(evidence.valid_until, evidence.kind.notice(SOON_MS))
+}
+
+fn marked_end(at: Millis, soon: Millis) -> Cell {
     let now = now();
     match at {
         _ if at <= now => Cell::marked(Tone::Bad, t!("page-ended", at = local(at))),
-        _ if at < now.saturating_add(SOON_MS) => {
+        _ if at < now.saturating_add(soon) => {
             Cell::marked(Tone::Warning, t!("page-ends-in", at = local(at), span = age(at - now)))
         }
         _ => local(at).into(),
@@ -36,7 +44,7 @@ pub fn evidence(ui: &WebUi, about: impl Fn(&EvidenceSubject) -> bool) -> Table {
             subject(&one.subject),
             one.kind.to_string().into(),
             one.issuer.clone().into(),
-            end(one.valid_until),
+            evidence_end(one),
             reviews::state(ui, &name),
         ]
     };

@@ -3,7 +3,7 @@
 use verbund_client::now;
 use verbund_machine::planner::EXCEPTION_APPROVALS;
 use verbund_model::WorkloadName;
-use verbund_model::resource::Exception;
+use verbund_model::resource::{Exception, ExceptionSubject};
 use verbund_model::view::Kind;
 use verbund_texts::t;
 
@@ -11,6 +11,15 @@ use crate::WebUi;
 use crate::html::{Block, Cell, Tone};
 use crate::parts::path;
 use crate::server::rejections::{RECENT_MS, is_rejected};
+
+pub fn subject(exception: &Exception) -> Cell {
+    match &exception.subject {
+        ExceptionSubject::Workload(name) => {
+            Cell::link(name.as_str(), path("/workloads", name.as_str()))
+        }
+        ExceptionSubject::Place(place) => super::evidence::subject(place),
+    }
+}
 
 pub fn state(ui: &WebUi, exception: &Exception) -> Cell {
     match exception.approvals.len() {
@@ -27,10 +36,12 @@ pub fn state(ui: &WebUi, exception: &Exception) -> Cell {
 pub fn rejected(ui: &WebUi, wanted: impl Fn(&WorkloadName) -> bool) -> Option<Block> {
     let mut all = ui.live.typed::<Exception>(Kind::Exception);
     all.retain(|one| {
-        one.until.saturating_add(RECENT_MS) > now() && wanted(&one.workload) && is_rejected(ui, one)
+        one.until.saturating_add(RECENT_MS) > now()
+            && one.subject.workload().is_some_and(&wanted)
+            && is_rejected(ui, one)
     });
     let lines = all.iter().map(|one| {
-        let text = format!("{} ({}): {}", one.name, one.workload, ui.rejections.text(one));
+        let text = format!("{} ({}): {}", one.name, one.subject, ui.rejections.text(one));
         Cell::link(text, path("/exceptions", one.name.as_str()))
     });
     let title = t!("page-exceptions-rejected", count = all.len());

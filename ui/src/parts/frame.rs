@@ -69,7 +69,7 @@ pub fn frame(ui: &WebUi, path: &str) -> Frame {
 fn area(path: &str) -> &'static str {
     match path.split(['/', '?']).nth(1).unwrap_or_default() {
         "workloads" | "apply" | "new" => "/workloads",
-        "sites" | "clusters" => "/sites",
+        "sites" | "clusters" | "rules" => "/sites",
         "catalogue" | "orders" | "order-key" | "statements" => "/catalogue",
         "todo" | "changes" | "proposals" | "admissions" | "tasks" => "/todo",
         "administration" | "people" | "evidence" | "exceptions" | "exclusion" | "directives"

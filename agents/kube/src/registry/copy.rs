@@ -78,7 +78,7 @@ impl SiteRegistry {
         self.login().await.map(drop)
     }
 
-    async fn login(&self) -> Result<Option<Login>, SiteRegistryError> {
+    pub(crate) async fn login(&self) -> Result<Option<Login>, SiteRegistryError> {
         let Some(path) = &self.login else { return Ok(None) };
         let wrong = |why: &dyn Display| SiteRegistryError::Login {
             path: path.clone(),

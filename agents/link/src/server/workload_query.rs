@@ -4,12 +4,16 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use tokio::sync::{mpsc, oneshot};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Status, Streaming};
 use verbund_agent_core::{AgentAnswer, Question};
 use verbund_model::ClusterName;
+use verbund_rules::{Measurement, MeasurementOrder};
 
+use crate::message::{AgentTask, MEASURE};
 use crate::proto::{AskQuestion, AskReply, ask_reply};
 
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(15);
@@ -29,7 +33,7 @@ pub enum QueryError {
     Failed { cluster: ClusterName, reason: String },
 }
 
-type Waiting = oneshot::Sender<Result<AgentAnswer, String>>;
+type Waiting = oneshot::Sender<Result<Vec<u8>, String>>;
 
 #[derive(Default)]
 struct Inner {
@@ -47,9 +51,8 @@ struct Call {
 }
 
 impl Call {
-    fn understands(&self, question: &Question) -> bool {
-        matches!(question, Question::Logs(_) | Question::Events(_))
-            || self.knows.contains(question.name())
+    fn understands(&self, name: &str) -> bool {
+        matches!(name, "logs" | "events") || self.knows.contains(name)
     }
 }
 
@@ -81,6 +84,29 @@ impl Questions {
         cluster: &ClusterName,
         question: &Question,
     ) -> Result<AgentAnswer, QueryError> {
+        self.call(cluster, question.name(), question).await
+    }
+
+    /// Starts a measurement, or asks for its result. Returns `None` until the agent has that.
+    pub async fn measure(
+        &self,
+        cluster: &ClusterName,
+        order: MeasurementOrder,
+    ) -> Result<Option<Measurement>, QueryError> {
+        self.call(cluster, MEASURE, &AgentTask::Measure(Box::new(order))).await
+    }
+
+    #[must_use]
+    pub fn is_connected(&self, cluster: &ClusterName) -> bool {
+        self.inner().calls.contains_key(cluster)
+    }
+
+    async fn call<T: DeserializeOwned>(
+        &self,
+        cluster: &ClusterName,
+        name: &str,
+        question: &(impl Serialize + Sync),
+    ) -> Result<T, QueryError> {
         let failed = |reason: String| QueryError::Failed { cluster: cluster.clone(), reason };
         let bytes = serde_json::to_vec(question).map_err(|error| failed(error.to_string()))?;
         let (sender, receiver) = oneshot::channel();
@@ -89,7 +115,7 @@ impl Questions {
             let mut inner = self.inner();
             let call =
                 inner.calls.get(cluster).ok_or_else(|| QueryError::NotHere(cluster.clone()))?;
-            if !call.understands(question) {
+            if !call.understands(name) {
                 return Err(QueryError::Older(cluster.clone()));
             }
 
@@ -104,7 +130,8 @@ impl Questions {
         let silent = || QueryError::Silent(cluster.clone());
         let whole = async {
             call.send(Ok(AskQuestion { number, question: bytes })).await.map_err(|_| silent())?;
-            receiver.await.map_err(|_| silent())?.map_err(failed)
+            let json = receiver.await.map_err(|_| silent())?.map_err(failed)?;
+            serde_json::from_slice(&json).map_err(|error| failed(error.to_string()))
         };
         tokio::time::timeout(ANSWER_TIMEOUT, whole).await.unwrap_or_else(|_| Err(silent()))
     }
@@ -149,9 +176,7 @@ impl Questions {
         }
         let Some((_, waiting)) = inner.waiting.remove(&reply.number) else { return };
         let answer = match reply.reply {
-            Some(ask_reply::Reply::Found(json)) => {
-                serde_json::from_slice(&json).map_err(|error| error.to_string())
-            }
+            Some(ask_reply::Reply::Found(json)) => Ok(json),
             Some(ask_reply::Reply::Failed(reason)) => Err(reason),
             None => Err("an empty answer".to_owned()),
         };

@@ -28,7 +28,7 @@ fn requester_cannot_approve_the_exception() {
     let ask = Command::RequestException {
         name: "near".parse().unwrap(),
         rule: RULE.to_owned(),
-        workload: workload.name,
+        subject: verbund_model::resource::ExceptionSubject::Workload(workload.name),
         reason: "the second site is being built".to_owned(),
         until: world.now + 24 * 60 * 60 * 1000,
     };

@@ -15,7 +15,7 @@ use verbund_testbed::run;
 use crate::desk::OWNER;
 use crate::faults::Faults;
 use crate::load::Progress;
-use crate::machine::{METRICS, Machine};
+use crate::machine::{EVIDENCE_SECONDS, METRICS, Machine};
 use crate::world::{Site, World, ZONE, ingress};
 
 /// The federation must have healed this long after the last fault.
@@ -104,6 +104,7 @@ fn look(world: &mut World, before: &Progress) -> Result<()> {
     world.revive_provider()?;
     workloads(world)?;
     orders(world)?;
+    evidence(world)?;
 
     let said = world.desk.say(OWNER, world.any_node()?, "status")?;
     ensure!(
@@ -169,6 +170,25 @@ fn nodes(world: &World) -> Result<()> {
             status.sites.iter().find(|site| site.standing.is_member() && site.lost.is_some())
         {
             bail!("{name} reports that {} is lost", lost.site);
+        }
+    }
+    Ok(())
+}
+
+/// Every site and cluster has evidence that was renewed in time.
+fn evidence(world: &World) -> Result<()> {
+    let all = world.get(&mut world.connect(world.any_node()?)?, "/v1/evidence")?;
+    let least = jiff::Timestamp::now() + Duration::from_secs(EVIDENCE_SECONDS * 5 / 7);
+
+    for (number, site) in world.members() {
+        for name in [format!("dvs-site-s{number}"), format!("dvs-cluster-{}", site.agent.name)] {
+            let mut items = all["items"].as_array().into_iter().flatten();
+            let found = items.find(|one| one["metadata"]["name"] == *name);
+            let until = found.and_then(|one| one["spec"]["validUntil"].as_str()?.parse().ok());
+            ensure!(
+                until.is_some_and(|until: jiff::Timestamp| until > least),
+                "{name} ends at {until:?}"
+            );
         }
     }
     Ok(())

@@ -74,6 +74,18 @@ impl World {
         // only make runs longer.
         desk.insist(COORDINATOR, at, "federation set-timings --returned-after 2s --yes")?;
 
+        let texts = json!({ "de": "-", "en": "-" });
+        let rule = json!({ "id": "named", "level": "MUSS", "source": "-", "appliesTo": "v1/Pod",
+            "expression": "size(containers) > 0", "message": texts, "remedy": texts });
+        for (name, content) in [
+            ("rules", json!({ "from": "2020-01-01", "rules": [rule] })),
+            ("minimum", json!({ "evidence": ["dvs-cluster", "dvs-site"] })),
+        ] {
+            let policy = desk
+                .file("policy.json", &document("Policy", name, json!({ "document": content })))?;
+            desk.insist(COORDINATOR, at, &format!("apply -f {policy}"))?;
+        }
+
         let servers = json!({ format!("ns.{ZONE}"): [at.address(NAMES).ip()] });
         let zone = document(
             "Zone",

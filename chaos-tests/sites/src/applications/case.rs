@@ -17,6 +17,8 @@ const MOVES: usize = 5;
 /// A fault or an action of a user. The cases run in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub enum Case {
+    /// The default rules find only what is known about the application.
+    Rules,
     /// The active site loses power or is cut off. It returns, and the workload moves back with the
     /// kept files.
     Failovers,
@@ -70,7 +72,7 @@ impl Case {
     #[must_use]
     pub fn suits(self, application: Application, first: Application) -> bool {
         match self {
-            Self::Failovers | Self::Moves | Self::Third => true,
+            Self::Rules | Self::Failovers | Self::Moves | Self::Third => true,
             Self::Certificate | Self::WithoutPassword => application == Application::Mediawiki,
             _ => application == first,
         }
@@ -147,6 +149,7 @@ impl Case {
                 }
                 add("move without its link", trial.move_without_link().await?);
             }
+            Self::Rules => return trial.keeps_rules().await,
             Self::Certificate => add(&name, trial.same_certificate().await?),
             Self::MovingFiles | Self::WithoutRule3 => add(&name, trial.moving_files().await?),
             Self::TwoFailovers => add(&name, trial.two_failovers().await?),

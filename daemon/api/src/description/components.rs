@@ -62,7 +62,8 @@ pub fn parameters() -> Value {
          signs PAE('application/vnd.verbund.asked.v1', federation || key || time (8 bytes, big-endian) || question). \
          The question is the JSON {\"logs\":{workload,pod,container,tail[,since][,previous]}}, {\"events\":workload}, \
          {\"data\":workload}, {\"clear\":{workload,cluster,epoch}} or {\"dryRun\":{cluster,workload}} with the whole \
-         workload, without spaces and in this order. The proof is valid for 5 minutes, its login for 12 hours.",
+         workload, or for a report {subject[,until][,run][,trial]} with the keys of trial sorted, without spaces and \
+         in this order. The proof is valid for 5 minutes, its login for 12 hours.",
     );
     asked["required"] = json!(true);
 

@@ -4,6 +4,8 @@
 //! The agents of the clusters where the workload has a copy answer, for `/data` also those where it
 //! had one. For `/dry-run`, a cluster's API server tries the workload before it is applied. The
 //! answers are the customer's data, so they are passed on and stored nowhere.
+//!
+//! `/v1/reports` works in the same way. The nodes of the site answer it.
 
 use std::sync::Arc;
 
@@ -33,7 +35,9 @@ use crate::language::preferred_language;
 use crate::port::{Consistency, CopyAnswer, Federation, NoAnswer, SignedQuestion};
 use crate::problem::{Problem, ProblemKind};
 use crate::service::{Service, reader_name};
-use crate::wire::{Answers, CopyFailed, CopyFound, VERBUND_ASKED, read_asked};
+use crate::wire::{
+    Answers, CopyFailed, CopyFound, ReportAnswer, ReportQuery, VERBUND_ASKED, read_asked,
+};
 
 /// Maximum number of lines of each container.
 pub const MAX_TAIL: u32 = 10_000;
@@ -279,8 +283,61 @@ pub async fn dry_run<F: Federation>(
     answer(&service, &caller, &headers, (question, Some(cluster)), found).await
 }
 
+pub fn describe_report(to: &mut Description) {
+    signed(to.post(
+        "/v1/reports",
+        "getReport",
+        "placement",
+        "Returns the results of the federation's rules for a cluster or a site.",
+    ))
+    .more(
+        "Allowed for the site's Plattformbetreiber, for coordinators, and for auditors of the site's organisation \
+         or of a Koordinierungsstelle. A Softwarebetreiber gets the lines about its own workloads. Only the Plattformbetreiber may set `run` and `trial`. The site checks the caller \
+         itself.",
+    )
+    .body::<ReportQuery>()
+    .answers::<ReportAnswer>(200, "The report, or the reason why there is none.", &MARKS)
+    .end();
+}
+
+/// Returns the report about a cluster or a site.
+pub async fn report<F: Federation>(
+    State(service): State<Arc<Service<F>>>,
+    caller: Caller,
+    headers: HeaderMap,
+    body: Body,
+) -> Result<Response, Problem> {
+    reader_name(&caller)?;
+    let query: ReportQuery =
+        json(&headers, body, MAX_PAYLOAD, service.settings.body_timeout).await?;
+    let (by, subject) = (proof(&headers)?, query.subject.clone());
+    let marks = service.read_for(&caller, Consistency::Stale).await?.headers();
+
+    let asked = service.in_time(service.federation.ask_report(query, by)).await;
+    let answer = match asked.ok_or_else(Problem::timeout)? {
+        Ok((_, Ok(answer))) => answer,
+        Ok((_, Err(NoAnswer::Refused(refusal)))) | Err(refusal) => {
+            return Err(Problem::from(refusal).headers(&marks));
+        }
+        Ok((site, Err(why))) => {
+            let (reason, detail) = within(preferred_language(&headers), || match why {
+                NoAnswer::Older => ("older", t!("rules-site-older", site = site.as_str())),
+                why => explained(why, subject.name(), site.as_str()),
+            });
+            let failed = Some(CopyFailed { reason: reason.to_owned(), detail });
+            ReportAnswer { failed, ..ReportAnswer::default() }
+        }
+    };
+    Ok((marks, Json(answer)).into_response())
+}
+
 /// Adds what all requests about one workload have in common.
 fn of_workload(operation: Operation<'_>) -> Operation<'_> {
+    signed(operation.path::<WorkloadName>("name", "The workload."))
+}
+
+/// Adds what all requests that the caller signs have in common.
+fn signed(operation: Operation<'_>) -> Operation<'_> {
     const REFUSED: [ProblemKind; 8] = [
         ProblemKind::BadHeader,
         ProblemKind::BadProof,
@@ -291,8 +348,7 @@ fn of_workload(operation: Operation<'_>) -> Operation<'_> {
         ProblemKind::UnknownKey,
         ProblemKind::WrongFederation,
     ];
-    let operation = operation.for_users().reads().path::<WorkloadName>("name", "The workload.");
-    operation.common(&["Asked"]).problems(&REFUSED)
+    operation.for_users().reads().common(&["Asked"]).problems(&REFUSED)
 }
 
 fn of_data(found: AgentAnswer) -> Option<Vec<WorkloadData>> {

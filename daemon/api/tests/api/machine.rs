@@ -91,6 +91,20 @@ impl Federation for Node {
         })
     }
 
+    async fn ask_report(
+        &self,
+        _: verbund_api::wire::ReportQuery,
+        _: verbund_identity::AskedBy,
+    ) -> Result<
+        (
+            verbund_model::SiteName,
+            Result<verbund_api::wire::ReportAnswer, verbund_api::port::NoAnswer>,
+        ),
+        Refusal,
+    > {
+        Ok(("nord".parse().unwrap(), Ok(verbund_api::wire::ReportAnswer::default())))
+    }
+
     async fn ask_agents(&self, _: SignedQuestion) -> Result<Vec<CopyAnswer>, Refusal> {
         Ok(Vec::new())
     }
@@ -304,7 +318,7 @@ fn placing() -> Vec<Command> {
         Command::RequestException {
             name: name("near"),
             rule: "georedundancy".into(),
-            workload: name("kfz"),
+            subject: name("kfz"),
             reason: "no other site".into(),
             until: START + 86_400_000,
         },

@@ -541,6 +541,20 @@ impl Federation for Port {
         .boxed()
     }
 
+    async fn ask_report(
+        &self,
+        _: verbund_api::wire::ReportQuery,
+        _: verbund_identity::AskedBy,
+    ) -> Result<
+        (
+            verbund_model::SiteName,
+            Result<verbund_api::wire::ReportAnswer, verbund_api::port::NoAnswer>,
+        ),
+        Refusal,
+    > {
+        Ok(("nord".parse().unwrap(), Err(verbund_api::port::NoAnswer::Older)))
+    }
+
     async fn ask_agents(&self, asked: SignedQuestion) -> Result<Vec<CopyAnswer>, Refusal> {
         self.0.hang().await;
         let cluster = asked.cluster.clone();

@@ -254,7 +254,7 @@ fn placing_commands() -> Vec<Command> {
         Command::RequestException {
             name: name("x"),
             rule: "georedundancy".into(),
-            workload: workload.clone(),
+            subject: verbund_model::resource::ExceptionSubject::Workload(workload.clone()),
             reason: "r".into(),
             until: 1,
         },
@@ -810,7 +810,7 @@ fn placement_resources_match_their_schemas() {
         Object::Exception(held(Exception {
             name: name("x"),
             rule: "georedundancy".into(),
-            workload: workload.clone(),
+            subject: verbund_model::resource::ExceptionSubject::Workload(workload.clone()),
             reason: "r".into(),
             until: 1_790_000_000_000,
             approvals: [KeyId::default()].into(),

@@ -131,7 +131,7 @@ impl Members<'_> {
                 let exception = name.parse().ok().and_then(|name| self.state.exception(&name));
                 exception
                     .into_iter()
-                    .for_each(|exception| self.workload(exception.value.workload.as_str()));
+                    .for_each(|exception| self.workload(&exception.value.subject.to_string()));
             }
             "order" => {
                 let order = name.parse().ok().and_then(|name| self.state.order(&name));
@@ -177,7 +177,13 @@ impl Members<'_> {
         }
     }
 
+    /// In an exception, this field can also name a cluster or a site.
     fn workload(&mut self, name: &str) {
+        match name.split_once('/') {
+            Some(("cluster", cluster)) => self.cluster(cluster),
+            Some(("site", site)) => self.site(site),
+            _ => {}
+        }
         if let Some(workload) =
             name.parse::<WorkloadName>().ok().and_then(|name| self.state.workload(&name))
         {
@@ -289,6 +295,9 @@ pub fn is_routine(state: &State, said: &Said<'_>) -> bool {
             matches!(
                 command.as_ref(),
                 C::RecordDirective { directive } if state.directive(&Directive::hash_of(directive)).is_some()
+            ) || matches!(
+                command.as_ref(),
+                C::ApplyEvidence { evidence } if evidence.kind.is_measured()
             ) || matches!(
                 command.as_ref(),
                 C::OpenSession {}

@@ -172,9 +172,16 @@ fn command_told(state: &State, command: &Command) -> String {
             t!("did-choose-standby", workload = workload.to_string(), cluster = cluster.to_string())
         }
         C::DiscardFiles { workload, cluster, what } => discard_told(cluster, workload, *what),
+        C::ReportVulnerability { cluster, workload } => {
+            t!(
+                "did-report-vulnerability",
+                workload = workload.to_string(),
+                cluster = cluster.to_string()
+            )
+        }
         C::Failback { workload, .. } => t!("did-failback", workload = workload.to_string()),
         C::StartDrill { workload, .. } => t!("did-drill", workload = workload.to_string()),
-        C::RequestException { name, workload, reason, .. } => t!(
+        C::RequestException { name, subject: workload, reason, .. } => t!(
             "did-request-exception",
             name = name.to_string(),
             workload = workload.to_string(),

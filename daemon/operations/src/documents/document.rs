@@ -22,8 +22,8 @@ use serde_json::{Map, Value, json};
 use verbund_agent_core::pods;
 use verbund_model::catalogue::OrderName;
 use verbund_model::resource::{
-    Cluster, ClusterSpec, Consent, Evidence, EvidenceKind, EvidenceSubject, FenceLevel,
-    LicenceVeto, Millis, Mode, SiteFacts, Timings, Workload, WorkloadSpec,
+    Cluster, ClusterSpec, Consent, Evidence, EvidenceKind, EvidenceSubject, ExceptionSubject,
+    FenceLevel, LicenceVeto, Millis, Mode, SiteFacts, Timings, Workload, WorkloadSpec,
 };
 use verbund_model::view::Kind;
 use verbund_model::{
@@ -210,7 +210,7 @@ struct ConsentFields {
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct ExceptionFields {
     rule: String,
-    workload: WorkloadName,
+    workload: ExceptionSubject,
     reason: String,
     until: Value,
 }
@@ -297,7 +297,7 @@ pub fn requested(
         Kind::Exception => {
             let ExceptionFields { rule, workload, reason, until } = read(spec)?;
             let until = time("spec.until", &until)?;
-            Command::RequestException { name: named(name)?, rule, workload, reason, until }
+            Command::RequestException { name: named(name)?, rule, subject: workload, reason, until }
         }
         Kind::Change => {
             let ChangeFields { workload, description, .. } = read(spec)?;

@@ -55,6 +55,14 @@ pub struct Moment {
     pub last: Millis,
 }
 
+impl FromStr for Moment {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        Self::read(text, &TimeZone::system()).ok_or_else(|| t!("rules-not-a-time", got = text))
+    }
+}
+
 impl Moment {
     /// Parses a date, a date with a time of day in `zone`, or a time in RFC 3339.
     fn read(text: &str, zone: &TimeZone) -> Option<Self> {

@@ -3,9 +3,9 @@
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client, from_resource};
 use verbund_machine::planner::EXCEPTION_APPROVALS as APPROVALS;
-use verbund_model::resource::{Exception, Millis};
+use verbund_model::resource::{Exception, ExceptionSubject, Millis};
 use verbund_model::view::{Kind, Resource};
-use verbund_model::{Accepted, Command, ExceptionName, WorkloadName};
+use verbund_model::{Accepted, Command, ExceptionName};
 use verbund_texts::t;
 
 use crate::changes::change;
@@ -16,7 +16,7 @@ use crate::resource::none;
 pub struct Request {
     pub name: ExceptionName,
     pub rule: String,
-    pub workload: WorkloadName,
+    pub subject: ExceptionSubject,
     pub reason: String,
     pub until: Millis,
 }
@@ -36,10 +36,15 @@ pub async fn find(client: &Client, name: &ExceptionName) -> Result<Resource, Fai
     Ok(found.ok_or_else(|| none(Kind::Exception, name.as_str()))?.value)
 }
 
-#[must_use]
-pub fn request(Request { name, rule, workload, reason, until }: Request) -> Change {
+/// Fails if a cluster or a site asks for an exception from a rule that is not in force.
+pub async fn request(client: &Client, request: Request) -> Result<Change, Failure> {
+    let Request { name, rule, subject, reason, until } = request;
+    if subject.workload().is_none() {
+        crate::rules::find(client, &rule).await?;
+    }
+
     let about = t!("about-exception", name = name.to_string());
-    change(about, Command::RequestException { name, rule, workload, reason, until })
+    Ok(change(about, Command::RequestException { name, rule, subject, reason, until }))
 }
 
 /// Approves an exception with the context's key.

@@ -2,23 +2,30 @@
 
 use std::path::Path;
 
-use verbund_client::Change;
 use verbund_client::failure::Failure;
+use verbund_client::{Change, Client};
 use verbund_model::resource::Action;
 use verbund_model::{Document, PolicyName};
 use verbund_texts::t;
 
 use crate::members::proposal::propose;
+use crate::rules;
 use crate::workloads::apply;
 
 /// Proposes the document in a file as the policy. Fails unless the file has exactly one.
-pub fn set(name: PolicyName, file: &Path) -> Result<Change, Failure> {
+pub async fn set(
+    client: &Client,
+    name: PolicyName,
+    file: &Path,
+    tell: &mut (dyn FnMut(&str) + Send),
+) -> Result<Change, Failure> {
     let documents = apply::documents(file)?;
     let [document] = documents.as_slice() else {
         return Err(Failure::usage(t!("policy-one-document", count = documents.len())));
     };
     let document =
         Document::from_value(document).ok_or_else(|| Failure::usage(t!("policy-no-document")))?;
+    rules::notes(client, &name, &document).await?.iter().for_each(|note| tell(note));
 
     let about = t!("about-set-policy", name = name.to_string());
     Ok(propose(about, Action::SetPolicy { name, document }))

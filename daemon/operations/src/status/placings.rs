@@ -87,7 +87,7 @@ fn ending(
 ) -> Result<Vec<StatusIssue>, Failure> {
     let mut all = Vec::new();
     for resource in evidence {
-        let Evidence { name, subject, valid_until, .. } = from_resource(resource)?;
+        let Evidence { name, subject, kind, valid_until, .. } = from_resource(resource)?;
         let subject = match &subject {
             EvidenceSubject::Site(site) if former.sites.contains(site) => continue,
             EvidenceSubject::Site(site) => site.to_string(),
@@ -109,7 +109,7 @@ fn ending(
             ));
         } else if valid_until <= now {
             all.push(t!("status-evidence-expired", name = name, subject = subject, until = until));
-        } else if valid_until <= now.saturating_add(ENDING_MS) {
+        } else if valid_until <= now.saturating_add(kind.notice(ENDING_MS)) {
             all.push(t!("status-evidence-ending", name = name, subject = subject, until = until));
         }
     }

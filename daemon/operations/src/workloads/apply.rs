@@ -26,6 +26,7 @@ pub use self::sources::{FileDocument, in_files, in_text};
 use self::versions::outdated;
 use crate::documents::document::{Described, Origin, RequestedChange, named, read};
 use crate::documents::{document, yaml};
+use crate::rules;
 use crate::services::catalogue;
 use crate::services::order::Found;
 use crate::services::order::customer::OrderSpec;
@@ -165,6 +166,15 @@ impl RequestedChanges {
         how: &How<'_>,
         tell: &mut (dyn FnMut(&str) + Send),
     ) -> Result<Vec<Applied>, Failure> {
+        for one in &self.prepared {
+            if let RequestedChange::Commands(commands) = &one.requested
+                && let [Command::Propose { action: Action::SetPolicy { name, document } }] =
+                    &commands[..]
+            {
+                rules::notes(client, name, document).await?.iter().for_each(|note| tell(note));
+            }
+        }
+
         let present = existing(client, &self.prepared).await?;
         let (mut sealed, mut sequences) = (Vec::new(), Vec::with_capacity(self.prepared.len()));
         for (one, present) in self.prepared.iter_mut().zip(&present) {
@@ -565,6 +575,7 @@ fn command(
         }
         Kind::Policy => {
             let PolicySpec { document } = read(spec)?;
+            rules::check_form(&document).map_err(|reason| format!("spec.document: {reason}"))?;
             Ok(Command::Propose { action: Action::SetPolicy { name: named(name)?, document } })
         }
         Kind::RoleBinding => {

@@ -12,10 +12,12 @@ use verbund_client::failure::Failure;
 use verbund_machine::DryRun;
 use verbund_model::resource::{CopyRole, Placement, Workload};
 use verbund_model::{ClusterName, Hash};
+use verbund_rules::Report;
 use verbund_texts::t;
 
 use crate::documents::document;
 use crate::documents::document::Described;
+use crate::rules;
 use crate::workloads::apply::SecretsAmong;
 use crate::workloads::placing;
 use crate::workloads::prepare::ready;
@@ -39,6 +41,8 @@ pub struct Planned {
     pub server: Option<Vec<Tried>>,
     /// What its clusters would lack.
     pub gaps: Vec<Check>,
+    /// The rules that its manifests would break, for each cluster.
+    pub broken: Vec<Report>,
 }
 
 /// Plans a workload and changes nothing. With `server`, it also asks the API servers where the
@@ -67,6 +71,7 @@ pub async fn plan_one(
     let id = ready.plan_id(&dry);
     let gaps =
         planned_gaps(client, &described.workload, ready.now.as_ref(), &dry.plan.placement).await?;
+    let broken = rules::check_manifests(client, &described.workload, &dry.plan.placement).await?;
     Ok(Planned {
         workload: ready.workload,
         id,
@@ -76,6 +81,7 @@ pub async fn plan_one(
         dry,
         server,
         gaps,
+        broken,
     })
 }
 

@@ -24,8 +24,8 @@ pub fn metrics(page: &mut Page, state: &State, status: &Status) {
     page.gauges(
         "verbund_evidence_expiry_timestamp_seconds",
         "Unix time at which evidence about members expires; workloads that require it then move away. The site's \
-         Plattformbetreiber must apply new evidence before: verbund apply.",
-        state.evidence().filter_map(|held| {
+         Plattformbetreiber must apply new evidence before: verbund apply. Evidence that nodes renew is left out.",
+        state.evidence().filter(|held| !held.value.kind.is_measured()).filter_map(|held| {
             let evidence = &held.value;
             let (site, subject) = match &evidence.subject {
                 EvidenceSubject::Site(site) => (site, site.to_string()),

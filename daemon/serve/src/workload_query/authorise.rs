@@ -39,7 +39,8 @@ pub fn authorise(
     now: Millis,
 ) -> Result<(), Refusal> {
     let registered = state.key(&by.login.key).map(|key| &key.value);
-    let asker = proven(state.federation().value.id, registered, question, by, now)?;
+    let asker =
+        proven(state.federation().value.id, registered, &question_bytes(question), by, now)?;
     if let Question::DryRun(asked) = question {
         return triable(state, own, cluster, asked, &by.login.key, now);
     }
@@ -165,10 +166,10 @@ fn triable(
 
 /// Returns the owner of the registered key that vouches for the login key. Fails unless the login
 /// key signed this question.
-fn proven(
+pub fn proven(
     federation: FederationId,
     registered: Option<&RegisteredKey>,
-    question: &Question,
+    question: &[u8],
     by: &AskedBy,
     now: Millis,
 ) -> Result<KeyOwner, Refusal> {
@@ -190,7 +191,7 @@ fn proven(
 
     let asking = ProvenKey::from_csr(login.csr.as_bytes())
         .map_err(|error| Refusal::BadProof { which: Phrase::Text(error.to_string()) })?;
-    let message = by.signed_message(&question_bytes(question));
+    let message = by.signed_message(question);
     if !AwsVerifier.verify(asking.public_key(), &message, &by.signature) {
         return Err(Refusal::BadProof { which: phrase::asking_key() });
     }

@@ -42,6 +42,8 @@ pub const NOTICES: &[(u16, &str)] = &[
     (620, "voter-lags"),
     (621, "administrator-appointed"),
     (622, "name-updates-fail"),
+    (623, "rules-broken"),
+    (624, "rules-not-recorded"),
 ];
 
 /// Returns the number of an alarm or a warning.

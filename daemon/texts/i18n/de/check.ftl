@@ -3,7 +3,7 @@
 help-check_pre = Prüfen, bevor der Standort gegründet wird oder beitritt, auch, ob seine Ports frei sind.
 help-check_address = Adresse, unter der andere Standorte diesen erreichen werden, wie bei „found“ und „join“ (Vorgabe: die üblichen Ports).
 help-check_peer = Adresse eines anderen Standorts, den dieser erreichen muss, etwa mitte.example:7100; mehrfach möglich.
-help-check_explain = Eine Nummer erklären: was sie bedeutet und was zu tun ist.
+help-check_explain = Eine Nummer oder eine Regel erklären: was sie bedeutet und was zu tun ist.
 check-good = Alle Prüfungen sind bestanden.
 check-warnings = Keine Prüfung ist fehlgeschlagen, aber es gibt Warnungen:
 check-bad = Prüfungen sind fehlgeschlagen:

@@ -575,3 +575,4 @@ refusal-of-orders = Bestellung { $name }
 refusal-of-statements = Abrechnung { $name }
 refusal-data-is-retained = Der Anbieter muss die Daten der Bestellung { $order } bis zum Ende der Aufbewahrung behalten
 refusal-a-user = ein Benutzer
+refusal-any-node-of-site = ein Knoten des Standorts { $site }

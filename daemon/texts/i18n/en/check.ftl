@@ -3,7 +3,7 @@
 help-check_pre = Check before the site is founded or joins, including whether its ports are free.
 help-check_address = Address at which other sites will reach this site, as for "found" and "join" (default: the usual ports).
 help-check_peer = Address of another site that this site must reach, such as mitte.example:7100; can be repeated.
-help-check_explain = Explain a number: what it means, and what to do.
+help-check_explain = Explain a number or a rule: what it means, and what to do.
 check-good = All checks passed.
 check-warnings = No check failed, but there are warnings:
 check-bad = Some checks failed:

@@ -1,14 +1,15 @@
 //! `verbund create exception`, `verbund approve exception` and `verbund reject exception`:
 //! exceptions from a rule, with a reason and an end, approved by two coordinators.
 
-use clap::{Args, Subcommand};
+use clap::{ArgGroup, Args, Subcommand};
 use clap_complete::ArgValueCandidates;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::say;
 use verbund_machine::planner::EXCEPTION_APPROVALS as APPROVALS;
+use verbund_model::resource::{EvidenceSubject, ExceptionSubject};
 use verbund_model::view::Kind;
-use verbund_model::{ExceptionName, WorkloadName};
+use verbund_model::{ClusterName, ExceptionName, SiteName, WorkloadName};
 use verbund_operations::documents::moment::Until;
 use verbund_operations::documents::yaml;
 use verbund_operations::members::exception::{self, Approved, Request};
@@ -70,11 +71,16 @@ pub async fn approve_exception(app: &App, args: ApproveException) -> Result<Exit
 
 /// `create exception`
 #[derive(Args)]
+#[command(group(ArgGroup::new("subject").required(true)))]
 pub struct CreateException {
     #[arg(value_name = "EXCEPTION")]
     pub name: ExceptionName,
-    #[arg(long, value_name = "WORKLOAD")]
-    pub workload: WorkloadName,
+    #[arg(long, value_name = "WORKLOAD", group = "subject")]
+    pub workload: Option<WorkloadName>,
+    #[arg(long, value_name = "CLUSTER", group = "subject")]
+    pub cluster: Option<ClusterName>,
+    #[arg(long, value_name = "SITE", group = "subject")]
+    pub site: Option<SiteName>,
     #[arg(long, value_name = "RULE", default_value = "georedundancy", add = ArgValueCandidates::new(candidates::exception_rules))]
     pub rule: String,
     #[arg(long, value_name = "TEXT")]
@@ -84,11 +90,14 @@ pub struct CreateException {
 }
 
 pub async fn create_exception(app: &App, args: CreateException) -> Result<Exit, Failure> {
-    let CreateException { name, workload, rule, reason, expires } = args;
+    let CreateException { name, workload, cluster, site, rule, reason, expires } = args;
+    let place = cluster.map(EvidenceSubject::Cluster).or(site.map(EvidenceSubject::Site));
+    let subject = workload.map(ExceptionSubject::Workload).or(place.map(ExceptionSubject::Place));
+    let subject = subject.ok_or_else(|| Failure::internal("no subject"))?;
     let client = app.client()?;
 
-    let request = Request { name: name.clone(), rule, workload, reason, until: expires.0 };
-    let exit = app.change(&client, exception::request(request)).await?;
+    let request = Request { name: name.clone(), rule, subject, reason, until: expires.0 };
+    let exit = app.change(&client, exception::request(&client, request).await?).await?;
     say(&t!(
         "exception-next",
         need = APPROVALS,

@@ -54,5 +54,9 @@ pub struct FederationSetPolicy {
 
 pub async fn set_policy(app: &App, args: FederationSetPolicy) -> Result<Exit, Failure> {
     let client = app.client()?;
-    app.change(&client, policy::set(args.name, &args.file)?).await
+    app.change(
+        &client,
+        policy::set(&client, args.name, &args.file, &mut verbund_client::say).await?,
+    )
+    .await
 }

@@ -2,6 +2,7 @@
 //! problems later. Each finding has a permanent number and a remedy.
 
 mod explain;
+mod rules;
 mod words;
 
 use std::path::Path;
@@ -36,8 +37,10 @@ pub struct Check {
     pub addresses: Vec<Address>,
     #[arg(long = "peer", value_name = "ADDRESS", requires = "pre")]
     pub peers: Vec<Address>,
-    #[arg(long, value_name = "NUMBER", conflicts_with = "pre")]
-    pub explain: Option<u16>,
+    #[arg(long, value_name = "NUMBER|RULE", conflicts_with_all = ["pre", "subject"])]
+    pub explain: Option<String>,
+    #[command(flatten)]
+    pub rules: rules::CheckRules,
     #[command(flatten)]
     pub config: ConfigFile,
 }
@@ -53,9 +56,16 @@ struct Checked {
 }
 
 pub async fn run(app: &App, check: Check, matches: &ArgMatches) -> Result<Exit, Failure> {
-    if let Some(number) = check.explain {
-        return explain::run(app, number);
+    if let Some(wanted) = &check.explain {
+        return match wanted.parse() {
+            Ok(number) => explain::run(app, number),
+            Err(_) => rules::explain(app, wanted).await,
+        };
     }
+    if let Some(subject) = check.rules.subject() {
+        return rules::run(app, &subject, check.rules).await;
+    }
+
     // Output for programs is always in English.
     let lang = if app.output.format() == Format::Table { verbund_texts::lang() } else { Lang::En };
     let all = verbund_texts::in_language(|| lang, all(app, &check, matches)).await?;

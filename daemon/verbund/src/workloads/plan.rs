@@ -20,7 +20,7 @@ use verbund_operations::workloads::volumes::MissingVolumes;
 use verbund_operations::workloads::{apply, placing};
 use verbund_texts::t;
 use verbund_view::placements::difference;
-use verbund_view::{Paint, Tone, clean_line};
+use verbund_view::{Paint, Tone, clean_line, rules};
 
 use super::apply::SecretsAmong;
 use super::workload::{Render, WorkloadCommand};
@@ -95,6 +95,9 @@ fn value(one: &Planned) -> Value {
     if let Some(tried) = &one.server {
         value["server"] = json!(tried);
     }
+    if !one.broken.is_empty() {
+        value["rules"] = json!(one.broken);
+    }
     if !one.gaps.is_empty() {
         value["gaps"] = one.gaps.iter().map(super::standby::check).collect();
     }
@@ -109,7 +112,9 @@ fn not_placeable(dry: &DryRun) -> bool {
 fn verdict(all: &[Planned]) -> Exit {
     if all.iter().any(|one| not_placeable(&one.dry)) {
         Exit::NotPlaceable
-    } else if all.iter().any(|one| one.server.as_deref().is_some_and(server::refuses)) {
+    } else if all.iter().any(|one| one.server.as_deref().is_some_and(server::refuses))
+        || all.iter().flat_map(|one| &one.broken).any(|report| report.obstacles() > 0)
+    {
         Exit::CheckFailed
     } else if all.iter().any(|one| one.dry.plan.changed || !one.fields.is_empty()) {
         Exit::Differences
@@ -163,6 +168,11 @@ fn screen(one: &Planned, plan: &Plan, paint: Paint) -> String {
     }
     for line in one.server.iter().flat_map(|tried| server::lines(tried, paint)) {
         text += &format!("  {line}\n");
+    }
+    for (clusters, report) in rules::alike(&one.broken) {
+        text +=
+            &format!("  {}\n", paint.paint(Tone::Warning, &t!("rules-plan", clusters = clusters)));
+        text += &rules::lines(report, report.results.iter(), paint);
     }
 
     text += &format!("  {}\n", t!("plan-id", id = one.id.to_string(), index = dry.index));

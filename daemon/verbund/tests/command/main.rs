@@ -31,6 +31,7 @@ mod old_commands;
 mod readme;
 mod root;
 mod rotation;
+mod rules;
 mod standby;
 mod two_clusters;
 mod units;

@@ -3,8 +3,8 @@
 use verbund_identity::key_id;
 use verbund_model::phrase::{self};
 use verbund_model::resource::{
-    Cluster, ClusterAddresses, ClusterSpec, ClusterStanding, KeyOwner, Lease, Observation,
-    RegisteredKey, Site, SiteFacts,
+    Cluster, ClusterAddresses, ClusterSpec, ClusterStanding, EvidenceSubject, ExceptionSubject,
+    KeyOwner, Lease, Observation, RegisteredKey, Site, SiteFacts,
 };
 use verbund_model::{Accepted, ClusterName, PublicKey, Refusal, SiteName};
 
@@ -130,14 +130,11 @@ impl CommandContext<'_> {
             let closed = Lease { open: false, ..lease.value.clone() };
             self.put(closed);
         }
-        for evidence in self
-            .state
-            .index
-            .evidence
-            .of(&verbund_model::resource::EvidenceSubject::Cluster(name.clone()))
-        {
+        let subject = EvidenceSubject::Cluster(name.clone());
+        for evidence in self.state.index.evidence.of(&subject) {
             self.forget_evidence(&evidence);
         }
+        self.forget_exceptions(&ExceptionSubject::Place(subject));
         self.resolve_incidents(name);
 
         self.revoke(&agent);

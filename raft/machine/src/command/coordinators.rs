@@ -12,9 +12,10 @@ use verbund_model::resource::{
 use verbund_model::{Accepted, Algorithm, Hash, KeyId, NodeId, PublicKey, Refusal};
 
 use crate::command_context::{CommandContext, Decision, check_key, conflict, invalid, within};
-use crate::format::{FORMATS_CAN_BE_SKIPPED, may_follow};
+use crate::format::{FORMATS_CAN_BE_SKIPPED, RULES, may_follow};
 use crate::limits::{MAX_COORDINATORS, MAX_DOCUMENT, MAX_POLICIES};
 use crate::object::label;
+use crate::state::State;
 use crate::tables::Single;
 
 /// Whether there are enough approvals.
@@ -216,6 +217,10 @@ impl CommandContext<'_> {
     fn switch_on(&mut self, format: u32) {
         let single = self.state.single().clone();
         self.state.tables.single.put((), Single { format, ..single });
+
+        let State { tables, index, .. } = &mut *self.state;
+        index.has_rules = format >= RULES;
+        tables.policies.iter().for_each(|(_, held)| index.policy(&held.value, true));
     }
 
     pub(crate) fn set_coordinators(&mut self, keys: Vec<PublicKey>, threshold: u32) {

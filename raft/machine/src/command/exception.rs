@@ -4,30 +4,36 @@
 use std::collections::BTreeSet;
 use verbund_model::phrase::{self, Phrase};
 
-use verbund_model::resource::{Exception, Millis, Workload};
-use verbund_model::{Accepted, ExceptionName, WorkloadName};
+use verbund_model::resource::{Exception, ExceptionSubject, Millis, Workload};
+use verbund_model::{Accepted, ExceptionName, Refusal};
 use verbund_planner::{EXCEPTION_APPROVALS, GEOREDUNDANCY};
 
 use super::form;
 use crate::command_context::{CommandContext, Decision, conflict, invalid, within};
 use crate::format::EXCEPTIONS_NEED_A_RULE;
-use crate::limits::{MAX_EXCEPTION, MAX_EXCEPTIONS};
+use crate::limits::{MAX_EXCEPTION, MAX_EXCEPTIONS, MAX_PLACE_EXCEPTIONS};
+use crate::state::State;
 
 impl CommandContext<'_> {
     pub(crate) fn request_exception(
         &mut self,
         name: &ExceptionName,
         rule: &str,
-        workload: &WorkloadName,
+        subject: &ExceptionSubject,
         reason: &str,
         until: Millis,
     ) -> Decision {
-        self.existing::<Workload>(workload)?;
+        match subject {
+            ExceptionSubject::Workload(workload) => drop(self.existing::<Workload>(workload)?),
+            ExceptionSubject::Place(place) => self.check_exists(place)?,
+        }
         self.absent::<Exception>(name)?;
 
         form::subdomain("rule", rule)?;
         // Earlier formats accept any rule. An exception from a rule that allows none has no effect.
-        if self.state.format() >= EXCEPTIONS_NEED_A_RULE && rule != GEOREDUNDANCY {
+        let needs_rule =
+            subject.workload().is_some() && self.state.format() >= EXCEPTIONS_NEED_A_RULE;
+        if needs_rule && rule != GEOREDUNDANCY {
             return Err(invalid("rule", phrase::allowed_is(rule, GEOREDUNDANCY)));
         }
         form::text("reason", reason, true)?;
@@ -38,18 +44,40 @@ impl CommandContext<'_> {
                 (Phrase::Time(until), Phrase::Time(self.now), Phrase::Time(latest));
             return Err(invalid("until", phrase::allowed_between(found, now, latest)));
         }
-        let count = self.state.index.exceptions.count(workload);
-        within(phrase::exceptions_of_workload, count + 1, MAX_EXCEPTIONS)?;
+        self.make_room_for_exception(subject)?;
 
         self.put(Exception {
             name: name.clone(),
             rule: rule.to_owned(),
-            workload: workload.clone(),
+            subject: subject.clone(),
             reason: reason.to_owned(),
             until,
             approvals: BTreeSet::new(),
         });
         Ok(self.changed())
+    }
+
+    /// Fails if the subject has too many exceptions. Clusters and sites last for years, so their
+    /// exceptions that have ended give way to new ones.
+    fn make_room_for_exception(&mut self, subject: &ExceptionSubject) -> Result<(), Refusal> {
+        let count = self.state.index.exceptions.count(subject) + 1;
+        if subject.workload().is_some() {
+            return within(phrase::exceptions_of_workload, count, MAX_EXCEPTIONS);
+        }
+
+        let oldest = self.state.exceptions_of(subject).into_iter().min_by_key(|one| one.until);
+        match oldest.filter(|one| count > MAX_PLACE_EXCEPTIONS && one.until <= self.now) {
+            Some(ended) => self.delete::<Exception>(&ended.name.clone()),
+            None => within(|| phrase::number_of("exceptions"), count, MAX_PLACE_EXCEPTIONS)?,
+        }
+        Ok(())
+    }
+
+    /// Deletes the exceptions of a subject that no longer exists.
+    pub(super) fn forget_exceptions(&mut self, subject: &ExceptionSubject) {
+        for name in self.state.index.exceptions.of(subject) {
+            self.delete::<Exception>(&name);
+        }
     }
 
     pub(crate) fn approve_exception(&mut self, name: &ExceptionName) -> Decision {
@@ -80,5 +108,14 @@ impl CommandContext<'_> {
         let ended = Exception { until: self.now, ..found.value.clone() };
         self.put(ended);
         Ok(self.changed())
+    }
+}
+
+impl State {
+    /// Returns all exceptions of a subject, also those that are not in force.
+    #[must_use]
+    pub fn exceptions_of(&self, subject: &ExceptionSubject) -> Vec<&Exception> {
+        let names = self.index.exceptions.of(subject).into_iter();
+        names.filter_map(|name| Some(&self.exception(&name)?.value)).collect()
     }
 }

@@ -2,24 +2,26 @@
 //! (Rahmenwerk 5.3.4).
 
 use std::collections::BTreeSet;
-use verbund_model::phrase::{self};
+use verbund_model::phrase::{self, Phrase};
 
 use verbund_model::resource::{
     AwaitedDecision, CopyRole, FailoverAuthority, Incident, Lease, Observation, Placement,
     Presence, Replication, Rows, VoterFinding, Waiting, Workload,
 };
 use verbund_model::view::Change;
-use verbund_model::{Accepted, ClusterName, OrgName, TicketName, WorkloadName};
+use verbund_model::{Accepted, ClusterName, OrgName, Refusal, TicketName, WorkloadName};
 
 use super::form;
 use super::ticket::given_name;
-use crate::command_context::{CommandContext, Decision, conflict, within};
+use crate::command_context::{CommandContext, Decision, conflict, invalid, within};
 use crate::limits::{KEPT_TICKETS, MAX_OPEN_REPORTS};
 use crate::object::Object;
 use crate::reason::IncidentReason;
 
 /// The prefix of the names that the federation gives to incidents.
 pub(super) const INCIDENT: &str = "inc-";
+/// The prefix of incidents about vulnerabilities. Only a person closes them.
+const VULNERABILITY: &str = "vulnerability-";
 /// The cluster in the incident of an order that has no copy.
 const NOWHERE: &str = "nowhere";
 
@@ -91,6 +93,43 @@ impl CommandContext<'_> {
             awaits: None,
             resolved: false,
         });
+        Ok(self.changed())
+    }
+
+    /// Opens an incident about a vulnerability, unless the workload has an open one. All members
+    /// read incidents, so it names neither the image nor the vulnerability.
+    pub(crate) fn report_vulnerability(
+        &mut self,
+        cluster: &ClusterName,
+        workload: &WorkloadName,
+    ) -> Decision {
+        let organisation = self.living(workload)?.organisation.clone();
+        let copies = self.state.placement(workload).map_or(&[][..], |found| &found.value.copies);
+        if !copies.iter().any(|copy| copy.cluster == *cluster) {
+            return Err(Refusal::NotFound { what: phrase::copy_at_cluster(workload, cluster) });
+        }
+
+        let names = self.state.index.incidents.of(workload).into_iter();
+        let mut earlier = names
+            .filter(|name| name.as_str().starts_with(VULNERABILITY))
+            .filter_map(|name| self.state.incident(&name));
+        if let Some(open) = earlier.find(|found| !found.value.resolved) {
+            return Ok(Accepted::Unchanged { version: open.version });
+        }
+
+        let name = TicketName::new(format!("{VULNERABILITY}{}-{workload}", self.index))
+            .map_err(|error| invalid("workload", Phrase::Text(error.to_string())))?;
+        self.absent::<Incident>(&name)?;
+        self.put(Incident {
+            name,
+            workload: workload.clone(),
+            organisation,
+            cluster: cluster.clone(),
+            reason: self.state.kept(&IncidentReason::Vulnerable { cluster: cluster.clone() }),
+            awaits: None,
+            resolved: false,
+        });
+        self.forget_incidents(workload);
         Ok(self.changed())
     }
 
@@ -377,7 +416,7 @@ fn rows_missing(replication: &Replication) -> Option<IncidentReason> {
         .then(|| IncidentReason::RowsMissing { cluster: replication.primary.clone(), standby })
 }
 
-/// Returns true if a person reported the incident. Then only a person closes it.
+/// Returns true if a person or a scanner reported the incident. Then only a person closes it.
 fn is_reported(incident: &Incident) -> bool {
     !incident.name.as_str().starts_with(INCIDENT)
 }

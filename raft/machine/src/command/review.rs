@@ -6,7 +6,7 @@
 //! it. Otherwise the operator could simply register it again.
 
 use verbund_model::phrase::{self};
-use verbund_model::resource::{Evidence, EvidenceReview};
+use verbund_model::resource::{Evidence, EvidenceKind, EvidenceReview};
 use verbund_model::{Accepted, EvidenceName, Refusal};
 
 use super::form;
@@ -41,7 +41,9 @@ impl CommandContext<'_> {
             else {
                 continue;
             };
-            if (name == evidence.name) != (other.value.kind == evidence.kind) {
+            // Each document is about another rule.
+            let is_beside = name != evidence.name && evidence.kind == EvidenceKind::Document;
+            if !is_beside && (name == evidence.name) != (other.value.kind == evidence.kind) {
                 return Err(conflict(phrase::evidence_replaced_wrong(name)));
             }
         }

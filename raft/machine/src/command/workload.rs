@@ -2,8 +2,8 @@
 
 use verbund_model::phrase::{self};
 use verbund_model::resource::{
-    Cause, ChangeTicket, Consent, CopyRole, Exception, FenceLevel, Incident, LicenceVeto, Millis,
-    Mode, Organisation, Placement, SealedSecret, Workload,
+    Cause, ChangeTicket, Consent, CopyRole, ExceptionSubject, FenceLevel, Incident, LicenceVeto,
+    Millis, Mode, Organisation, Placement, SealedSecret, Workload,
 };
 use verbund_model::{Accepted, Hash, OrgName, Refusal, TicketName, WorkloadName};
 use verbund_planner::{Inventory, Plan, Request};
@@ -115,9 +115,7 @@ impl CommandContext<'_> {
         }
 
         self.delete::<Consent>(name);
-        for exception in self.state.index.exceptions.of(name) {
-            self.delete::<Exception>(&exception);
-        }
+        self.forget_exceptions(&ExceptionSubject::Workload(name.clone()));
         for site in self.state.index.vetoes.of(name) {
             self.delete::<LicenceVeto>(&(site, name.clone()));
         }

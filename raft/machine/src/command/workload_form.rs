@@ -2,7 +2,9 @@
 
 use verbund_lease::LeaseSettings;
 use verbund_model::phrase::{self};
-use verbund_model::resource::{FenceLevel, Mode, Requirements, Site, Timings, WorkloadSpec};
+use verbund_model::resource::{
+    EvidenceKind, FenceLevel, Mode, Requirements, Site, Timings, WorkloadSpec,
+};
 use verbund_model::{Document, Refusal, WorkloadName};
 
 use super::data_form::check_data;
@@ -53,6 +55,11 @@ impl State {
 
     fn check_requirements(&self, wanted: &Requirements) -> Result<(), Refusal> {
         let at = |field: &str| format!("spec.requirements.{field}");
+        if wanted.evidence.contains(&EvidenceKind::Document) {
+            let [found, allowed] =
+                [EvidenceKind::Document, EvidenceKind::DvsSite].map(EvidenceKind::as_str);
+            return Err(invalid(&at("evidence"), phrase::allowed_is(found, allowed)));
+        }
         form::kinds(&at("kinds"), &wanted.kinds)?;
         form::classes(&at("storageClasses"), &wanted.storage_classes)?;
         form::classes(&at("ingressClasses"), &wanted.ingress_classes)?;

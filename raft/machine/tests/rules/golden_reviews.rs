@@ -74,7 +74,7 @@ fn reviews(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let ask = Command::RequestException {
         name: name("nah"),
         rule: "georedundancy".to_owned(),
-        workload: name("w"),
+        subject: name("w"),
         reason: "im Bau".to_owned(),
         until: at + 1_000_000,
     };

@@ -28,6 +28,7 @@ mod handovers;
 mod leaving;
 mod losses;
 mod market;
+mod measured;
 mod names;
 mod offers;
 mod orders;

@@ -132,7 +132,7 @@ fn coordinator_can_end_an_exception() {
     let ask = |exception: &str| Command::RequestException {
         name: name(exception),
         rule: "georedundancy".to_owned(),
-        workload: workload("p"),
+        subject: verbund_model::resource::ExceptionSubject::Workload(workload("p")),
         reason: "im Bau".to_owned(),
         until,
     };
@@ -170,7 +170,7 @@ fn exception_needs_a_rule_that_allows_one() {
     let ask = |scenario: &Scenario, rule: &str| Command::RequestException {
         name: name("anderswo"),
         rule: rule.to_owned(),
-        workload: workload("p"),
+        subject: verbund_model::resource::ExceptionSubject::Workload(workload("p")),
         reason: "im Bau".to_owned(),
         until: scenario.federation.clock + 3_600_000,
     };

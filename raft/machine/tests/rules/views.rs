@@ -53,7 +53,7 @@ fn of_everything() -> Scenario {
         ("georedundancy".to_owned(), "Übergang".to_owned(), scenario.federation.clock + 1_000_000);
     scenario.federation.act(
         &ada,
-        Command::RequestException { name: name("nah"), rule, workload: name("w"), reason, until },
+        Command::RequestException { name: name("nah"), rule, subject: name("w"), reason, until },
     );
 
     let Command::ApplyWorkload { spec: with_customer, .. } =

@@ -71,7 +71,10 @@ impl Offer {
     /// Returns `None` if the document does not have the form of an offer.
     #[must_use]
     pub fn read(document: &Document) -> Option<Self> {
-        serde_json::from_str(document.as_str()).ok()
+        // Offers cannot promise these kinds, because earlier releases do not know them.
+        let is_known =
+            |offer: &Self| !offer.promises.evidence.iter().any(|kind| kind.is_of_rules());
+        serde_json::from_str(document.as_str()).ok().filter(is_known)
     }
 
     /// Returns true if a document is meant as an offer. Earlier releases accepted any document with

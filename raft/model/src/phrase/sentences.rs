@@ -546,4 +546,5 @@ sentences! {
     data_is_retained(order) "the provider must keep the data of order {order} until its retention has ended";
     a_user() "a user";
     orders_left(organisation) "organisation {organisation} has orders that have not ended";
+    any_node_of_site(site) "a node of site {site}";
 }

@@ -1,8 +1,11 @@
 //! Catalogue entries and policies.
 
+use std::collections::BTreeSet;
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::EvidenceKind;
 use crate::document::Document;
 use crate::id::{CatalogueName, OrgName, PolicyName};
 
@@ -28,4 +31,18 @@ pub struct Policy {
     pub name: PolicyName,
     /// Content of the policy.
     pub document: Document,
+}
+
+impl Policy {
+    /// Name of the policy whose list `evidence` every new copy demands.
+    pub const MINIMUM: &str = "minimum";
+
+    /// Returns the kinds of measured evidence that the document lists.
+    #[must_use]
+    pub fn demanded(&self) -> BTreeSet<EvidenceKind> {
+        let document = self.document.to_value();
+        let listed = document["evidence"].as_array().map_or(&[][..], Vec::as_slice);
+        let is_listed = |kind: &EvidenceKind| listed.iter().any(|word| word == kind.as_str());
+        EvidenceKind::MEASURED.into_iter().filter(is_listed).collect()
+    }
 }

@@ -1,6 +1,7 @@
 //! Clusters, the measurements of their agents, and the evidence about them.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -102,6 +103,36 @@ pub enum EvidenceSubject {
     Site(SiteName),
     /// The evidence applies to one cluster.
     Cluster(ClusterName),
+}
+
+impl EvidenceSubject {
+    /// Returns the name of the site or cluster.
+    #[must_use]
+    pub fn name(&self) -> &str {
+        match self {
+            Self::Site(site) => site.as_str(),
+            Self::Cluster(cluster) => cluster.as_str(),
+        }
+    }
+
+    /// Returns the kind of evidence that its measurement gives.
+    #[must_use]
+    pub const fn measured_kind(&self) -> EvidenceKind {
+        match self {
+            Self::Site(_) => EvidenceKind::DvsSite,
+            Self::Cluster(_) => EvidenceKind::DvsCluster,
+        }
+    }
+}
+
+impl fmt::Display for EvidenceSubject {
+    /// Writes `site/nord` or `cluster/nord-1`.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Site(site) => write!(f, "site/{site}"),
+            Self::Cluster(cluster) => write!(f, "cluster/{cluster}"),
+        }
+    }
 }
 
 /// A certificate or attestation of a site or cluster (DVS-005, DVS-006).

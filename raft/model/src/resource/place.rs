@@ -7,7 +7,7 @@ use std::fmt;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::words;
+use super::{Millis, words};
 
 words! {
     /// A zone of the zone model (DVS-012-R02, Rahmenwerk 5.3.2). Each cluster is in exactly one.
@@ -112,6 +112,36 @@ words! {
         CncfConformance = "cncf-conformance",
         /// The standard of Sovereign Cloud Stack (SCS) for Kubernetes as a service.
         ScsKaas = "scs-kaas",
+        /// A measurement has shown that a cluster keeps the federation's rules. Only nodes of its
+        /// site write it.
+        DvsCluster = "dvs-cluster",
+        /// The same for a site.
+        DvsSite = "dvs-site",
+        /// A document that a rule of the federation asks for.
+        Document = "document",
+    }
+}
+
+impl EvidenceKind {
+    /// The kinds that nodes write and renew.
+    pub const MEASURED: [Self; 2] = [Self::DvsCluster, Self::DvsSite];
+
+    #[must_use]
+    pub fn is_measured(self) -> bool {
+        Self::MEASURED.contains(&self)
+    }
+
+    /// Returns true if it belongs to the federation's rules, which need log format 7.
+    #[must_use]
+    pub fn is_of_rules(self) -> bool {
+        self.is_measured() || self == Self::Document
+    }
+
+    /// Returns how long before its end people are warned, if that is `usual` for certificates.
+    /// Measured evidence always ends within days, so its node warns when it cannot renew it.
+    #[must_use]
+    pub fn notice(self, usual: Millis) -> Millis {
+        if self.is_measured() { 0 } else { usual }
     }
 }
 

@@ -7,9 +7,9 @@ use std::collections::BTreeSet;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Data, DistanceClass, Maintenance, Millis, Postgres, Requirements, ServedName};
+use super::{Data, DistanceClass, Maintenance, Postgres, Requirements, ServedName};
 use crate::document::Document;
-use crate::id::{ExceptionName, KeyId, OrgName, SecretName, SiteName, WorkloadName};
+use crate::id::{OrgName, SecretName, SiteName, WorkloadName};
 
 /// The fence level of an exclusive workload. It determines what stops the old copy when its cluster
 /// cannot be reached.
@@ -197,24 +197,4 @@ pub struct Consent {
     pub workload: WorkloadName,
     /// Names of the sites. Empty for all sites.
     pub sites: BTreeSet<SiteName>,
-}
-
-/// An exception from a rule for one workload. It has a reason and an end, and two coordinators must
-/// approve it (Rahmenwerk 2.2).
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct Exception {
-    /// Name of the exception.
-    pub name: ExceptionName,
-    /// The rule, such as `georedundancy`.
-    pub rule: String,
-    /// Name of the workload.
-    pub workload: WorkloadName,
-    /// Reason for the exception.
-    pub reason: String,
-    /// End of the exception.
-    pub until: Millis,
-    /// Ids of the keys of the coordinators who approved it. The exception takes effect with the
-    /// second approval.
-    pub approvals: BTreeSet<KeyId>,
 }

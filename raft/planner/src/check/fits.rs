@@ -24,6 +24,9 @@ impl Case<'_> {
                 self.cluster(cluster)?;
                 self.room(cluster)?;
             }
+            if self.old(&copy.cluster).is_none() {
+                self.measured(cluster)?;
+            }
             if copy.role == CopyRole::Standby && self.is_fallback(copy) {
                 self.far_enough(cluster)?;
             }
@@ -123,6 +126,23 @@ impl Case<'_> {
                 (Rule::C5, self.attested(cluster, EvidenceKind::C5)),
                 (Rule::CncfConformance, self.attested(cluster, EvidenceKind::CncfConformance)),
                 (Rule::ScsKaas, self.attested(cluster, EvidenceKind::ScsKaas)),
+            ],
+        )
+    }
+
+    /// Checks the evidence that only a new copy needs.
+    fn measured(&self, cluster: &Cluster) -> Result<(), Violation> {
+        let inventory = self.inventory;
+        let is_kept = |kind| {
+            !inventory.demands(self.demand, kind)
+                || inventory.has_data_at(&self.demand.name, &cluster.name)
+                || inventory.attested_until(cluster, kind).is_some_and(|until| self.now < until)
+        };
+        self.hold(
+            cluster,
+            &[
+                (Rule::DvsCluster, is_kept(EvidenceKind::DvsCluster)),
+                (Rule::DvsSite, is_kept(EvidenceKind::DvsSite)),
             ],
         )
     }

@@ -229,7 +229,9 @@ impl World {
             Event::Exception { workload, approvals } => self.inventory.put_exception(&Exception {
                 name: name(&format!("exception-{workload}")),
                 rule: "georedundancy".into(),
-                workload: workload_name(*workload),
+                subject: verbund_model::resource::ExceptionSubject::Workload(workload_name(
+                    *workload,
+                )),
                 reason: String::new(),
                 until: NOW + 1,
                 approvals: (0..*approvals)

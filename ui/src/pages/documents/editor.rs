@@ -24,6 +24,7 @@ use verbund_texts::t;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Page, Section, Table, Tone};
+use crate::pages::sites::rules;
 use crate::pages::workloads::new_workload;
 use crate::parts::me::Me;
 use crate::parts::{failed, path, section, terms, workloads};
@@ -256,7 +257,11 @@ fn workload(planned: &Planned, is_new: bool) -> Vec<Block> {
     } else {
         Block::Table(differences(name, &planned.fields))
     };
-    [what, Block::Table(places)].into_iter().chain(warnings).collect()
+    [what, Block::Table(places)]
+        .into_iter()
+        .chain(warnings)
+        .chain(rules::planned(&planned.broken))
+        .collect()
 }
 
 /// Applies the documents and shows the results.

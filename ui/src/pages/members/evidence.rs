@@ -17,7 +17,7 @@ use verbund_texts::t;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, FormKind, Page, Table, Tone};
-use crate::parts::evidence::{end, evidence, subject};
+use crate::parts::evidence::{end, evidence, evidence_end, subject};
 use crate::parts::{line, path, reviews, section};
 use crate::server::input::Input;
 use crate::server::rejections::is_rejected;
@@ -47,10 +47,10 @@ fn exceptions(ui: &WebUi) -> Table {
     all.sort_by_key(|one| one.until);
 
     let row = |one: &Arc<Exception>| {
-        let (name, workload) = (one.name.to_string(), one.workload.to_string());
+        let name = one.name.to_string();
         vec![
             Cell::link(name.as_str(), path("/exceptions", &name)),
-            Cell::link(workload.as_str(), path("/workloads", &workload)),
+            crate::parts::exceptions::subject(one),
             one.rule.clone().into(),
             crate::parts::exceptions::state(ui, one),
             if is_rejected(ui, one) { "-".into() } else { end(one.until) },
@@ -60,7 +60,7 @@ fn exceptions(ui: &WebUi) -> Table {
         caption: t!("kind-exceptions"),
         head: vec![
             t!("column-name"),
-            t!("column-workload"),
+            t!("column-subject"),
             t!("column-rule"),
             t!("column-state"),
             t!("column-until"),
@@ -81,7 +81,8 @@ fn registering(ui: &WebUi) -> Block {
     let cluster = |one: &Arc<Cluster>| {
         (format!("cluster:{}", one.name), t!("page-cluster", cluster = one.name.to_string()))
     };
-    let kinds = EvidenceKind::ALL.iter().map(|kind| (kind.to_string(), kind.to_string())).collect();
+    let kinds = EvidenceKind::ALL.iter().filter(|kind| !kind.is_measured());
+    let kinds = kinds.map(|kind| (kind.to_string(), kind.to_string())).collect();
 
     let fields = vec![
         line("name", t!("column-name"), t!("page-evidence-name-hint")),
@@ -121,28 +122,29 @@ fn requesting(ui: &WebUi) -> Block {
         return Block::Text(t!("page-no-workloads"));
     }
 
+    let workload = Field::Choice {
+        name: "workload",
+        label: t!("column-workload"),
+        options,
+        value: String::new(),
+    };
+    let rule = Field::Hidden("rule", GEOREDUNDANCY.to_owned());
+    exception_form([workload, rule], t!("page-exception-text", need = EXCEPTION_APPROVALS))
+}
+
+/// Returns the form for an exception, with the fields for its subject and its rule.
+pub fn exception_form([subject, rule]: [Field; 2], text: String) -> Block {
     let fields = vec![
         line("exception", t!("column-name"), t!("page-exception-name-hint")),
-        Field::Choice {
-            name: "workload",
-            label: t!("column-workload"),
-            options,
-            value: String::new(),
-        },
-        Field::Hidden("rule", GEOREDUNDANCY.to_owned()),
+        subject,
+        rule,
         line("reason", t!("column-reason"), t!("page-exception-reason-hint")),
         line("expires", t!("column-until"), t!("page-date-hint")),
     ];
 
-    let form = Form {
-        action: "/exceptions".to_owned(),
-        fields,
-        button: t!("page-ask-exception"),
-        ..Form::default()
-    };
-    let inner =
-        vec![Block::Text(t!("page-exception-text", need = EXCEPTION_APPROVALS)), Block::Form(form)];
-    Block::Details(t!("page-ask-for-exception"), inner)
+    let (action, button) = ("/exceptions".to_owned(), t!("page-ask-exception"));
+    let form = Form { action, fields, button, ..Form::default() };
+    Block::Details(t!("page-ask-for-exception"), vec![Block::Text(text), Block::Form(form)])
 }
 
 pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
@@ -151,7 +153,7 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
         (t!("column-subject"), subject(&one.subject)),
         (t!("column-kind"), one.kind.to_string().into()),
         (t!("column-issuer"), one.issuer.clone().into()),
-        (t!("column-until"), end(one.valid_until)),
+        (t!("column-until"), evidence_end(&one)),
         (t!("page-evidence-hash"), one.document.to_string().into()),
     ];
 
@@ -237,11 +239,11 @@ pub async fn ask(ui: &WebUi, form: &Input) -> Result<String, Failure> {
     let request = exception::Request {
         name: name.clone(),
         rule: form.get("rule").to_owned(),
-        workload: form.get("workload").parse()?,
+        subject: form.get("workload").parse()?,
         reason: form.get("reason").to_owned(),
         until: form.get("expires").parse::<Until>().map_err(Failure::usage)?.0,
     };
-    ui.write_if(exception::request(request)).await?;
+    ui.write_if(exception::request(&ui.client, request).await?).await?;
     Ok(path("/exceptions", name.as_str()))
 }
 

@@ -18,11 +18,10 @@ pub fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     let Some(resource) = ui.live.one(Kind::Exception, name) else { return Ok(None) };
     let exception: Exception = from_resource(&resource)?;
 
-    let workload = exception.workload.to_string();
     let rows = vec![
         (t!("column-state"), exceptions::state(ui, &exception)),
         (t!("column-rule"), exception.rule.as_str().into()),
-        (t!("column-workload"), Cell::link(workload.as_str(), path("/workloads", &workload))),
+        (t!("column-subject"), exceptions::subject(&exception)),
         (t!("column-reason"), exception.reason.as_str().into()),
         (t!("column-until"), local(exception.until).into()),
         (t!("column-approvals"), exception.approvals.len().to_string().into()),

@@ -23,6 +23,7 @@ use verbund_view::clusters::facts as cluster_facts;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, FormKind, Page, Section, Table, Tone};
+use crate::pages::sites::rules;
 use crate::pages::workloads::drain;
 use crate::parts::capacity::Reserved;
 use crate::parts::clusters::{former_site, state};
@@ -59,8 +60,8 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
             .then(|| Cell::link(t!("page-change-this"), documents::editing(Kind::Cluster, name))),
     );
     links.push(Cell::link(t!("page-as-document"), path("/resources/clusters", name)));
-    let is_about =
-        |subject: &EvidenceSubject| *subject == EvidenceSubject::Cluster(cluster.name.clone());
+    let subject = EvidenceSubject::Cluster(cluster.name.clone());
+    let is_about = |about: &EvidenceSubject| *about == subject;
     let former = former_site(ui, &cluster);
 
     let silences = sites::silences(ui);
@@ -84,7 +85,7 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     sections.push(section(
         "evidence",
         t!("kind-evidence"),
-        vec![Block::Table(evidence::evidence(ui, is_about))],
+        vec![Block::Table(evidence::evidence(ui, is_about)), rules::link(&subject)],
     ));
     sections.extend((is_empty && is_mine).then(|| removal(name)));
     sections.push(section("more", t!("page-more-about"), vec![Block::Links(links)]));

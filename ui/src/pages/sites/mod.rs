@@ -1,4 +1,5 @@
 //! Sites and their clusters.
 
 pub mod clusters;
+pub mod rules;
 pub mod site;

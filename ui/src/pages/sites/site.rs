@@ -88,7 +88,10 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     sections.push(section(
         "evidence",
         t!("kind-evidence"),
-        vec![Block::Table(evidence::evidence(ui, is_about))],
+        vec![
+            Block::Table(evidence::evidence(ui, is_about)),
+            super::rules::link(&EvidenceSubject::Site(site.name.clone())),
+        ],
     ));
     sections.push(section(
         "findings",

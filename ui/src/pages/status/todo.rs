@@ -2,7 +2,7 @@
 
 use verbund_client::failure::Failure;
 use verbund_client::now;
-use verbund_model::resource::{Evidence, EvidenceSubject, Exception, Millis, Site};
+use verbund_model::resource::{Evidence, Exception, Millis, Site};
 use verbund_model::view::Kind;
 use verbund_operations::workloads::ticket;
 use verbund_texts::{local, t};
@@ -65,10 +65,10 @@ fn endings(ui: &WebUi) -> Option<Section> {
     let now = now();
     let mut all: Vec<(Millis, String, Cell)> = Vec::new();
     for one in ui.live.typed::<Evidence>(Kind::Evidence) {
-        let subject = match &one.subject {
-            EvidenceSubject::Site(site) => site.to_string(),
-            EvidenceSubject::Cluster(cluster) => cluster.to_string(),
-        };
+        if one.valid_until >= now.saturating_add(one.kind.notice(SOON_MS)) {
+            continue;
+        }
+        let subject = one.subject.name();
         let link = Cell::link(one.name.to_string(), path("/evidence", one.name.as_str()));
         all.push((one.valid_until, t!("page-ends-evidence", subject = subject), link));
     }
@@ -77,7 +77,7 @@ fn endings(ui: &WebUi) -> Option<Section> {
         ui.live.typed::<Exception>(Kind::Exception).iter().filter(|one| !is_rejected(ui, one))
     {
         let link = Cell::link(one.name.to_string(), path("/exceptions", one.name.as_str()));
-        all.push((one.until, t!("page-ends-exception", workload = one.workload.to_string()), link));
+        all.push((one.until, t!("page-ends-exception", workload = one.subject.to_string()), link));
     }
     for site in ui.live.typed::<Site>(Kind::Site).iter().filter(|site| site.standing.is_member()) {
         let ends = site

@@ -10,6 +10,7 @@ mod failover;
 mod fencing;
 mod files;
 mod restarts;
+mod rules;
 mod screenshots;
 mod setup;
 mod update;
@@ -34,6 +35,7 @@ enum Scenario {
     Files(files::Options),
     Fencing(fencing::Options),
     Restarts(restarts::Options),
+    Rules(rules::Options),
     Update(update::Options),
     Charts(charts::Options),
     AgentChart(agent_chart::Options),
@@ -59,6 +61,7 @@ async fn run(scenario: &Scenario) -> Result<()> {
         Scenario::Files(options) => files::run(options).boxed_local(),
         Scenario::Fencing(options) => fencing::run(options).boxed_local(),
         Scenario::Restarts(options) => restarts::run(options).boxed_local(),
+        Scenario::Rules(options) => rules::run(options).boxed_local(),
         Scenario::Update(options) => update::run(options).boxed_local(),
         Scenario::Charts(options) => charts::run(options).boxed_local(),
         Scenario::AgentChart(options) => agent_chart::run(options).boxed_local(),

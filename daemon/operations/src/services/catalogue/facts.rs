@@ -239,6 +239,9 @@ async fn valid_evidence(
 
     for resource in lists.all(Kind::Evidence).await? {
         let Evidence { subject, kind, issuer, valid_until, .. } = from_resource(&resource)?;
+        if kind.is_of_rules() {
+            continue;
+        }
         let review = review::find(&reviews, &resource.metadata.name)?;
         let reviewed = Reviewed::of(resource.metadata.resource_version, review.as_ref());
         let site = match subject {

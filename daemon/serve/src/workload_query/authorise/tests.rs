@@ -54,7 +54,7 @@ impl Person {
 }
 
 fn refusal(by: &AskedBy, key: Option<&RegisteredKey>) -> Refusal {
-    proven(federation(), key, &events(), by, NOW).unwrap_err()
+    proven(federation(), key, &question_bytes(&events()), by, NOW).unwrap_err()
 }
 
 #[test]
@@ -62,7 +62,7 @@ fn proof_is_valid_only_for_its_user_and_question() {
     let (person, stranger) = (Person::new(), Person::new());
     let (key, login) = (person.key(), person.login(NOW - 3_600_000));
     let by = person.asks(&events(), login.clone(), NOW);
-    assert_eq!(proven(federation(), Some(&key), &events(), &by, NOW), Ok(anna()));
+    assert_eq!(proven(federation(), Some(&key), &question_bytes(&events()), &by, NOW), Ok(anna()));
 
     assert!(matches!(refusal(&by, None), Refusal::UnknownKey { .. }));
     assert!(matches!(

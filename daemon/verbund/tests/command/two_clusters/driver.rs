@@ -116,6 +116,14 @@ impl TestCluster {
 impl Driver for TestCluster {
     type Error = ApiError;
 
+    async fn page(
+        &self,
+        kind: &verbund_model::resource::ApiKind,
+        from: Option<&str>,
+    ) -> Result<verbund_agent_core::ObjectPage, verbund_rules::Problem> {
+        self.simulated.page(kind, from).await
+    }
+
     async fn apply(&self, workload: &WorkloadName, object: &Object) -> Result<(), ApiError> {
         if let Some(reason) = self.rejection(object) {
             return Err(ApiError::Refused(reason));

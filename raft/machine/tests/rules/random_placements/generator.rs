@@ -474,7 +474,7 @@ impl Generator {
                     Command::RequestException {
                         name,
                         rule: "georedundancy".to_owned(),
-                        workload,
+                        subject: verbund_model::resource::ExceptionSubject::Workload(workload),
                         reason,
                         until,
                     },

@@ -514,7 +514,7 @@ fn exception(name: ExceptionName, text: &ExceptionText) -> Exception {
     Exception {
         name,
         rule: text.rule.clone(),
-        workload: text.workload.clone(),
+        subject: verbund_model::resource::ExceptionSubject::Workload(text.workload.clone()),
         reason: "Kabelweg".into(),
         until: days(text.days),
         approvals: (0..text.approvals).map(|number| KeyId(Hash([number; 32]))).collect(),

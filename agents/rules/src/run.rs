@@ -1,0 +1,408 @@
+//! One evaluation of rules. The caller lists the objects, and passes them in as JSON.
+//!
+//! Pods are evaluated as they arrive, and are not kept. All other objects are kept as text until
+//! the end, because rules need them in `related`.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use cel::IdedExpr;
+use serde_json::{Value, json};
+use verbund_model::resource::Millis;
+
+use crate::expression::{CelValue, Evaluator, Variables, list, map, to_cel};
+use crate::image::Image;
+use crate::report::{Offender, Problem, Tallies, Tally};
+use crate::rule::{CLUSTER, IMAGE, Namespaces, Rule, api_kind};
+
+pub const POD: &str = "v1/Pod";
+pub const NAMESPACE: &str = "v1/Namespace";
+
+const RULE_TIME: Duration = Duration::from_secs(20);
+const RUN_TIME: Duration = Duration::from_secs(300);
+/// Bytes of JSON that a run keeps of one kind, and that one evaluation gets in `related`. Parsed,
+/// they need about ten times as much.
+const MAX_KEPT: usize = 16 << 20;
+const MAX_RELATED: usize = 6 << 20;
+/// Images in a cluster. An image counts once for each namespace that uses it.
+const MAX_IMAGES: usize = 10_000;
+
+/// Returns the time since the run began.
+pub type Clock = Arc<dyn Fn() -> Duration + Send + Sync>;
+
+struct Check {
+    rule: Rule,
+    selection: Option<IdedExpr>,
+    expression: IdedExpr,
+    tally: Tally,
+    /// The time that its evaluations took.
+    spent: Duration,
+    /// True if further evaluations would fail in the same way.
+    has_ended: bool,
+}
+
+/// The objects of one kind, by namespace. That of cluster-scoped objects is empty.
+#[derive(Default)]
+struct Kept {
+    objects: BTreeMap<String, Vec<String>>,
+    bytes: usize,
+}
+
+pub struct Run {
+    evaluator: Evaluator,
+    checks: Vec<Check>,
+    /// The rules that cannot be evaluated here.
+    refused: Tallies,
+    cluster: Value,
+    clock: Clock,
+    kept: BTreeMap<String, Kept>,
+    /// Whether each namespace is one of the system.
+    is_system: BTreeMap<String, bool>,
+    with_pods: BTreeSet<String>,
+    images: BTreeSet<Image>,
+    /// The reason why `images` is incomplete.
+    images_problem: Option<Problem>,
+}
+
+impl Run {
+    /// `cluster` is the value of that variable.
+    #[must_use]
+    pub fn new(rules: &[Rule], cluster: Value, now: Millis, clock: Clock) -> Self {
+        let (evaluator, mut checks, mut refused) =
+            (Evaluator::new(now), Vec::new(), Tallies::new());
+
+        for rule in rules {
+            let Some(source) = &rule.expression else { continue };
+            // The agent does not rely on its node to keep Secrets out.
+            let compiled = rule.check(&evaluator).map_err(|(_, fault)| fault).and_then(|()| {
+                let selection = rule.selection.as_deref().map(|source| evaluator.compile(source));
+                Ok((selection.transpose()?, evaluator.compile(source)?))
+            });
+            let Ok((selection, expression)) = compiled else {
+                refused.insert(rule.id.clone(), Tally::failed(Problem::OlderAgent));
+                continue;
+            };
+            let (rule, tally) = (rule.clone(), Tally::default());
+            checks.push(Check {
+                rule,
+                selection,
+                expression,
+                tally,
+                spent: Duration::ZERO,
+                has_ended: false,
+            });
+        }
+
+        Self {
+            evaluator,
+            checks,
+            refused,
+            cluster,
+            clock,
+            kept: BTreeMap::new(),
+            is_system: BTreeMap::new(),
+            with_pods: BTreeSet::new(),
+            images: BTreeSet::new(),
+            images_problem: None,
+        }
+    }
+
+    /// Returns the kinds of Kubernetes that the rules need, in the order in which to add them.
+    #[must_use]
+    pub fn kinds(&self) -> Vec<String> {
+        let named = self.checks.iter().flat_map(|check| needs(&check.rule));
+        let others = named.filter(|kind| !kind.starts_with("verbund.de/"));
+        let others: BTreeSet<&str> =
+            others.filter(|kind| ![NAMESPACE, POD].contains(kind)).collect();
+
+        let pods = self.checks.iter().any(|check| needs(&check.rule).any(|kind| kind == POD));
+        let all = [NAMESPACE].into_iter().chain(others).chain(pods.then_some(POD));
+        all.map(str::to_owned).collect()
+    }
+
+    /// Tells whether a namespace is one of the system, for a caller without its object.
+    pub fn set_system(&mut self, namespace: &str, is_system: bool) {
+        self.is_system.insert(namespace.to_owned(), is_system);
+    }
+
+    /// Adds an object. Pods come after all other kinds.
+    pub fn add(&mut self, kind: &str, mut object: Value) {
+        if !object.is_object() || !object["metadata"].is_object() {
+            return self
+                .fail(kind, &Problem::Failed(format!("an object of {kind} has no metadata")));
+        }
+        complete(kind, &mut object);
+        let namespace = text(&object["metadata"]["namespace"]).to_owned();
+
+        if kind == NAMESPACE {
+            let name = text(&object["metadata"]["name"]);
+            self.is_system.insert(name.to_owned(), is_system(name, &object["metadata"]["labels"]));
+        }
+        if kind != POD {
+            return self.keep(kind, namespace, &object);
+        }
+        if matches!(text(&object["status"]["phase"]), "Succeeded" | "Failed") {
+            return;
+        }
+
+        self.note_images(&namespace, &object);
+        self.with_pods.insert(namespace.clone());
+        if self.checks.iter().any(|check| keeps_pods(&check.rule)) {
+            self.keep(kind, namespace.clone(), &object);
+        }
+        self.evaluate(|rule| rule.applies_to == POD && !keeps_pods(rule), &namespace, &[object]);
+    }
+
+    /// Ends all rules that need a kind, because its objects are incomplete.
+    pub fn fail(&mut self, kind: &str, problem: &Problem) {
+        for check in &mut self.checks {
+            if needs(&check.rule).any(|needed| needed == kind) {
+                check.end(problem.clone());
+            }
+        }
+        if [NAMESPACE, POD].contains(&kind) {
+            self.images_problem = Some(problem.clone());
+        }
+    }
+
+    /// Returns the images of the pods that rules about images apply to.
+    pub fn images(&self) -> Result<Vec<Image>, Problem> {
+        self.images_problem.clone().map_or_else(|| Ok(self.images.iter().cloned().collect()), Err)
+    }
+
+    #[must_use]
+    pub fn finish(mut self) -> Tallies {
+        let cluster = self.cluster.clone();
+        self.evaluate(|rule| rule.applies_to == CLUSTER, "", &[cluster]);
+
+        let kinds = self.checks.iter().map(|check| check.rule.applies_to.clone());
+        for kind in kinds.filter(|kind| kind != CLUSTER).collect::<BTreeSet<_>>() {
+            let kept = self.kept.get(&kind).map(|kept| kept.objects.clone()).unwrap_or_default();
+            for (namespace, objects) in kept {
+                self.evaluate_kept(&kind, &namespace, &objects);
+            }
+        }
+
+        let has_images = self.kept.contains_key(IMAGE);
+        let tallies = self.checks.into_iter().map(|Check { rule, mut tally, .. }| {
+            if rule.selection.is_some()
+                && tally.checked == 0
+                && (has_images || rule.applies_to != IMAGE)
+            {
+                tally.problem.get_or_insert(Problem::NothingSelected);
+            }
+            (rule.id, tally)
+        });
+        tallies.chain(self.refused).collect()
+    }
+
+    fn evaluate_kept(&mut self, kind: &str, namespace: &str, objects: &[String]) {
+        let is_due = |rule: &Rule| rule.applies_to == kind && (kind != POD || keeps_pods(rule));
+        for objects in objects.chunks(if kind == NAMESPACE { 1 } else { 100 }) {
+            let objects: Vec<Value> = objects.iter().map(|json| parse(json)).collect();
+            let name = text(&objects[0]["metadata"]["name"]);
+            if kind != NAMESPACE {
+                self.evaluate(is_due, namespace, &objects);
+            } else if self.with_pods.contains(name) {
+                self.evaluate(is_due, name, &objects);
+            }
+        }
+    }
+
+    fn keep(&mut self, kind: &str, namespace: String, object: &Value) {
+        let (kept, json) = (self.kept.entry(kind.to_owned()).or_default(), object.to_string());
+        kept.bytes += json.len();
+        if kept.bytes <= MAX_KEPT {
+            kept.objects.entry(namespace).or_default().push(json);
+            return;
+        }
+
+        for Check { rule, tally, has_ended, .. } in &mut self.checks {
+            let is_kept = rule.applies_to == kind && (kind != POD || keeps_pods(rule));
+            if is_kept || rule.with.iter().any(|other| other == kind) {
+                (tally.problem, *has_ended) = (Some(Problem::Limit), true);
+            }
+        }
+    }
+
+    fn note_images(&mut self, namespace: &str, pod: &Value) {
+        let is_system = self.is_system(namespace);
+        let mut rules = self.checks.iter().map(|check| &check.rule);
+        if !rules.any(|rule| rule.applies_to == IMAGE && covers(rule, is_system)) {
+            return;
+        }
+
+        self.images.extend(Image::of_pod(pod, is_system));
+        if self.images.len() > MAX_IMAGES {
+            self.images_problem = Some(Problem::Limit);
+            self.images.clear();
+        }
+    }
+
+    fn is_system(&self, namespace: &str) -> bool {
+        let known = self.is_system.get(namespace).copied();
+        known.unwrap_or_else(|| is_system(namespace, &Value::Null))
+    }
+
+    /// Evaluates the rules that are due for objects of one namespace.
+    fn evaluate(&mut self, is_due: impl Fn(&Rule) -> bool, namespace: &str, objects: &[Value]) {
+        let is_system = self.is_system(namespace);
+        let Self { evaluator, checks, cluster, clock, kept, .. } = self;
+        let is_due = |check: &&mut Check| {
+            !check.has_ended
+                && is_due(&check.rule)
+                && (namespace.is_empty() || covers(&check.rule, is_system))
+        };
+        let mut due = checks.iter_mut().filter(is_due).peekable();
+        if due.peek().is_none() {
+            return;
+        }
+
+        let cluster = to_cel(cluster);
+        let values: Vec<_> =
+            objects.iter().map(|one| (one, to_cel(one), containers(one))).collect();
+
+        for check in due {
+            let began = clock();
+            let end = RUN_TIME.min(began + RULE_TIME.saturating_sub(check.spent));
+            let is_late = || clock() > end;
+            let Some(found) = related(kept, &check.rule, namespace) else {
+                check.end(Problem::Limit);
+                continue;
+            };
+            let related = map(found.iter().map(|(kind, all)| (kind.as_str(), to_cel(all))));
+
+            for (object, value, containers) in &values {
+                let variables = Variables([
+                    ("object", value.as_ref()),
+                    ("containers", containers.as_ref()),
+                    ("cluster", cluster.as_ref()),
+                    ("related", related.as_ref()),
+                ]);
+                let is_true = |expression: &IdedExpr| match is_late() {
+                    true => Err(Problem::Limit),
+                    false => evaluator.is_true(expression, &variables, &is_late),
+                };
+                check.count(object, is_true);
+            }
+            check.spent += clock().saturating_sub(began);
+        }
+    }
+}
+
+impl Check {
+    fn end(&mut self, problem: Problem) {
+        (self.tally.problem, self.has_ended) = (Some(problem), true);
+    }
+
+    fn count(&mut self, object: &Value, is_true: impl Fn(&IdedExpr) -> Result<bool, Problem>) {
+        if self.has_ended {
+            return;
+        }
+        let is_kept = match self.selection.as_ref().map_or(Ok(true), &is_true) {
+            Ok(false) => return,
+            Ok(true) => is_true(&self.expression),
+            Err(problem) => Err(problem),
+        };
+
+        self.tally.checked += 1;
+        match is_kept {
+            Ok(true) => {}
+            Ok(false) => self.tally.add(offender(object)),
+            Err(Problem::Limit) => self.end(Problem::Limit),
+            // An image lacks `signedBy` if its registry did not answer.
+            Err(problem) => {
+                let cause = object["problem"].as_str().filter(|_| self.rule.applies_to == IMAGE);
+                let cause = cause.map(|cause| Problem::Failed(cause.to_owned()));
+                self.tally.problem.get_or_insert(cause.unwrap_or(problem));
+            }
+        }
+    }
+}
+
+/// Returns the kinds without which a rule cannot be evaluated.
+fn needs(rule: &Rule) -> impl Iterator<Item = &str> {
+    // Namespaces without pods are left out, and images are found in pods.
+    let pods = [NAMESPACE, IMAGE].contains(&rule.applies_to.as_str()).then_some(POD);
+    let namespaces = (!rule.applies_to.starts_with("verbund.de/")).then_some(NAMESPACE);
+    let named = rule.with.iter().chain([&rule.applies_to]).map(String::as_str);
+    named.chain(pods).chain(namespaces)
+}
+
+/// Returns true if a rule can only be evaluated when all pods are known.
+fn keeps_pods(rule: &Rule) -> bool {
+    rule.with.iter().any(|kind| kind == POD)
+}
+
+fn covers(rule: &Rule, is_system: bool) -> bool {
+    match rule.namespaces {
+        Namespaces::Workloads => !is_system,
+        Namespaces::System => is_system,
+        Namespaces::All => true,
+    }
+}
+
+/// A workload cannot escape the rules by its name.
+fn is_system(name: &str, labels: &Value) -> bool {
+    let by_name =
+        name == "verbund-system" || name.starts_with("kube-") || name.starts_with("openshift-");
+    labels["verbund.de/workload"].is_null() && (by_name || labels["verbund.de/system"] == "true")
+}
+
+/// Returns the objects of the kinds in `with`, or `None` if they are too large.
+fn related(
+    kept: &BTreeMap<String, Kept>,
+    rule: &Rule,
+    namespace: &str,
+) -> Option<Vec<(String, Value)>> {
+    let mut room = MAX_RELATED;
+    let mut of_kind = |kind: &String| {
+        let all = kept.get(kind).map(|kept| &kept.objects);
+        let lists: Vec<&Vec<String>> = match all {
+            Some(all) if namespace.is_empty() => all.values().collect(),
+            Some(all) => all.get(namespace).into_iter().chain(all.get("")).collect(),
+            None => Vec::new(),
+        };
+        let objects = lists.into_iter().flatten();
+        room = room.checked_sub(objects.clone().map(String::len).sum())?;
+        Some((api_kind(kind)?.kind, objects.map(|json| parse(json)).collect()))
+    };
+    rule.with.iter().map(&mut of_kind).collect()
+}
+
+/// Makes an object of a list look as `kubectl get` prints it. The copy of its last manifest is left
+/// out, because it doubles the size.
+fn complete(kind: &str, object: &mut Value) {
+    if let Some((api, kind)) = kind.rsplit_once('/') {
+        (object["apiVersion"], object["kind"]) = (json!(api), json!(kind));
+    }
+
+    let Some(metadata) = object["metadata"].as_object_mut() else { return };
+    metadata.remove("managedFields");
+    if let Some(Value::Object(annotations)) = metadata.get_mut("annotations") {
+        annotations.remove("kubectl.kubernetes.io/last-applied-configuration");
+    }
+}
+
+fn containers(object: &Value) -> CelValue<'_> {
+    let lists = ["containers", "initContainers", "ephemeralContainers"].into_iter();
+    list(lists.filter_map(|field| object["spec"][field].as_array()).flatten().map(to_cel))
+}
+
+fn offender(object: &Value) -> Offender {
+    let metadata = &object["metadata"];
+    let name = text(&metadata["name"]).to_owned();
+    let is_namespace = object["kind"] == "Namespace";
+    let namespace = if is_namespace { &name } else { text(&metadata["namespace"]) };
+    Offender { namespace: namespace.to_owned(), name }
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_default()
+}
+
+/// This run wrote the text, so parsing cannot fail.
+fn parse(json: &str) -> Value {
+    serde_json::from_str(json).unwrap_or_default()
+}

@@ -1,0 +1,89 @@
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+use serde_json::{Value, json};
+use verbund_rules::{POD, Problem, Rule, Run};
+
+use crate::{NOW, fields, pod, read, run, tally};
+
+fn problem(expression: &str) -> Option<Problem> {
+    tally(json!({ "expression": expression }), &[(POD, pod("a", "b"))]).problem
+}
+
+/// Without the limit, each of these needs terabytes.
+#[test]
+fn expression_that_doubles_a_value_reaches_the_limit() {
+    for step in [".map(a, a + a)", ".map(a, [a, a])", ".map(a, {1: a, 2: a})", ".map(a, [a] + [a])"]
+    {
+        let doubled =
+            |times: usize| format!("size(['{}']{}) > 0", "x".repeat(100), step.repeat(times));
+        assert_eq!(problem(&doubled(8)), None, "{step}");
+        assert_eq!(problem(&doubled(40)), Some(Problem::Limit), "{step}");
+        assert_eq!(problem(&(doubled(40) + " || true")), Some(Problem::Limit), "{step}");
+    }
+}
+
+#[test]
+fn endless_expression_reaches_the_limit() {
+    let nested = |levels: usize| {
+        format!("{}true{}", "lists.range(1000).all(a, ".repeat(levels), ")".repeat(levels))
+    };
+    assert_eq!(problem(&nested(1)), None);
+    assert_eq!(problem(&nested(5)), Some(Problem::Limit));
+}
+
+#[test]
+fn slow_rule_ends_and_the_others_continue() {
+    let slow = read(json!({ "id": "slow", "expression": "lists.range(1000).all(a, a >= 0)" }));
+    let rules = [slow.unwrap(), read(json!({ "id": "quick" })).unwrap()];
+    let looks = AtomicU64::new(0);
+    let clock = Arc::new(move || Duration::from_millis(20 * looks.fetch_add(1, Ordering::Relaxed)));
+
+    let mut run = Run::new(&rules, Value::Null, NOW, clock);
+    (0..100).for_each(|number| run.add(POD, pod("a", &number.to_string())));
+    let tallies = run.finish();
+    assert_eq!(tallies["slow"].problem, Some(Problem::Limit));
+    assert_eq!((tallies["quick"].checked, &tallies["quick"].problem), (100, &None));
+}
+
+#[test]
+fn too_many_related_objects_reach_the_limit() {
+    let service =
+        json!({ "metadata": { "name": "s", "namespace": "a" }, "spec": "x".repeat(1_000) });
+    let with = |count: usize| {
+        let objects = [vec![("v1/Service", service.clone()); count], vec![(POD, pod("a", "b"))]];
+        tally(
+            json!({ "with": ["v1/Service"], "expression": "size(related.Service) > 0" }),
+            &objects.concat(),
+        )
+    };
+    assert_eq!((with(5_000).checked, with(5_000).problem), (1, None));
+    assert_eq!(with(7_000).problem, Some(Problem::Limit));
+}
+
+#[test]
+fn error_does_not_show_the_object() {
+    let mut secret = pod("a", "b");
+    secret["spec"]["password"] = "geheim".into();
+    for expression in [
+        "object.spec + 1 > 0",
+        "object.spec.password > 1",
+        "object.spec.password",
+        "int(object.spec.password) > 0",
+    ] {
+        let found = tally(json!({ "expression": expression }), &[(POD, secret.clone())]).problem;
+        assert!(
+            matches!(&found, Some(Problem::Failed(why)) if !why.contains("geheim")),
+            "{found:?}"
+        );
+    }
+}
+
+#[test]
+fn agent_does_not_list_secrets_for_a_rule_that_nobody_checked() {
+    let rule: Rule = serde_json::from_value(fields(json!({ "with": ["v1/Secret"] }))).unwrap();
+    let run = run(&[rule], Value::Null);
+    assert_eq!(run.kinds(), ["v1/Namespace"]);
+    assert!(run.finish()["r"].problem.is_some());
+}
