@@ -33,7 +33,13 @@ pub async fn page(
     }
     match known.keys().find(|other| other.group == kind.group && other.kind == kind.kind) {
         Some(other) => Err(Problem::Failed(format!("the cluster serves {other}, but not {kind}"))),
-        None => Ok(ObjectPage::default()),
+        None if kind.group.is_empty() => Ok(ObjectPage::default()),
+        // Discovery also leaves out the kinds of an aggregated API server that is down.
+        None => {
+            let group = format!("/apis/{}", kind.group);
+            server.get(As::Agent, &group, &kind.version).await.map_err(problem)?;
+            Ok(ObjectPage::default())
+        }
     }
 }
 

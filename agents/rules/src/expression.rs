@@ -1,8 +1,7 @@
 //! Compiles and evaluates expressions in CEL, within limits of time and memory.
 //!
 //! The crate `cel` limits iterations, but not memory: 40 steps that each double a text would fill
-//! any machine. Only `+` and the literals of lists and maps make a value larger than their operands
-//! are. So each of their operands passes through a function that counts its size.
+//! any machine. So operands pass through functions that count their size, see [`Counter`].
 
 use std::collections::{BTreeMap, HashMap};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -32,18 +31,18 @@ const MAX_ITERATIONS: u64 = 2_000_000;
 const MAX_COPIED: usize = 64 << 20;
 /// Estimated bytes of a value, without its text.
 const VALUE_BYTES: usize = 64;
-/// Levels of brackets, and of all operations. Both are parsed and evaluated by recursion.
-const MAX_BRACKETS: u16 = 24;
+const SMALL: usize = 64 * 1024;
+/// Levels for the parser, and for the interpreter. Both work by recursion.
+const MAX_NESTING: u16 = 48;
 const MAX_DEPTH: usize = 64;
 const MAX_RANGE: usize = 1_000;
 const MAX_PATTERNS: usize = 64;
+/// Bytes of a compiled pattern, and of a text. A match cannot be interrupted.
 const MAX_PATTERN_BYTES: usize = 256 * 1024;
 const DAY: i64 = 24 * 60 * 60 * 1000;
 
-/// The function that counts. Users cannot write this name.
-const COUNT: &str = "@count";
 /// The variables, and the names of types and of the functions' namespaces.
-const NAMES: [&str; 15] = [
+const NAMES: [&str; 16] = [
     "object",
     "containers",
     "cluster",
@@ -59,6 +58,7 @@ const NAMES: [&str; 15] = [
     "string",
     "uint",
     "null_type",
+    "type",
 ];
 /// Functions that the interpreter knows without a declaration.
 const BUILT_IN: [&str; 6] = ["or", "orValue", "of", "ofNonZeroValue", "none", "range"];
@@ -74,6 +74,11 @@ impl VariableResolver for Variables<'_> {
     }
 }
 
+pub(crate) struct Expression {
+    tree: IdedExpr,
+    source: String,
+}
+
 pub(crate) struct Evaluator {
     env: Arc<Env>,
     /// Bytes that the present evaluation has copied.
@@ -84,14 +89,13 @@ impl Evaluator {
     /// `daysAgo` counts from `now`.
     pub(crate) fn new(now: Millis) -> Self {
         let (mut env, copied) = (Env::stdlib().with_optional_support(true), Arc::default());
-        let options = RuntimeOptions::default().with_max_iterations(MAX_ITERATIONS);
-        env.set_options(options.with_interrupt_check_frequency(16));
+        env.set_options(RuntimeOptions::default().with_max_iterations(MAX_ITERATIONS));
         declare(&mut env, now, Arc::clone(&copied)).expect("each function is declared once");
         Self { env: Arc::new(env), copied }
     }
 
-    pub(crate) fn compile(&self, source: &str) -> Result<IdedExpr, Fault> {
-        let parser = self.env.parser().max_recursion_depth(MAX_BRACKETS);
+    pub(crate) fn compile(&self, source: &str) -> Result<Expression, Fault> {
+        let parser = self.env.parser().max_recursion_depth(MAX_NESTING);
         let parsed = catch_unwind(AssertUnwindSafe(|| parser.parse(source)));
         let mut expression =
             parsed.map_err(|_| Fault::Syntax(1, String::new()))?.map_err(|all| {
@@ -100,9 +104,12 @@ impl Evaluator {
                 let lines = source.split('\n').take(line.unsigned_abs().saturating_sub(1));
                 let before: usize = lines.map(|line| line.chars().count() + 1).sum();
                 let why = first.map_or("", |error| error.msg.as_str());
+                if why.starts_with("Recursion limit") {
+                    return Fault::Depth;
+                }
                 Fault::Syntax(before + column.unsigned_abs().max(1), cut(why))
             })?;
-        count_copies(&mut expression, 0)?;
+        add_counters(&mut expression, 0)?;
 
         let used = expression.references();
         let is_function = |name: &&str| {
@@ -114,13 +121,13 @@ impl Evaluator {
         let functions = used.functions().into_iter().filter(|name| !is_function(name));
         match variables.chain(functions).min() {
             Some(name) => Err(Fault::Unknown(name.to_owned())),
-            None => Ok(expression.clone()),
+            None => Ok(Expression { tree: expression.clone(), source: source.to_owned() }),
         }
     }
 
     pub(crate) fn is_true(
         &self,
-        expression: &IdedExpr,
+        expression: &Expression,
         variables: &Variables<'_>,
         is_late: &dyn Interrupt,
     ) -> Result<bool, Problem> {
@@ -129,7 +136,7 @@ impl Evaluator {
         context.set_interrupt(is_late);
 
         self.copied.store(0, Ordering::Relaxed);
-        let result = catch_unwind(AssertUnwindSafe(|| context.resolve(expression)));
+        let result = catch_unwind(AssertUnwindSafe(|| context.resolve(&expression.tree)));
         if self.copied.load(Ordering::Relaxed) > MAX_COPIED {
             return Err(Problem::Limit);
         }
@@ -137,16 +144,17 @@ impl Evaluator {
         match result.map_err(|_| Problem::Failed("the interpreter failed".to_owned()))? {
             Ok(cel::Value::Bool(is_true)) => Ok(is_true),
             Ok(_) => Err(Problem::Failed("the result is neither true nor false".to_owned())),
-            Err(error) => Err(problem(&error)),
+            Err(error) => Err(problem(&error, &expression.source)),
         }
     }
 }
 
 /// Most errors of the interpreter print their operands, which are customers' data.
-fn problem(error: &ExecutionError) -> Problem {
+fn problem(error: &ExecutionError, source: &str) -> Problem {
     use ExecutionError as E;
     Problem::Failed(match error {
         E::Interrupted | E::IterationBudgetExceeded { .. } => return Problem::Limit,
+        E::NoSuchKey(key) if !source.contains(key.as_str()) => "No such key".to_owned(),
         E::NoSuchKey(_)
         | E::NoSuchOverload(_)
         | E::UnexpectedType { .. }
@@ -164,14 +172,17 @@ fn cut(text: &str) -> String {
 fn declare(env: &mut Env, now: Millis, copied: Arc<AtomicUsize>) -> Result<(), DeclarationError> {
     env.add_library(Lists::default().with_max_range_size(MAX_RANGE))?;
 
-    env.add_overload_with(COUNT, COUNT, vec![DYN_TYPE], move |mut values| {
-        let value = values.pop().ok_or(ExecutionError::MissingArgumentOrTarget)?;
-        let bytes = size(value.as_ref());
-        match copied.fetch_add(bytes, Ordering::Relaxed) + bytes {
-            ..=MAX_COPIED => Ok(value),
-            _ => Err(ExecutionError::Interrupted),
-        }
-    })?;
+    for counter in [Counter::Copied, Counter::Held, Counter::Compared] {
+        let (name, copied) = (counter.name(), Arc::clone(&copied));
+        env.add_overload_with(name, name, vec![DYN_TYPE], move |mut values| {
+            let value = values.pop().ok_or(ExecutionError::MissingArgumentOrTarget)?;
+            let bytes = counter.bytes(&value);
+            match copied.fetch_add(bytes, Ordering::Relaxed) + bytes {
+                ..=MAX_COPIED => Ok(value),
+                _ => Err(ExecutionError::Interrupted),
+            }
+        })?;
+    }
 
     env.add_overload_with("daysAgo", "daysAgo(int)", vec![INT_TYPE], move |values| {
         let days = values.first().and_then(|days| days.downcast_ref::<CelInt>());
@@ -189,6 +200,9 @@ fn matches<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Result<CowVal<'b, 'v>, Execut
     let text = |at: usize| Some(values.get(at)?.downcast_ref::<CelString<'_>>()?.inner());
     let wrong = || ExecutionError::function_error("matches", "the pattern is invalid or too large");
     let (text, pattern) = text(0).zip(text(1).and_then(compiled)).ok_or_else(wrong)?;
+    if text.len() > MAX_PATTERN_BYTES {
+        return Err(ExecutionError::Interrupted);
+    }
     Ok(CowVal::owned(CelBool::from(pattern.is_match(text))))
 }
 
@@ -211,42 +225,112 @@ fn compiled(pattern: &str) -> Option<Arc<Regex>> {
     Some(new)
 }
 
-/// Passes the operands of `+` and the parts of literals through [`COUNT`].
-fn count_copies(node: &mut IdedExpr, depth: usize) -> Result<(), Fault> {
+/// A function that returns its argument, and counts it against [`MAX_COPIED`].
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Counter {
+    /// For the parts of a new value. Only `+` and literals make a value larger than its parts.
+    Copied,
+    /// For a computed operand, which stays in memory while the next one is computed.
+    Held,
+    /// For the list of `distinct`, which compares all pairs and cannot be interrupted.
+    Compared,
+}
+
+impl Counter {
+    /// Users cannot write these names.
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Copied => "@copied",
+            Self::Held => "@held",
+            Self::Compared => "@compared",
+        }
+    }
+
+    fn bytes(self, value: &CowVal<'_, '_>) -> usize {
+        let bytes = || size(value.as_ref());
+        match self {
+            Self::Copied => bytes(),
+            // Small ones do not add up, because each is dropped after its operation.
+            Self::Held if value.is_owned() => {
+                Some(bytes()).filter(|bytes| *bytes > SMALL).unwrap_or(0)
+            }
+            Self::Held => 0,
+            Self::Compared => {
+                let items =
+                    value.downcast_ref::<CelList<'_>>().map_or(0, |list| list.inner().len());
+                bytes() * (1 + items / 100)
+            }
+        }
+    }
+
+    /// Returns the counter for the operands of a function. Logical operators keep none.
+    fn of_function(name: &str) -> Option<Self> {
+        use operators::{
+            ADD, CONDITIONAL, LOGICAL_AND, LOGICAL_NOT, LOGICAL_OR, NOT_STRICTLY_FALSE,
+        };
+        match name {
+            ADD => Some(Self::Copied),
+            "distinct" => Some(Self::Compared),
+            CONDITIONAL | LOGICAL_AND | LOGICAL_NOT | LOGICAL_OR | NOT_STRICTLY_FALSE => None,
+            _ => Some(Self::Held),
+        }
+    }
+
+    fn wrap(self, operand: &mut IdedExpr) {
+        let is_needed = match (&operand.expr, self) {
+            // Macros append to their result in place, if they find these two unchanged.
+            (Expr::Ident(name), _) if name.starts_with('@') => false,
+            (Expr::List(_), Self::Copied | Self::Held) => false,
+            (other, Self::Held) => !is_path(other),
+            _ => true,
+        };
+        if is_needed {
+            let (func_name, args) = (self.name().to_owned(), vec![std::mem::take(operand)]);
+            operand.expr = Expr::Call(CallExpr { func_name, target: None, args });
+        }
+    }
+}
+
+/// Returns true for a literal, a variable, or its fields. Reading them copies nothing.
+fn is_path(expression: &Expr) -> bool {
+    match expression {
+        Expr::Select(select) => is_path(&select.operand.expr),
+        other => matches!(other, Expr::Ident(_) | Expr::Literal(_)),
+    }
+}
+
+fn add_counters(node: &mut IdedExpr, depth: usize) -> Result<(), Fault> {
     if depth > MAX_DEPTH {
         return Err(Fault::Depth);
     }
 
-    let (parts, copies): (Vec<&mut IdedExpr>, bool) = match &mut node.expr {
-        Expr::Call(CallExpr { func_name, target, args }) => {
-            (target.as_deref_mut().into_iter().chain(args).collect(), func_name == operators::ADD)
-        }
-        Expr::List(list) => (list.elements.iter_mut().collect(), true),
+    let (operands, counter): (Vec<&mut IdedExpr>, _) = match &mut node.expr {
+        Expr::Call(CallExpr { func_name, target, args }) => (
+            target.as_deref_mut().into_iter().chain(args).collect(),
+            Counter::of_function(func_name),
+        ),
+        Expr::List(list) => (list.elements.iter_mut().collect(), Some(Counter::Copied)),
         Expr::Map(map) => {
             let entries = map.entries.iter_mut().filter_map(|entry| match &mut entry.expr {
                 EntryExpr::MapEntry(entry) => Some([&mut entry.key, &mut entry.value]),
                 EntryExpr::StructField(_) => None,
             });
-            (entries.flatten().collect(), true)
+            (entries.flatten().collect(), Some(Counter::Copied))
         }
         Expr::Comprehension(all) => {
-            let steps = [&mut all.loop_cond, &mut all.loop_step, &mut all.result];
-            ([&mut all.iter_range, &mut all.accu_init].into_iter().chain(steps).collect(), false)
+            for step in [&mut all.loop_cond, &mut all.loop_step, &mut all.result] {
+                add_counters(step, depth + 1)?;
+            }
+            (vec![&mut all.iter_range, &mut all.accu_init], Some(Counter::Held))
         }
-        Expr::Select(select) => (vec![&mut select.operand], false),
+        Expr::Select(select) => (vec![&mut select.operand], None),
         Expr::Struct(object) => return Err(Fault::Unknown(object.type_name.clone())),
         Expr::Ident(_) | Expr::Literal(_) | Expr::Unspecified => return Ok(()),
     };
 
-    for part in parts {
-        count_copies(part, depth + 1)?;
-        // Macros append a literal list to their result in place, if they find it unchanged.
-        let is_counted = matches!(&part.expr, Expr::List(_))
-            || matches!(&part.expr, Expr::Ident(name) if name.starts_with('@'));
-        if copies && !is_counted {
-            let args = vec![std::mem::take(part)];
-            part.expr = Expr::Call(CallExpr { func_name: COUNT.to_owned(), target: None, args });
-        }
+    for operand in operands {
+        add_counters(operand, depth + 1)?;
+        counter.inspect(|counter| counter.wrap(operand));
     }
     Ok(())
 }

@@ -7,11 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use cel::IdedExpr;
 use serde_json::{Value, json};
 use verbund_model::resource::Millis;
 
-use crate::expression::{CelValue, Evaluator, Variables, list, map, to_cel};
+use crate::expression::{CelValue, Evaluator, Expression, Variables, list, map, to_cel};
 use crate::image::Image;
 use crate::report::{Offender, Problem, Tallies, Tally};
 use crate::rule::{CLUSTER, IMAGE, Namespaces, Rule, api_kind};
@@ -25,6 +24,8 @@ const RUN_TIME: Duration = Duration::from_secs(300);
 /// they need about ten times as much.
 const MAX_KEPT: usize = 16 << 20;
 const MAX_RELATED: usize = 6 << 20;
+/// Objects of one namespace that share the work of parsing `related`.
+const BATCH: usize = 50;
 /// Images in a cluster. An image counts once for each namespace that uses it.
 const MAX_IMAGES: usize = 10_000;
 
@@ -33,8 +34,8 @@ pub type Clock = Arc<dyn Fn() -> Duration + Send + Sync>;
 
 struct Check {
     rule: Rule,
-    selection: Option<IdedExpr>,
-    expression: IdedExpr,
+    selection: Option<Expression>,
+    expression: Expression,
     tally: Tally,
     /// The time that its evaluations took.
     spent: Duration,
@@ -60,6 +61,8 @@ pub struct Run {
     /// Whether each namespace is one of the system.
     is_system: BTreeMap<String, bool>,
     with_pods: BTreeSet<String>,
+    /// Pods of one namespace that are not evaluated yet.
+    batch: Vec<Value>,
     images: BTreeSet<Image>,
     /// The reason why `images` is incomplete.
     images_problem: Option<Problem>,
@@ -103,6 +106,7 @@ impl Run {
             kept: BTreeMap::new(),
             is_system: BTreeMap::new(),
             with_pods: BTreeSet::new(),
+            batch: Vec::new(),
             images: BTreeSet::new(),
             images_problem: None,
         }
@@ -151,7 +155,17 @@ impl Run {
         if self.checks.iter().any(|check| keeps_pods(&check.rule)) {
             self.keep(kind, namespace.clone(), &object);
         }
-        self.evaluate(|rule| rule.applies_to == POD && !keeps_pods(rule), &namespace, &[object]);
+        let is_other = |pod: &Value| pod["metadata"]["namespace"] != namespace.as_str();
+        if self.batch.len() >= BATCH || self.batch.first().is_some_and(is_other) {
+            self.evaluate_batch();
+        }
+        self.batch.push(object);
+    }
+
+    fn evaluate_batch(&mut self) {
+        let pods = std::mem::take(&mut self.batch);
+        let namespace = pods.first().map_or("", |pod| text(&pod["metadata"]["namespace"]));
+        self.evaluate(|rule| rule.applies_to == POD && !keeps_pods(rule), namespace, &pods);
     }
 
     /// Ends all rules that need a kind, because its objects are incomplete.
@@ -173,6 +187,7 @@ impl Run {
 
     #[must_use]
     pub fn finish(mut self) -> Tallies {
+        self.evaluate_batch();
         let cluster = self.cluster.clone();
         self.evaluate(|rule| rule.applies_to == CLUSTER, "", &[cluster]);
 
@@ -199,7 +214,7 @@ impl Run {
 
     fn evaluate_kept(&mut self, kind: &str, namespace: &str, objects: &[String]) {
         let is_due = |rule: &Rule| rule.applies_to == kind && (kind != POD || keeps_pods(rule));
-        for objects in objects.chunks(if kind == NAMESPACE { 1 } else { 100 }) {
+        for objects in objects.chunks(if kind == NAMESPACE { 1 } else { BATCH }) {
             let objects: Vec<Value> = objects.iter().map(|json| parse(json)).collect();
             let name = text(&objects[0]["metadata"]["name"]);
             if kind != NAMESPACE {
@@ -255,7 +270,7 @@ impl Run {
                 && (namespace.is_empty() || covers(&check.rule, is_system))
         };
         let mut due = checks.iter_mut().filter(is_due).peekable();
-        if due.peek().is_none() {
+        if due.peek().is_none() || objects.is_empty() {
             return;
         }
 
@@ -280,7 +295,7 @@ impl Run {
                     ("cluster", cluster.as_ref()),
                     ("related", related.as_ref()),
                 ]);
-                let is_true = |expression: &IdedExpr| match is_late() {
+                let is_true = |expression: &Expression| match is_late() {
                     true => Err(Problem::Limit),
                     false => evaluator.is_true(expression, &variables, &is_late),
                 };
@@ -296,7 +311,7 @@ impl Check {
         (self.tally.problem, self.has_ended) = (Some(problem), true);
     }
 
-    fn count(&mut self, object: &Value, is_true: impl Fn(&IdedExpr) -> Result<bool, Problem>) {
+    fn count(&mut self, object: &Value, is_true: impl Fn(&Expression) -> Result<bool, Problem>) {
         if self.has_ended {
             return;
         }

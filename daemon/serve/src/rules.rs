@@ -253,8 +253,8 @@ impl Measurer {
         let (subject, valid_until) = (report.subject.clone(), report.measured + self.0.valid);
         let kind = subject.measured_kind();
         let old = state.evidence_of(&subject).into_iter().find(|evidence| evidence.kind == kind);
-        let is_fresh =
-            |old: &Evidence| old.valid_until.abs_diff(valid_until) < self.0.valid / RENEWALS;
+        // Evidence is never shortened. Otherwise nodes with different settings would take turns.
+        let is_fresh = |old: &Evidence| valid_until < old.valid_until + self.0.valid / RENEWALS;
         if report.obstacles() > 0 || state.format() < RULES || old.is_some_and(is_fresh) {
             return Ok(());
         }

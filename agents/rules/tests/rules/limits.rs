@@ -25,6 +25,29 @@ fn expression_that_doubles_a_value_reaches_the_limit() {
 }
 
 #[test]
+fn many_copies_of_a_large_value_reach_the_limit() {
+    let held = |copies: usize| {
+        format!(
+            "[[lists.range(100).map(i, lists.range(1000))]].all(x, x[?0]{}.hasValue())",
+            ".or(optional.of(x))".repeat(copies)
+        )
+    };
+    assert_eq!(problem(&held(1)), None);
+    assert_eq!(problem(&held(30)), Some(Problem::Limit));
+}
+
+#[test]
+fn distinct_of_a_huge_list_reaches_the_limit() {
+    let distinct = |thousands: usize| {
+        format!(
+            "lists.range({thousands}).map(i, lists.range(1000).map(j, i * 1000 + j)).flatten().distinct().size() > 0"
+        )
+    };
+    assert_eq!(problem(&distinct(5)), None);
+    assert_eq!(problem(&distinct(100)), Some(Problem::Limit));
+}
+
+#[test]
 fn endless_expression_reaches_the_limit() {
     let nested = |levels: usize| {
         format!("{}true{}", "lists.range(1000).all(a, ".repeat(levels), ")".repeat(levels))
@@ -38,7 +61,7 @@ fn slow_rule_ends_and_the_others_continue() {
     let slow = read(json!({ "id": "slow", "expression": "lists.range(1000).all(a, a >= 0)" }));
     let rules = [slow.unwrap(), read(json!({ "id": "quick" })).unwrap()];
     let looks = AtomicU64::new(0);
-    let clock = Arc::new(move || Duration::from_millis(20 * looks.fetch_add(1, Ordering::Relaxed)));
+    let clock = Arc::new(move || Duration::from_millis(2 * looks.fetch_add(1, Ordering::Relaxed)));
 
     let mut run = Run::new(&rules, Value::Null, NOW, clock);
     (0..100).for_each(|number| run.add(POD, pod("a", &number.to_string())));
@@ -71,6 +94,7 @@ fn error_does_not_show_the_object() {
         "object.spec.password > 1",
         "object.spec.password",
         "int(object.spec.password) > 0",
+        "{'a': true}[object.spec.password]",
     ] {
         let found = tally(json!({ "expression": expression }), &[(POD, secret.clone())]).problem;
         assert!(

@@ -18,7 +18,8 @@ fn rule_set(rules: &[Value]) -> Value {
 /// Proposes a policy and approves it. Returns what the proposal said.
 fn agree(scene: &Scene, name: &str, spec: &Value) -> Said {
     let said = scene.apply("one", "Policy", name, spec).expect(8);
-    scene.apply("two", "Policy", name, spec).expect(0);
+    let proposal = said.talk.split_whitespace().last().unwrap();
+    scene.run("two", &format!("approve {proposal} --yes")).expect(0);
     said
 }
 
@@ -137,7 +138,7 @@ fn trial_stores_nothing_and_a_document_keeps_its_rule() {
         &["rules[0].expression: not valid CEL at character 8"],
     );
     contains(
-        &tried("anna", &format!("size(['x']{}) > 0", ".map(a, a + a)".repeat(45))).expect(4),
+        &tried("anna", &format!("size(['x']{}) > 0", ".map(a, a + a)".repeat(40))).expect(4),
         &["too much time or memory"],
     );
     contains(&tried("one", "true").expect(1), &["may not"]);
