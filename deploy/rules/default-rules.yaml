@@ -162,11 +162,13 @@ spec:
       remedy:
         de: Setzen Sie seccompProfile.type auf RuntimeDefault.
         en: Set seccompProfile.type to RuntimeDefault.
+    # The next three rules skip the pods in which Verbund copies files. A workload's owner cannot change those.
     - id: pod-resources
       level: SOLLTE
       source: SYS.1.6.A15
       appliesTo: v1/Pod
       expression: >-
+        object.metadata.?labels[?'verbund.de/files'].hasValue() ||
         object.spec.containers.all(c, c.?resources.?requests.?cpu.hasValue() &&
         c.?resources.?requests.?memory.hasValue() && c.?resources.?limits.?memory.hasValue())
       message:
@@ -181,6 +183,7 @@ spec:
       appliesTo: v1/Pod
       expression: >-
         object.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'Job') ||
+        object.metadata.?labels[?'verbund.de/files'].hasValue() ||
         object.spec.containers.all(c, has(c.readinessProbe))
       message:
         de: Kubernetes kann nicht prüfen, ob ein Container bereit ist.
@@ -194,6 +197,7 @@ spec:
       appliesTo: v1/Pod
       expression: >-
         object.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'Job') ||
+        object.metadata.?labels[?'verbund.de/files'].hasValue() ||
         object.spec.containers.all(c, has(c.livenessProbe))
       message:
         de: Kubernetes kann nicht prüfen, ob ein Container noch arbeitet.

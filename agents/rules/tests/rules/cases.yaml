@@ -42,13 +42,13 @@ pod-seccomp:
   - {container: {securityContext: {seccompProfile: {type: Localhost}}}}
   broken: [{}, {container: {securityContext: {seccompProfile: {type: Unconfined}}}}]
 pod-resources:
-  kept: [{container: {resources: {requests: {cpu: 1m, memory: 1Mi}, limits: {memory: 1Mi}}}}]
+  kept: [{container: {resources: {requests: {cpu: 1m, memory: 1Mi}, limits: {memory: 1Mi}}}}, {metadata: {labels: {verbund.de/files: data}}}]
   broken: [{}, {container: {resources: {requests: {cpu: 1m, memory: 1Mi}}}}]
 pod-readiness:
-  kept: [{container: {readinessProbe: {}}}, {metadata: {ownerReferences: [{kind: Job}]}}]
+  kept: [{container: {readinessProbe: {}}}, {metadata: {ownerReferences: [{kind: Job}]}}, {metadata: {labels: {verbund.de/files: data}}}]
   broken: [{}]
 pod-liveness:
-  kept: [{container: {livenessProbe: {}}}, {metadata: {ownerReferences: [{kind: Job}]}}]
+  kept: [{container: {livenessProbe: {}}}, {metadata: {ownerReferences: [{kind: Job}]}}, {metadata: {labels: {verbund.de/files: data}}}]
   broken: [{}]
 pod-service-account:
   kept: [{spec: {serviceAccountName: web}}, {spec: {automountServiceAccountToken: false}}]

@@ -20,7 +20,7 @@ const ENFORCED: [&str; 6] = [
 
 impl Trial<'_> {
     /// Prints all findings about the application. Fails if it breaks a MUSS, or a rule that is
-    /// enforced, or if an expression fails on any object of a cluster.
+    /// enforced, if a copier breaks any rule, or if an expression fails on any object of a cluster.
     pub(super) async fn keeps_rules(&mut self) -> Result<()> {
         let roles = self.ready().await?;
         let mut wrong = Vec::new();
@@ -47,7 +47,8 @@ impl Trial<'_> {
                     rule.level,
                     own.join(", ")
                 );
-                if rule.level == Level::Muss || ENFORCED.contains(&rule.id.as_str()) {
+                let has_copier = own.iter().any(|name| name.contains("-files-"));
+                if has_copier || rule.level == Level::Muss || ENFORCED.contains(&rule.id.as_str()) {
                     wrong.push(format!("{}: {own:?}", rule.id));
                 }
             }

@@ -173,6 +173,9 @@ fn examples(client: &Client) -> BTreeMap<&'static str, Example> {
     headers.push(("content-type", "application/json"));
     let dry_run =
         (Method::POST, path, headers, serde_json::to_vec(&crate::memory::workload()).unwrap());
+    let (_, path, mut headers, _) = asked("/v1/reports");
+    headers.push(("content-type", "application/json"));
+    let report = (Method::POST, path, headers, br#"{"subject":{"cluster":"nord-a"}}"#.to_vec());
     let login = serde_json::to_vec(&client.user.login(START, "CSR")).unwrap();
     let profile = serde_json::to_vec(&verbund_model::resource::CryptoProfile::default()).unwrap();
 
@@ -205,6 +208,7 @@ fn examples(client: &Client) -> BTreeMap<&'static str, Example> {
         ("getData", asked("/v1/workloads/kfz/data")),
         ("clearData", clear),
         ("dryRunWorkload", dry_run),
+        ("getReport", report),
         (
             "drawDirective",
             post("/v1/directives/impact", "application/json", crate::directives::wanted()),

@@ -538,6 +538,7 @@ fn commands() -> Vec<Command> {
             to: name("c"),
             emergency: Some("r".into()),
         },
+        Command::ReportVulnerability { cluster: name("c"), workload: name("w") },
         Command::DiscardFiles { workload: name("w"), cluster: name("c"), what: Discarded::Copy },
         Command::ReportDatabase {
             cluster: name("c"),

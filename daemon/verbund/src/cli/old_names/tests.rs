@@ -34,9 +34,10 @@ fn required(command: &Command) -> String {
         _ => "nord",
     };
 
-    // These two are required only in the absence of others.
+    // These are required only in the absence of others.
     let is_required = |argument: &&Arg| match command.get_name() {
         "move" if argument.get_id() == "to" => true,
+        "exception" if argument.get_id() == "workload" => true,
         "recover" if argument.get_id() == "reason" => true,
         _ => argument.is_required_set(),
     };
