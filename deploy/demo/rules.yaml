@@ -12,7 +12,9 @@ spec:
       appliesTo: verbund.de/v1/Cluster
       expression: "'registry' in object.spec.labels"
       message: {de: Der Cluster nennt keine Registry., en: The cluster names no registry.}
-      remedy: {de: Setzen Sie im Cluster das Label registry., en: Set the label registry in the Cluster.}
+      remedy:
+        de: "Setzen Sie das Label registry: verbund cluster add CLUSTER --label registry=registry.example"
+        en: "Set the label registry: verbund cluster add CLUSTER --label registry=registry.example"
     - id: pod-image-version
       level: MUSS
       source: SYS.1.6.A6

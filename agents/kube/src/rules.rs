@@ -33,7 +33,8 @@ pub async fn page(
     }
     match known.keys().find(|other| other.group == kind.group && other.kind == kind.kind) {
         Some(other) => Err(Problem::Failed(format!("the cluster serves {other}, but not {kind}"))),
-        None if kind.group.is_empty() => Ok(ObjectPage::default()),
+        // Only Kubernetes itself has groups without a dot, so this is a mistake in the rule.
+        None if !kind.group.contains('.') => Err(Problem::UnknownKind(kind.to_string())),
         // Discovery also leaves out the kinds of an aggregated API server that is down.
         None => {
             let group = format!("/apis/{}", kind.group);

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use verbund_model::resource::{EvidenceSubject, Exception, Millis};
 use verbund_model::{EvidenceName, ExceptionName, PolicyName};
 
-use crate::rule::{Mistake, Rule};
+use crate::rule::{Level, Mistake, Rule};
 
 /// Objects that a rule names in one namespace, outside of namespaces, and in all. The first limit
 /// leaves room for the objects of many owners.
@@ -50,6 +50,8 @@ pub struct Offender {
 pub enum Problem {
     /// The agent may not list this kind.
     Forbidden(String),
+    /// Kubernetes does not have this kind.
+    UnknownKind(String),
     /// The agent's release cannot evaluate the rule.
     OlderAgent,
     /// The expression needs too much time or memory, or there are too many objects.
@@ -210,6 +212,13 @@ impl RuleResult {
     pub fn prevents_evidence(&self) -> bool {
         self.binds && self.is_open()
     }
+
+    /// Returns a key that sorts what to repair first to the top.
+    #[must_use]
+    pub fn urgency(&self) -> (bool, bool, Option<Level>, RuleOutcome) {
+        let level = self.is_open().then_some(self.rule.level);
+        (!self.is_open(), !self.prevents_evidence(), level, self.outcome)
+    }
 }
 
 impl Report {
@@ -224,9 +233,7 @@ impl Report {
         let result =
             |rule: &Rule| RuleResult::of(rule, tallies.remove(&rule.id), excuses, measured);
         let mut results: Vec<RuleResult> = rules.iter().map(result).collect();
-        results.sort_by_key(|one| {
-            (!one.is_open(), !one.prevents_evidence(), one.outcome, one.rule.level)
-        });
+        results.sort_by_key(RuleResult::urgency);
         Self { subject, measured, results, unusable: Vec::new(), vulnerable: Vec::new() }
     }
 

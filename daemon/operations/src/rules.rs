@@ -95,6 +95,7 @@ pub async fn report(
     loop {
         let answer = client.report(&query).await?.map_err(|error| match error.kind() {
             Some(ProblemKind::NoSuchPath) => Failure::new(t!("rules-daemon-older")),
+            _ if run.is_some() => error.failure(t!("rules-tried-measuring", name = name)),
             _ => error.failure(t!("rules-tried", name = name)),
         })?;
 

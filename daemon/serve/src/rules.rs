@@ -283,6 +283,10 @@ impl Measurer {
                 all.push(notice("rules-broken", since, Some(about.clone()), || {
                     let (count, command) =
                         (latest.report.obstacles(), format!("verbund check --{about}"));
+                    if let Some((policy, _)) = latest.report.unusable.first() {
+                        let policy = policy.as_str();
+                        return t!("notice-rules-blocked", policy = policy, command = command);
+                    }
                     t!(
                         "notice-rules-broken",
                         name = subject.name(),

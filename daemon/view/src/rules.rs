@@ -79,6 +79,7 @@ pub fn finding(
 fn problem(problem: &Problem) -> String {
     match problem {
         Problem::Forbidden(kind) => t!("rules-forbidden", kind = kind.as_str()),
+        Problem::UnknownKind(kind) => t!("rules-unknown-kind", kind = kind.as_str()),
         Problem::OlderAgent => t!("rules-older-agent"),
         Problem::Limit => t!("rules-limit"),
         Problem::NothingSelected => t!("rules-nothing-selected"),
@@ -97,6 +98,9 @@ pub fn advice(result: &RuleResult, subject: &EvidenceSubject) -> Vec<String> {
         (RuleOutcome::NotMeasurable, Some(Problem::Forbidden(_))) => {
             vec![t!("rules-forbidden-remedy")]
         }
+        (RuleOutcome::NotMeasurable, Some(Problem::Failed(why))) if why.contains("No such key") => {
+            vec![t!("rules-no-key-remedy")]
+        }
         _ => Vec::new(),
     };
     if rule.document && result.is_open() {
@@ -108,9 +112,14 @@ pub fn advice(result: &RuleResult, subject: &EvidenceSubject) -> Vec<String> {
 /// Returns the verdict in one sentence.
 #[must_use]
 pub fn verdict(Found { report, is_partial, .. }: &Found) -> (Tone, String) {
+    if let Some((policy, _)) = report.unusable.first() {
+        return (Tone::Bad, t!("rules-blocked", policy = policy.as_str()));
+    }
+
     let open = report.results.iter().filter(|result| result.is_open()).count();
     match (report.obstacles(), open) {
         (0, 0) if *is_partial => (Tone::Good, t!("rules-own-good")),
+        (0, 0) if report.results.is_empty() => (Tone::Faint, t!("rules-none-applies")),
         (0, 0) => (Tone::Good, t!("rules-good")),
         (0, count) => (Tone::Warning, t!("rules-open", count = count)),
         (count, _) => (Tone::Bad, t!("rules-bad", count = count)),
@@ -238,9 +247,11 @@ pub fn html(found: &Found) -> String {
                 (heading(&columns))
                 @for result in &report.results {
                     tr class=[result.prevents_evidence().then_some("open")] {
-                        th scope="row" { (result.rule.id) br; (level(&result.rule, report.measured)) }
+                        th scope="row" class="words" { (result.rule.id) br; (level(&result.rule, report.measured)) }
                         td { (result.rule.source) }
-                        td { (outcome(result).1) }
+                        td class="words" {
+                            @if result.is_open() { strong { (outcome(result).1) } } @else { (outcome(result).1) }
+                        }
                         td {
                             (finding(result, usize::MAX))
                             @for sentence in advice(result, &report.subject) { br; (sentence) }

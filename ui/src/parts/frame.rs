@@ -69,11 +69,11 @@ pub fn frame(ui: &WebUi, path: &str) -> Frame {
 fn area(path: &str) -> &'static str {
     match path.split(['/', '?']).nth(1).unwrap_or_default() {
         "workloads" | "apply" | "new" => "/workloads",
-        "sites" | "clusters" | "rules" => "/sites",
+        "sites" | "clusters" => "/sites",
         "catalogue" | "orders" | "order-key" | "statements" => "/catalogue",
         "todo" | "changes" | "proposals" | "admissions" | "tasks" => "/todo",
         "administration" | "people" | "evidence" | "exceptions" | "exclusion" | "directives"
-        | "coordinators" | "record" | "resources" => "/administration",
+        | "coordinators" | "record" | "resources" | "rules" => "/administration",
         "" => "/",
         _ => "",
     }

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use verbund_rules::{Problem, RuleOutcome};
 use verbund_testbed::{Site, run};
 
-use super::{apply_defaults, apply_policy, check, report, result, text_of};
+use super::{DEFAULT_RULES, apply_defaults, apply_policy, check, report, result, text_of};
 use crate::operator::step;
 use crate::{Federation, Mode, Sample, tree};
 
@@ -72,6 +72,7 @@ pub async fn break_and_repair(federation: &mut Federation, tools: &Path) -> Resu
     );
     println!("the running workload never stopped, and the new one has its standby on {name}");
 
+    mistyped_kind_is_named(federation, broken)?;
     without_rights(federation, broken, &site).await
 }
 
@@ -139,6 +140,17 @@ fn accepted_by_trestle(federation: &Federation, member: usize, tools: &Path) -> 
         run(Command::new(tools.join("bin/trestle")).args(line.split(' ')).current_dir(&folder))?;
     }
     println!("trestle accepts the report in OSCAL");
+    Ok(())
+}
+
+/// A kind that is not installed has no objects, but one that Kubernetes lacks is a typing error.
+fn mistyped_kind_is_named(federation: &Federation, member: usize) -> Result<()> {
+    let text = fs::read_to_string(tree::path(DEFAULT_RULES))?.replace("v1/Node\n", "v1/Nodes\n");
+    let file = federation.cli().path("mistyped.yaml");
+    fs::write(&file, text)?;
+
+    let said = check(&federation.kit, member, &["--file", &text_of(&file)])?;
+    ensure!(said.contains("Kubernetes has no kind v1/Nodes"), "{said}");
     Ok(())
 }
 

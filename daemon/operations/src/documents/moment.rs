@@ -67,7 +67,8 @@ impl Moment {
     /// Parses a date, a date with a time of day in `zone`, or a time in RFC 3339.
     fn read(text: &str, zone: &TimeZone) -> Option<Self> {
         let text = text.trim();
-        if let Ok(at) = text.parse::<Timestamp>() {
+        // Verbund prints a space before the offset.
+        if let Ok(at) = text.replace(" +", "+").replace(" -", "-").parse::<Timestamp>() {
             return Self::between(at, at.checked_add(1.second()).ok()?);
         }
         let in_zone = |time: DateTime| zone.to_ambiguous_timestamp(time).compatible().ok();
@@ -115,6 +116,7 @@ mod tests {
             read("2026-12-15T03:10:07Z"),
             between("2026-12-15T03:10:07Z", "2026-12-15T03:10:07.999Z")
         );
+        assert_eq!(read("2026-12-15 04:10:07 +01:00"), read("2026-12-15T03:10:07Z"));
 
         for wrong in ["", "yesterday", "2026-13-01", "15.12.2026", "2026-12"] {
             assert_eq!(read(wrong), None, "{wrong}");

@@ -256,6 +256,10 @@ impl<'a> Composer<'a> {
             let key = self.node(event, depth)?;
             let line = self.line;
             let event = self.next()?;
+            if loses_negation(&key, &event) {
+                return Err(t!("yaml-negation", line = line));
+            }
+
             let value = self.node(event, depth)?;
             if !matches!(&key, Node::Plain(text) if text == "<<") {
                 fields.push(Field { line, key, value, merged: false });
@@ -365,4 +369,10 @@ fn object(
         all.insert(key, value);
     }
     Ok(Value::Object(all))
+}
+
+/// Returns true if an expression in CEL begins with `!`, which YAML reads as a tag and leaves out.
+fn loses_negation(key: &Node, value: &Event<'_>) -> bool {
+    matches!(key, Node::Plain(key) if key == "expression" || key == "where")
+        && matches!(value, Event::Scalar(.., Some(tag)) if tag.core_suffix().is_none())
 }

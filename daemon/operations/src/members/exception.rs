@@ -3,9 +3,10 @@
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client, from_resource};
 use verbund_machine::planner::EXCEPTION_APPROVALS as APPROVALS;
-use verbund_model::resource::{Exception, ExceptionSubject, Millis};
+use verbund_model::resource::{EvidenceSubject, Exception, ExceptionSubject, Millis};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Accepted, Command, ExceptionName};
+use verbund_rules::SITE;
 use verbund_texts::t;
 
 use crate::changes::change;
@@ -39,8 +40,11 @@ pub async fn find(client: &Client, name: &ExceptionName) -> Result<Resource, Fai
 /// Fails if a cluster or a site asks for an exception from a rule that is not in force.
 pub async fn request(client: &Client, request: Request) -> Result<Change, Failure> {
     let Request { name, rule, subject, reason, until } = request;
-    if subject.workload().is_none() {
-        crate::rules::find(client, &rule).await?;
+    if let ExceptionSubject::Place(place) = &subject {
+        let is_about_sites = crate::rules::find(client, &rule).await?.applies_to == SITE;
+        if is_about_sites && matches!(place, EvidenceSubject::Cluster(_)) {
+            return Err(Failure::usage(t!("rules-about-sites", id = rule)));
+        }
     }
 
     let about = t!("about-exception", name = name.to_string());

@@ -61,8 +61,20 @@ pub async fn check_not_overtaken(client: &Client, proposal: &Proposal) -> Result
     }
 }
 
+/// Returns the warnings about a proposed policy. Fails if it does not fit to the policies that have
+/// come into force since it was proposed.
+pub async fn notes(client: &Client, proposal: &Proposal) -> Result<Vec<String>, Failure> {
+    match &proposal.action {
+        Action::SetPolicy { name, document } if !proposal.done => {
+            crate::rules::notes(client, name, document).await
+        }
+        _ => Ok(Vec::new()),
+    }
+}
+
 /// Approves a proposal with the context's key.
 pub async fn approve(client: &Client, proposal: &Proposal) -> Result<Approved, Failure> {
+    notes(client, proposal).await?;
     let approval = approval(client, proposal).await?;
     let about = approval.about.clone();
     let accepted = still_waiting(client, proposal.hash, client.write_if(approval).await?).await?;

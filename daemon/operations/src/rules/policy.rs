@@ -79,8 +79,18 @@ pub async fn notes(
     }
 
     let demanded = Policy { name: name.clone(), document: document.clone() }.demanded();
-    if value["evidence"].as_array().is_none_or(|words| words.len() != demanded.len()) {
-        notes.push(t!("rules-minimum-words", kinds = listed(EvidenceKind::MEASURED)));
+    let (words, kinds) = (value["evidence"].as_array(), listed(EvidenceKind::MEASURED));
+    if words.is_none_or(|words| words.len() != demanded.len()) {
+        notes.push(t!("rules-minimum-words", kinds = kinds.as_str()));
+    }
+
+    // Earlier releases accepted any document under this name, so only typing errors are refused.
+    let is_mistyped = |word: &&str| {
+        word.to_lowercase().starts_with("dvs")
+            && !demanded.iter().any(|kind| kind.as_str() == *word)
+    };
+    if let Some(word) = words.into_iter().flatten().filter_map(Value::as_str).find(is_mistyped) {
+        return Err(Failure::new(t!("rules-minimum-mistyped", word = word, kinds = kinds)));
     }
 
     let mut closed = Vec::new();
@@ -114,8 +124,10 @@ async fn without_trial(
 
     let (old, mut all) = (Rules::of(old).rules, Rules::of(others));
     let first = all.rules.len();
-    all.add(document)
-        .map_err(|found| Failure::new(format!("policies/{name}: {}", mistake(&found))))?;
+    all.add(document).map_err(|found| {
+        Failure::new(format!("policies/{name}: {}", mistake(&found)))
+            .remedy(t!("rules-others-remedy"))
+    })?;
 
     let is_known = |rule: &Rule| {
         old.iter()

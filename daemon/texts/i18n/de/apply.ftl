@@ -8,6 +8,7 @@ yaml-twice = Zeile { $line }: der Schlüssel { $key } ist doppelt
 yaml-key = Zeile { $line }: eine Liste oder ein Objekt kann kein Schlüssel sein
 yaml-no-key = ein Schlüssel fehlt
 yaml-infinite = { $found } ist in JSON keine Zahl. In Anführungszeichen setzen
+yaml-negation = Zeile { $line }: YAML ließe das „!“ am Anfang des Ausdrucks weg. Den Ausdruck in Anführungszeichen setzen
 yaml-binary = Zeile { $line }: der Wert von !!binary ist kein Text in Base64
 yaml-alias = Zeile { $line }: der Alias steht in dem Wert, auf den er verweist
 yaml-merge = Zeile { $line }: „<<“ kann nur Objekte zusammenführen

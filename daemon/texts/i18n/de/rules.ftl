@@ -19,6 +19,7 @@ notice-rules-broken = { $name }: { $count ->
     [one] 1 verbindliche Regel ist
    *[other] { $count } verbindliche Regeln sind
 } nicht eingehalten, daher wird der Nachweis nicht erneuert. Siehe: { $command }
+notice-rules-blocked = Die Regeln der Richtlinie { $policy } sind nicht verwendbar, daher wird kein Nachweis erneuert. Siehe: { $command }
 notice-rules-not-recorded = Dieser Knoten kann den Bericht über { $name } nicht speichern oder den Nachweis nicht schreiben: { $reason }. Datenträger und Quorum prüfen.
 did-report-vulnerability = hat eine neue kritische Schwachstelle von { $workload } auf { $cluster } gemeldet
 
@@ -32,17 +33,21 @@ rules-fault-empty = eine Regel braucht einen Ausdruck oder „document: true“
 rules-fault-syntax = kein gültiges CEL bei Zeichen { $at }: { $reason }
 rules-fault-unknown = „{ $name }“ ist weder Funktion noch Variable; die Variablen sind object, containers, cluster und related
 rules-fault-depth = der Ausdruck ist zu tief verschachtelt; die Regel aufteilen
+rules-others-remedy = „verbund get policies -o yaml“ zeigt die geltenden Regeln. Um eine Richtlinie zu ersetzen, ihren Namen verwenden.
 rules-one-set = { $path } muss genau eine Richtlinie mit Regeln enthalten, hat aber { $count }
 rules-without-trial = Warnung: Diese Regeln gelten ohne Probezeit: { $ids }. Jeder in „from“ einen späteren Tag geben.
 rules-minimum-words = Warnung: In der Richtlinie minimum zählt nur die Liste „evidence“, und darin nur { $kinds }.
+rules-minimum-mistyped = die Richtlinie minimum kann „{ $word }“ nicht verlangen; sie kennt { $kinds }
 rules-minimum-closes = Warnung: Diesen Clustern fehlt der Nachweis, sie erhalten keine neuen Kopien: { $clusters }. Was dort läuft, bleibt.
 rules-not-a-time = „{ $got }“ ist weder ein Tag wie 2027-03-01 noch ein Zeitpunkt wie 2027-03-01T14:30
 
 rules-unknown = keine geltende Regel hat die Kennung { $id }
 rules-unknown-remedy = „verbund check --cluster“ und „verbund check --site“ nennen die Kennung jeder Regel, die nicht eingehalten ist.
+rules-about-sites = die Regel { $id } gilt für Standorte; die Ausnahme mit --site beantragen
 rules-none = der Verbund hat noch keine Regeln
 rules-none-remedy = Ein Koordinator schlägt sie vor: verbund apply -f default-rules.yaml
 rules-tried = der Bericht über { $name } lässt sich nicht lesen
+rules-tried-measuring = { $name } lässt sich nicht messen
 rules-daemon-older = der Daemon dieses Standorts ist zu alt für Berichte; er muss aktualisiert werden
 rules-site-older = der Daemon des Standorts { $site } ist zu alt zum Messen; er muss aktualisiert werden
 rules-no-report = { $name } wurde noch nicht gemessen
@@ -51,6 +56,8 @@ rules-no-old-report = der Standort hat bis zu diesem Zeitpunkt keinen Bericht ü
 
 rules-title = Regeln: { $subject }
 rules-good = Alle Regeln sind eingehalten oder ausgenommen.
+rules-none-applies = Hier gilt keine Regel.
+rules-blocked = Die Regeln der Richtlinie { $policy } sind nicht verwendbar, daher wird kein Nachweis erneuert.
 rules-own-good = Der Bericht nennt keines Ihrer Fachverfahren.
 rules-open = Keine verbindliche Regel ist verletzt, aber { $count ->
     [one] 1 andere Regel braucht
@@ -87,10 +94,12 @@ rules-document-name = Ein Nachweis der Art document mit dem Namen { $name } erf�
 rules-excepted-until = ausgenommen bis { $until } ({ $name })
 rules-forbidden = nicht messbar: Der Agent darf { $kind } nicht auflisten
 rules-forbidden-remedy = Wenden Sie rbac.yaml erneut an. Legen Sie für weitere Arten eine ClusterRole mit dem Verb list und dem Label verbund.de/aggregate-to-rules: "true" an.
+rules-unknown-kind = nicht messbar: Kubernetes hat keine Art { $kind }
 rules-older-agent = nicht messbar: Der Agent ist zu alt und muss aktualisiert werden
 rules-limit = nicht messbar: Die Regel braucht zu viel Zeit oder Speicher und muss vereinfacht werden
-rules-nothing-selected = nicht messbar: „where“ wählt kein Objekt aus
+rules-nothing-selected = nicht messbar: Es gibt kein Objekt, das die Regel prüfen kann
 rules-failed = nicht messbar: { $reason }
+rules-no-key-remedy = Einem Objekt fehlt dieses Feld. Die Regel muss das vorsehen, etwa mit object.spec.?hostPID.orValue(false).
 rules-unusable = Die Regeln der Richtlinie { $policy } sind nicht verwendbar: { $reason }. Die Koordinatoren müssen sie berichtigen oder löschen.
 rules-vulnerable = { $namespace }: Das Image { $image } hat { $count ->
     [one] 1 kritischen Befund
@@ -114,6 +123,8 @@ page-rules-results = Ergebnisse
 page-rules-clusters = Regeln für Cluster
 page-rules-sites = Regeln für Standorte
 page-rules-first = Zuerst beheben
+page-rules-more = Weitere Befunde ({ $count })
+page-rules-of-others = Der Bericht ist nicht für Ihre Rolle bestimmt.
 page-rules-nothing = Hier gibt es nichts.
 page-rules-kept = Eingehaltene Regeln
 page-rules-measured = Gemessen

@@ -8,6 +8,7 @@ yaml-twice = line { $line }: the key { $key } is a duplicate
 yaml-key = line { $line }: a list or an object cannot be a key
 yaml-no-key = a key is missing
 yaml-infinite = { $found } is not a number in JSON. Put it in quotes
+yaml-negation = line { $line }: YAML would leave out the "!" at the start of the expression. Put the expression in quotes
 yaml-binary = line { $line }: the value of !!binary is not Base64-encoded text
 yaml-alias = line { $line }: the alias is part of the value that it refers to
 yaml-merge = line { $line }: “<<” can only merge objects

@@ -19,6 +19,7 @@ notice-rules-broken = { $name }: { $count ->
     [one] 1 binding rule is
    *[other] { $count } binding rules are
 } not kept, so its evidence is not renewed. See: { $command }
+notice-rules-blocked = The rules of the policy { $policy } cannot be used, so no evidence is renewed. See: { $command }
 notice-rules-not-recorded = This node cannot store the report about { $name }, or cannot write its evidence: { $reason }. Check its disk and the quorum.
 did-report-vulnerability = reported a new critical vulnerability of { $workload } on { $cluster }
 
@@ -32,17 +33,21 @@ rules-fault-empty = a rule needs an expression, or "document: true"
 rules-fault-syntax = not valid CEL at character { $at }: { $reason }
 rules-fault-unknown = "{ $name }" is neither a function nor a variable; the variables are object, containers, cluster and related
 rules-fault-depth = the expression is nested too deeply; split the rule
+rules-others-remedy = "verbund get policies -o yaml" prints the rules in force. To replace a policy, use its name.
 rules-one-set = { $path } must contain exactly one policy with rules, but has { $count }
 rules-without-trial = Warning: these rules bind without a trial period: { $ids }. Give each a later day in "from".
 rules-minimum-words = Warning: in the policy minimum, only the list "evidence" counts, and in it only { $kinds }.
+rules-minimum-mistyped = the policy minimum cannot demand "{ $word }"; it knows { $kinds }
 rules-minimum-closes = Warning: these clusters lack the evidence, and will get no new copies: { $clusters }. What runs there stays.
 rules-not-a-time = "{ $got }" is neither a day such as 2027-03-01 nor a time such as 2027-03-01T14:30
 
 rules-unknown = no rule in force has the id { $id }
 rules-unknown-remedy = "verbund check --cluster" and "verbund check --site" print the id of each rule that is not kept.
+rules-about-sites = the rule { $id } is about sites; request the exception with --site
 rules-none = the federation has no rules yet
 rules-none-remedy = A coordinator proposes them: verbund apply -f default-rules.yaml
 rules-tried = cannot read the report about { $name }
+rules-tried-measuring = cannot measure { $name }
 rules-daemon-older = this site's daemon is too old for reports; update it
 rules-site-older = the daemon of the site { $site } is too old to measure; update it
 rules-no-report = { $name } has not been measured yet
@@ -51,6 +56,8 @@ rules-no-old-report = the site has no report about { $name } until that time; re
 
 rules-title = Rules: { $subject }
 rules-good = All rules are kept or excepted.
+rules-none-applies = No rule applies here.
+rules-blocked = The rules of the policy { $policy } cannot be used, so no evidence is renewed.
 rules-own-good = The report names none of your workloads.
 rules-open = No binding rule is broken, but { $count ->
     [one] 1 other rule needs
@@ -87,10 +94,12 @@ rules-document-name = Evidence of the kind document with the name { $name } keep
 rules-excepted-until = excepted until { $until } ({ $name })
 rules-forbidden = not measurable: the agent may not list { $kind }
 rules-forbidden-remedy = Apply rbac.yaml again. For further kinds, create a ClusterRole with the verb list and the label verbund.de/aggregate-to-rules: "true".
+rules-unknown-kind = not measurable: Kubernetes has no kind { $kind }
 rules-older-agent = not measurable: the agent is too old; update it
 rules-limit = not measurable: the rule needs too much time or memory; simplify it
-rules-nothing-selected = not measurable: "where" selects no object
+rules-nothing-selected = not measurable: there is no object that the rule can examine
 rules-failed = not measurable: { $reason }
+rules-no-key-remedy = An object lacks this field. The rule must allow for that, as in object.spec.?hostPID.orValue(false).
 rules-unusable = The rules of the policy { $policy } cannot be used: { $reason }. The coordinators must correct or delete it.
 rules-vulnerable = { $namespace }: the image { $image } has { $count ->
     [one] 1 critical finding
@@ -114,6 +123,8 @@ page-rules-results = Results
 page-rules-clusters = Rules for clusters
 page-rules-sites = Rules for sites
 page-rules-first = Repair first
+page-rules-more = Other findings ({ $count })
+page-rules-of-others = The report is not for your role.
 page-rules-nothing = There is nothing here.
 page-rules-kept = Rules that are kept
 page-rules-measured = Measured

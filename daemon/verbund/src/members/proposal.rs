@@ -85,6 +85,7 @@ async fn approve(
 
     let what = act(&proposal.action)?;
     say(&describe(client, &resource, &proposal).await?);
+    proposal::notes(client, &proposal).await?.iter().for_each(|note| say(note));
     if !proposal.done {
         app.confirm(&t!("confirm-approve"), confirm.yes)?;
     }

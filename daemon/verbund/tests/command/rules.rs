@@ -148,11 +148,20 @@ fn trial_stores_nothing_and_a_document_keeps_its_rule() {
     (exit["expression"], exit["document"]) = (Value::Null, true.into());
     let mut label = rule("label", "verbund.de/v1/Cluster", "'registry' in object.spec.labels");
     label["from"] = "2999-01-01".into();
+    let early = scene.apply("one", "Policy", "early", &rule_set(&[exit.clone()])).expect(8).talk;
     agree(&scene, "rules", &rule_set(&[exit.clone(), label]));
-    contains(
-        &scene.apply("one", "Policy", "more", &rule_set(&[exit])).expect(1),
-        &["another rule has the id exit"],
-    );
+    let early = early.split_whitespace().last().unwrap();
+    for said in [
+        scene.apply("one", "Policy", "more", &rule_set(&[exit])),
+        scene.run("two", &format!("approve {early} --yes")),
+    ] {
+        contains(&said.expect(1), &["another rule has the id exit"]);
+    }
+
+    let mistyped = json!({ "document": { "evidence": ["dvs-cluster", "dvs-sites"] } });
+    contains(&scene.apply("one", "Policy", "minimum", &mistyped).expect(1), &["\"dvs-sites\""]);
+    let useless = "create exception e --cluster nord-1 --rule exit --reason x";
+    contains(&scene.run("anna", useless).expect(2), &["with --site"]);
 
     // During its trial period, a broken rule does not prevent the evidence.
     let said = scene

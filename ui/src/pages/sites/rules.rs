@@ -1,6 +1,7 @@
 //! The federation's rules: all clusters and sites in one table, and the report about each of them.
 //! Reports are not in the state, so these pages ask the sites once, and are not updated.
 
+use verbund_api::ProblemKind;
 use verbund_client::failure::Failure;
 use verbund_client::now;
 use verbund_model::resource::{Cluster, EvidenceSubject, ExceptionSubject, Site};
@@ -21,7 +22,7 @@ use crate::server::input::Input;
 
 /// Objects that a table names for a rule.
 const NAMED: usize = 20;
-/// Rows in the list of what to repair first.
+/// Rows in the list of what to repair first. The others are folded away.
 const FIRST: usize = 10;
 
 type Answer = (EvidenceSubject, Result<Found, Failure>);
@@ -86,9 +87,10 @@ pub async fn all(ui: &WebUi) -> Result<Page, Failure> {
     let sites = ui.live.typed::<Site>(Kind::Site);
     let subjects =
         clusters.chain(sites.iter().map(|site| EvidenceSubject::Site(site.name.clone())));
-    let answers =
+    let mut answers =
         rules::latest(&ui.client, subjects.filter(|one| site_of(ui, one).is_some()).collect())
             .await;
+    answers.sort_by_key(is_of_others);
 
     page.lead = vec![Block::Text(t!("page-rules-text"))];
     page.sections.extend(to_repair(ui, &answers));
@@ -100,12 +102,15 @@ pub async fn all(ui: &WebUi) -> Result<Page, Failure> {
     for (id, title, sites) in
         [("clusters", t!("page-rules-clusters"), false), ("sites", t!("page-rules-sites"), true)]
     {
-        let table = matrix(title.clone(), &in_force.about(sites), &answers, sites);
-        page.sections.extend(
-            (!table.rows.is_empty()).then(|| section(id, title, vec![Block::Table(table)])),
-        );
+        let rules = in_force.about(sites);
+        let blocks = matrix(title.clone(), &rules, &answers, sites);
+        page.sections.extend((!rules.is_empty()).then(|| section(id, title, blocks)));
     }
     Ok(page)
+}
+
+fn is_of_others((_, found): &Answer) -> bool {
+    found.as_ref().is_err_and(|failure| failure.kind() == Some(ProblemKind::NotAuthorised))
 }
 
 fn to_repair(ui: &WebUi, answers: &[Answer]) -> Option<Section> {
@@ -120,33 +125,43 @@ fn to_repair(ui: &WebUi, answers: &[Answer]) -> Option<Section> {
         .iter()
         .flat_map(|report| report.results.iter().map(move |result| (*report, result)));
     let mut open: Vec<_> = results.filter(|(_, result)| result.is_open()).collect();
-    open.sort_by_key(|(_, result)| (!result.binds, result.rule.level, result.outcome));
-    open.truncate(FIRST);
+    open.sort_by_key(|(_, result)| result.urgency());
 
     let mut table = results_table(t!("page-rules-first"), open.iter().copied());
     table.head.insert(1, t!("column-subject"));
     for (row, (report, _)) in table.rows.iter_mut().zip(&open) {
         row.insert(1, Cell::link(view::title(&report.subject), path_of(&report.subject)));
     }
+    let more = t!("page-rules-more", count = open.len().saturating_sub(FIRST));
     (!reports.is_empty())
-        .then(|| section("first", t!("page-rules-first"), vec![Block::Table(table)]))
+        .then(|| section("first", t!("page-rules-first"), folded(table, FIRST, more)))
+}
+
+/// Shows the first rows of a table, and folds the others away under a title.
+fn folded(mut table: Table, shown: usize, title: String) -> Vec<Block> {
+    if table.rows.len() <= shown {
+        return vec![Block::Table(table)];
+    }
+    let (caption, head, rows) = (title.clone(), table.head.clone(), table.rows.split_off(shown));
+    let rest = Table { caption, head, rows, ..Table::default() };
+    vec![Block::Table(table), Block::Details(title, vec![Block::Table(rest)])]
 }
 
 async fn verdicts(ui: &WebUi, answers: &[Answer]) -> Result<Table, Failure> {
     let attested = rules::attested(&ui.live).await?;
-    let row = |(subject, found): &Answer| {
+    let row = |answer @ (subject, found): &Answer| {
         let verdict = match found {
             Ok(found) => marked(view::verdict(found)),
+            Err(_) if is_of_others(answer) => t!("page-rules-of-others").into(),
             Err(failure) => Cell::marked(Tone::Unknown, failure.problem()),
+        };
+        let title = match is_of_others(answer) {
+            true => view::title(subject).into(),
+            false => Cell::link(view::title(subject), path_of(subject)),
         };
         let measured = found.as_ref().map(|found| verbund_texts::local(found.report.measured));
         let evidence = view::evidence(attested.get(subject));
-        vec![
-            Cell::link(view::title(subject), path_of(subject)),
-            verdict,
-            evidence.into(),
-            measured.unwrap_or_default().into(),
-        ]
+        vec![title, verdict, evidence.into(), measured.unwrap_or_default().into()]
     };
 
     Ok(Table {
@@ -162,8 +177,9 @@ async fn verdicts(ui: &WebUi, answers: &[Answer]) -> Result<Table, Failure> {
     })
 }
 
-/// Has a row for each rule, the worst first, and a column for each whole report.
-fn matrix(caption: String, rules: &[Rule], answers: &[Answer], sites: bool) -> Table {
+/// Has a row for each rule, the worst first, and a column for each whole report. Rules that all keep
+/// are folded away.
+fn matrix(caption: String, rules: &[Rule], answers: &[Answer], sites: bool) -> Vec<Block> {
     let whole = answers
         .iter()
         .filter_map(|(_, found)| found.as_ref().ok().filter(|found| !found.is_partial));
@@ -176,10 +192,7 @@ fn matrix(caption: String, rules: &[Rule], answers: &[Answer], sites: bool) -> T
         let results = reports
             .iter()
             .map(|report| (report, report.results.iter().find(|one| one.rule.id == rule.id)));
-        let worst = results
-            .clone()
-            .filter_map(|(_, one)| one.map(|one| (!one.prevents_evidence(), one.outcome)))
-            .min();
+        let worst = results.clone().filter_map(|(_, one)| one.map(RuleResult::urgency)).min();
         let cells = results.map(|(report, one)| match one {
             Some(one) if one.outcome == RuleOutcome::Kept => marked(view::outcome(one)),
             Some(one) => marked(view::outcome(one)).to(path_of(&report.subject)),
@@ -192,15 +205,12 @@ fn matrix(caption: String, rules: &[Rule], answers: &[Answer], sites: bool) -> T
     };
     let mut rows: Vec<(_, Vec<Cell>)> = rules.iter().map(row).collect();
     rows.sort_by_key(|(worst, _)| *worst);
+    let shown = rows.partition_point(|(worst, _)| !matches!(worst, Some((.., RuleOutcome::Kept))));
 
     let names = reports.iter().map(|report| report.subject.name().to_owned());
     let head = [t!("column-rule"), t!("rules-level")].into_iter().chain(names).collect();
-    Table {
-        caption,
-        head,
-        rows: rows.into_iter().map(|(_, cells)| cells).collect(),
-        ..Table::default()
-    }
+    let rows = rows.into_iter().map(|(_, cells)| cells).collect();
+    folded(Table { caption, head, rows, empty: t!("rules-good") }, shown, t!("page-rules-kept"))
 }
 
 fn results_table<'a>(

@@ -234,6 +234,8 @@ fn errors_name_the_line() {
         ("a: &a [*a]", &["line 1", "alias"]),
         ("[a, b]: c", &["line 1", "key"]),
         ("a: .inf", &[".inf", "quotes"]),
+        ("a: 1\nexpression: ! has(a.b)", &["line 2", "quotes"]),
+        ("where: !has(a.b)", &["line 1", "quotes"]),
         ("a: *b", &["line 1"]),
         ("a: {<<: 1}", &["line 1", "<<"]),
         (&deep, &["100"]),
