@@ -1,7 +1,7 @@
-# A few rules for the demo, whose clusters are simulated. deploy/rules/default-rules.yaml has those for real clusters.
+# A few rules for the demo, whose clusters are simulated. deploy/rules/default-rules.yaml replaces them, because it has the same name.
 apiVersion: verbund.de/v1
 kind: Policy
-metadata: {name: rules-demo}
+metadata: {name: rules}
 spec:
   document:
     from: "2026-01-01"
