@@ -287,10 +287,10 @@ bench-files: prerequisites
 	$(together) --bin verbund-files --example passes
 	@$(CARGO_TARGET_DIR)/debug/examples/passes $(CARGO_TARGET_DIR)/debug/verbund-files $(or $(SIZE),1000) $(or $(FILES),10000 100000)
 
-# With the build of the tests. VERBUND_BIN selects another one.
-bench-rules: prerequisites kubernetes
+# The agent is the released build. That of the tests evaluates rules much more slowly.
+bench-rules: dist kubernetes
 	$(with_e2e)
-	$(e2e) rules --only cost $(if $(PODS),--pods $(PODS))
+	VERBUND_BIN=$(CARGO_TARGET_DIR)/dist/verbund $(e2e) rules --only cost $(if $(PODS),--pods $(PODS))
 
 bench-state: options = --mib $(or $(MIB),1024)
 bench-page bench-state: bench-%: release

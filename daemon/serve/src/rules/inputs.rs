@@ -48,11 +48,12 @@ impl Inputs {
     }
 
     /// Returns a hash of `seed` and of everything in the state that should cause a new measurement at
-    /// once. Agents report their capacity all the time, so that is left out.
+    /// once. That includes the start of an agent, which may have been updated. Agents report their
+    /// capacity all the time, so that is left out.
     pub fn fingerprint(&self, seed: u64) -> u64 {
         let lasting = |cluster: &Cluster| {
             let seen = cluster.observation.as_ref().map(|seen| (seen.kubernetes, seen.ready));
-            json!([cluster.name, cluster.spec, cluster.standing, seen])
+            json!([cluster.name, cluster.spec, cluster.standing, cluster.incarnation, seen])
         };
         let subject = match &self.subject {
             EvidenceSubject::Cluster(name) => {
