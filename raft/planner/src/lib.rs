@@ -48,7 +48,7 @@ pub use capacity::{SiteLoss, capacity};
 pub use check::{Violation, check};
 pub use demand::is_cluster_scoped;
 pub use distance::{GEOREDUNDANT, WITH_REASON, class, kilometres};
-pub use exception::{APPROVALS as EXCEPTION_APPROVALS, GEOREDUNDANCY};
+pub use exception::{APPROVALS as EXCEPTION_APPROVALS, GEOREDUNDANCY, is_in_force};
 pub use inventory::Inventory;
 pub use plan::{BATCH, excluded, lost, plan, plan_batch, turn, would_change};
 pub use protection::Protection;

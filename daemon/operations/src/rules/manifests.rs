@@ -8,7 +8,7 @@ use verbund_agent_core::ServerDryRun;
 use verbund_agent_core::dry_run::expected_objects;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, now};
-use verbund_machine::planner::{EXCEPTION_APPROVALS, is_cluster_scoped};
+use verbund_machine::planner::{is_cluster_scoped, is_in_force};
 use verbund_model::resource::{
     CopyRole, EvidenceSubject, Exception, ExceptionSubject, Placement, Workload,
 };
@@ -44,7 +44,7 @@ pub async fn check_manifests(
         ];
         let holds = |one: &&Arc<Exception>| {
             let is_here = matches!(&one.subject, ExceptionSubject::Place(place) if subjects.contains(&place.to_string()));
-            is_here && one.until > now() && one.approvals.len() >= EXCEPTION_APPROVALS
+            is_here && is_in_force(one, now())
         };
         let exceptions =
             exceptions.iter().filter(holds).map(|one| (one.rule.clone(), one.as_ref().into()));

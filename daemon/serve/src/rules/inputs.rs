@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use serde_json::{Value, json};
 use verbund_machine::State;
-use verbund_machine::planner::EXCEPTION_APPROVALS;
+use verbund_machine::planner::is_in_force;
 use verbund_model::local::day_at;
 use verbund_model::resource::{
     Cluster, Evidence, EvidenceKind, EvidenceSubject, ExceptionSubject, Millis, Policy,
@@ -190,7 +190,7 @@ impl Inputs {
 
         let places = self.places().into_iter().map(ExceptionSubject::Place);
         for one in places.flat_map(|place| self.state.exceptions_of(&place)) {
-            if one.until > self.now && one.approvals.len() >= EXCEPTION_APPROVALS {
+            if is_in_force(one, self.now) {
                 excuses.exceptions.insert(one.rule.clone(), Excepted::from(one));
             }
         }
