@@ -226,6 +226,10 @@ impl<'a> Replay<'a> {
         (self.state.entries() > 0).then(|| self.last_index())
     }
 
+    fn next_record(&self) -> u64 {
+        self.last_record().map_or(0, |last| last + 1)
+    }
+
     /// Restores the state at which the export begins. Returns the frame after its snapshot.
     fn restore<R: Read>(
         &mut self,
@@ -293,7 +297,7 @@ impl<'a> Replay<'a> {
 
     fn record(&mut self, payload: &[u8], visit: Visit<'_>) -> Result<(), Bad> {
         self.confirm_index();
-        let index = self.last_record().map_or(0, |last| last + 1);
+        let index = self.next_record();
         let bad = |reason: &str| Bad::Record { index, reason: reason.to_owned() };
 
         let (chain, bytes) = payload.split_at_checked(32).ok_or_else(|| bad(&t!("why-short")))?;
@@ -354,14 +358,20 @@ impl<'a> Replay<'a> {
         if signed.federation != self.federation || signed.generation != generation {
             return Err(bad(node, &t!("why-generation")));
         }
-        if signed.head.index != index {
-            return Err(bad(node, &t!("why-index")));
-        }
 
         let known = self.state.node(&signed.node).ok_or_else(|| bad(node, &t!("why-no-node")))?;
         let key = self.state.key(&known.value.key).ok_or_else(|| bad(node, &t!("why-no-key")))?;
         if !self.verifier.verify(&key.value.key, &signed.signed_message(), &signed.signature) {
             return Err(bad(node, &t!("why-signature")));
+        }
+
+        // A node has signed this index, so the records up to it exist.
+        if signed.head.index > index {
+            let wanted = self.next_record();
+            return Err(Bad::MissingBeforeHead { wanted, head: signed.head.index });
+        }
+        if signed.head.index < index {
+            return Err(bad(node, &t!("why-index")));
         }
 
         let counts = known.value.standing == NodeStanding::Active && !key.value.revoked;

@@ -213,15 +213,17 @@ fn dropped(cli: &Auditor<'_>, whole: &[u8], rng: &mut StdRng) {
     let records = parts.records().unwrap();
     let at = somewhere(&records, rng);
     let index = records[at].at.index;
-    let mut gap = parts.clone();
-    let mut seen = 0;
-    gap.0.retain(|part| {
-        seen += u64::from(part.kind == RECORD);
-        !(part.kind == RECORD && seen == at as u64 + 1)
-    });
-    cli.names(&gap.assemble(), index, "a record dropped");
-
     let heads = parts.heads().unwrap();
+
+    // The record before a head is a special case, because no record takes its place.
+    let before_head = heads.iter().map(|signed| signed.head.index).find(|head| *head >= index);
+    for dropped in [index, before_head.expect("a checkpoint must follow")] {
+        let mut indexes = records.iter().map(|record| record.at.index);
+        let mut gap = parts.clone();
+        gap.0.retain(|part| part.kind != RECORD || indexes.next() != Some(dropped));
+        cli.names(&gap.assemble(), dropped, "a record dropped");
+    }
+
     let of_index = |head: &Head| {
         Ok(heads.iter().filter(|signed| signed.head.index == head.index).cloned().collect())
     };

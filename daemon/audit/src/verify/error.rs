@@ -29,6 +29,13 @@ pub enum Bad {
         /// Index of the record in its place.
         found: u64,
     },
+    #[error("{}", t!("bad-missing-before-head", wanted = *.wanted, head = *.head))]
+    MissingBeforeHead {
+        /// Index of the missing record.
+        wanted: u64,
+        /// Index of the signed head in its place.
+        head: u64,
+    },
     #[error("{}", t!("bad-head", index = *.index, reason = .reason.as_str()))]
     Head {
         /// The node that signed it, if the head is readable.
@@ -107,7 +114,7 @@ impl Bad {
     pub fn first_record(&self) -> Option<u64> {
         match self {
             Self::Record { index, .. } => Some(*index),
-            Self::Missing { wanted, .. } => Some(*wanted),
+            Self::Missing { wanted, .. } | Self::MissingBeforeHead { wanted, .. } => Some(*wanted),
             Self::Rewritten { from, .. } | Self::Unsigned { from, .. } => Some(*from),
             Self::Cut { after } | Self::FrameSize { after, .. } | Self::Frame { after, .. } => {
                 Some(after.map_or(0, |index| index + 1))

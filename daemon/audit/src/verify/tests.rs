@@ -192,20 +192,23 @@ fn missing_record_is_reported() {
     let world = World::shared();
     let export = world.export();
     let all = frames(&export);
-    for dropped in (2..world.last()).step_by(3) {
+    let mut before_heads = 0;
+    for dropped in 2..=world.last() {
         let kept: Vec<&[u8]> = all
             .iter()
             .filter(|(kind, _, _, index)| *kind != END && (*kind != RECORD || *index != dropped))
             .map(|(_, begin, end, _)| &export[*begin..*end])
             .collect();
         let bad = check(&resealed(&kept), any()).unwrap_err();
-        // A head after the missing record now follows the record before it.
-        let head = matches!(&bad, Bad::Head { index, .. } if *index == dropped - 1);
-        assert!(
-            head || bad == Bad::Missing { wanted: dropped, found: dropped + 1 },
-            "{dropped}: {bad}"
-        );
+        assert_eq!(bad.first_record(), Some(dropped), "{bad}");
+
+        if bad == (Bad::MissingBeforeHead { wanted: dropped, head: dropped }) {
+            before_heads += 1;
+        } else {
+            assert_eq!(bad, Bad::Missing { wanted: dropped, found: dropped + 1 });
+        }
     }
+    assert!(before_heads > 1, "records before a head must be among the cases");
 }
 
 #[test]

@@ -48,6 +48,7 @@ bad-federation = der Export gehört zum Verbund { $found }, nicht zu { $wanted }
 bad-start = der Zustand am Anfang des Exports ist ungültig: { $reason }
 bad-record = Eintrag { $index } ist ungültig: { $reason }
 bad-missing = Eintrag { $wanted } fehlt; an seiner Stelle steht Eintrag { $found }
+bad-missing-before-head = Eintrag { $wanted } fehlt; an seiner Stelle steht der signierte Kopf zu Eintrag { $head }
 bad-head = ein signierter Kopf nach Eintrag { $index } ist ungültig: { $reason }
 bad-rewritten = der Verlauf wurde umgeschrieben, ab einem Eintrag zwischen { $from } und { $to }. Knoten { $node } hat bei { $to } einen anderen Kopf signiert, und den Kopf in diesem Export hat keine Mehrheit der Standorte signiert
 bad-unsigned = die Einträge { $from } bis { $to } sind nicht bewiesen: nur { $signed } von { $sites } Standorten haben den Kopf danach signiert, das ist keine Mehrheit. Das Ende des Exports wurde abgeschnitten oder umgeschrieben

@@ -48,6 +48,7 @@ bad-federation = the export belongs to the federation { $found }, not to { $want
 bad-start = the state at the beginning of the export is invalid: { $reason }
 bad-record = entry { $index } is invalid: { $reason }
 bad-missing = entry { $wanted } is missing; entry { $found } is in its place
+bad-missing-before-head = entry { $wanted } is missing; the signed head of entry { $head } is in its place
 bad-head = a signed head after entry { $index } is invalid: { $reason }
 bad-rewritten = the history was rewritten, from an entry between { $from } and { $to } on. Node { $node } signed another head at { $to }, and no majority of sites signed the head in this export
 bad-unsigned = the entries { $from } to { $to } are not proven: only { $signed } of { $sites } sites signed the head after them, which is not a majority. The end of the export was cut off or rewritten
